@@ -1,11 +1,13 @@
 """What a run says at its end: where the results are, the page that was asked for, or that nothing was compared."""
 
+import contextlib
 import json
 import os
 import shlex
 import sys
 from pathlib import Path
 
+from snakemake.common import NOTHING_TO_BE_DONE_MSG
 from vidmem.exhibits.undrawn import is_drawn
 from vidmem.past.verdicts import current_verdict
 
@@ -67,13 +69,14 @@ def nothing_compared(verdict):
     return "; ".join(why) if len(why) == len(verdict["models"]) else ""
 
 
-def early_answer(times):
+def early_answer():
     """The verdict while inversions are still to be done, which take long; '' without them, or if nothing was compared."""
-    if times.done["invert_images"] == times.to_do["invert_images"]:
+    left = {job.rule.name for job in workflow.dag.needrun_jobs()}
+    if "invert_images" not in left:
         return ""
     verdict = current_verdict(json.loads(Path(audit.root, "verdict.json").read_text(encoding="utf-8")))
-    page = ", and makes the page at its end" if times.to_do["write_report"] else ""
-    lines = ["", f"The verdict is there. The run goes on with the inversions{page}.", "", *verdict["summary"], ""]
+    page = ", and the page comes after them" if "write_report" in left else ""
+    lines = ["", f"The verdict is there. The inversions are still to be done{page}.", "", *verdict["summary"], ""]
     return "" if nothing_compared(verdict) else "\n".join(lines)
 
 
@@ -117,22 +120,44 @@ def closing_message(targets):
         shown = any(job.rule.name.startswith("show_") for job in workflow.dag.jobs)
         older = here([f"{audit.root}/verdict.json", f"{audit.root}/report.html"]) if shown else []
         return f"\n{' and '.join(older)} may be older: {called_as('all')} makes the whole audit." if older else ""
-    left_out = [f"  left out {audit.root}/tables/not_done.csv  (models generated elsewhere: detection, inversion)"]
+    root = os.path.relpath(audit.root, workflow.rundir)
+    left_out = [f"  left out {root}/tables/not_done.csv  (models generated elsewhere: detection, inversion)"]
     verdict = current_verdict(json.loads(Path(audit.root, "verdict.json").read_text(encoding="utf-8")))
     why, but = nothing_compared(verdict), ", but for figures that could not be drawn" if failed_figures() else ""
     return "\n".join(
         [
             "",
             f"The audit '{audit.run}' " + (f"has nothing to compare. {why}" if why else f"is complete{but}."),
-            f"  tables   {audit.root}/tables/     (CSV, Markdown, LaTeX)",
-            f"  figures  {audit.root}/figures/    (PNG, SVG)",
-            f"  prompts  {audit.root}/prompts/    (captions by how prone they are to trigger memorization: Parquet and a card)",
-            f"  clips    {audit.root}/clips/      (MP4: training clip left, generated clip right)",
-            f"  verdict  {audit.root}/verdict.json",
+            f"  tables   {root}/tables/     (CSV, Markdown, LaTeX)",
+            f"  figures  {root}/figures/    (PNG, SVG)",
+            f"  prompts  {root}/prompts/    (captions by how prone they are to trigger memorization: Parquet and a card)",
+            f"  clips    {root}/clips/      (MP4: training clip left, generated clip right)",
+            f"  verdict  {root}/verdict.json",
             *(left_out if audit.from_files else []),
             f"  report   {called_as()} --report {audit.root}/report.zip",
             "",
             *verdict["summary"],
-            *(f"\nOpen {page}" for page in here([f"{audit.root}/report.html"])),
+            *([f"\nOpen {root}/report.html"] if Path(audit.root, "report.html").exists() else []),
         ]
     )
+
+
+def asks_for_all(asked):
+    """Whether the command line asks for the whole audit, and not for a part of it."""
+    return asked.targets <= {"all"} and not asked.until and not asked.omit_from
+
+
+def add_answers(record):
+    """Answer before the inversions end, and again where Snakemake says only that nothing is to be done.
+
+    It is a filter of Snakemake's logger, because no hook of a workflow runs at these moments.
+    """
+    with contextlib.suppress(OSError, ValueError):  # such as a verdict that another machine does not see whole yet
+        if record.getMessage().endswith("(Rule: write_verdict)") and (answer := early_answer()):
+            logger.info(answer)
+        if record.msg == NOTHING_TO_BE_DONE_MSG and not workflow.dryrun and asks_for_all(workflow.dag_settings):
+            record.msg += f"\n{closing_message({'all'})}"
+    return True
+
+
+logger.addFilter(add_answers)

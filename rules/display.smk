@@ -26,17 +26,19 @@ def show_run():
     from vidmem.planning.run_display import IGNORE_INTERRUPT, RunDisplay, screen_on
     from vidmem.planning.run_times import RunTimes
 
-    counts = [Counter(job.rule.name for job in jobs) for jobs in (workflow.dag.jobs, workflow.dag.needrun_jobs())]
+    files = {rule.name: Path(rule.snakefile) for rule in workflow.rules}
+    stages = {name: file.stem for name, file in files.items() if file.suffix == ".smk"}
+    counts = [
+        Counter(job.rule.name for job in jobs if job.rule.name in stages)
+        for jobs in (workflow.dag.jobs, workflow.dag.needrun_jobs())
+    ]
     lanes = workflow.resource_settings.cores or workflow.resource_settings.nodes or 1
     times = RunTimes(counts[1], lanes, time.monotonic())
     if counts[1].total() > FEW:
         threading.Thread(target=estimate_times, args=(times, *counts), daemon=True).start()
-    files = {rule.name: Path(rule.snakefile) for rule in workflow.rules}
-    stages = {name: file.stem for name, file in files.items() if file.suffix == ".smk"}
     display = RunDisplay(before, times, stages, screen_on(before.stream))
     if set(workflow.dag_settings.targets) in ({"preflight"}, {"gate"}):
         display.held = []  # the page says why it fails
-    display.answers["write_verdict"] = functools.partial(early_answer, times)
     logger.removeHandler(before)
     logger.addHandler(display)
     displays.append(display)

@@ -95,7 +95,7 @@ def test_a_small_version_has_the_structure_of_its_configuration(name):
         assert not isinstance(full[key], dict) or set(full[key]) == set(small[key]), key
 
 
-@pytest.mark.parametrize("name", [pytest.param(name, marks=[pytest.mark.slow] * (name == "paper-video")) for name in CONFIGS])
+@pytest.mark.parametrize("name", [pytest.param(name, marks=[pytest.mark.slow] * (name != "your-model")) for name in CONFIGS])
 def test_a_dry_run_plans_everything_without_the_data(bare, run, name):
     """Every table, figure, clip and the verdict, and every stage for every model."""
     config = read(f"configs/{name}.yaml")
@@ -146,6 +146,7 @@ def test_a_run_that_lacks_hashes_stops_before_its_first_job(bare, run):
     assert not (bare / "results/paper-video/models").exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["paper-image", "video-dit"])
 def test_every_command_of_the_page_is_one_that_snakemake_takes(bare, run, name):
     path = f"configs/{name}.yaml"
@@ -240,9 +241,10 @@ def test_the_small_version_runs_to_every_table_and_figure(stocked, run, name):
 
 
 def check_early_verdict(folder, run, path, root):
-    """The verdict is told while an inversion is left, which comes after it on one core."""
+    """The verdict is told while an inversion is left, which comes after it on one core; also among Snakemake's own lines."""
     verdict = root / "verdict.json"
-    for lost in (verdict, root / "tables/invmm_scores.csv", next(iter(root.glob("inversion/*/0.parquet")))):
-        lost.unlink()
     first = ("--prioritize", str(verdict.relative_to(folder)))
-    assert "The verdict is there" in run(folder, "--cores", "1", "--configfile", path, *first).text
+    for shown in ((), ("--quiet", "host")):
+        for lost in (verdict, root / "tables/invmm_scores.csv", next(iter(root.glob("inversion/*/0.parquet")))):
+            lost.unlink()
+        assert "The verdict is there" in run(folder, "--cores", "1", *shown, "--configfile", path, *first).text

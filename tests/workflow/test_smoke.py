@@ -143,8 +143,13 @@ def test_verdict_fits_its_schema_and_the_table(smoke):
             assert found[kind]["held_out"]["share"] == pytest.approx(floor[f"{kind}_share"], abs=1e-5)
 
 
-def test_second_run_has_nothing_to_do(smoke, run):
-    assert "Nothing to be done" in run(smoke[0], "--cores", "2", *SMOKE).text
+def test_a_second_run_has_nothing_to_do_and_answers_again(smoke, run):
+    first, again = smoke[1], run(smoke[0], "--cores", "2", *SMOKE).text
+    assert "Nothing to be done" in again
+    assert first[first.index("The audit 'smoke' is complete") : first.index("report.html")] in again
+    assert "is complete" not in run(smoke[0], "-n", "--cores", "2", *SMOKE).text
+    for part in (("tables",), ("--until", "read_corpus")):
+        assert "is complete" not in run(smoke[0], "--cores", "2", *part, *SMOKE).text, part
 
 
 def test_a_threshold_reruns_seconds_of_work(smoke, run):
@@ -156,6 +161,7 @@ def test_a_threshold_reruns_seconds_of_work(smoke, run):
         assert not jobs & heavy, key
 
 
+@pytest.mark.slow
 def test_videos_beside_the_page_are_files(finished, run):
     root = finished / "results/smoke"
     whole = (root / "report.html").read_text()

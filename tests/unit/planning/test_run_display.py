@@ -152,17 +152,6 @@ def test_messages_wait_where_a_page_at_the_end_says_more(shown):
     assert display.held == ["<it broke>", "<and so did that>"]
 
 
-def test_an_answer_is_said_as_soon_as_its_job_is_done(shown):
-    display, _, _, stream = shown
-    display.answers = {"score": lambda: "no replay", "describe": lambda: ""}
-    for number, rule in enumerate(("describe", "score", "describe")):
-        display.emit(job(number, rule))
-        display.emit(record(LogEvent.JOB_FINISHED, job_id=number))
-    assert [line.partition("done: ")[2] or line for line in stream.getvalue().splitlines()] == [
-        "features: describe (0 s)", "score: score (0 s)", "no replay", "features: describe (0 s)",
-    ]  # fmt: skip
-
-
 def test_after_ctrl_c_nothing_more_is_said(shown, monkeypatch):
     display, _, _, stream = shown
     monkeypatch.setattr("vidmem.planning.run_display.end_jobs", lambda: None)

@@ -93,7 +93,6 @@ class RunDisplay(logging.Handler):
         interrupted: whether the user stopped the run. Whatever fails from then on fails because of that, and is not shown.
         failed: rules whose jobs failed.
         held: messages that wait, because a page at the end may say more; None if messages are shown at once.
-        answers: rule -> what to say as soon as its job is done, though others go on; '' for nothing.
     """
 
     def __init__(
@@ -102,7 +101,6 @@ class RunDisplay(logging.Handler):
     ):  # fmt: skip
         super().__init__()
         self.interrupted, self.failed, self.held = False, set[str](), cast("list[str] | None", None)
-        self.answers: dict[str, Callable[[], str]] = {}
         self._before, self._times, self._stages, self._clock = before, times, stages, clock
         self._screen = screen_of(self.view)
 
@@ -136,8 +134,6 @@ class RunDisplay(logging.Handler):
         job = self._times.finish(number)
         if job and job.rule in self._stages:
             self._screen.finished(f"{self.head()}  done: {self._named(job)} ({self._clock() - job.began:.0f} s)")
-        if job and job.rule in self.answers and (answer := self.answers[job.rule]()):
-            self._say(answer)
 
     def _named(self, job: Job) -> str:
         return f"{self._stages[job.rule]}: {job.rule} {job.about}".strip()
