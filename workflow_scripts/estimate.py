@@ -1,5 +1,6 @@
 """Estimate the cost of the configured audit from its configuration and lists, at measured rates. No stage is run."""
 
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from vidmem.base.logs import start_logging
@@ -9,7 +10,8 @@ from vidmem.planning.estimate import estimate_audit, estimate_record, estimate_t
 
 
 def estimate(python: str, snakefile: str, config: dict, destination: str) -> str:
-    jobs, to_do = (count_jobs(python, snakefile, config, *more) for more in (["--forceall"], []))
+    with ThreadPoolExecutor() as pool:
+        jobs, to_do = pool.map(lambda more: count_jobs(python, snakefile, config, *more), (["--forceall"], []))
     found = estimate_audit(config, jobs, to_do, Path("results"))
     save_json(destination, estimate_record(found))
     return f"{estimate_text(found)}\n\nThe same as JSON: {destination}"

@@ -1,5 +1,7 @@
 """Rates of a machine: fitted, measured by own runs, read from files."""
 
+import os
+
 import pandas as pd
 import pytest
 
@@ -25,6 +27,12 @@ def test_a_rate_of_another_shape_is_scaled_and_says_so():
     assert evaluation_rate(RATES, "generate_clips", model | {"path": "./net-2"}) is None
     checkpoint = {"path": "./net/at-100", "frames": 6, "size": [32, 16]}
     assert evaluation_rate(RATES, "generate_clips", checkpoint).seconds == 0.1
+
+
+def test_a_model_that_ships_has_its_rate_wherever_the_audit_was_started(root, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    model = {"path": os.path.relpath(root / "reference_models/text-to-video"), "frames": 8, "size": [64, 64]}
+    assert evaluation_rate(load_rates("cpu"), "generate_clips", model).seconds > 0
 
 
 def test_rates_are_fitted_by_least_squares():

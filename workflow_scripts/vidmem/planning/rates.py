@@ -6,6 +6,7 @@ A rate says how many seconds a unit of a rule's work takes on a device. It also 
 from __future__ import annotations
 
 import json
+import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -270,7 +271,9 @@ def evaluation_rate(rates: Sequence[Rate], rule: str, model: Config) -> Rate | N
     checkpoint in a folder below a model has the rate of the model.
     """
     path, shape = model["path"], shape_of(model)
-    known = [rate for rate in rates if rate.unit == "evaluation" and f"{path}/".startswith(f"{rate.of}/")]
+    # Models that ship are named from the project's folder, wherever the audit was started.
+    places = (f"{path}/", f"{os.path.relpath(path, FILE.parents[3])}/")
+    known = [rate for rate in rates if rate.unit == "evaluation" and any(place.startswith(f"{rate.of}/") for place in places)]
     if not known:
         return None
     found = min(known, key=lambda rate: (rate.variant != shape, rate.rule != rule, -len(rate.of)))
