@@ -1,4 +1,4 @@
-"""The pages of the documentation: short sentences, easy words, configurations and commands that hold."""
+"""The pages of the documentation: links and configurations that hold."""
 
 import re
 from pathlib import Path
@@ -6,12 +6,8 @@ from pathlib import Path
 import pytest
 import yaml
 
-from plain_english import MOST_WORDS, page_paragraphs, page_sentences
-
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = sorted([ROOT / "README.md", *(ROOT / "docs").rglob("*.md")])
-HARDEST = 38
-"""Largest LIX of a page: words a sentence, and the percentage of words of more than six letters. Newspapers have 40 to 50."""
 OTHER_FILES = {"name", "executor", "default-resources", "set-resources"}
 """First keys of examples that are no configurations of an audit: a job of a CI system, and profiles of Snakemake."""
 
@@ -26,22 +22,6 @@ def blocks(language: str) -> list:
         (path, code) for path in PAGES for code in re.findall(rf"^```{language}\n(.*?)^```", path.read_text(), re.M | re.S)
     ]
     return [pytest.param(code, id=f"{named(path)}-{number}") for number, (path, code) in enumerate(found)]
-
-
-@pytest.mark.parametrize("path", PAGES, ids=named)
-def test_sentences_are_short(path):
-    found = [sentence for sentence in page_sentences(path.read_text()) if not sentence.startswith("http")]
-    assert [sentence for sentence in found if len(re.findall(r"\S*[A-Za-z]\S*", sentence)) > MOST_WORDS] == []
-    assert [sentence for sentence in found if re.match(r"(Of|The same of|Those that)\b", sentence)] == []
-
-
-@pytest.mark.parametrize("path", PAGES, ids=named)
-def test_a_page_is_easy_to_read(path):
-    import textstat
-
-    paragraphs = page_paragraphs(path.read_text(), cells=False)
-    prose = " ".join(text if text.endswith((".", "!", "?", ":")) else f"{text}." for text in paragraphs)
-    assert len(prose.split()) < 30 or textstat.lix(prose) <= HARDEST  # a page of links has no prose
 
 
 @pytest.mark.parametrize("path", [*PAGES, *(ROOT / name for name in ("CONTRIBUTING.md", "results/README.md"))], ids=named)

@@ -21,7 +21,9 @@ QUARTERS: tuple[Matrix, ...] = ((1, 0, 0, 1), (0, -1, 1, 0), (-1, 0, 0, -1), (0,
 
 
 def display_matrix(frame: av.VideoFrame) -> Matrix:
-    """Part (a, b, c, d) of a frame's display matrix, each 1, 0 or -1: a pixel (x, y) is shown at (a x + c y, b x + d y).
+    """Part (a, b, c, d) of a frame's display matrix, each 1, 0 or -1.
+
+    A pixel (x, y) is shown at (a x + c y, b x + d y).
 
     A matrix that turns by another angle than a multiple of 90 degrees is rounded to the next one. Source: ISO/IEC 14496-12,
     8.3.2 (track header); numbers of the first two columns are fixed-point 16.16.

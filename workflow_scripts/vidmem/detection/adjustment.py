@@ -116,7 +116,7 @@ class FirstStep:
     """The first denoising step of some samples. Its conditional branch can be run again with other embeddings.
 
     All inputs are those that the pipeline itself gave its denoiser at this step. They are the noise of the generation as
-    scaled by the scheduler, the time, and the embeddings of the prompts and of the empty (or negative) prompt.
+    the scheduler scaled it, the time, and the embeddings of the prompts and of the negative prompts.
 
     Args:
         denoiser: U-Net of the pipeline.

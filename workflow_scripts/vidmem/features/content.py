@@ -1,7 +1,7 @@
 """Content memorization: similarities of SSCD descriptors of frames and clips.
 
-All inputs are unit-norm descriptors, so that every similarity is a cosine in -1..1. A frame that shows nothing has zeros, and
-its similarity to any other is 0.
+All inputs are unit-norm descriptors, so that every similarity is a cosine between -1 and 1. A frame that shows nothing has
+zeros, and its similarity to any other is 0.
 """
 
 from __future__ import annotations

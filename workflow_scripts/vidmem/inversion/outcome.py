@@ -145,8 +145,8 @@ def factor_table(scores: pd.DataFrame, studies: list[dict], planted: int, interv
 
     The correlation is between the level and the score, where censored scores rank last. Below zero, the score falls as the
     level rises. For the factor 'copies', a level is a number of copies in the training data of one model. For every other
-    factor, a level is a model. Its row covers the images that all levels have and that were planted at least `planted` times,
-    and its AUC compares them with the held-out images.
+    factor, a level is a model. Its row covers the images that all levels have and that were planted at least `planted` times.
+    Its AUC compares them with the held-out images.
 
     Args:
         scores: table of COLUMNS, all models.
@@ -227,8 +227,8 @@ def membership_table(scores: pd.DataFrame, evidence: pd.DataFrame, interval: Int
         seed: seed of the bootstrap.
 
     Returns:
-        Columns model, descriptor, method, copies, n_positive, n_negative, auc with its interval, and replicated_share, the mean
-        share of inversions that replicated a training image of the row.
+        Columns model, descriptor, method, copies, n_positive, n_negative, auc with its interval, and replicated_share. That is
+        the mean share of inversions that replicated a training image of the row.
     """
     rows = []
     for (model, descriptor), own in scores.groupby(["model", "descriptor"], sort=True):

@@ -1,0 +1,7 @@
+extends: existence
+message: "A sentence that begins with '%s' is turned around: the subject comes first."
+scope: text
+level: error
+nonword: true
+tokens:
+  - '(?<=^|[.!?] )(?:Of|The same of|Those that)\b'
