@@ -5,7 +5,6 @@ from __future__ import annotations
 import gc
 import os
 import shutil
-import subprocess
 import sys
 from collections.abc import Callable
 from pathlib import Path
@@ -29,6 +28,11 @@ ROOT = Path(__file__).resolve().parents[1]
 
 FORKS.set_forkserver_preload([*LIBRARIES, *script_forks.LIBRARIES, *script_forks.NETWORKS])
 keep_freed_memory(os.environ)  # for the processes of pytest-xdist and of forked_snakemake, which start after this one
+
+
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Put the file first that makes the smoke audit. No other process then waits for it."""
+    items.sort(key=lambda item: item.path.name != "test_failing_figures.py")
 
 
 def pytest_collection_finish() -> None:
@@ -185,11 +189,8 @@ def smoke(root, weights, common, tmp_path_factory) -> tuple[Path, str]:
     """A finished smoke audit, which this process alone uses, and what the run printed."""
 
     def audit(folder: Path) -> None:
-        command = [sys.executable, "-m", "snakemake", "--cores", "2", *SMOKE]
         place = copy_project(root, folder / "project", weights)
-        ended = subprocess.run(command, cwd=place, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-        assert ended.returncode == 0, ended.stdout[-6000:]
-        (folder / "printed.txt").write_text(ended.stdout)
+        (folder / "printed.txt").write_text(snakemake(place, "--cores", "2", *SMOKE).text)
 
     finished, own = common("smoke", audit), tmp_path_factory.mktemp("smoke") / "project"
     shutil.copytree(finished / "project", own, symlinks=True)

@@ -1,7 +1,7 @@
 """Snakemake in forks of one process that has the libraries loaded, and its scripts in forks of those.
 
 Hundreds of small jobs then cost their work and not as many starts of Python. Everything else is Snakemake's own.
-All forks have one order of the elements of sets, so the audit that others are compared with has processes of its own.
+All forks have one order of the elements of sets. The jobs of tests/slurm have others, and are compared with them.
 """
 
 from __future__ import annotations

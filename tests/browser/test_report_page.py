@@ -210,13 +210,11 @@ def test_the_table_sorts_pages_and_filters(page):
     assert set(cells(page, 3)) == {f"prompt {number}" for number in (111, 113, 115, 117, 119)}
 
 
-@pytest.mark.parametrize(
-    ("wanted", "count"),
-    [("any", 31), ("content", 30), ("motion", 3), ("both", 2), ("content only", 28), ("motion only", 1), ("none", 89)],
-)
-def test_the_verdicts_of_both_kinds_are_told_apart(page, wanted, count):
-    page.select_option("#by-verdict", wanted)
-    assert page.inner_text("#found") == f"{count} of 120 generated clips"
+def test_the_verdicts_of_both_kinds_are_told_apart(page):
+    counts = {"any": 31, "content": 30, "motion": 3, "both": 2, "content only": 28, "motion only": 1, "none": 89}
+    for wanted, count in counts.items():
+        page.select_option("#by-verdict", wanted)
+        assert page.inner_text("#found") == f"{count} of 120 generated clips", wanted
 
 
 def test_scores_sources_and_what_a_prompt_describes_filter(page):
@@ -245,20 +243,24 @@ def test_a_clip_is_found_by_id_file_and_caption(page):
     assert "No clip of this name among the 8 training clips. To search by picture" in page.inner_text("#clips-found")
 
 
-@pytest.mark.parametrize("text", [
-    "big buck bunny", "Big_Buck-Bunny.MP4", "buck", "bunny", r'"C:\\films\\big buck bunny (1).mp4"', "bigbuckbunny_1080p.mp4",
-    "https://example.org/bigbuckbunny.mp4?download=1",
-])  # fmt: skip
-def test_a_film_is_found_however_its_name_is_written(page, text):
-    page.fill("#clip-text", text)
-    assert "Answer on t7." in page.inner_text("#clips")
-    assert page.locator("#clips li").count() == 1
+def test_a_film_is_found_however_its_name_is_written(page):
+    for text in (
+        "big buck bunny", "Big_Buck-Bunny.MP4", "buck", "bunny", r'"C:\\films\\big buck bunny (1).mp4"', 
+        "bigbuckbunny_1080p.mp4", "https://example.org/bigbuckbunny.mp4?download=1",
+    ):  # fmt: skip
+        page.fill("#clip-text", text)
+        assert "Answer on t7." in page.inner_text("#clips"), text
+        assert page.locator("#clips li").count() == 1, text
+        page.fill("#clip-text", "")
+        assert "Answer on t7." not in page.inner_text("#clips"), text
 
 
-@pytest.mark.parametrize("text", ["(", "a.mp4", "uck.mp4", "<i>q</i>"])
-def test_parts_of_words_find_nothing(page, text):
-    page.fill("#clip-text", text)
-    assert "No clip of this name" in page.inner_text("#clips-found")
+def test_parts_of_words_find_nothing(page):
+    for text in ("(", "a.mp4", "uck.mp4", "<i>q</i>"):
+        page.fill("#clip-text", text)
+        assert "No clip of this name" in page.inner_text("#clips-found"), text
+        page.fill("#clip-text", "")
+        assert "No clip of this name" not in page.inner_text("#clips-found"), text
 
 
 def test_a_pair_opens_by_keyboard_plays_and_names_thresholds_and_files(page):

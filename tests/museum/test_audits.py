@@ -65,6 +65,7 @@ def copied(folder: Path, project: Path) -> Path:
     return project
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("release", EXHIBITS)
 def test_results_that_were_copied_into_a_fresh_checkout_are_taken_over(release, project, run):
     folder = copied(opened(release, project()), project())
@@ -77,6 +78,7 @@ def test_results_that_were_copied_into_a_fresh_checkout_are_taken_over(release, 
     assert {rule for rule, _ in planned(run, folder, "fetch")} == {"fetch_weights"}
 
 
+@pytest.mark.slow
 def test_a_model_that_was_replaced_before_a_copy_generates_again(project, run):
     """The copy keeps the dates: the record of the model is newer than its clips."""
     folder, other = opened("653d54d", project()), project()
@@ -118,6 +120,7 @@ def test_another_setting_makes_again_what_depends_on_it(release, project, run):
     assert not {"read_corpus", "invert_images", "list_prompts", "fetch_model"} & again
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("release", EXHIBITS)
 def test_what_a_killed_run_left_goes_on(release, project, run):
     """Four of six clips were generated, and an inversion had passed its first check."""

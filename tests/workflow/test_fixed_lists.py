@@ -47,6 +47,7 @@ def test_every_figure_and_table_of_a_release_has_a_rule(plain, run):
     assert "explain_figure" not in all_of_it  # it is made only if it is asked for
 
 
+@pytest.mark.slow
 def test_what_shows_nothing_says_why_and_the_run_tells_its_notices_once(plain, run):
     figures = [f"results/plain/figures/{name}.png" for name in LACKING]
     tables = [f"results/plain/tables/{name}.csv" for name in EMPTY]

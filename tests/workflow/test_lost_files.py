@@ -89,6 +89,7 @@ def test_a_run_stops_before_its_first_job_and_names_commands_that_fetch_again(em
         (emptied / "hub").rename(emptied / "away")
 
 
+@pytest.mark.slow
 def test_tables_are_made_without_the_files(emptied):
     """What only cites a record needs none of its files."""
     shutil.copytree(emptied / "away", emptied / "hub")

@@ -3,6 +3,8 @@
 import re
 import shlex
 
+import pytest
+
 from workflow_helpers import SMOKE
 
 
@@ -20,6 +22,7 @@ def test_a_command_carries_all_that_says_which_results_are_meant(project, run, t
     assert "'it'\"'\"'s $HOME.yaml' --config run=other shards=3 --cores all" in printed
 
 
+@pytest.mark.slow
 def test_the_report_is_of_the_configuration_of_the_run(finished, run):
     (finished / "results/smoke/tables/not_done.csv").unlink()
     text = run(finished, "--cores", "2", *SMOKE, "--config", "seed=0").text

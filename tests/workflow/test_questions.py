@@ -52,6 +52,7 @@ def other_verdict(folder, change):
     return "against=other.json"
 
 
+@pytest.mark.slow
 def test_an_audit_is_not_worse_than_itself(finished, run):
     lenient = changed(finished, "answer/missing", 0.5)  # the smoke audit lacks 2 of 8 training clips
     against = other_verdict(finished, lambda verdict: verdict["answer"].update(missing=0.5))
@@ -75,6 +76,7 @@ def test_a_limit_or_missing_training_clips_fail_the_run_and_it_says_which(finish
     assert "The gate holds the models back." in result.text
 
 
+@pytest.mark.slow
 def test_an_audit_of_other_prompts_or_without_its_training_clips_is_refused(finished, run):
     def renamed(verdict):
         model = verdict["models"]["tiny-text"]
@@ -98,6 +100,7 @@ def test_a_verdict_of_another_threshold_is_refused(finished, run):
     assert not (finished / "results/smoke/gate.txt").exists()
 
 
+@pytest.mark.slow
 def test_an_audit_that_compared_nothing_ends_with_an_error_after_all_that_could_be_said(finished, run):
     path = finished / "results/smoke/verdict.json"
     verdict = json.loads(path.read_text())
@@ -182,6 +185,7 @@ def test_search_parameters_that_an_index_does_not_take_are_told_in_the_plan(proj
     assert "search.parameters" in result.text
 
 
+@pytest.mark.slow
 def test_what_a_mitigation_hides_is_asked_of_the_finished_audit(finished, run):
     """The tiny model replays nothing that a mitigation could remove. What it costs ordinary prompts is told nevertheless."""
     told = ask(run, finished, "hidden").text

@@ -43,6 +43,7 @@ def test_another_audit_runs_beside_it(running, run):
     assert [path.name for path in (running / "results").glob("*.lock")] == ["smoke.lock"]
 
 
+@pytest.mark.slow
 def test_weights_are_fetched_by_one_run_at_a_time(finished, run):
     """Two audits that lack them would take each other's file. Once the file is there, nobody waits for the other run."""
     weights, other = finished / "results/weights/sscd_distilled", changed(finished, "run", "other")

@@ -38,6 +38,7 @@ def network(weights):
     return weights / "sscd_int8"
 
 
+@pytest.mark.slow
 def test_a_model_that_paints_its_training_data_is_found_and_stopped(pipeline, folder, network, monkeypatch, tmp_path):
     watch = vidmem.watch(pipeline, folder, 10, samples=4, stop_at=0.5, weights=network, call=CALL, log=tmp_path / "log.csv")
     assert watch(5) == {}

@@ -28,6 +28,7 @@ def test_the_interval_of_a_difference_is_newcombes():
         assert (found.low, found.high) == (pytest.approx(low, abs=1e-4), pytest.approx(high, abs=1e-4))
 
 
+@pytest.mark.slow
 def test_the_interval_of_a_difference_covers_it(stream):
     covered = 0
     for _ in range(2000):

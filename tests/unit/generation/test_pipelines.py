@@ -145,6 +145,7 @@ def test_the_scale_of_every_frame_steers_and_the_guidance_is_recorded_without_it
     assert (off.status, off.guidance) == ("ok", [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", CLASSES)
 def test_bfloat16_runs_on_a_cpu_or_is_refused_before_anything_is_loaded(spec_of, name):
     spec = spec_of(name, dtype="bfloat16")

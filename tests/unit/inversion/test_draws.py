@@ -98,6 +98,7 @@ def test_a_network_that_ignores_its_input_is_drawn_uniformly(stream):
     assert gradient_profile(model, "DDIMScheduler", 3, 8).tolist() == [1] * BINS
 
 
+@pytest.mark.slow
 def test_weighted_inversions_do_not_depend_on_their_neighbours(pixel_pipeline, stream):
     targets, model = pictures(3, stream), InvertibleModel(pixel_pipeline)
     together = Inverter(model, WEIGHTED, describe, 0, slots=3).run(targets)

@@ -94,7 +94,7 @@ class Killed(Exception):
     pass
 
 
-@pytest.mark.parametrize("kill_after", [1, 2, 4])
+@pytest.mark.parametrize("kill_after", [pytest.param(1, marks=pytest.mark.slow), 2, pytest.param(4, marks=pytest.mark.slow)])
 def test_killed_and_resumed_is_uninterrupted(pixel_pipeline, stream, tmp_path, kill_after):
     targets, model = pictures(3, stream), InvertibleModel(pixel_pipeline)
     plan, calls = replace(PLAN, acceptance=AcceptanceRule(2, threshold=0.05), refine=1), []

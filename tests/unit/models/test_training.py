@@ -62,6 +62,7 @@ def quiet(step, loss):
     """No progress in tests."""
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("one_thread")
 def test_a_killed_training_resumes_to_the_same_weights(tmp_path):
     whole = trainer_of(6)

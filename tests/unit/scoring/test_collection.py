@@ -56,6 +56,7 @@ def subjects(count, stream, kinds, shift=0.0):
     )
 
 
+@pytest.mark.slow
 def test_a_subject_that_the_model_knows_well_is_no_evidence(stream):
     """Every tenth unseen clip has the subject of all clips of the collection. Ranks alone would take it for evidence."""
     alarms, ranks, said = [], [], set()
