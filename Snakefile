@@ -94,6 +94,7 @@ onstart:
         check_needs(workflow.dag)
         check_results(workflow.dag)  # it changes files, so only when all jobs can run
         keep_notices()
+        pace_scheduler()
         watch_cluster()
         show_run()
         run_scripts_in_forks()

@@ -13,6 +13,7 @@ from snakemake.cli import parse_args
 from snakemake.resources import Resources
 from snakemake.settings.types import RerunTrigger
 
+from vidmem.base.scheduling import single_timer
 from vidmem.base.slurm import submit_parts, watch_controller
 from vidmem.past.commands import present_names, present_settings
 from vidmem.past.conversions import to_correct
@@ -84,6 +85,11 @@ def keep_notices():
         save_json(CHECKPOINTS, trainings.patterns)
     if told := [notice for notice in notices if notice not in said]:
         save_text(NOTICES, "".join(f"{notice}\n" for notice in [*said, *told]))
+
+
+def pace_scheduler():
+    """Let the scheduler look for jobs once a second, however many are done. The spelling is Snakemake's."""
+    workflow.scheduler._schedule_reevalutation = single_timer(workflow.scheduler._open_jobs.release)
 
 
 def watch_cluster():
