@@ -1,5 +1,5 @@
 # The default audit: two small reference models whose training data is known, on a laptop CPU, in minutes.
-# docs/reference/configuration.md lists the usual keys and their defaults, docs/reference/configuration-expert.md the others.
+# docs/reference/configuration.md lists the usual keys and their defaults, and leads to the others.
 run: default
 seed: 0
 device: auto

@@ -4,6 +4,7 @@
 #   snakemake --cores all --configfile configs/your-model.yaml
 # docs/reference/configuration.md lists the usual keys and their defaults.
 run: mine                                # <- results go to results/<run>/
+preset: standard                         # or paper-video, paper-image: docs/reference/presets.md
 corpora:
   mine:
     frames: 16                           # <- frames sampled of a clip; 1 for images

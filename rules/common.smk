@@ -27,7 +27,7 @@ from vidmem.base.config_paths import Origin, keep_typed, resolve_paths
 from vidmem.base.devices import visible_gpus
 from vidmem.base.slurm import own_command
 from vidmem.base.strict_yaml import read_strictly
-from vidmem.config import complete_config, conversion_of, load_schema
+from vidmem.config import complete_config, conversion_of, load_schema, preset_notices
 from vidmem.errors import VidmemError
 from vidmem.exhibits import catalogue as exhibits
 from vidmem.models.families.records import official_call
@@ -72,7 +72,7 @@ try:
     # The dictionary is changed in place, because Snakemake passes this object to the scripts.
     schema = load_schema(HOME / "rules/schemas/config.schema.yaml", names)
     completed = complete_config(config, schema, families, official_call)
-    if workflow.is_main_process and (late := loose_notices(completed)):
+    if workflow.is_main_process and (late := loose_notices(completed) + preset_notices(completed, schema)):
         print(*(f"{notice}\n" for notice in late if notice not in said), sep="", end="", file=sys.stderr)
         notices += late
     find_conversions(completed, [origin.content for origin in given], conversion_of)

@@ -1,5 +1,5 @@
 # The keys of a configuration. Each section has its own file in sections/, and docs/reference/configuration.md is made from them.
-# Two keywords are ours. `names: <registry>` admits the names of that registry; `expert: true` puts a key on the second page.
+# Some keywords are ours. `names: <registry>` admits the names of that registry; `expert: true` puts a key on the second page.
 # Keep the order of keys: completed configurations have it, and the recorded params of finished jobs are compared with them.
 $schema: https://json-schema.org/draft/2020-12/schema
 title: vidmem audit
@@ -11,6 +11,7 @@ properties:
   run:
     description: Name of the audit. All its results lie under results/<run>/.
     $ref: "#/$defs/slug"
+  preset: {$ref: sections/preset.yaml}
   seed:
     description: Number that every random stream is derived from.
     type: integer

@@ -1,5 +1,6 @@
 # configs/your-model.yaml on clips and a random checkpoint of tests/small_data.py: the same keys, smaller numbers.
 run: mine
+preset: standard
 corpora:
   mine:
     frames: 6

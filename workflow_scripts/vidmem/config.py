@@ -86,7 +86,7 @@ def complete_config(
     families: Mapping[str, str] = MappingProxyType({}),
     official_call: Callable[[Mapping[str, Any]], Config] = lambda model: {},
 ) -> Config:
-    """Check a configuration and fill in the schema's defaults.
+    """Check a configuration and fill in the values of its preset, and the schema's defaults.
 
     Args:
         config: as read from YAML; not changed.
@@ -107,6 +107,7 @@ def complete_config(
     errors = sorted(Draft202012Validator(schema).iter_errors(config), key=lambda error: (-len(error.path), str(error.path)))
     if errors:
         raise _explain(errors[0])
+    config = with_preset(config, schema)
     shared = _fill(config.get("descriptors", {}), schema["properties"]["descriptors"], schema)["preset"]
     for inversion in config.get("inversions", {}).values():
         inversion.setdefault("descriptor", shared)
@@ -130,6 +131,26 @@ def complete_config(
     _check_against(completed)
     _check_sources(completed, schema)
     return completed
+
+
+def _preset_of(config: Config, schema: Config) -> Config:
+    return schema["properties"]["preset"]["presets"][config["preset"]] if "preset" in config else {}
+
+
+def with_preset(config: Config, schema: Config) -> Config:
+    """A checked configuration with the values of its preset for the keys that it leaves open."""
+    return config | {name: values | config.get(name, {}) for name, values in _preset_of(config, schema).items()}
+
+
+def preset_notices(config: Config, schema: Config) -> list[str]:
+    """A line that names the keys in which a completed configuration departs from its preset; none if it follows it."""
+    others = [
+        f"{name}.{key} is {config[name][key]} (not {value})"
+        for name, values in _preset_of(config, schema).items()
+        for key, value in values.items()
+        if config[name][key] != value
+    ]
+    return [f"Keys of the configuration replace those of preset {config['preset']}: {'; '.join(others)}"] if others else []
 
 
 def _follow_families(config: Config, given: Config, official_call: Callable[[Mapping[str, Any]], Config]) -> None:

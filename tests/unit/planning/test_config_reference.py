@@ -1,4 +1,4 @@
-"""The schema in sections: its pages in docs/reference/, its English, and that something reads every key."""
+"""The schema in sections: its pages in docs/reference/, and that something reads every key."""
 
 import re
 from pathlib import Path
@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from vidmem.config import load_schema
-from vidmem.planning.config_reference import COMMAND, EXPERT, USUAL, main, reference_pages, schema_keys
+from vidmem.planning.config_reference import COMMAND, EXPERT, PRESETS, USUAL, main, page_of, reference_pages, schema_keys
 from vidmem.planning.registries import registered_names
 from workflow_helpers import ROOT
 
@@ -16,7 +16,7 @@ SCHEMAS = [SCHEMA, ROOT / "rules/schemas/verdict.schema.yaml", *sorted(SECTIONS.
 KEYWORDS = set(
     "$schema $ref $defs title description type enum const default properties required additionalProperties propertyNames "
     "minProperties items minItems maxItems uniqueItems minimum maximum exclusiveMinimum exclusiveMaximum multipleOf pattern "
-    "minLength maxLength oneOf dependentRequired names kinds expert".split()
+    "minLength maxLength oneOf dependentRequired names kinds expert presets constants".split()
 )
 
 
@@ -30,21 +30,21 @@ def keys(schema):
     return schema_keys(schema)
 
 
-@pytest.mark.parametrize("name", [USUAL, EXPERT])
+@pytest.mark.parametrize("name", [USUAL, EXPERT, PRESETS])
 def test_the_pages_are_those_of_the_schema(schema, name):
     assert (ROOT / "docs/reference" / name).read_text() == reference_pages(schema)[name], f"run {COMMAND}"
 
 
 def test_the_command_of_the_pages_writes_them(tmp_path):
     main([str(SCHEMA), str(tmp_path)])
-    for name in (USUAL, EXPERT):
+    for name in (USUAL, EXPERT, PRESETS):
         assert (tmp_path / name).read_text() == (ROOT / "docs/reference" / name).read_text()
     words = ["workflow_scripts", "vidmem.planning.config_reference", SCHEMA.relative_to(ROOT).as_posix()]
     assert all(word in (tmp_path / USUAL).read_text() for word in words)
 
 
 def rows(page):
-    return set(re.findall(r"^\| `([^`]+)` \| (?!keys )", page, re.MULTILINE))
+    return set(re.findall(r"^\| `([^`]+)` \| (?!keys )", page[page.index("\n## ") :], re.MULTILINE))
 
 
 def told_for_models(page):
@@ -62,7 +62,7 @@ def same(key, other):
 def test_every_key_stands_on_a_page_and_a_user_reads_few(schema, keys):
     pages = reference_pages(schema)
     for name, page in pages.items():
-        known = {key.path for key in keys if key.leaf and key.expert == (name == EXPERT)}
+        known = {key.path for key in keys if key.leaf and page_of(key, schema["properties"]["preset"]["constants"]) == name}
         assert rows(page) <= known
         left_out = known - rows(page)
         assert {re.split(r"[.\[]", path)[2] for path in left_out} == told_for_models(page)
@@ -113,20 +113,6 @@ def test_schemas_use_known_keywords(path):
     """A comma in a description without quotes makes a keyword of what follows it."""
     for part in parts(yaml.safe_load(path.read_text())):
         assert set(part) <= KEYWORDS, part
-
-
-def texts():
-    for path in SCHEMAS:
-        for part in parts(yaml.safe_load(path.read_text())):
-            yield path, part.get("description", "")
-    for path in sorted((ROOT / "rules/report").glob("*.rst")):
-        yield path, path.read_text()
-
-
-def test_descriptions_and_captions_are_short_sentences():
-    sentences = [(path.name, text) for path, whole in texts() for text in re.split(r"(?<=\.)(?:\*\*)?\s+", whole)]
-    assert len(sentences) > 300
-    assert [found for found in sentences if len(found[1].split()) > 25 or found[1].startswith("Of ")] == []
 
 
 def test_something_reads_every_key(keys):

@@ -26,20 +26,6 @@ OFFICIAL = {
 """The same for keys of models, by their pipeline."""
 
 
-def present_defaults() -> dict[str, Any]:
-    """Today's defaults that have changed since the first release, for a new configuration that states them."""
-    import yaml
-
-    stated: dict[str, Any] = {}
-    for key, (now, _) in DEFAULTS.items():
-        *sections, last = key.split(".")
-        section = stated
-        for name in sections:
-            section = section.setdefault(name, {})
-        section[last] = yaml.safe_load(now)
-    return stated
-
-
 def translate(config: MutableMapping[str, Any]) -> list[str]:
     """Say a configuration in today's words.
 
@@ -99,8 +85,11 @@ def _sizes(config: Mapping[str, Any]) -> Iterator[str]:
 
 
 def _defaults(config: Mapping[str, Any]) -> Iterator[str]:
-    """Name the keys that the configuration leaves to a default that has changed, unless its results were made with it."""
-    if Path("results", str(config.get("run")), "background").is_dir():
+    """Name the keys that the configuration leaves to a default that has changed, unless its results were made with it.
+
+    No release with the former defaults had presets.
+    """
+    if "preset" in config or Path("results", str(config.get("run")), "background").is_dir():
         return
     changed = dict(DEFAULTS)
     for name, model in _section(config, "models").items():

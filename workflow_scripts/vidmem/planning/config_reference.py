@@ -11,6 +11,7 @@ import argparse
 import json
 import re
 from collections.abc import Collection, Iterator
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -18,21 +19,41 @@ from ..base.store import save_text
 from ..config import Config, load_schema, resolve
 from .registries import registered_names
 
-USUAL, EXPERT = "configuration.md", "configuration-expert.md"
-"""Names of the two pages."""
+USUAL, EXPERT, PRESETS = "configuration.md", "configuration-expert.md", "presets.md"
+"""Names of the pages."""
 
 COMMAND = " ".join((__doc__ or "").split("\n")[4].split())
 
 HEADS = {
     USUAL: """# Configuration: the usual keys
 
-Most audits need only the keys of this page. [configuration-expert.md](configuration-expert.md) lists the other keys.
+Most audits need only the keys of this page. [configuration-expert.md](configuration-expert.md) lists the rare keys.
+[Presets](presets.md) carry the constants of the methods.
 Every key that is not required has a default.
 `configs/your-model.yaml` is a configuration to start from.
 """,
     EXPERT: """# Configuration: keys for experts
 
 The defaults of these keys suit most audits. [configuration.md](configuration.md) lists the usual keys.
+[Presets](presets.md) carry the constants of the methods.
+""",
+    PRESETS: """# Presets
+
+A preset says in one line how an audit measures:
+
+```yaml
+preset: paper-video
+```
+
+`standard` has all defaults. The others measure your model as our [audits of the papers](../how-to/papers.md) do.
+They need the official SSCD weights, and `paper-video` needs RAFT. `vidmem preflight` says how to get them.
+
+A key that you state wins over the preset. If that changes a value of a paper's preset, the run says so.
+An empty cell has the value of `standard`.
+
+{values}
+The tables below have the constants of the methods. State one only to study the method itself.
+Each [inversion](methods/inversion.md) has a `preset` of its own, which sets the keys of its `plan`.
 """,
 }
 NOTATION = f"""
@@ -89,24 +110,45 @@ def _keys_below(node: Config, root: Config, path: str, kind: str, expert: bool) 
 
 
 def reference_pages(schema: Config) -> dict[str, str]:
-    """Text of both pages by their names: one lists the usual keys, the other the keys for experts.
+    """Text of the pages by their names: the usual keys, the keys for experts, and the presets with their constants.
 
     Args:
         schema: the schema as load_schema returns it, with the names of the registries.
     """
     keys = schema_keys(schema)
     known = {_row(key) for key in keys if key.path.startswith("models.")}
-    return {name: HEADS[name] + NOTATION + _sections(_chosen(keys, name == EXPERT), known) for name in HEADS}
+    heads = {name: HEADS[name] + NOTATION for name in (USUAL, EXPERT)}
+    if preset := schema["properties"].get("preset", {}):
+        heads[PRESETS] = HEADS[PRESETS].format(values=_preset_table(preset["presets"], keys))
+    return {name: head + _sections(_chosen(keys, name, preset.get("constants", ())), known) for name, head in heads.items()}
 
 
-def _chosen(keys: list[Key], expert: bool) -> list[Key]:
+def page_of(key: Key, constants: Collection[str]) -> str:
+    """Name of the page that explains a key with a value; `constants` are patterns of the keys that presets carry."""
+    if any(fnmatchcase(key.path, pattern) for pattern in constants):
+        return PRESETS
+    return EXPERT if key.expert else USUAL
+
+
+def _preset_table(presets: Config, keys: list[Key]) -> str:
+    """A row for each key that a preset sets. The first preset has the defaults."""
+    rows = [["key", *map(_code, presets)], ["---"] * (1 + len(presets))]
+    for key in keys:
+        section, _, name = key.path.partition(".")
+        cells = [_code(values[section][name]) if name in values.get(section, {}) else "" for values in presets.values()]
+        if any(cells):
+            rows.append([_code(key.path), _code(key.schema["default"]), *cells[1:]])
+    return "".join(f"| {' | '.join(row)} |\n" for row in rows)
+
+
+def _chosen(keys: list[Key], page: str, constants: Collection[str]) -> list[Key]:
     """Keys of one page. A key with keys inside it is on every page that has one of these."""
-    leaves = [key.path for key in keys if key.leaf and key.expert == expert]
+    leaves = [key.path for key in keys if key.leaf and page_of(key, constants) == page]
 
     def holds_one(key: Key) -> bool:
         return any(path.startswith((f"{key.path}.", f"{key.path}[")) for path in leaves)
 
-    return [key for key in keys if (key.expert == expert if key.leaf else holds_one(key))]
+    return [key for key in keys if (page_of(key, constants) == page if key.leaf else holds_one(key))]
 
 
 def _sections(keys: list[Key], known: Collection[str]) -> str:
@@ -186,7 +228,7 @@ def _bounds(schema: Config) -> str:
 
 
 def main(arguments: list[str] | None = None) -> None:
-    """Write both pages. The command line names the schema and the folder of the pages."""
+    """Write the pages. The command line names the schema and the folder of the pages."""
     parser = argparse.ArgumentParser(description=main.__doc__)
     parser.add_argument("schema", type=Path)
     parser.add_argument("folder", type=Path)

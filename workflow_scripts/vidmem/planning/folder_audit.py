@@ -13,7 +13,6 @@ import yaml
 from ..base.identity import slug
 from ..corpus.item import IMAGE_SUFFIXES
 from ..errors import VidmemError
-from ..past.settings import present_defaults
 
 FEW_FILES = 200
 """Training clips up to which one job of each kind reads and describes them all: more would cost more than they save."""
@@ -63,7 +62,7 @@ def labels_of(folders: Sequence[Path]) -> list[str]:
 
 def _settings(results: Path, labels: Sequence[str], given: argparse.Namespace) -> dict[str, Any]:
     """The configuration, with paths relative to its file."""
-    files, stated = [path for path in given.training.rglob("*") if path.suffix], present_defaults()
+    files = [path for path in given.training.rglob("*") if path.suffix]
     still = all(path.suffix.lower() in IMAGE_SUFFIXES for path in files)
     folders = {"training": (given.training, "member"), "held-out": (given.held_out, "heldout")}
     sources = [
@@ -77,12 +76,12 @@ def _settings(results: Path, labels: Sequence[str], given: argparse.Namespace) -
     }  # fmt: skip
     return {
         "run": results.name,
+        "preset": "standard",
         "shards": 1 if len(files) <= FEW_FILES else 2,
         "corpora": {"training": {"frames": 1 if still else 16, "size": [256, 256], "sources": sources}},
         "models": models,
-        **stated,
         "content": {"threshold": "calibrated"},
-        "motion": {"threshold": "calibrated"} | stated["motion"],
+        "motion": {"threshold": "calibrated"},
         "calibration": {"otherwise": 0.5},
     }
 
