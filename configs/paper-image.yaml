@@ -4,7 +4,6 @@
 # What it costs:                     snakemake --cores 1 --configfile configs/paper-image.yaml -- estimate
 # Which file is which table or figure, and what differs from the paper: docs/how-to/papers.md.
 run: paper-image
-preset: paper-image
 seed: 0
 device: cuda
 shards: 16
@@ -132,9 +131,11 @@ inversions:
     slots: 1
 
 # The preset for what the models generate. The inversions have that of the official code: its largest network at 32, 256 and 320 pixels.
-descriptors: {batch: 64}
+descriptors: {preset: sscd-mixup-320, batch: 64}
+content: {metric: gsscd, threshold: 0.5, samples: any}
 detection: {negatives: {file: ../data/laion/unmemorized_laion_prompts.csv, count: 500}}
 controls: {clips: 0, twins: 0, camera: 100}
+interval: {level: 0.95, method: wilson, draws: 1000}
 
 obtain:
   ../data/cifar10/cifar-10-batches-bin: >-

@@ -3,7 +3,6 @@
 # What it costs:                     snakemake --cores 1 --configfile configs/paper-video.yaml -- estimate
 # Which file is which table or figure, and what differs from the paper: docs/how-to/papers.md.
 run: paper-video
-preset: paper-video
 seed: 0
 device: cuda
 shards: 1000
@@ -123,7 +122,10 @@ models:
     batch: 32
 
 # The network and the flow of the paper. Of the TorchScript file no digest is published: state that of a copy you trust.
-descriptors: {batch: 256}
+descriptors: {preset: sscd-mixup-288, batch: 256}
+flow: {estimator: raft-large, side: 256, grid: 64}
+content: {metric: gsscd, threshold: 0.5, samples: any}
+motion: {metric: ofs_k, k: 3, threshold: 0.5, samples: any}
 detection: {negatives: {file: ../data/laion/unmemorized_laion_prompts.csv, count: 500}}
 # 171 million frames: docs/how-to/large-corpus.md. The certificate says what recall the index has; below 0.95 the run stops.
 search: {method: index, index: "IVF16384,PQ128x4", parameters: nprobe=4096, train: 1000000, gpu: true}
@@ -131,6 +133,7 @@ controls: {clips: 500, twins: 500, camera: 500}
 curation:
   lists:
     - {name: laion-500, path: ../data/laion/memorized_laion_prompts.csv, label: memorised}
+interval: {level: 0.95, method: wilson, draws: 1000}
 
 obtain:
   ../data/webvid/data/train/partitions: &webvid >-

@@ -105,18 +105,17 @@ def opened(browser):
 
     def open_page(path, **options):
         page = browser.new_page(**options)
-        page.set_default_timeout(5000)
         page.on("console", lambda message: said.append(message.text))
         page.on("pageerror", lambda error: said.append(str(error)))
         page.on("request", lambda asked: said.append(asked.url) if not asked.url.startswith(("file:", "data:")) else None)
-        page.goto(path.as_uri())
         pages.append(page)
+        page.goto(path.as_uri())
         return page
 
     yield open_page
-    assert said == []
-    for page in pages:
+    for page in pages:  # also after a failure: its videos would slow all later tests
         page.close()
+    assert said == []
 
 
 @pytest.fixture

@@ -1,6 +1,5 @@
 # configs/paper-image.yaml on data sets and random checkpoints of tests/small_data.py: the same keys, smaller numbers.
 run: paper-image
-preset: paper-image
 seed: 0
 device: auto
 shards: 1

@@ -1,6 +1,5 @@
 # configs/paper-video.yaml on data sets and random checkpoints of tests/small_data.py: the same keys, smaller numbers.
 run: paper-video
-preset: paper-video
 seed: 0
 device: auto
 shards: 1
