@@ -4,4 +4,4 @@ scope: text
 level: error
 nonword: true
 tokens:
-  - '(?<=^|[.!?] )(?:Of|The same of|Those that)\b'
+  - '(?<=^|[.!?]\s+|description: (?:>-\s+)?)(?:Of|The same of|Those that)\b'
