@@ -56,6 +56,13 @@ def shown():
     return display, times, clock, stream
 
 
+def test_a_target_that_is_not_counted_is_not_done(shown):
+    display = shown[0]
+    display.emit(job(1, "tables"))
+    display.emit(record(LogEvent.JOB_FINISHED, job_id=1))
+    assert display.head() == "0 of 6 jobs"
+
+
 def test_time_left_begins_with_the_estimate_and_follows_the_pace():
     times = RunTimes({"describe": 4}, 2, 0.0, {"describe": 30.0})
     assert times.left(0.0) == pytest.approx(4 * 30 / 2)  # two lanes, nothing done

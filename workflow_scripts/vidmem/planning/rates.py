@@ -17,6 +17,7 @@ import pyarrow.parquet as parquet
 import yaml
 
 from ..audit import MODEL_RULES as MODEL_RULES
+from ..base.code_digest import workflow_folder
 from ..config import Config
 from ..errors import VidmemError
 from .workload import Span, frames_made, passes, probe_calls
@@ -272,7 +273,7 @@ def evaluation_rate(rates: Sequence[Rate], rule: str, model: Config) -> Rate | N
     """
     path, shape = model["path"], shape_of(model)
     # Models that ship are named from the project's folder, wherever the audit was started.
-    places = (f"{path}/", f"{os.path.relpath(path, FILE.parents[3])}/")
+    places = (f"{path}/", f"{os.path.relpath(path, workflow_folder())}/")
     known = [rate for rate in rates if rate.unit == "evaluation" and any(place.startswith(f"{rate.of}/") for place in places)]
     if not known:
         return None

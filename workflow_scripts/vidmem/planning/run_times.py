@@ -55,7 +55,7 @@ class RunTimes:
     def finish(self, number: int) -> Job | None:
         """Count a job as done. Return it, or None if its start was not seen."""
         job = self.running.pop(number, None)
-        if job:
+        if job and job.rule in self.to_do:  # a target that only names files is not counted
             self.done[job.rule] += 1
         return job
 
