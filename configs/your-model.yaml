@@ -27,6 +27,7 @@ models:
 # at least 100 of them. Each costs the first two of a generation's steps.
 detection: {negatives: {file: default/negative_prompts.yaml, count: 240}}
 # A threshold that at most 1 % of real clips reach by chance. It takes 100 clips; with fewer, 0.5 counts and the answer says so.
+# Delete these three lines to take the thresholds of a paper's preset.
 content: {threshold: calibrated}
 motion: {threshold: calibrated}
 calibration: {otherwise: 0.5}

@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 from snakemake.common import NOTHING_TO_BE_DONE_MSG
+from vidmem.base.identity import hash_text
 from vidmem.exhibits.undrawn import is_drawn
 from vidmem.past.verdicts import current_verdict
 
@@ -147,6 +148,19 @@ def asks_for_all(asked):
     return asked.targets <= {"all"} and not asked.until and not asked.omit_from
 
 
+def repeated_answer():
+    """The answer of the finished audit, if it is of this configuration. A run without jobs has checked no result."""
+    path = Path(audit.root, "verdict.json")
+    try:
+        made_with = json.loads(path.read_text(encoding="utf-8"))["provenance"]["config_sha256"]
+    except (OSError, ValueError, KeyError, TypeError):
+        made_with = None
+    if made_with == hash_text(json.dumps(AUDITED, sort_keys=True)):
+        return closing_message({"all"})
+    why = "is of another configuration" if made_with else "cannot be read"
+    return f"{path} {why}. Hint: add --forcerun write_verdict"
+
+
 def add_answers(record):
     """Answer before the inversions end, and again where Snakemake says only that nothing is to be done.
 
@@ -155,8 +169,8 @@ def add_answers(record):
     with contextlib.suppress(OSError, ValueError):  # such as a verdict that another machine does not see whole yet
         if record.getMessage().endswith("(Rule: write_verdict)") and (answer := early_answer()):
             logger.info(answer)
-        if record.msg == NOTHING_TO_BE_DONE_MSG and not workflow.dryrun and asks_for_all(workflow.dag_settings):
-            record.msg += f"\n{closing_message({'all'})}"
+    if record.msg == NOTHING_TO_BE_DONE_MSG and not workflow.dryrun and asks_for_all(workflow.dag_settings):
+        record.msg += f"\n{repeated_answer()}"
     return True
 
 

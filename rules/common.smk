@@ -72,9 +72,11 @@ try:
     # The dictionary is changed in place, because Snakemake passes this object to the scripts.
     schema = load_schema(HOME / "rules/schemas/config.schema.yaml", names)
     completed = complete_config(config, schema, families, official_call)
-    if workflow.is_main_process and (late := loose_notices(completed) + preset_notices(completed, schema)):
+    if workflow.is_main_process and (late := loose_notices(completed)):
         print(*(f"{notice}\n" for notice in late if notice not in said), sep="", end="", file=sys.stderr)
         notices += late
+    if workflow.is_main_process and (departures := preset_notices(completed, schema)):
+        print(*departures, file=sys.stderr)  # at every start: the name of the preset promises other values
     find_conversions(completed, [origin.content for origin in given], conversion_of)
     config.clear()
     config.update(completed)
@@ -82,6 +84,8 @@ except VidmemError as error:
     raise WorkflowError(f"The configuration does not hold.\n{error}") from None
 
 audit = Audit(config)
+# Hints, and what find and gate are asked for, are not part of what was audited.
+AUDITED = {key: value for key, value in config.items() if key not in ("estimate", "obtain", "clip", "against")}
 CLIP_RANKS = range(1, PLAYED + 1)
 # Where no job can get a GPU, `--sdm conda` installs torch without CUDA. The nodes of a cluster may have GPUs.
 ON_THIS_MACHINE = workflow.local_exec and not workflow.remote_exec

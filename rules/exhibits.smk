@@ -97,8 +97,7 @@ rule write_verdict:
     conda:
         "../envs/media.yaml"
     params:
-        # Hints, and what find and gate are asked for, are not part of what was audited.
-        settings={key: value for key, value in config.items() if key not in ("estimate", "obtain", "clip", "against")},
+        settings=AUDITED,
         listed=digest_files(*audit.label_files),
         code=digest_of("write_verdict"),
     script:

@@ -33,17 +33,20 @@ def test_a_preset_is_its_keys_written_out(schema):
 
 
 @pytest.mark.parametrize("name", ["paper-video", "paper-image"])
-def test_the_audit_of_a_paper_measures_as_it_was_released(root, schema, name):
-    released = json.loads((root / f"tests/museum/configs/653d54d/{name}.json").read_text())
-    today = complete_config(config_in(root, f"configs/{name}.yaml"), schema)
-    for section in released.keys() & {"descriptors", "flow", "content", "motion", "interval"}:
-        assert today[section] | released[section] == today[section]
+def test_a_preset_measures_as_the_audit_of_its_paper(root, schema, name):
+    """That file states the keys itself, so that they replace those of a file before it on the command line."""
+    paper = complete_config(config_in(root, f"configs/{name}.yaml"), schema)
+    named = complete_config(PLAIN | {"preset": name, "descriptors": {"batch": paper["descriptors"]["batch"]}}, schema)
+    for section in ("descriptors", "flow", "content", "motion", "interval"):
+        assert named[section] == paper[section]
 
 
 def test_a_stated_key_wins_and_is_told(schema):
-    config = complete_config(PLAIN | {"preset": "paper-video", "motion": {"k": 5}}, schema)
+    config = complete_config(PLAIN | {"preset": "paper-video", "motion": {"k": 5, "cosine": "pixel"}}, schema)
     assert (config["motion"]["k"], config["motion"]["metric"]) == (5, "ofs_k")
-    assert preset_notices(config, schema)[0].endswith("preset paper-video: motion.k is 5 (not 3)")
+    assert preset_notices(config, schema)[0].endswith(
+        "preset paper-video: motion.k is 5 (not 3); motion.cosine is pixel (not field)"
+    )
 
 
 @pytest.mark.parametrize("wrong", ["paper", None, ["standard"], {}])

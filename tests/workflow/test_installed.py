@@ -85,6 +85,7 @@ def test_another_workflow_uses_the_audit_as_a_module(smoke, tmp_path):
 
 
 def test_a_new_configuration_is_written_once_and_can_be_planned(installed, tmp_path):
+    assert call(installed, tmp_path, "init", "--config", "seed=1").returncode == 2
     assert call(installed, tmp_path, "init").returncode == 0
     assert "vidmem preflight audit.yaml" in (tmp_path / "audit.yaml").read_text()
     again = call(installed, tmp_path, "init")

@@ -9,7 +9,6 @@ import pytest
 import yaml
 
 from vidmem.base.store import hash_file
-from vidmem.config import with_preset
 from vidmem.models.families.records import FAMILIES
 from vidmem.planning.estimate import parse_job_stats
 from workflow_helpers import ROOT, config_in
@@ -69,8 +68,8 @@ def test_every_configuration_has_a_small_version():
 
 
 @pytest.mark.parametrize("name", SMALL)
-def test_a_small_version_has_the_structure_of_its_configuration(name, schema):
-    full, small = (with_preset(read(f"{folder}/{name}.yaml"), schema) for folder in ("configs", "tests/config"))
+def test_a_small_version_has_the_structure_of_its_configuration(name):
+    full, small = read(f"configs/{name}.yaml"), read(f"tests/config/{name}.yaml")
     assert set(full) - ONLY_FULL == set(small) - ONLY_SMALL
     assert {key: value for key, value in full["corpora"].items() if key not in small["corpora"]} == {}
     for key, corpus in full["corpora"].items():

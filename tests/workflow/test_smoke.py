@@ -1,6 +1,7 @@
 """A whole audit, tiny: every rule, the tables with their columns, the second run, the report."""
 
 import json
+import os
 import re
 import shlex
 import shutil
@@ -150,6 +151,18 @@ def test_a_second_run_has_nothing_to_do_and_answers_again(smoke, run):
     assert "is complete" not in run(smoke[0], "-n", "--cores", "2", *SMOKE).text
     for part in (("tables",), ("--until", "read_corpus")):
         assert "is complete" not in run(smoke[0], "--cores", "2", *part, *SMOKE).text, part
+
+
+def test_a_verdict_that_is_damaged_or_of_other_settings_is_not_repeated(finished, run):
+    path = finished / "results/smoke/verdict.json"
+    text, date = path.read_text(), path.stat().st_mtime_ns
+    other = text.replace(json.loads(text)["provenance"]["config_sha256"], "0" * 64)
+    for content, why in ((other, "is of another configuration"), (text[:100], "cannot be read")):
+        path.write_text(content)
+        os.utime(path, ns=(date, date))
+        said = run(finished, "--cores", "2", *SMOKE).text
+        assert why in said
+        assert "is complete" not in said
 
 
 def test_a_threshold_reruns_seconds_of_work(smoke, run):

@@ -48,6 +48,8 @@ def main() -> int:
         return 0
     try:
         if words[:1] == ["init"]:
+            if words[2:] or words[-1].startswith("-"):
+                raise VidmemError("at most the name of a file", shlex.join(words[1:]), "vidmem init", "set keys in the file")
             return write_example(Path(words[1] if len(words) > 1 else "audit.yaml"))
         call = snakemake_call(words)
         check_cache()

@@ -107,7 +107,7 @@ def complete_config(
     errors = sorted(Draft202012Validator(schema).iter_errors(config), key=lambda error: (-len(error.path), str(error.path)))
     if errors:
         raise _explain(errors[0])
-    config = with_preset(config, schema)
+    config |= {name: values | config.get(name, {}) for name, values in _preset_of(config, schema).items()}
     shared = _fill(config.get("descriptors", {}), schema["properties"]["descriptors"], schema)["preset"]
     for inversion in config.get("inversions", {}).values():
         inversion.setdefault("descriptor", shared)
@@ -115,8 +115,7 @@ def complete_config(
     if completed["sample_shards"] is None:
         # A corpus may be thousands of times larger than what is generated.
         completed["sample_shards"] = min(completed["shards"], MOST_SAMPLE_SHARDS)
-    natural = completed["motion"]["filter"]  # NaturalMotionFilter calls the area 'static'
-    completed["motion"]["filter"] = {"static": natural.pop("static_area")} | natural
+    _name_static(completed)
     if "motion_grid" not in config.get("search", {}):
         grid, most = completed["flow"]["grid"], completed["search"]["motion_grid"]
         completed["search"]["motion_grid"] = max(side for side in range(1, most + 1) if grid % side == 0)
@@ -137,20 +136,24 @@ def _preset_of(config: Config, schema: Config) -> Config:
     return schema["properties"]["preset"]["presets"][config["preset"]] if "preset" in config else {}
 
 
-def with_preset(config: Config, schema: Config) -> Config:
-    """A checked configuration with the values of its preset for the keys that it leaves open."""
-    return config | {name: values | config.get(name, {}) for name, values in _preset_of(config, schema).items()}
-
-
 def preset_notices(config: Config, schema: Config) -> list[str]:
-    """A line that names the keys in which a completed configuration departs from its preset; none if it follows it."""
+    """A line that names where a completed configuration departs from the sections that its preset sets; or no line."""
+    sections = _preset_of(config, schema)
+    plain = _fill(sections, schema, schema)
+    _name_static(plain)
     others = [
         f"{name}.{key} is {config[name][key]} (not {value})"
-        for name, values in _preset_of(config, schema).items()
-        for key, value in values.items()
-        if config[name][key] != value
+        for name in sections
+        for key, value in plain[name].items()
+        if config[name][key] != value and key != "batch"  # which changes no number
     ]
     return [f"Keys of the configuration replace those of preset {config['preset']}: {'; '.join(others)}"] if others else []
+
+
+def _name_static(config: Config) -> None:
+    """NaturalMotionFilter calls the area 'static'."""
+    natural = config["motion"]["filter"]
+    config["motion"]["filter"] = {"static": natural.pop("static_area")} | natural
 
 
 def _follow_families(config: Config, given: Config, official_call: Callable[[Mapping[str, Any]], Config]) -> None:

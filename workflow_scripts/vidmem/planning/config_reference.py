@@ -46,13 +46,14 @@ preset: paper-video
 ```
 
 `standard` has all defaults. The others measure your model as our [audits of the papers](../how-to/papers.md) do.
-They need the official SSCD weights, and `paper-video` needs RAFT. `vidmem preflight` says how to get them.
+They need the official SSCD weights, and `paper-video` needs RAFT. `vidmem preflight audit.yaml` says how to get them.
 
-A key that you state wins over the preset. If that changes a value of a paper's preset, the run says so.
+A key that you state wins over the preset, also over `--config preset=NAME`. Every start names the keys that depart from a
+paper's preset, in the sections that it sets.
 An empty cell has the value of `standard`.
 
 {values}
-The tables below have the constants of the methods. State one only to study the method itself.
+The tables below have the constants of the methods, with the values of `standard`. State one only to study the method itself.
 Each [inversion](methods/inversion.md) has a `preset` of its own, which sets the keys of its `plan`.
 """,
 }
