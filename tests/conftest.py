@@ -6,7 +6,6 @@ import gc
 import os
 import shutil
 import sys
-import time
 from collections.abc import Callable
 from pathlib import Path
 
@@ -34,12 +33,6 @@ keep_freed_memory(os.environ)  # for the processes of pytest-xdist and of forked
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Put the file first that makes the smoke audit. No other process then waits for it."""
     items.sort(key=lambda item: item.path.name != "test_failing_figures.py")
-
-
-def pytest_runtest_setup(item: pytest.Item) -> None:
-    """Begin no slow test after SLOW_TESTS_UNTIL, in seconds since 1970. Without the variable all of them run."""
-    if item.get_closest_marker("slow") and time.time() > float(os.environ.get("SLOW_TESTS_UNTIL", "inf")):
-        pytest.skip(f"out of time: {item.nodeid}")
 
 
 def pytest_collection_finish() -> None:
