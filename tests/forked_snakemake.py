@@ -6,6 +6,7 @@ All forks have one order of the elements of sets. The jobs of tests/slurm have o
 
 from __future__ import annotations
 
+import gc
 import itertools
 import multiprocessing
 import os
@@ -25,7 +26,7 @@ if TYPE_CHECKING:
 
 LIBRARIES = [
     "snakemake.cli", "snakemake.executors.local", "snakemake.report.html_reporter", "snakemake.storage", "jsonschema", "yte",
-    "skimage.metrics", "onnxruntime",
+    "skimage.metrics", "onnxruntime", "smart_open", "pulp", "pillow_heif", "PIL.PdfImagePlugin",
 ]  # fmt: skip
 """What a run loads, besides the libraries of the scripts."""
 LIMIT_S = 3600
@@ -65,6 +66,7 @@ def run_main(folder: str, arguments: list[str], variables: dict[str, str], print
     from snakemake.cli import main
     from snakemake.workflow import Workflow
 
+    gc.freeze()  # as in script_forks.serve
     project = next((Path(after).parent for name, after in itertools.pairwise(arguments) if name == "--snakefile"), folder)
     sys.path.insert(0, f"{project}/workflow_scripts")
     from vidmem.base import script_forks

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import atexit
 import contextlib
+import gc
 import json
 import os
 import runpy
@@ -153,6 +154,7 @@ class ScriptForks:
 def serve(connection: socket.socket) -> None:
     """Fork a process for every script that is asked for, until the other side is gone."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
+    gc.freeze()  # else a collection in a fork visits every object of the libraries, and so copies their pages
     connection.send(READY)
     while True:
         request, pipes = b"", list[int]()
