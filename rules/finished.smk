@@ -166,8 +166,9 @@ def date_copied_results(records):
         command = f"{called_as()} fetch, then the same command again"
         error = VidmemError("the weights that copied results were made with", "none", "results/weights", command)
         raise WorkflowError(f"The results were copied here.\n{error}")
-    files = [path for folder in (audit.root, "results/weights") for path in Path(folder).rglob("*") if path.is_file()]
-    states = [(path, path.stat()) for path in files]
+    from vidmem.base.stale_files import whole_files
+
+    states = [(path, path.stat()) for path in whole_files([Path(audit.root), Path("results/weights")])]
     oldest = min(state.st_mtime_ns for _, state in states if state.st_mtime > LONG_AGO_S)
     for path, state in states:
         if abs(state.st_ctime - state.st_mtime) < COPIED_S:

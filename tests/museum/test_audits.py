@@ -27,7 +27,7 @@ LONG = {
 def opened(release: str, project: Path) -> Path:
     """A checkout of today with the results of a release. The weights were fetched before the audit."""
     unpack(MUSEUM / f"audits/{release}.tar.xz", project)
-    for path in (project / "results/weights").iterdir():
+    for path in (project / "results/weights").glob("sscd_*"):
         os.utime(path, (1e9, 1e9))
     return project
 

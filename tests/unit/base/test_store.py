@@ -186,7 +186,7 @@ def test_files_state_their_recipe(tmp_path):
 
 
 def test_dates_of_the_future_become_the_present_in_their_order(tmp_path):
-    for place, name in enumerate(("a", "b", "c")):
+    for place, name in enumerate(("a", "b", "c", ".d.tmp")):  # another audit may be writing the last
         (tmp_path / name).write_bytes(b"")
         moment = 1e9 + (5e7 - 1e3 * place if place else 0)
         os.utime(tmp_path / name, (moment, moment))

@@ -8,6 +8,7 @@ import skimage.data
 from PIL import Image, ImageDraw, ImageFont
 
 from vidmem.base.information import why_empty
+from vidmem.base.store import writing
 from vidmem.features.content import gsscd, vsscd
 from vidmem.features.descriptors import PRESETS, describe_frames, load_encoder
 from vidmem.features.plain_pictures import plain_descriptors, without_plain
@@ -66,3 +67,40 @@ def test_a_clip_is_empty_if_all_its_frames_are(stream):
     assert why_empty(np.stack([black, black + 3])).startswith("every frame is of one colour")
     for shown in ([black, photo], [noise, photo], PHOTOS, [fitted(photo, (32, 32)) for photo in PHOTOS]):
         assert why_empty(np.stack(shown)) == ""
+
+
+def counting(sizes, scale=1):
+    """Stands for a network, and notes how many pictures it is given."""
+
+    def describe(frames):
+        sizes.append(len(frames))
+        yield (scale * frames[:, ::8, ::8].mean(axis=(1, 3))).astype(np.float16)
+
+    return describe
+
+
+def test_plain_pictures_are_described_once_for_each_network(tmp_path):
+    for scale in (1, 2):
+        sizes, expected = [], plain_descriptors(counting([], scale))
+        for _ in range(2):
+            np.testing.assert_array_equal(plain_descriptors(counting(sizes, scale), tmp_path), expected, strict=True)
+        assert sizes == [2, 84, 2]
+
+
+@pytest.mark.parametrize("damage", [lambda _: b"", lambda old: old[:900], lambda old: old[:900] + b"\xff" + old[901:]])
+def test_damaged_descriptors_of_plain_pictures_are_made_again(tmp_path, damage):
+    expected = plain_descriptors(counting([]), tmp_path)
+    (kept,) = tmp_path.iterdir()
+    whole = kept.read_bytes()
+    kept.write_bytes(damage(whole))
+    np.testing.assert_array_equal(plain_descriptors(counting([]), tmp_path), expected)
+    assert kept.read_bytes() == whole
+
+
+def test_plain_pictures_are_described_where_they_cannot_be_kept(tmp_path):
+    expected = plain_descriptors(counting([]), tmp_path)
+    (kept,) = tmp_path.iterdir()
+    np.testing.assert_array_equal(plain_descriptors(counting([]), kept / "no folder"), expected)
+    kept.unlink()
+    with writing(kept):  # another job
+        np.testing.assert_array_equal(plain_descriptors(counting([]), tmp_path), expected)

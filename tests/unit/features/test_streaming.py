@@ -22,7 +22,7 @@ def fake_encoder(monkeypatch):
         return images.reshape(len(images), 512, -1).mean(axis=2) + 1
 
     monkeypatch.setattr(writers, "load_encoder", lambda *_: encode)
-    monkeypatch.setattr(writers, "plain_descriptors", lambda describe: np.zeros((1, 512), np.float32))
+    monkeypatch.setattr(writers, "plain_descriptors", lambda *_: np.zeros((1, 512), np.float32))
     return sizes
 
 

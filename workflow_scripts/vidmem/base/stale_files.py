@@ -119,6 +119,11 @@ def check_recipes(expected: Mapping[str, tuple[str, Iterable[str]]], command: st
         raise VidmemError("files made with the parameters of this run", got + more, where, hint)
 
 
+def whole_files(folders: Iterable[Path]) -> list[Path]:
+    """Files below the folders, without temporary ones: audits share their weights, and another may rename these at any time."""
+    return [path for folder in folders for path in folder.rglob("*") if path.suffix != ".tmp" and path.is_file()]
+
+
 def redate(folders: Iterable[Path], now: float) -> list[Path]:
     """Give files with a date in the future the present date, and keep the order of their dates.
 
@@ -131,7 +136,7 @@ def redate(folders: Iterable[Path], now: float) -> list[Path]:
     Returns:
         Paths of the files whose date was changed.
     """
-    files = [path for folder in folders for path in folder.rglob("*") if path.is_file() and not path.is_symlink()]
+    files = [path for path in whole_files(folders) if not path.is_symlink()]
     future = sorted((path for path in files if path.stat().st_mtime > now + SKEW_S), key=lambda path: path.stat().st_mtime_ns)
     for place, path in enumerate(future):
         moment = int(now * 1e9) - 1000 * (len(future) - place)

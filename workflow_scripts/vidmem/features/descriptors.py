@@ -6,7 +6,10 @@ table therefore names the preset and the hash of the weights.
 
 from __future__ import annotations
 
+import hashlib
+from collections import OrderedDict
 from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
@@ -87,7 +90,7 @@ def load_encoder(preset: Preset, weights: Path | str, threads: int = 1, device: 
     Args:
         preset: from PRESETS.
         weights: file whose hash the fetch stage has checked.
-        threads: CPU threads of the ONNX backend.
+        threads: CPU threads of the ONNX backend, which describes as many images at once.
         device: 'cpu' or 'cuda'; the ONNX backend runs on the CPU only.
     """
     if preset.backend == "onnx":
@@ -101,14 +104,16 @@ def _load_onnx(weights: Path | str, threads: int) -> Encoder:
     import onnxruntime
 
     options = onnxruntime.SessionOptions()
-    options.intra_op_num_threads, options.inter_op_num_threads = threads, 1
+    options.intra_op_num_threads, options.inter_op_num_threads = 1, 1
     session = onnxruntime.InferenceSession(str(weights), options, providers=["CPUExecutionProvider"])
     name = session.get_inputs()[0].name
 
     def encode(images: np.ndarray) -> np.ndarray:
         # One image a call: the int8 network scales its activations over the whole batch, so in a batch a
         # descriptor would depend on the other images. On a CPU a batch is not faster anyway.
-        return np.concatenate([session.run(None, {name: image[None]})[0] for image in images])
+        # One thread an image: threads that share one wait for each other after every layer.
+        with ThreadPoolExecutor(threads or None) as pool:
+            return np.concatenate(list(pool.map(lambda image: session.run(None, {name: image[None]})[0], images)))
 
     return encode
 
@@ -139,6 +144,27 @@ def _load_torchscript(weights: Path | str, normalisation: str, device: str) -> E
             return network(torch.from_numpy(scaled).permute(0, 3, 1, 2).to(device)).float().cpu().numpy()
 
     return encode
+
+
+def memoised(encode: Encoder, limit: int = 4096) -> Encoder:
+    """An encoder that looks up the images that it saw before, as stills and the controls have many.
+
+    Args:
+        encode: its vector of an image must not depend on the others of the batch.
+        limit: most vectors that are kept between calls, the newest.
+    """
+    known: OrderedDict[bytes, np.ndarray] = OrderedDict()
+
+    def look_up(images: np.ndarray) -> np.ndarray:
+        keys = [hashlib.sha256(image.tobytes()).digest() for image in images]
+        if new := {key: row for row, key in enumerate(keys) if key not in known}:
+            known.update(zip(new, encode(images[list(new.values())])))
+        vectors = np.stack([known[key] for key in keys])
+        while len(known) > limit:
+            known.popitem(last=False)
+        return vectors
+
+    return look_up
 
 
 def prepare_frames(frames: np.ndarray, preset: Preset) -> np.ndarray:

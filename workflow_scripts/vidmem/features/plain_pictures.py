@@ -7,11 +7,17 @@ frame that resembles one of the pictures made here gets the zero vector for its 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from itertools import islice
+from pathlib import Path
 
 import numpy as np
+import PIL
 from PIL import Image, ImageDraw, ImageFont
 
 from ..base.seeding import random_stream
+from ..base.store import hash_file, hash_frames, hash_text, load_array, save_array
+from ..errors import VidmemError
 
 SIDE = 256
 PLAIN = 0.45
@@ -28,13 +34,25 @@ LINES = [(1, 22), (1, 44), (2, 28), (3, 28), (4, 24), (6, 26), (8, 18), (12, 14)
 """Lines of words on a card, and their height in pixels."""
 
 
-def plain_descriptors(describe: Callable[[np.ndarray], Iterator[np.ndarray]]) -> np.ndarray:
+def plain_descriptors(describe: Callable[[np.ndarray], Iterator[np.ndarray]], folder: Path | None = None) -> np.ndarray:
     """Descriptors of the plain pictures, float32 [84, d].
 
     Args:
         describe: computes descriptors of frames uint8 [n, H, W, 3], batch by batch.
+        folder: where they are kept for other jobs. What cannot be read or written there is computed each time.
     """
-    return np.concatenate(list(describe(np.stack([*cards(), *gradients(), *grain()])))).astype(np.float32)
+    if folder is None:
+        return np.concatenate(list(describe(np.stack([*cards(), *gradients(), *grain()])))).astype(np.float32)
+    # A card and some grain, described now, tell networks and presets apart, and also machines that round in another way.
+    probes = np.concatenate(list(describe(np.stack([*islice(cards(), 2, 3), next(grain())]))))
+    made_by = f"{hash_frames(probes)} {hash_file(__file__)} {PIL.__version__} {np.__version__}"
+    path = folder / f"plain-{hash_text(made_by)[:16]}.npy"
+    with suppress(OSError, VidmemError):
+        return np.array(load_array(path))
+    descriptors = plain_descriptors(describe)
+    with suppress(OSError, VidmemError):
+        save_array(path, descriptors)
+    return descriptors
 
 
 def without_plain(descriptors: np.ndarray, plain: np.ndarray) -> np.ndarray:

@@ -22,7 +22,7 @@ from ..base.store import ArrayWriter, hash_file, save_table
 from .background import NUMBERS, pooled_fields
 from .borders import without_borders
 from .clip_features import ClipFeatures, open_features
-from .descriptors import DIMENSION, describe_frames, load_encoder, preset_named, resized
+from .descriptors import DIMENSION, describe_frames, load_encoder, memoised, preset_named, resized
 from .flow import clip_flows, estimator_mark, load_estimator
 from .flow_measures import flow_features
 from .plain_pictures import plain_descriptors, without_plain
@@ -37,7 +37,7 @@ class DescriptorFiles:
 
     Args:
         array, rows: files of the descriptors and of their row table.
-        weights: file of the network, whose hash the fetch stage has checked.
+        weights: file of the network, whose hash the fetch stage has checked. Descriptors of plain pictures are kept beside it.
         preset: name of a preset, see preset_named.
         batch: frames described at once.
         threads, device: see load_encoder.
@@ -48,8 +48,10 @@ class DescriptorFiles:
     def __init__(self, array: Path, rows: Path, weights: Path, preset: str, batch: int, threads: int = 1, device: str = "cpu"):
         self._array, self._rows, self._preset, self._batch = array, rows, preset_named(preset), batch
         encode = load_encoder(self._preset, weights, threads, device)
+        if self._preset.backend == "onnx":  # the sums of the others depend on the size of a batch
+            encode = memoised(encode)
         self._frames = partial(describe_frames, encode=encode, preset=self._preset, batch=batch)
-        self._plain = plain_descriptors(self._frames)
+        self._plain = plain_descriptors(self._frames, Path(weights).parent)
         self._computed_by = f"{preset} {hash_file(weights)[:16]}"
         self._waiting: list[np.ndarray] = []
         self._tables = [pd.DataFrame(columns=list(self.COLUMNS))]

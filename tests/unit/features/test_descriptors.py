@@ -1,0 +1,31 @@
+"""What saves work in describing frames changes no descriptor."""
+
+import numpy as np
+import onnxruntime
+import pytest
+
+from vidmem.features.descriptors import PRESETS, load_encoder, memoised
+
+
+@pytest.mark.parametrize("name", ["sscd-160", "sscd-distilled-160"])
+def test_images_side_by_side_have_the_vectors_of_one_after_another(weights, stream, name):
+    images, file = stream.integers(0, 256, (5, 64, 64, 3), np.uint8), weights / PRESETS[name].weights
+    session = onnxruntime.InferenceSession(str(file))
+    expected = np.concatenate([session.run(None, {session.get_inputs()[0].name: image[None]})[0] for image in images])
+    for threads in (1, 3):
+        np.testing.assert_array_equal(load_encoder(PRESETS[name], file, threads)(images), expected)
+
+
+@pytest.mark.parametrize(("limit", "computed"), [(9, [0, 1, 2, 3]), (2, [0, 1, 2, 3, 0]), (0, [0, 1, 2, 2, 1, 3, 0, 2])])
+def test_an_image_is_encoded_again_only_when_it_is_forgotten(limit, computed):
+    images, seen = np.zeros((4, 8, 8, 3), np.uint8), []
+    images[:, -1, -1, -1] = range(4)
+
+    def encode(batch):
+        seen.extend(batch[:, -1, -1, -1])
+        return batch[:, -1, -1].astype(np.float32)
+
+    look_up = memoised(encode, limit)
+    for rows in ([0, 1, 0, 2], [2, 1], [3, 0, 2, 3]):
+        assert look_up(images[rows])[:, -1].tolist() == rows
+    assert seen == computed
