@@ -1,5 +1,6 @@
 """The estimate counts jobs as Snakemake does, and runs nothing of the audit."""
 
+import compileall
 import json
 import re
 
@@ -11,6 +12,7 @@ from workflow_helpers import SMOKE
 
 def test_an_estimate_before_the_run(project, run):
     folder = project()
+    compileall.compile_dir(folder / "workflow_scripts", quiet=1)  # else it matters what was imported before this test
     before = {path.relative_to(folder) for path in folder.rglob("*") if ".snakemake" not in path.parts}
     printed = run(folder, "--cores", "1", "estimate", *SMOKE).text
     record = json.loads((folder / "results/smoke/estimate.json").read_text())

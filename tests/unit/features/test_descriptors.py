@@ -4,6 +4,7 @@ import numpy as np
 import onnxruntime
 import pytest
 
+from vidmem.features import writers
 from vidmem.features.descriptors import PRESETS, load_encoder, memoised
 
 
@@ -12,7 +13,7 @@ def test_images_side_by_side_have_the_vectors_of_one_after_another(weights, stre
     images, file = stream.integers(0, 256, (5, 64, 64, 3), np.uint8), weights / PRESETS[name].weights
     session = onnxruntime.InferenceSession(str(file))
     expected = np.concatenate([session.run(None, {session.get_inputs()[0].name: image[None]})[0] for image in images])
-    for threads in (1, 3):
+    for threads in (0, 1, 3, 6):
         np.testing.assert_array_equal(load_encoder(PRESETS[name], file, threads)(images), expected)
 
 
@@ -29,3 +30,20 @@ def test_an_image_is_encoded_again_only_when_it_is_forgotten(limit, computed):
     for rows in ([0, 1, 0, 2], [2, 1], [3, 0, 2, 3]):
         assert look_up(images[rows])[:, -1].tolist() == rows
     assert seen == computed
+
+
+@pytest.mark.parametrize(("preset", "pictures"), [("sscd-160", 2 + 1), ("sscd-large-32", 84 + 5)])
+def test_a_second_job_reuses_only_what_no_batch_can_change(tmp_path, monkeypatch, stream, preset, pictures):
+    sizes, still = [], stream.integers(0, 256, (1, 16, 16, 3), np.uint8).repeat(5, axis=0)
+
+    def encode(images):
+        sizes.append(len(images))
+        return images.reshape(len(images), 512, -1).mean(axis=2) + 1
+
+    monkeypatch.setattr(writers, "load_encoder", lambda *_: encode)
+    (tmp_path / "weights").write_bytes(b"weights")
+    for _ in range(2):
+        sizes.clear()
+        with writers.DescriptorFiles(tmp_path / "d.npy", tmp_path / "d.parquet", tmp_path / "weights", preset, 4) as files:
+            files.append("still", still)
+    assert sum(sizes) == pictures

@@ -6,7 +6,7 @@ import pandas as pd
 import pytest
 
 from estimate_cases import RATES
-from vidmem.base.store import save_table
+from vidmem.base.store import save_table, save_text
 from vidmem.errors import VidmemError
 from vidmem.planning.rates import Job, evaluation_rate, find_rate, finished_jobs, fit_rate, load_rates, own_rates, rates_of_jobs
 
@@ -65,6 +65,13 @@ def test_own_runs_are_measured_by_their_files(tiny, tmp_path):
     jobs = list(finished_jobs(tmp_path / "tiny", tiny))
     assert ("describe_frames", "", "job") in {(job.of, job.variant, job.unit) for job in jobs}  # its table is gone
     assert rates_of_jobs([], "nothing", {}) == []
+
+
+def test_controls_tell_no_rate_of_frames(tiny, tmp_path):
+    for name, seconds in (("corpus-own", 8), ("controls-own", 2)):
+        save_table(tmp_path / f"tiny/data/{name}/0.descriptors.parquet", pd.DataFrame({"computed_by": ["sscd-288 1"] * 16}))
+        save_text(tmp_path / f"tiny/benchmarks/describe_frames/{name}.0.tsv", f"s\n{seconds}\n")
+    assert find_rate(own_rates(tmp_path, "tiny", tiny, {"frame": 0}), "describe_frames", "sscd-288").seconds == 0.5
 
 
 def test_the_file_of_rates_is_whole(root):

@@ -11,6 +11,7 @@ from collections import OrderedDict
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -90,7 +91,7 @@ def load_encoder(preset: Preset, weights: Path | str, threads: int = 1, device: 
     Args:
         preset: from PRESETS.
         weights: file whose hash the fetch stage has checked.
-        threads: CPU threads of the ONNX backend, which describes as many images at once.
+        threads: CPU threads of the ONNX backend.
         device: 'cpu' or 'cuda'; the ONNX backend runs on the CPU only.
     """
     if preset.backend == "onnx":
@@ -103,17 +104,21 @@ def load_encoder(preset: Preset, weights: Path | str, threads: int = 1, device: 
 def _load_onnx(weights: Path | str, threads: int) -> Encoder:
     import onnxruntime
 
-    options = onnxruntime.SessionOptions()
-    options.intra_op_num_threads, options.inter_op_num_threads = 1, 1
-    session = onnxruntime.InferenceSession(str(weights), options, providers=["CPUExecutionProvider"])
-    name = session.get_inputs()[0].name
+    @cache
+    def session(own_threads: int) -> onnxruntime.InferenceSession:
+        options = onnxruntime.SessionOptions()
+        options.intra_op_num_threads, options.inter_op_num_threads = own_threads, 1
+        return onnxruntime.InferenceSession(str(weights), options, providers=["CPUExecutionProvider"])
+
+    name = session(1).get_inputs()[0].name
 
     def encode(images: np.ndarray) -> np.ndarray:
         # One image a call: the int8 network scales its activations over the whole batch, so in a batch a
         # descriptor would depend on the other images. On a CPU a batch is not faster anyway.
-        # One thread an image: threads that share one wait for each other after every layer.
-        with ThreadPoolExecutor(threads or None) as pool:
-            return np.concatenate(list(pool.map(lambda image: session.run(None, {name: image[None]})[0], images)))
+        # One thread an image, if there are enough: threads that share one wait for each other after every layer.
+        network, at_once = (session(1), threads) if 0 < threads <= len(images) else (session(threads), 1)
+        with ThreadPoolExecutor(at_once) as pool:
+            return np.concatenate(list(pool.map(lambda image: network.run(None, {name: image[None]})[0], images)))
 
     return encode
 

@@ -12,11 +12,12 @@ from itertools import islice
 from pathlib import Path
 
 import numpy as np
+import pandas as pd
 import PIL
 from PIL import Image, ImageDraw, ImageFont
 
 from ..base.seeding import random_stream
-from ..base.store import hash_file, hash_frames, hash_text, load_array, save_array
+from ..base.store import hash_file, hash_frames, hash_text, load_table, save_table
 from ..errors import VidmemError
 
 SIDE = 256
@@ -46,12 +47,12 @@ def plain_descriptors(describe: Callable[[np.ndarray], Iterator[np.ndarray]], fo
     # A card and some grain, described now, tell networks and presets apart, and also machines that round in another way.
     probes = np.concatenate(list(describe(np.stack([*islice(cards(), 2, 3), next(grain())]))))
     made_by = f"{hash_frames(probes)} {hash_file(__file__)} {PIL.__version__} {np.__version__}"
-    path = folder / f"plain-{hash_text(made_by)[:16]}.npy"
+    path = folder / f"plain-{hash_text(made_by)[:16]}.parquet"  # not mapped, as arrays are: another node may replace it
     with suppress(OSError, VidmemError):
-        return np.array(load_array(path))
+        return np.stack(list(load_table(path)["descriptor"]))
     descriptors = plain_descriptors(describe)
     with suppress(OSError, VidmemError):
-        save_array(path, descriptors)
+        save_table(path, pd.DataFrame({"descriptor": list(descriptors)}))
     return descriptors
 
 

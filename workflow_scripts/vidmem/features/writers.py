@@ -32,12 +32,13 @@ from .regions import FRAME, Box, RegionPlan
 class DescriptorFiles:
     """Writer of the descriptors of a shard. Use as a context manager; the files appear when it ends without an error.
 
-    Frames wait in memory until a batch is full. A batch holds frames of several clips, in order. Memory never holds more than
-    one batch and one clip. A frame that shows nothing has zeros; see plain_pictures.
+    Frames wait in memory until a batch is full. A batch holds frames of several clips, in order. Memory never holds more
+    frames than one batch and one clip. A frame that shows nothing has zeros; see plain_pictures.
 
     Args:
         array, rows: files of the descriptors and of their row table.
-        weights: file of the network, whose hash the fetch stage has checked. Descriptors of plain pictures are kept beside it.
+        weights: file of the network, whose hash the fetch stage has checked.
+            Descriptors of plain pictures may be kept beside it.
         preset: name of a preset, see preset_named.
         batch: frames described at once.
         threads, device: see load_encoder.
@@ -48,10 +49,11 @@ class DescriptorFiles:
     def __init__(self, array: Path, rows: Path, weights: Path, preset: str, batch: int, threads: int = 1, device: str = "cpu"):
         self._array, self._rows, self._preset, self._batch = array, rows, preset_named(preset), batch
         encode = load_encoder(self._preset, weights, threads, device)
-        if self._preset.backend == "onnx":  # the sums of the others depend on the size of a batch
-            encode = memoised(encode)
-        self._frames = partial(describe_frames, encode=encode, preset=self._preset, batch=batch)
-        self._plain = plain_descriptors(self._frames, Path(weights).parent)
+        reusable = self._preset.backend == "onnx"  # the sums of the others depend on the size of a batch
+        self._frames = partial(
+            describe_frames, encode=memoised(encode) if reusable else encode, preset=self._preset, batch=batch
+        )
+        self._plain = plain_descriptors(self._frames, Path(weights).parent if reusable else None)
         self._computed_by = f"{preset} {hash_file(weights)[:16]}"
         self._waiting: list[np.ndarray] = []
         self._tables = [pd.DataFrame(columns=list(self.COLUMNS))]
@@ -215,7 +217,7 @@ def features_of(
     clips: Iterable[tuple[dict, np.ndarray]], descriptors: Mapping, flow: dict, weights: str, flow_weights: Sequence[str],
     threads: int,
 ) -> tuple[pd.DataFrame, dict[str, ClipFeatures]]:  # fmt: skip
-    """Clip table and features of a few clips that belong to no set of the audit; nothing is kept on disk.
+    """Clip table and features of a few clips that belong to no set of the audit; nothing of them is kept on disk.
 
     Args:
         clips: as for write_clips.

@@ -119,7 +119,8 @@ def finished_jobs(run: Path, config: Config) -> Iterator[Job]:
     """
     for path in sorted(run.glob("benchmarks/**/*.tsv")):
         rule, seconds = path.relative_to(run / "benchmarks").parts[0].removesuffix(".tsv"), _seconds(path)
-        if seconds is None:
+        # Many frames of the controls repeat and are looked up, so their rate would be too good for a corpus.
+        if seconds is None or path.match("describe_frames/controls-*"):
             continue
         found = _units(run, rule, path.name.removesuffix(".tsv"), config)
         yield Job(rule, *found, seconds) if found else Job(rule, rule, "", "job", 1, seconds)
