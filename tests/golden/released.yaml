@@ -1,14 +1,15 @@
-# What the releases c2f3d33 and 653d54d could be asked for: their rules, and the files of the smoke audit below results/smoke.
+# What the releases could be asked for: their rules, and the files of the smoke audit below results/smoke.
 rules: >-
-  all calibrate certify_index choose_negatives cluster_corpus compute_flow convert_model curate_prompts describe_frames
-  describe_regions estimate fetch fetch_corpus fetch_model fetch_weights figures fill_index find fit_background fit_detectors
-  gate generate_clips inversion invert_images list_negatives list_prompts list_shards make_controls merge_index mitigate_clips
-  plot_calibration plot_detection plot_galleries plot_inversion plot_motion_panel plot_regions plot_scores preflight
-  probe_guidance probe_model read_corpus read_features read_generated save_clips score_clips search_content search_motion
-  search_regions sharpen_regions tables tabulate_calibration tabulate_corpus tabulate_detection tabulate_inversion
-  tabulate_memorization tabulate_mitigation tabulate_omissions tabulate_prompts tabulate_regions tabulate_validation
-  train_autoencoder train_index train_model train_reference validate_labels validate_metrics write_report write_thresholds
-  write_verdict
+  all calibrate certify_index choose_negatives cluster_corpus collection compute_flow convert_model curate_prompts
+  describe_frames describe_regions estimate explain_figure fetch fetch_corpus fetch_model fetch_weights figures fill_index find
+  fit_background fit_detectors gate generate_clips hidden inversion invert_images list_negatives list_prompts list_shards
+  make_controls measure_flow merge_index mitigate_clips plot_calibration plot_detection plot_galleries plot_inversion
+  plot_motion_panel plot_regions plot_scores preflight probe_guidance probe_model read_corpus read_features read_generated
+  save_clips score_clips search_content search_motion search_regions sharpen_regions show_calibration show_corpus show_detection
+  show_inversion show_labels show_matches show_memorization show_mitigation show_prompts show_regions show_validation tables
+  tabulate_calibration tabulate_corpus tabulate_detection tabulate_inversion tabulate_memorization tabulate_mitigation
+  tabulate_omissions tabulate_prompts tabulate_regions tabulate_validation train_autoencoder train_index train_model
+  train_reference validate_labels validate_metrics write_report write_thresholds write_verdict
 files: >-
   background/tiny.parquet clips/tiny-text-1.mp4 clips/tiny-text-2.mp4 clips/tiny-text-3.mp4 clips/tiny-text-4.mp4
   clips/tiny-text.csv clips/tiny-unconditional-1.mp4 clips/tiny-unconditional-2.mp4 clips/tiny-unconditional-3.mp4
@@ -47,11 +48,11 @@ files: >-
   prompts/curated-tiny.parquet prompts/signals-tiny.parquet prompts/tiny-text.negatives.parquet prompts/tiny-text.parquet
   prompts/tiny-unconditional.parquet report.html scores/calibration-tiny.parquet scores/corpus-tiny.parquet
   scores/generated-tiny-text.parquet scores/generated-tiny-unconditional.parquet scores/mitigated-less.parquet
-  scores/thresholds-tiny.json scores/validation-tiny.parquet tables/calibration.csv tables/clips.csv tables/copies.csv
-  tables/corpus_motion.csv tables/corpus_status.csv tables/filter_ablation.csv tables/label_validation.csv
-  tables/mitigation.csv tables/not_done.csv tables/prompts.csv tables/table1_metric_validation.csv
-  tables/table2_memorization.csv tables/table3_content_detection.csv tables/table4_motion_detection.csv thresholds.json
-  verdict.json
+  scores/thresholds-tiny.json scores/validation-tiny.parquet statement.md tables/calibration.csv tables/clips.csv
+  tables/clips.parquet tables/copies.csv tables/corpus_motion.csv tables/corpus_status.csv tables/filter_ablation.csv
+  tables/label_validation.csv tables/mitigation.csv tables/not_done.csv tables/prompts.csv tables/prompts.parquet
+  tables/table1_metric_validation.csv tables/table2_memorization.csv tables/table3_content_detection.csv
+  tables/table4_motion_detection.csv tables/training_to_fix.csv thresholds.json verdict.json
 # Calls in their documentation, each combination of options once.
 calls:
   - snakemake --cores all
@@ -76,3 +77,5 @@ calls:
   - snakemake --report results/default/report.zip
   - snakemake --unlock --configfile configs/your-model.yaml
   - snakemake -n --forceall --quiet host
+  - snakemake --cores all --config collection=clips -- collection
+  - snakemake --cores all -- hidden

@@ -97,6 +97,8 @@ class Library:
         """'=' and the value of a literal or a constant, or '=...'; '' without a default."""
         while isinstance(node, ast.Name):
             module, node = self.find(module, node.id)
+            if node is None:  # a builtin, or a name of another package
+                return "=..."
         if isinstance(node, ast.Call) and ast.unparse(node.func) == "field":  # of a dataclass
             return "=..." if any("default" in str(one.arg) for one in node.keywords) else ""
         try:

@@ -43,6 +43,7 @@ def read(name):
 def changed(given, now, path=()):
     """Paths of the values that a configuration states and that are others, or gone, in the completed one."""
     if isinstance(given, dict) and isinstance(now, dict):
+        now = now | {"static_area": now["static"]} if "static" in now else now  # a completed one has the name that jobs state
         return [found for key, value in given.items() for found in changed(value, now.get(key, "gone"), (*path, key))]
     if isinstance(given, list) and isinstance(now, list) and len(given) == len(now):
         return [found for place, value in enumerate(given) for found in changed(value, now[place], (*path, place))]
@@ -57,17 +58,17 @@ def test_a_configuration_of_a_release_says_what_it_said(completed, name):
 
 @pytest.mark.parametrize(("release", "page"), PARTS)
 def test_what_the_pages_of_a_release_showed_holds(completed, release, page):
-    part, whole = read(f"{release}/pages.json")[page], read(f"{release}/pages.json")["README.md:" + page_line(release)]
-    corpora = whole["corpora"] | {name: whole["corpora"]["mine"] for name in ("webvid", "ucf101", "ffhq")}
+    part, whole = read(f"{release}/pages.json")[page], read(f"{release}/pages.json")[whole_page(release)]
+    corpora = whole["corpora"] | {name: whole["corpora"]["mine"] for name in ("webvid", "ucf101", "ffhq", "my-clips")}
     given = whole | {"corpora": corpora} | {key: value for key, value in part.items() if key != "corpora"}
     for name, corpus in part.get("corpora", {}).items():
         given["corpora"] = given["corpora"] | {name: corpora["mine"] | corpus}
     assert changed(given, completed(given)[0]) == []
 
 
-def page_line(release):
-    """Line of the README with a whole configuration."""
-    return next(page for page in read(f"{release}/pages.json") if page.startswith("README.md")).partition(":")[2]
+def whole_page(release):
+    """Place of a whole configuration: in the README if it had one, else in the tutorial."""
+    return min(page for page in read(f"{release}/pages.json") if page.startswith(("README.md", "docs/tutorials/your-model.md")))
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""Files of both released states are opened, files of later ones are refused, and the names that scripts read stay."""
+"""Files of all released states are opened, files of later ones are refused, and the names that scripts read stay."""
 
 import io
 import json
@@ -22,13 +22,13 @@ from vidmem.past.formats import KNOWN
 from vidmem.past.stored_names import NUMBER
 from vidmem.scoring.thresholds import Threshold, load_in_force
 
-FIRST, SECOND = "c2f3d33", "653d54d"
+FIRST, SECOND, THIRD = "c2f3d33", "653d54d", "b8fa1d5"
 MATCHES, SCORES = "matches/generated-text/0.motion.parquet", "scores/generated-text.parquet"
 
 
-@pytest.fixture(params=[FIRST, SECOND])
+@pytest.fixture(params=[FIRST, SECOND, THIRD])
 def files(root, request):
-    """Files that a released state wrote: both made the same audit."""
+    """Files that a released state wrote: all made the same audit."""
     return root / "tests/museum/files" / request.param
 
 
@@ -41,6 +41,13 @@ def verdicts(root):
 def compared(now, before, level=0.95):
     rows = pd.DataFrame(compare_verdicts(now, before, {"margin": 0.0, "common": 0.9}, level), columns=COLUMNS)
     return rows.set_index(["model", "kind"])
+
+
+def test_a_released_verdict_passes_the_gate_against_itself(files):
+    verdict = read_verdict(files / "verdict.json", "against")
+    del verdict["models"]["elsewhere"]  # a third of its prompts gave no clip, which the gate of its release refused, too
+    table = compared(verdict, verdict)
+    assert set(table["difference"].dropna()) == {0}
 
 
 def test_a_verdict_of_the_first_layout_is_compared(verdicts):
