@@ -16,6 +16,8 @@ from types import SimpleNamespace
 from typing import Any, NamedTuple
 
 from ..errors import ClipError
+from . import _script_names
+from ._script_names import with_ratio
 
 TUPLES = {"GuardedOutput": {"output": "output", "flagged": "flagged", "magnitudes": "scores"}}
 """Class whose objects were named tuples -> fields of the tuple, with their names today."""
@@ -195,12 +197,6 @@ def thresholds_of(now: Any, content: Mapping, motion: Mapping, calibrated: Mappi
     return found
 
 
-def with_ratio(found: Any) -> Any:
-    """Recorded quantities of prompts, with the columns that detectors now make of them."""
-    ratio = found["motion"] / found["content"].where(found["content"] > 0)
-    return found.assign(prediction_norm=found["conditional"], latent_norm=found["latent"], ratio=ratio)
-
-
 def lavie_pipeline(now: Any) -> type:
     """LaVie's pipeline with the guidance scale that it had."""
     then = signature(
@@ -234,6 +230,7 @@ def official_layouts(now: Any) -> dict[str, Layout]:
 
 
 VALUES: dict[str, Callable[[Any], Any]] = {
+    **_script_names.VALUES,
     "calibration.METRICS": lambda now: ("gsscd", "vsscd", "ofs_k"),
     "config.LISTS": lambda now: tuple(layouts(lambda one: one.hashed)),
     "config.OFFICIAL": lambda now: {name: one.pipeline for name, one in now.official_families().items()},
@@ -276,6 +273,7 @@ VALUES: dict[str, Callable[[Any], Any]] = {
 """Old name -> a function that makes what it stood for; `now` has today's names as attributes."""
 
 CALLS: dict[str, Callable[..., Any]] = {
+    **_script_names.CALLS,
     "approximate.motion_candidates": lambda index, queries, references, motion, search: ...,
     "approximate.motion_sample": lambda references, most, seed, motion, grid: ...,
     "approximate.motion_vectors": lambda features, clip_ids, number, motion, grid: ...,
@@ -438,13 +436,6 @@ for _name in (*VALUES, *CALLS):
 """Former module -> its names that VALUES and CALLS have."""
 
 UNKEPT = {
-    "only the workflow's own scripts had a use for it": (
-        "detection_data.load_model", "detection_data.ProbedModel.detectors", "detection_data.ProbedModel.first_step",
-        "detection_data.ProbedModel.made_for", "exhibit_data.Pair", "exhibit_data.best_pairs", "exhibit_data.load_pairs",
-        "upkeep.check_clock", "exhibits.answers.Floor.words", "exhibits.answers.region_words", "exhibits.answers.scored_words",
-        "exhibits.answers.strongest_matches", "exhibits.answers.summary_of",
-        "exhibits.found_clips.chance_lines", "containers.CAPTION", "corpus.webdataset.CAPTION",
-    ),
     "a later release has another call of the same name in the same module": (
         "corpus.decode.window_start", "inversion.InversionPlan", "inversion.engine.InversionPlan",
         "models.adapter.PipelineAdapter.first_call", "prompt_lists.Layout", "prompts.prompt_lists.Layout",
