@@ -64,7 +64,10 @@ def traits_of(frame: av.VideoFrame) -> list[str]:
     told = ["interlaced: both fields of a frame are kept"] if frame.interlaced_frame else []
     if int(frame.color_trc) in HDR:
         told.append(f"high dynamic range ({HDR[int(frame.color_trc)]}): its values are kept")
-    stereo = _side_data(frame, Type.STEREO3D)
+    try:
+        stereo = _side_data(frame, Type.STEREO3D)
+    except ValueError:  # as in display_matrix
+        stereo = None
     views = VIEWS.get(int.from_bytes(stereo[:4], sys.byteorder)) if stereo else None
     told += [f"two views in each frame, {views}: both are kept"] if views else []
     return [*told, TRANSPARENT] if _is_transparent(frame) else told
@@ -80,6 +83,7 @@ def _side_data(frame: av.VideoFrame, kind: Type) -> bytes | None:
     """What a frame says of itself beside its picture; None if it says nothing of this kind.
 
     Raises:
-        ValueError: there is a kind that PyAV does not know, such as the EXIF of a camera.
+        ValueError: there is a kind that PyAV up to 18.1.0 does not know, such as the EXIF of a camera.
     """
-    return next((bytes(data) for data in frame.side_data if data.type == kind), None)
+    data = frame.side_data.get(kind)  # not by iteration, which gives values up to PyAV 18.1.0 and keys after it
+    return None if data is None else bytes(data)

@@ -175,9 +175,13 @@ class Video:
                 yield from frames
                 return
         self._seekable = False
+        opened = self._container, self.stream
         with open_container(self._file) as container:
             self._container, self.stream = container, main_stream(container)
-            yield from self._decode()
+            try:
+                yield from self._decode()
+            finally:  # the stream is asked for its traits after its last frame, when this container is closed
+                self._container, self.stream = opened
 
     @property
     def _delay(self) -> int:
