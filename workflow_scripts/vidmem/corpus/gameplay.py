@@ -61,9 +61,11 @@ def _play(game: str, seed: int) -> np.ndarray:
     emulator = ALEInterface()
     emulator.setFloat("repeat_action_probability", 0.0)
     emulator.setInt("random_seed", seed)
+    if game not in roms.get_all_rom_ids():
+        raise ClipError("missing", f"no ROM for game {game!r}")
     try:
         emulator.loadROM(roms.get_rom_path(game))
-    except Exception as error:  # bare RuntimeErrors or types of ale-py's own, depending on its version
+    except (RuntimeError, OSError) as error:
         raise ClipError("missing", f"no ROM for game {game!r}: {error}") from error
     actions = emulator.getMinimalActionSet()
     stream = random_stream("gameplay", game, seed)

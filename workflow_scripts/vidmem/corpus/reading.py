@@ -13,8 +13,10 @@ import numpy as np
 
 from ..base.clip_table import clip_row
 from ..base.information import frame_information
+from ..base.logs import LOGGER
 from ..base.store import hash_frames
 from ..errors import USABLE, ClipError, VidmemError
+from ._internal_errors import InternalErrors, as_failure, is_internal
 from .availability import locate_item
 from .decode import Fit, Footage, Window, is_picture, read_image, read_windows
 from .files import File, check_file
@@ -116,7 +118,11 @@ NOTHING = ClipRecord(np.zeros((0, 1, 1, 3), np.uint8), 0.0, 0.0, "ok", "")
 
 
 def _failed(error: Exception, size: tuple[int, int]) -> ClipRecord:
-    known = error if isinstance(error, ClipError) else ClipError("undecodable", f"{type(error).__name__}: {_line(error)}")
+    message = f"{type(error).__name__}: {_line(error)}"
+    if is_internal(error):
+        LOGGER.info("an internal error while a file was read", exc_info=error)
+        error = as_failure(error, message)
+    known = error if isinstance(error, ClipError) else ClipError("undecodable", message)
     return ClipRecord(np.zeros((0, *size, 3), np.uint8), 0.0, 0.0, known.status, known.reason)
 
 
@@ -159,13 +165,18 @@ def read_clips(corpus: dict, name: str, work: Iterable[tuple[dict, Item]]) -> It
 
     Yields:
         The row of the clip table, and the frames uint8 [T, H, W, 3]; T = 0 if the item could not be read.
+
+    Raises:
+        VidmemError: our own code fails on several files; see InternalErrors.
     """
-    first = 0
+    first, errors = 0, InternalErrors()
     for group in together(work):
         records = read_items([item for _, item in group], wanted_of(corpus, group[0][0]))
+        errors.see(str(group[0][1].place), [record.reason for record in records])
         for (_, item), record in zip(group, records):
             yield _row(f"corpus-{name}", item, record, first), record.frames
             first += len(record.frames)
+    errors.end()
 
 
 def wanted_of(corpus: dict, source: dict) -> Wanted:

@@ -10,6 +10,7 @@ import pandas as pd
 
 from ..base.clip_table import clip_row
 from ..base.information import why_empty
+from ..corpus._internal_errors import InternalErrors
 from ..corpus.reading import Wanted, read_items
 from ..errors import VidmemError
 from .supplied_clips import Made, provenance_of
@@ -48,12 +49,15 @@ def read_made(name: str, model: dict, made: Iterable[Targeted]) -> Iterator[tupl
 
     Yields:
         The row of the clip table, and the frames uint8 [T, H, W, 3]; T = 0 if the clip cannot be read.
+
+    Raises:
+        VidmemError: our own code fails on several files; see InternalErrors.
     """
-    first = 0
-    about = (model["frames"], tuple(model["size"]), model["fps"], model["fit"])
-    wanted = Wanted(*about, max_damaged=model["max_damaged"])
+    first, errors, wanted = 0, InternalErrors(), _wanted(model)
     for one, split, copies in made:
         record = read_items([one.item], wanted)[0]
+        if one.file:  # without one, the reason is the user's text
+            errors.see(str(one.item.place), [record.reason])
         empty = why_empty(record.frames) if len(record.frames) else ""
         row = clip_row(
             provenance_of(one),
@@ -71,3 +75,9 @@ def read_made(name: str, model: dict, made: Iterable[Targeted]) -> Iterator[tupl
         )
         first += len(record.frames)
         yield row, record.frames
+    errors.end()
+
+
+def _wanted(model: dict) -> Wanted:
+    """What the clips of a model are to be, as its entry in the configuration says."""
+    return Wanted(model["frames"], tuple(model["size"]), model["fps"], model["fit"], max_damaged=model["max_damaged"])
