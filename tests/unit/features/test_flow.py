@@ -3,6 +3,7 @@
 import os
 import subprocess
 import sys
+from importlib.metadata import version
 
 import cv2
 import numpy as np
@@ -81,15 +82,22 @@ torch.save(raft_network("raft_small").state_dict(), weights)
 flows = clip_flows(np.random.default_rng(0).integers(0, 255, (3, 64, 64, 3), dtype=np.uint8),
                    load_estimator("raft-small", weights), 128, 64)
 assert flows.shape == (2, 2, 64, 64) and np.isfinite(flows.astype(float)).all(), flows.shape
+import torchvision
+assert torchvision.extension._has_ops() == bool(torch.version.cuda)
 print("RAFT ran")
 """
 
 
 @pytest.mark.slow
 def test_raft_contract_with_random_weights(tmp_path, root):
-    """torchvision without its dependencies, in a folder and a process of its own: half-working, it breaks transformers."""
+    """torchvision without its dependencies, in a folder and a process of its own: half-working, it breaks transformers.
+
+    Beside a CUDA build of torch its compiled operators load, beside a CPU build they do not. CI has both builds.
+    """
     folder = tmp_path / "torchvision"
-    install = [sys.executable, "-m", "pip", "install", "-q", "--no-deps", "--target", str(folder), "torchvision==0.28.0"]
+    _, minor, patch = version("torch").partition("+")[0].split(".")
+    fitting = f"torchvision==0.{int(minor) + 15}.{patch}"
+    install = [sys.executable, "-m", "pip", "install", "-q", "--no-deps", "--target", str(folder), fitting]
     subprocess.run(install, check=True, capture_output=True)
     environment = {**os.environ, "PYTHONPATH": str(folder)}
     command = [sys.executable, "-c", RAFT, str(root / "workflow_scripts"), str(tmp_path / "raft.pth")]

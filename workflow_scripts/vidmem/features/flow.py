@@ -6,9 +6,11 @@ right. F[1] is vertical, positive downwards. When a field is resized, its vector
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable
 from itertools import pairwise
 from pathlib import Path
+from types import ModuleType
 from typing import TYPE_CHECKING
 
 import cv2
@@ -90,24 +92,37 @@ def raft_network(name: str) -> torch.nn.Module:
         name: 'raft_small' or 'raft_large'.
 
     Raises:
-        VidmemError: torchvision is not installed.
+        VidmemError: torchvision is not installed, or does not fit torch.
+    """
+    try:
+        optical_flow = _import_optical_flow()
+    except (ImportError, RuntimeError) as error:
+        hint = "pip install torchvision, in the version that fits torch"
+        raise VidmemError("torchvision", error, f"flow.estimator: {name}", hint) from error
+    return getattr(optical_flow, name)(weights=None, progress=False)
+
+
+def _import_optical_flow() -> ModuleType:
+    """torchvision's models of optical flow, which need none of its compiled operators.
+
+    Beside another build of torch the operators do not load, and the import fails until two of them are declared. They are
+    declared only then: where they do load, a second declaration aborts the process.
     """
     import torch
 
-    # Beside a CPU build of torch, torchvision may lack its compiled operators. It can be imported once their schemas are
-    # declared.
-    for schema in ("nms(Tensor dets, Tensor scores, float threshold) -> Tensor", "qnms(Tensor d, Tensor s, float t) -> Tensor"):
-        try:
-            library = torch.library.Library("torchvision", "FRAGMENT")
-            library.define(schema)
-            _LIBRARIES.append(library)  # its operators vanish when the library object is deleted
-        except RuntimeError:
-            pass  # the operators are there already
     try:
         from torchvision.models import optical_flow
-    except ImportError as error:
-        raise VidmemError("torchvision", error, f"flow.estimator: {name}", "pip install '.[raft]'") from error
-    return getattr(optical_flow, name)(weights=None, progress=False)
+    except RuntimeError as error:
+        if "torchvision::nms does not exist" not in str(error):
+            raise
+        for module in [module for module in sys.modules if module.partition(".")[0] == "torchvision"]:
+            del sys.modules[module]
+        library = torch.library.Library("torchvision", "FRAGMENT")
+        _LIBRARIES.append(library)  # its operators vanish when the library object is deleted
+        for operator in ("nms", "qnms"):
+            library.define(f"{operator}(Tensor dets, Tensor scores, float threshold) -> Tensor")
+        from torchvision.models import optical_flow
+    return optical_flow
 
 
 def _load_state(weights: Path) -> dict:
