@@ -217,6 +217,23 @@ def wrong_corpora(due, errors):
     return {f"corpus {name}": error for name, error in found.items() if error and error.expected != FETCHED}
 
 
+def _check_gpus(dag):
+    """Hide the GPUs on which torch cannot compute from the jobs of a local run, and say why. Other jobs ask for themselves."""
+    from vidmem.base._cuda import hide_unusable
+
+    if config["device"] == "cpu" or not workflow.local_exec or workflow.deployment_settings.deployment_method:
+        return
+    due = list(dag.needrun_jobs()) if visible_gpus() else []
+    computes = any(job.resources.get("gpu", 0) for job in due)
+    if not (computes or any(job.rule.name in ("preflight", "estimate") for job in due)):
+        return
+    if fault := hide_unusable(visible_gpus()):
+        if computes and config["device"] == "cuda" and not visible_gpus():
+            error = VidmemError("a GPU, as device: cuda asks", fault, "config key device", "device: auto takes the CPU")
+            raise WorkflowError(f"What the run needs is not there.\n{error}")
+        logger.warning(f"This run takes {'the other GPUs' if visible_gpus() else 'the CPU'}, because {fault}")
+
+
 def missing_gpu(due):
     """An error if device: cuda asks for a GPU that this machine lacks, and the jobs run here."""
     from vidmem.planning.machine_needs import gpu_memory

@@ -18,7 +18,7 @@ properties:
     minimum: 0
     default: 0
   device:
-    description: auto takes CUDA if the job was given a GPU and finds one. cuda stops the job that finds none.
+    description: auto takes CUDA if the job was given a GPU and torch can compute on it. cuda stops the job that finds none.
     enum: [auto, cpu, cuda]
     default: auto
   shards:

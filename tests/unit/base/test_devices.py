@@ -9,6 +9,7 @@ import time
 import pytest
 
 from vidmem.base import devices
+from vidmem.base._cuda import CHECKED
 from vidmem.base.devices import claim_device, visible_gpus
 from vidmem.errors import VidmemError
 from vidmem.planning.machine_needs import gpu_memory
@@ -20,6 +21,12 @@ from vidmem.base.devices import claim_device
 print(claim_device("auto", 1, wait_s=float(sys.argv[2])).gpu, flush=True)
 time.sleep(60)
 """
+
+
+@pytest.fixture(autouse=True)
+def working(monkeypatch):
+    """torch computes on the GPUs of these tests; test_cuda.py has those on which it does not."""
+    monkeypatch.setenv(CHECKED, "0,1,2,MIG-GPU-5c89852c/1/0,MIG-GPU-5c89852c/2/0")
 
 
 @pytest.fixture

@@ -8,6 +8,7 @@ allocation of several GPUs claim them by locks, as on one machine.
 from __future__ import annotations
 
 import fcntl
+import logging
 import math
 import os
 import shutil
@@ -18,6 +19,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..errors import VidmemError
+from ._cuda import hide_unusable
 
 FLOAT32_ALONE = ("DDPMPipeline", "DDIMPipeline", "LDMPipeline")
 """Pipelines that compute in float32 only: they draw float32 noise, or pass images to NumPy, which has no bfloat16."""
@@ -51,11 +53,14 @@ def claim_device(wanted: str, gpus_given: int, wait_s: float = math.inf) -> Devi
         wait_s: longest wait for a free GPU, in seconds.
 
     Raises:
-        VidmemError: 'cuda' is wanted, but no GPU is granted or present; or no GPU becomes free in time.
+        VidmemError: 'cuda' is wanted, but no GPU is granted, present or usable by torch; or no GPU becomes free in time.
     """
+    fault = hide_unusable(visible_gpus()) if wanted != "cpu" and gpus_given else ""
     present = visible_gpus()
+    if fault:
+        logging.getLogger("vidmem").warning("%s. This job takes %s.", fault, "another GPU" if present else "no GPU")
     if wanted == "cuda" and not (gpus_given and present):
-        got = f"{gpus_given} granted, {len(present)} present"
+        got = fault or f"{gpus_given} granted, {len(present)} present"
         raise VidmemError("a GPU", got, "config key device", "run with --resources gpu=N, or device: auto")
     if wanted == "cpu" or not gpus_given or not present:
         os.environ["CUDA_VISIBLE_DEVICES"] = ""

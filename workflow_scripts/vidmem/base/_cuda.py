@@ -1,0 +1,69 @@
+"""Whether torch can compute on the GPUs of this machine. A GPU may be there and still be of no use.
+
+A process of its own asks torch, because CUDA cannot be hidden from a process that has started it.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+import warnings
+from collections.abc import Sequence
+
+CHECKED = "VIDMEM_CHECKED_GPUS"
+"""Variable with the GPUs on which torch has computed. The jobs of a local run inherit it, and do not ask again."""
+BUSY = ("out of memory", "busy or unavailable")
+"""Errors of a GPU that works, and that another job uses now."""
+
+
+def hide_unusable(present: Sequence[str]) -> str:
+    """Take the GPUs on which torch cannot compute out of CUDA_VISIBLE_DEVICES.
+
+    Args:
+        present: names of the GPUs that this process may use.
+
+    Returns:
+        Which GPUs are not used, and why; '' if torch computes on all of them.
+    """
+    if os.environ.get("VIDMEM_PRETEND_GPUS") or set(present) <= set(os.environ.get(CHECKED, "").split(",")):
+        return ""
+    faults = dict(zip(present, _ask_torch(present), strict=True))
+    usable, unusable = ([gpu for gpu in present if bool(faults[gpu]) == bad] for bad in (False, True))
+    os.environ[CHECKED] = ",".join(usable)
+    if not unusable:
+        return ""
+    os.environ["CUDA_VISIBLE_DEVICES"] = ",".join(usable)
+    return f"torch cannot compute on GPU {', '.join(unusable)}: {faults[unusable[0]]}"
+
+
+def _ask_torch(present: Sequence[str]) -> list[str]:
+    """For each GPU why torch cannot compute on it; '' where it can."""
+    environment = os.environ | {"CUDA_VISIBLE_DEVICES": ",".join(present)}
+    command = [sys.executable, "-P", __file__, str(len(present))]  # -P: the modules beside this one hide no package
+    asked = subprocess.run(command, env=environment, capture_output=True, text=True, errors="replace")
+    if asked.returncode:
+        last = asked.stderr.strip().rpartition("\n")[2]
+        return [last or f"the test ended with status {asked.returncode}"] * len(present)
+    return json.loads(asked.stdout.strip().rpartition("\n")[2])
+
+
+def _fault(number: int) -> str:
+    """Why one addition on a GPU fails; '' if it does not."""
+    import torch
+
+    if not (torch.version.cuda or torch.version.hip):
+        return f"torch {torch.__version__} is a build for the CPU; pytorch.org has the command that installs one with CUDA"
+    try:
+        (torch.ones(1, device=f"cuda:{number}") + 1).item()
+    except (RuntimeError, AssertionError) as error:
+        first = str(error).strip().partition("\n")[0].partition(". ")[0]
+        built = f"torch {torch.__version__} is built for CUDA {torch.version.cuda}; pytorch.org has builds for other versions"
+        return "" if any(words in first for words in BUSY) else f"{first} ({built})"
+    return ""
+
+
+if __name__ == "__main__":
+    warnings.simplefilter("ignore")
+    print(json.dumps([_fault(number) for number in range(int(sys.argv[1]))]))
