@@ -121,7 +121,7 @@ models:
     size: [64, 64]
     batch: 32
 
-# The network and the flow of the paper. Of the TorchScript file no digest is published: state that of a copy you trust.
+# The network and the flow of the paper.
 descriptors: {preset: sscd-mixup-288, batch: 256}
 flow: {estimator: raft-large, side: 256, grid: 64}
 content: {metric: gsscd, threshold: 0.5, samples: any}

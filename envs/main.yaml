@@ -13,6 +13,7 @@ dependencies:
       - pandas==3.1.1
       - pillow==13.0.0
       - pillow_heif==1.9.0
+      - platformdirs==4.14.7
       - psutil==7.2.2
       - pyarrow==26.0.1
       - PyYAML==6.0.3

@@ -16,6 +16,7 @@ dependencies:
       - pandas==3.1.1
       - pillow==13.0.0
       - pillow_heif==1.9.0
+      - platformdirs==4.14.7
       - pyarrow==26.0.1
       - PyYAML==6.0.3
       - requests==2.34.2

@@ -25,7 +25,9 @@ def test_weights_are_here_to_fetch_or_lack_a_digest(audit, tmp_path, monkeypatch
     (found,) = audit("Weights", weights={"sscd_int8": {"path": "gone"}})
     assert (found.state, "weights.sscd_int8.path" in found.remedy) == ("missing", True)
     official, flow = audit("Weights", descriptors={"preset": "sscd-mixup-288"}, flow={"estimator": "raft-large"})
-    assert (official.state, "sha256sum sscd_disc_mixup.torchscript.pt" in official.remedy) == ("missing", True)
+    assert (official.state, "sscd_disc_mixup.torchscript.pt" in official.found) == ("fetch", True)
+    (large,) = audit("Weights", descriptors={"preset": "sscd-large-288"})
+    assert (large.state, "sha256sum sscd_disc_large.torchscript.pt" in large.remedy) == ("missing", True)
     assert (flow.name, flow.state) == ("raft_large", "fetch")
 
 

@@ -18,7 +18,7 @@ from ..features.descriptors import DIMENSION, PRESETS
 from ..features.metrics import metric_of, searched_metrics
 from ..generation.detector_records import of_every_step
 from ..models.kept_conversions import kept_record
-from ..models.weights import WEIGHTS
+from ..models.weights import WEIGHTS, _cached
 from .rates import MODEL_RULES, Rate, evaluation_rate, find_rate, known_rate, rates_by_class
 from .workload import (
     Span,
@@ -44,7 +44,7 @@ from .workload import (
 ROW_BYTES = {"guidance": 6.2, "clips": 320, "frames": 6, "pairs": 60, "fixed": 12e6}
 """Bytes measured on the default audit. A compressed row of guidance; what a clip, a frame and a frame pair add to tables; and
 fixed: all figures, clips and logs together."""
-DOWNLOADS = {"sscd_int8": 28251299, "sscd_distilled": 3514854}
+DOWNLOADS = {"sscd_int8": 28251299, "sscd_distilled": 3514854, "sscd_disc_mixup": 98791638}
 """Sizes in bytes of weights; the sizes of other weights are not known."""
 
 DAY_S = 86_400
@@ -357,7 +357,9 @@ def download_rows(config: Config, results: Path) -> list[dict]:
     rows = []
     for name in weight_names(config):
         here = (results / "weights" / name).is_file()
-        given = config["weights"].get(name, {}).get("path")
+        stated = config["weights"].get(name, {})
+        cached = None if here else _cached(name, stated.get("sha256") or WEIGHTS[name].sha256)
+        given = stated.get("path") or (cached and str(cached))
         source = "here" if here else given or (f"PyPI {WEIGHTS[name].package}" if WEIGHTS[name].package else WEIGHTS[name].url)
         size = 0 if here or given else DOWNLOADS.get(name)
         rows.append({"what": name, "from": source, "bytes": size})
