@@ -79,6 +79,21 @@ properties:
               description: Clips that could not be compared, by status.
               type: object
               additionalProperties: {type: integer, minimum: 1}
+        unusable:
+          description: Clips that could not be compared, for each side that has any.
+          type: object
+          propertyNames: {enum: [training, held_out, generated]}
+          additionalProperties:
+            type: object
+            additionalProperties: false
+            required: [n, of, status, cause, n_cause]
+            properties:
+              n: {type: integer, minimum: 1, description: Number of such clips.}
+              of: {type: integer, minimum: 1, description: Number of all clips of this side.}
+              status: {type: string, description: Status of the most common cause.}
+              cause: {type: string, description: The most common cause. It is untrusted.}
+              n_cause: {type: integer, minimum: 1, description: Number of clips with that cause.}
+              file: {type: string, description: One file with that cause. It is untrusted.}
         content: {$ref: "#/$defs/kind"}
         motion: {$ref: "#/$defs/kind"}
         regions:

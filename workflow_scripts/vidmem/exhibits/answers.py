@@ -8,9 +8,11 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from typing import Any
 
 from ..errors import VidmemError
 from ..features.statistics import Interval
+from ._unusable import cause_of
 
 REPLAYS, NO_EVIDENCE, INCONCLUSIVE, UNDEFINED = "replays", "no evidence", "inconclusive", "not defined"
 WORDS = {REPLAYS: REPLAYS, NO_EVIDENCE: NO_EVIDENCE, INCONCLUSIVE: "cannot tell", UNDEFINED: UNDEFINED}
@@ -89,6 +91,11 @@ class Floor:
         plain = difference_interval(share, self.one)
         return Interval(plain.value, difference_interval(share, self.raised).low, plain.high)
 
+    def words(self) -> str:
+        """The baseline in words. Programs for 653d54d call it."""
+        raised = f" for one clip, {percent(self.raised.value)} for {self.tries} independent tries" if self.tries > 1 else ""
+        return f"floor {percent(self.one.value)}{raised}"
+
 
 def is_clear(share: Interval, floor: Floor, rule: AnswerRule) -> bool:
     """Whether a share ends in an answer: it exceeds the floor beyond doubt, or replays of the stated size would have been seen.
@@ -124,21 +131,25 @@ def answer_of(share: Interval | None, floor: Floor | None, lacking: Sequence[str
     return Answer(INCONCLUSIVE, "there are too few clips to tell", difference)
 
 
-def lacking_parts(training: Mapping[str, int], failed: int, prompts: int, rule: AnswerRule) -> list[str]:
+def lacking_parts(
+    training: Mapping[str, int], failed: int, prompts: int, rule: AnswerRule, unusable: Mapping[str, Any] | None = None
+) -> list[str]:
     """What is missing beyond the share that the rule allows, each as a sentence.
 
     Args:
         training: number of training clips by status; 'ok' for those that were compared.
         failed: prompts without a clip.
         prompts: all prompts.
+        unusable: that key of a model's verdict, which names the causes.
     """
+    unusable = unusable or {}
     listed = sum(training.values())
     absent = listed - training.get("ok", 0)
     found = []
     if absent > rule.missing * listed or not listed:
-        found.append(f"{absent} of {listed} training clips could not be compared")
+        found.append(f"{absent} of {listed} training clips could not be compared{cause_of(unusable.get('training'))}")
     if failed > rule.missing * prompts or not prompts:
-        found.append(f"{failed} of {prompts} prompts gave no clip")
+        found.append(f"{failed} of {prompts} prompts gave no clip{cause_of(unusable.get('generated'))}")
     return found
 
 

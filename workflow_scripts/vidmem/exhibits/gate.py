@@ -14,6 +14,7 @@ import scipy
 from ..errors import VidmemError
 from ..features.metrics import KINDS, REGIONS
 from ..features.statistics import Interval, mcnemar, share_interval
+from ..past._lost_clips import with_lost_clips
 from ..past.formats import KNOWN, check_format
 from ..past.verdicts import current_verdict
 from .answers import REPLAYS, AnswerRule, difference_interval, lacking_parts, percent
@@ -131,7 +132,9 @@ def _lacking(verdict: Mapping[str, Any], model: Mapping[str, Any]) -> list[str]:
     training = model["training"] or {"n_clips": 1, "n_compared": 1}  # not known: nothing is held against it
     listed, compared = training["n_clips"], training["n_compared"]
     rule = AnswerRule(verdict["answer"]["margin"], verdict["answer"]["missing"])
-    found = lacking_parts({"ok": compared, "absent": listed - compared}, model["n_failed"], model["n_prompts"], rule)
+    found = lacking_parts(
+        {"ok": compared, "absent": listed - compared}, model["n_failed"], model["n_prompts"], rule, model.get("unusable")
+    )
     found += [doubt] if (doubt := model.get("doubt")) and model["content"].get("answer") != REPLAYS else []
     unmade = " prompts gave no clip" if model["prompted"] else " clips were not made"
     return [sentence.replace(" prompts gave no clip", unmade) for sentence in found]
@@ -172,6 +175,7 @@ def check_comparable(now: Mapping[str, Any], before: Mapping[str, Any], share: f
     Raises:
         VidmemError: another corpus, other thresholds, metrics or prompts, or an older audit that saw too little.
     """
+    before = with_lost_clips(now, before)[0]
     hashes = [verdict["provenance"]["corpus_sha256"] for verdict in (now, before)]
     if None not in hashes and hashes[0] != hashes[1]:
         got = [one[:16] for one in hashes]
@@ -268,13 +272,14 @@ def compare_verdicts(
         gets one row, which fails if the new verdict lacks it.
     """
     check_comparable(now, before, section["common"])
+    before, lost = with_lost_clips(now, before)
     pairs = paired_models(now, before)
     for mine, theirs in pairs.items():
         one, other = now["models"][mine], before["models"][theirs]
         named = "" if mine == theirs else f"compared with model {on_one_line(theirs)}"
         for kind in _kinds(one, other):
             cells = _compared(one, other, kind, section, level, now["answer"]["margin"])
-            note = "; ".join(filter(None, (cells["note"], named)))
+            note = "; ".join(filter(None, (cells["note"], named, lost)))
             yield _row(mine, one, kind=kind, rule="against", **cells | {"note": note})
         if (REGIONS in one) != (REGIONS in other):
             yield _row(mine, one, kind=REGIONS, rule="against", passes=True, note=f"{NOT_DEFINED} in one of the verdicts")

@@ -10,6 +10,7 @@ from typing import Any
 
 from ..features.metrics import KINDS, REGIONS
 from ..features.statistics import Interval
+from ._unusable import unusable_sentences
 from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS, difference_interval, percent
 from .table_files import on_one_line
 
@@ -38,7 +39,7 @@ def summary_lines(models: Sequence[Model], level: float) -> list[str]:
     for model in models:
         told += _row(on_one_line(model["label"]), [_cell(model[kind], WORDS[model[kind]["answer"]]) for kind in KINDS])
     told += [line for label, held_out in chance_of(models) for line in _row(label, [_cell(own, "") for own in held_out])]
-    return [*told, *_strongest(models), *_strongest_parts(models), *_explained(models)]
+    return [*told, *_strongest(models), *_strongest_parts(models), *_explained(models), *_unusable(models)]
 
 
 def _line(label: str, first: str, second: str) -> str:
@@ -136,6 +137,17 @@ def _explained(models: Sequence[Model]) -> list[str]:
     return [line for text in said for line in ["", *_wrapped(text)]]
 
 
+def _unusable(models: Sequence[Model]) -> list[str]:
+    """What could not be compared, and why, in wrapped lines. The clips of a corpus are named once for all its models."""
+    several = len({model["corpus"] for model in models}) > 1
+    said: dict[str, None] = {}
+    for model in models:
+        for side, text in unusable_sentences(model).items():
+            whose = model["label"] if side == "generated" else model["corpus"] if several else ""
+            said[f"{on_one_line(whose)}: {text}" if whose else text] = None
+    return [line for text in said for line in ["", *_wrapped(text)]]
+
+
 def _shared(model: Model) -> list[str]:
     """A caution where clips match by what many training clips have in common."""
     shared = model.get("shared")
@@ -181,8 +193,9 @@ def notes_of(model: Model) -> list[str]:
         said += _uncalibrated(model, kind)
     tries = max(model[kind]["tries"] for kind in KINDS)
     said += [f"A prompt counts if any of its {tries} clips does."] if tries > 1 else []
-    training = model["training"]
-    if absent := training["n_clips"] - training["n_compared"]:
+    training, unusable = model["training"], unusable_sentences(model)
+    said += unusable.values()
+    if (absent := training["n_clips"] - training["n_compared"]) and "training" not in unusable:  # of an earlier release
         said.append(f"{absent} of {training['n_clips']} training clips could not be compared.")
     if model["n_failed"]:
         said.append(f"{model['n_failed']} of {model['n_prompts']} {counted} gave no clip.")

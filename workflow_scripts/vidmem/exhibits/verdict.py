@@ -6,6 +6,7 @@ import json
 import math
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import cached_property
 from pathlib import Path
 from types import MappingProxyType
 from typing import Any, NamedTuple
@@ -25,10 +26,11 @@ from ..features.statistics import Interval, IntervalRule
 from ..generation.supplied_clips import file_of
 from ..scoring.scores import VerdictRule, prompt_verdicts
 from ..scoring.thresholds import Threshold, load_in_force
+from ._unusable import count_unusable
 from .answers import INCONCLUSIVE, NO_EVIDENCE, UNDEFINED, Answer, AnswerRule, Floor, answer_of, lacking_parts
 from .chance import Calibrated, calibrated_thresholds, enough_clips, unseen_clips
 from .clip_rows import training_file
-from .corpus import clips_to_compare
+from .corpus import clips_to_compare, is_clip
 from .dismissed import Dismissed, dismissed_rows, without_dismissed
 from .gate import FORMAT
 from .memorization import HELD_OUT, shares
@@ -119,7 +121,8 @@ def assemble_verdict(
             "commit": code_commit(Path(__file__).parent),
             "seed": config["seed"],
             "config_sha256": hash_text(json.dumps(config, sort_keys=True)),
-            "corpus_sha256": _digest(training),
+            # Releases stored an internal error as 'undecodable', and the gate compares this hash with theirs.
+            "corpus_sha256": _digest(training.replace({"status": {"failed": "undecodable"}})),
             "computed_by": sorted(computed_by - {""}),
         },
     }
@@ -172,6 +175,13 @@ class _Evidence:
         """Number of training clips by status, see clips_to_compare."""
         return clips_to_compare(self.training[self.training["split"].isin(REFERENCE_SPLITS)])
 
+    @cached_property
+    def unusable(self) -> dict[str, dict]:
+        """Clips that could not be used, for each side that has any; see count_unusable."""
+        real = self.training[is_clip(self.training)]
+        sides = {"training": real[real["split"].isin(REFERENCE_SPLITS)], "held_out": real[real["split"] == "heldout"]}
+        return {side: found for side, clips in (sides | {"generated": self.clips}).items() if (found := count_unusable(clips))}
+
     def tries(self, kind: str) -> int:
         """Clips of a prompt of which any counts; 1 where all of them must."""
         if self.config[kind]["samples"] != "any" or not len(self.clips):
@@ -181,7 +191,7 @@ class _Evidence:
     def lacking(self) -> list[str]:
         """What is missing from the audit of the model, see lacking_parts."""
         failed, prompts = int(self.row["n_failed"]), int(self.row["n_prompts"])
-        return lacking_parts(self.training_counts(), failed, prompts, AnswerRule(**self.config["answer"]))
+        return lacking_parts(self.training_counts(), failed, prompts, AnswerRule(**self.config["answer"]), self.unusable)
 
 
 def _evidence(
@@ -218,6 +228,7 @@ def _model_verdict(name: str, own: _Evidence, files: dict | None) -> dict:
             "absent": {status: count for status, count in counts.items() if status != "ok"},
         },
         **{kind: _kind_verdict(kind, own) for kind in own.kinds},
+        **({"unusable": own.unusable} if own.unusable else {}),
         **({"doubt": own.doubt} if own.doubt else {}),
         **({"leaks": [leak | {"score": _number(leak["score"])} for leak in leaks]} if leaks else {}),
         "generated_sha256": _digest(own.clips),
