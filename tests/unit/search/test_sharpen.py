@@ -32,9 +32,14 @@ def test_copies_align_in_frames_of_another_shape(stream, shape):
 
 @pytest.mark.parametrize("control", ["banner", "lettering"])
 def test_a_logo_that_two_frames_share_is_no_match(stream, control):
-    for _ in range(5):
+    for _ in range(40):
         one, other = (restyled(textured(stream), control) for _ in range(2))
         assert aligned_regions(one, other)[0] is None
+
+
+def test_a_copy_aligns_with_the_lettering_of_both(stream):
+    picture = restyled(textured(stream), "lettering")
+    assert aligned_regions(cv2.GaussianBlur(picture, (3, 3), 0), picture)[0] is not None
 
 
 def test_strangers_do_not_align(stream):

@@ -66,6 +66,8 @@ def _check_extent(text: str, path: Path | str) -> None:
 def _at_its_line(error: yaml.MarkedYAMLError, path: Path | str) -> VidmemError:
     """What is wrong with a file, with its line. Tabs and no-break spaces are named, because nobody sees them."""
     mark = error.problem_mark or error.context_mark
+    if mark and "nesting depth" in str(error.problem):  # newer builds of libyaml notice it before _check_extent does
+        return VidmemError(f"at most {DEEPEST} levels", "more levels", f"{path}, line {mark.line + 1}")
     if mark is None:
         return VidmemError("a file in YAML or JSON", " ".join(str(error).split())[:300], str(path))
     lines = Path(path).read_text(encoding="utf-8").splitlines()

@@ -5,7 +5,6 @@ from __future__ import annotations
 import difflib
 import importlib
 import importlib.util
-import shutil
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -255,8 +254,8 @@ def forget_code() -> None:
 
     Python would give them to the next repository, where it has files of the same names.
     """
-    for compiled in Path(place_code().name).rglob("__pycache__"):
-        shutil.rmtree(compiled)
+    for source in Path(place_code().name).rglob("*.py"):
+        Path(importlib.util.cache_from_source(str(source))).unlink(missing_ok=True)  # elsewhere with PYTHONPYCACHEPREFIX
     for name in [name for name in sys.modules if name.startswith("diffusers_modules.")]:
         del sys.modules[name]
 

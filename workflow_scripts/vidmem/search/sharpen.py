@@ -169,7 +169,7 @@ def aligned_regions(query: np.ndarray, reference: np.ndarray) -> tuple[tuple[Box
 
     Returns:
         The region in each frame, and the number of points that agree. The regions are None if fewer than ALIGNED points agree,
-        or if what both frames show is smaller than ALIGNED_SIDE.
+        if what both frames show is smaller than ALIGNED_SIDE, or if it is only white lettering.
     """
     matrix, inliers = alignment(query, reference)
     if matrix is None or inliers < ALIGNED:
@@ -187,7 +187,21 @@ def aligned_regions(query: np.ndarray, reference: np.ndarray) -> tuple[tuple[Box
     (x, y), (far_x, far_y) = moved.min(axis=0) / query.shape[1::-1], moved.max(axis=0) / query.shape[1::-1]
     regions = inside(x, y, far_x - x, far_y - y), inside(left, top, right - left, bottom - top)
     large = min(regions[1].width, regions[1].height) >= ALIGNED_SIDE and regions[0].area > 0.01
-    return (regions, inliers) if large else (None, inliers)
+    if not large or _only_lettering(*(cut_region(picture, regions[1]) for picture in (seen, reference))):
+        return None, inliers
+    return regions, inliers
+
+
+def _only_lettering(one: np.ndarray, other: np.ndarray) -> bool:
+    """Whether two aligned regions, uint8 [h, w, 3], agree only in what is white in both, and show different things around it.
+
+    Letters have so much contrast that their blocks correlate over any background.
+    """
+    first, second = (cv2.cvtColor(np.ascontiguousarray(region), cv2.COLOR_RGB2GRAY) for region in (one, other))
+    white = cv2.dilate((np.minimum(first, second) >= 230).astype(np.uint8), np.ones((5, 5), np.uint8)) > 0
+    if not 0.1 <= white.mean() <= 0.7 or min(first[~white].std(), second[~white].std()) < 8:
+        return False  # no letters, or nothing around them to compare
+    return bool(np.corrcoef(first[~white], second[~white])[0, 1] < 0.4)
 
 
 def alignment(query: np.ndarray, reference: np.ndarray) -> tuple[np.ndarray | None, int]:
