@@ -14,12 +14,15 @@ if not workflow.overwrite_configfiles:
     configfile: "config.yaml" if os.path.exists("config.yaml") else os.path.join(workflow.basedir, "config.yaml")
 
 
+include: "rules/_internals.smk"
 include: "rules/common.smk"
 include: "rules/answer.smk"
 include: "rules/needs.smk"
 include: "rules/display.smk"
 include: "rules/forks.smk"
 include: "rules/finished.smk"
+include: "rules/_reread.smk"
+include: "rules/_unchanged.smk"
 include: "rules/lock.smk"
 include: "rules/plan.smk"
 include: "rules/fetch.smk"
@@ -91,6 +94,7 @@ rule train_reference:
 onstart:
     # Snakemake skips this in a dry run and when there is nothing to be done, so that neither changes a file or its date.
     if not workflow.touch:  # which runs no job
+        _check_gpus(workflow.dag)
         check_needs(workflow.dag)
         check_results(workflow.dag)  # it changes files, so only when all jobs can run
         keep_notices()
@@ -98,9 +102,11 @@ onstart:
         watch_cluster()
         show_run()
         run_scripts_in_forks()
+    _note_contents()
 
 
 onsuccess:
+    _note_read()
     end_display()
     print(closing_message(set(workflow.dag_settings.targets)))
     check_compared(set(workflow.dag_settings.targets))
@@ -109,4 +115,5 @@ onsuccess:
 
 
 onerror:
+    _note_read()
     print(end_display() or page_of(set(workflow.dag_settings.targets)))

@@ -155,17 +155,9 @@ def are_copied(records):
 
 
 def date_copied_results(records):
-    """Give files whose date a copy has lost one date. Otherwise it would depend on the order of the copy what is made again.
-
-    Raises:
-        WorkflowError: the weights were not copied, too. Weights that are newer would make long jobs again.
-    """
+    """Give files whose date a copy has lost one date. Otherwise it would depend on the order of the copy what is made again."""
     if not are_copied(records):
         return
-    if workflow.dag_settings.targets != {"fetch"} and not all(map(os.path.exists, map(weights_of, audit.all_weights))):
-        command = f"{called_as()} fetch, then the same command again"
-        error = VidmemError("the weights that copied results were made with", "none", "results/weights", command)
-        raise WorkflowError(f"The results were copied here.\n{error}")
     from vidmem.base.stale_files import whole_files
 
     states = [(path, path.stat()) for path in whole_files([Path(audit.root), Path("results/weights")])]

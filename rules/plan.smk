@@ -67,10 +67,14 @@ def settle_and_plan(plan, **options):
     """Begin a plan with settings in order, and with the conversions and figures that have to be made again."""
     lacking = lacking_in_profile(workflow.dag_settings.rerun_triggers)
     settle(workflow.dag_settings)
+    if workflow.executor_plugin and workflow.executor_plugin.name == "slurm":
+        _check_internals("snakemake-executor-plugin-slurm", _SLURM)
+        submit_parts()
     plan(**options)
     lock_runs(workflow.persistence)
     know_finished_jobs(workflow.persistence)
     date_copied_results(workflow.persistence)
+    _plan_by_content(workflow.dag)
     files, earlier = to_correct(audit.loaded.values())
     workflow.dag.forcefiles.update([*files, *undrawn_figures()])
     for words in filter(None, [lacking, earlier]):
@@ -109,5 +113,4 @@ def watch_cluster():
 
 settle_rules(workflow.resource_settings, workflow.group_settings)
 if workflow.is_main_process:
-    submit_parts()
     workflow._prepare_dag = functools.partial(settle_and_plan, workflow._prepare_dag)

@@ -49,8 +49,8 @@ files: >-
   prompts/tiny-unconditional.parquet report.html scores/calibration-tiny.parquet scores/corpus-tiny.parquet
   scores/generated-tiny-text.parquet scores/generated-tiny-unconditional.parquet scores/mitigated-less.parquet
   scores/thresholds-tiny.json scores/validation-tiny.parquet statement.md tables/calibration.csv tables/clips.csv
-  tables/clips.parquet tables/copies.csv tables/corpus_motion.csv tables/corpus_status.csv tables/filter_ablation.csv
-  tables/label_validation.csv tables/mitigation.csv tables/not_done.csv tables/prompts.csv tables/prompts.parquet
+  tables/copies.csv tables/corpus_motion.csv tables/corpus_status.csv tables/filter_ablation.csv
+  tables/label_validation.csv tables/mitigation.csv tables/not_done.csv tables/prompts.csv
   tables/table1_metric_validation.csv tables/table2_memorization.csv tables/table3_content_detection.csv
   tables/table4_motion_detection.csv tables/training_to_fix.csv thresholds.json verdict.json
 # Calls in their documentation, each combination of options once.

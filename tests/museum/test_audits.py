@@ -13,6 +13,7 @@ import pytest
 import yaml
 
 from museum.make import MUSEUM, UNFINISHED, unpack
+from vidmem.models.weights import WEIGHTS
 
 EXHIBITS = sorted(path.name.removesuffix(".tar.xz") for path in (MUSEUM / "audits").iterdir())
 CALL = ("--configfile", "museum.yaml")
@@ -25,10 +26,8 @@ LONG = {
 
 
 def opened(release: str, project: Path) -> Path:
-    """A checkout of today with the results of a release. The weights were fetched before the audit."""
+    """A checkout of today with the results of a release. The weights have their hash, and a later date."""
     unpack(MUSEUM / f"audits/{release}.tar.xz", project)
-    for path in (project / "results/weights").glob("sscd_*"):
-        os.utime(path, (1e9, 1e9))
     return project
 
 
@@ -72,9 +71,7 @@ def test_results_that_were_copied_into_a_fresh_checkout_are_taken_over(release, 
     assert long_jobs(planned(run, folder)) == set()
     weights = folder / "results/weights"
     weights.rename(folder / "weights")
-    stopped = run(folder, "-n", "--cores", "1", *CALL, check=False)
-    assert stopped.returncode == 1
-    assert "fetch, then the same command again" in stopped.text
+    assert {rule for rule, _ in long_jobs(planned(run, folder))} == {"fetch_weights"}
     assert {rule for rule, _ in planned(run, folder, "fetch")} == {"fetch_weights"}
 
 
@@ -96,6 +93,31 @@ def test_other_weights_are_fetched(project, run):
     own = {"weights": {"sscd_int8": {"path": "own.onnx", "sha256": "0" * 64}}}
     (folder / "museum.yaml").write_text(yaml.safe_dump(yaml.safe_load((folder / "museum.yaml").read_text()) | own))
     assert ("fetch_weights", "results/weights/sscd_int8") in planned(run, folder)
+
+
+def test_weights_count_by_their_hash(project, run):
+    """The copy keeps its dates. Its weights are a new file with the same bytes; then they have other bytes and an old date."""
+    folder, other = opened("b8fa1d5", project()), project()
+    for name in ("museum.yaml", "museum", "results/museum"):
+        subprocess.run(["cp", "-a", "-T", folder / name, other / name], check=True)
+    (other / "results/weights").unlink()
+    shutil.copytree(folder / "results/weights", other / "results/weights", copy_function=shutil.copyfile)
+    weights = other / "results/weights/sscd_int8"
+    for noted in (False, True):
+        assert (other / "results/museum/inputs.json").exists() == noted
+        assert long_jobs(planned(run, other)) == set()
+        run(other, "--cores", "1", *CALL, "--force", "--", "results/museum/data/corpus-small/shards-content.json")
+        weights.touch()
+    shutil.copyfile(other / "results/weights/sscd_distilled", weights)
+    os.utime(weights, (1e9, 1e9))
+    own = {"weights": {"sscd_int8": {"sha256": WEIGHTS["sscd_distilled"].sha256}}}
+    (other / "museum.yaml").write_text(
+        yaml.safe_dump(yaml.safe_load((other / "museum.yaml").read_text()) | own, sort_keys=False)
+    )
+    for _ in ("by the note of the run", "by the tables of a release"):
+        assert {rule for rule, _ in long_jobs(planned(run, other))} >= {"describe_frames"}
+        assert "generate_clips" not in {rule for rule, _ in planned(run, other)}
+        (other / "results/museum/inputs.json").unlink(missing_ok=True)
 
 
 def test_what_is_out_of_date_stays_so_if_it_is_not_asked_for(project, run):

@@ -44,7 +44,7 @@ def installed(root, tmp_path_factory):
     (packages,) = (folder / "env/lib").glob("python*/site-packages")
     (packages / "others.pth").write_text(sysconfig.get_paths()["purelib"])
     (wheel,) = folder.glob("*.whl")
-    subprocess.run([folder / "env/bin/pip", "install", "--quiet", "--no-deps", wheel], check=True, timeout=300)
+    subprocess.run([folder / "env/bin/pip", "install", "--quiet", "--no-deps", "-I", wheel], check=True, timeout=300)
     return folder / "env/bin"
 
 

@@ -1,0 +1,78 @@
+"""Shards that are read again because a file that failed can be read now, with another decoder or a newer vidmem."""
+
+import contextlib
+import functools
+
+from vidmem.planning import _reread
+
+# Clip table -> the reader with which its failures were last seen. It is only a cache: without it they are tried once more.
+_TRIED = Path(".snakemake/readers", f"{audit.run}.json")
+
+
+def _reading_jobs(dag):
+    """Jobs of a plan that read the user's footage."""
+    return [job for job in dag.jobs if job.rule.name in (*READING, "read_generated")]
+
+
+@functools.cache
+def _reader():
+    """Digest of the decoders and of our code that reads footage."""
+    return hash_text(_reread.decoder_state(), digest_of("read_corpus"))[:16]
+
+
+def _state_of(table):
+    """A clip table as it is now, with the reader of this run."""
+    state = os.stat(table)
+    return f"{_reader()} {state.st_size} {state.st_mtime_ns}"
+
+
+@functools.cache
+def _sample_files(model):
+    return _reread.sample_files(model, config["models"][model])
+
+
+@functools.cache
+def _listing_of(corpus):
+    from vidmem.corpus.kept_listing import KeptListing
+
+    return KeptListing(f"{audit.root}/lists/{corpus}", config["corpora"][corpus]["sources"], config["shards"])
+
+
+def _files_of(job):
+    """Files that a job may read, each with what is read of it."""
+    if job.rule.name == "read_generated":
+        return _sample_files(job.wildcards.model)
+    corpus = job.wildcards.corpus
+    return _reread.corpus_files(config["corpora"][corpus], _listing_of(corpus).items(int(job.wildcards.shard)))
+
+
+def _jobs_to_reread(dag):
+    """Finished jobs with a failed file that is read differently now. Each table is tried once with each reader."""
+    tried, again, settled = read_object(_TRIED), [], []
+    for job in _reading_jobs(dag):
+        table = str(job.output.clips)
+        if not os.path.exists(table) or tried.get(table) == _state_of(table) or workflow.persistence.params_changed(job):
+            continue
+        with contextlib.suppress(VidmemError):  # the checks before the first job say what is wrong with a table or a list
+            failures = _reread.failures_of(table)
+            (again if failures and _reread.is_read_otherwise(failures, _files_of(job)) else settled).append(job)
+    _note_tried(settled)
+    if again:
+        shards = f"{len(again)} shards are" if again[1:] else "1 shard is"
+        logger.warning(f"{shards} read again: files that failed are read differently with today's decoder and vidmem.")
+    return again
+
+
+def _note_tried(jobs):
+    """Remember that the failures in the tables of these jobs are those of today's reader."""
+    if states := {str(job.output.clips): _state_of(job.output.clips) for job in jobs if os.path.exists(job.output.clips)}:
+        from vidmem.base.store import save_json
+
+        with contextlib.suppress(VidmemError):  # such as a folder that can only be read
+            save_json(_TRIED, read_object(_TRIED) | states)
+
+
+def _note_read():
+    """Remember the reader of the shards that this run has read."""
+    if not workflow.touch:
+        _note_tried(job for job in _reading_jobs(workflow.dag) if workflow.dag.finished(job))

@@ -1,0 +1,139 @@
+"""Inputs that count by their content, not by their date: weights, and the captions of a shard that is read again.
+
+Snakemake runs a job again if an input is newer, or will be made again. But weights with the same hash give the same descriptors.
+And a shard that is read again lists the same captions, so that its prompts and their samples stay. Such an edge of the graph is
+hidden while Snakemake decides what runs, and is there again when it orders the jobs.
+"""
+
+import functools
+import math
+import time
+
+# Path of an input -> `content`, a digest of it, and `since`, the time from which it has had that content. The file lies among the
+# results, so that a copy of them has it.
+_CONTENTS = Path(audit.root, "inputs.json")
+_new_contents = {}
+_CAPTIONED = ("list_prompts", "list_negatives", "read_generated")  # they take of a corpus only what its lists say
+
+
+def _known_contents():
+    """What earlier starts noted. A copy without dates has one date for all files, and nothing holds since a later one."""
+    known = read_object(_CONTENTS)
+    return {path: noted | {"since": min(noted["since"], os.path.getmtime(_CONTENTS))} for path, noted in known.items()}
+
+
+def _made_at(job):
+    """Date of the oldest output of a job, in seconds since 1970; None if it has none, or lacks one."""
+    return min(map(os.path.getmtime, job.output)) if job.output and all(map(os.path.exists, job.output)) else None
+
+
+def _same_hash(one, other):
+    """Whether two hashes agree as far as both are known."""
+    return one.startswith(other) or other.startswith(one)
+
+
+def _stated_hash(job, name):
+    """Beginning of the hash of the weights that a table of a job was computed with; '' if none of its tables says."""
+    from vidmem.base.store import load_table
+
+    endings = (".flows.parquet",) if name in audit.flow_weights else (".descriptors.parquet", ".regions.parquet")
+    for table in (path for path in job.output if path.endswith(endings)):
+        with contextlib.suppress(VidmemError, KeyError, ValueError):  # check_results names a damaged table
+            for computed_by in load_table(table, ["computed_by"])["computed_by"][:1]:
+                return computed_by.split()[-1]
+    return ""
+
+
+def _weights_since(path, expected, stated):
+    """From when a run that has not noted its weights has had these; `stated` are the hashes in its tables."""
+    from vidmem.base.store import hash_file
+
+    if stated and all(_same_hash(one, expected) for one in stated):
+        return 0.0
+    if not os.path.exists(path):
+        return time.time() if stated else 0.0
+    if not hash_file(path).startswith(expected):
+        return time.time()
+    return os.path.getmtime(path) if stated else 0.0
+
+
+def _same_weights(dag, known):
+    """Yield the edges from weights to the jobs that were finished with them. Jobs that had other weights are forced."""
+    from vidmem.models.weights import WEIGHTS
+
+    for fetch in [job for job in dag.jobs if job.rule.name == "fetch_weights" and job.wildcards.name in WEIGHTS]:
+        name, path = fetch.wildcards.name, str(fetch.output[0])
+        if not (expected := given_weights(fetch.wildcards).get("sha256") or WEIGHTS[name].sha256):
+            continue  # check_needs asks for a hash
+        dates = {job: made for job in dag.depending[fetch] if (made := _made_at(job)) is not None}
+        noted = known.get(path)
+        stated = {} if noted else {job: one for job in dates if (one := _stated_hash(job, name))}
+        if not noted or not _same_hash(noted["content"], expected):
+            since = time.time() if noted else _weights_since(path, expected, set(stated.values()))
+            noted = _new_contents[path] = {"content": expected, "since": since}
+        for job, made in dates.items():
+            if made >= noted["since"] and _same_hash(stated.get(job, ""), expected):
+                yield fetch, job
+            else:
+                dag.forcefiles.update(job.output)
+
+
+def _listed_between(job, known):
+    """From when until when prompts were made from what the clip table of a job lists now; seconds since 1970."""
+    from vidmem.base.stale_files import digest_parameters
+
+    table = str(job.output.clips)
+    if (noted := known.get(table)) and noted["content"] == digest_parameters(job.params):
+        return noted["since"], noted["until"]
+    stays = os.path.exists(table) and not workflow.persistence.params_changed(job)
+    return os.path.getmtime(table) if stays else math.inf, math.inf
+
+
+def _same_captions(dag, known):
+    """Force the shards that are read again. Yield the edges from their lists to the jobs that only took their captions."""
+    from vidmem.base.stale_files import digest_parameters
+
+    for job in _jobs_to_reread(dag) if RerunTrigger.PARAMS in workflow.dag_settings.rerun_triggers else ():
+        dag.forcefiles.update(job.output)
+        if job.rule.name in READING:
+            noted = {"content": digest_parameters(job.params), "since": _listed_between(job, known)[0], "until": time.time()}
+            _new_contents[str(job.output.clips)] = noted
+    known = known | _new_contents
+    for listing in [job for job in dag.jobs if job.rule.name == "list_shards" and job.wildcards.kind == "clips"]:
+        readers = [job for job in dag.dependencies[listing] if job.rule.name in READING]
+        if any(str(job.output.clips) in known for job in readers):
+            since, until = zip(*(_listed_between(job, known) for job in readers))
+            for job in dag.depending[listing]:
+                if job.rule.name in _CAPTIONED and max(since) <= (_made_at(job) or -1) <= min(until):
+                    yield listing, job
+
+
+def _plan_by_content(dag):
+    """Let Snakemake decide what runs without the edges that bring nothing new."""
+    decide = dag.update_needrun
+
+    @functools.cache
+    def unchanged():
+        known = _known_contents()
+        return [*_same_weights(dag, known), *_same_captions(dag, known)]
+
+    async def update_needrun(*args, **options):
+        hidden = {(maker, job): dag.depending[maker].pop(job) for maker, job in unchanged() if job in dag.depending[maker]}
+        for (_, job), files in hidden.items():
+            for file in (file for file in job.input if file in files):
+                file.flags["ancient"] = True
+        try:
+            await decide(*args, **options)
+        finally:
+            for (maker, job), files in hidden.items():
+                dag.depending[maker][job] = files
+
+    dag.update_needrun = update_needrun
+
+
+def _note_contents():
+    """Keep what this plan has learnt of the contents of inputs, so that a killed run goes on in the same way."""
+    if _new_contents:
+        from vidmem.base.store import save_json
+
+        save_json(_CONTENTS, _known_contents() | _new_contents)
