@@ -7,4 +7,4 @@ repos:
       - {id: ruff-format, name: ruff format, entry: ruff format, language: system, types_or: [python, pyi]}
       - {id: snakefmt, name: snakefmt, entry: snakefmt, language: system, files: '(^Snakefile$|\.smk$)'}
       - {id: vale, name: vale, entry: vale, language: system, files: '^(README|CONTRIBUTING|docs/.*)\.md$|^(rules|workflow_scripts)/'}
-      - {id: mypy, name: mypy, entry: mypy, language: system, pass_filenames: false, files: '^workflow_scripts/vidmem/'}
+      - {id: mypy, name: mypy, entry: mypy, language: system, pass_filenames: false, files: '^(workflow_scripts|\.ci)/'}

@@ -1,0 +1,43 @@
+# Every stage of .ci/run as a job of its own. Once a week the stages of the lock take the newest allowed versions, too.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  stage:
+    name: ${{ matrix.stage }}
+    runs-on: ubuntu-24.04
+    # Debian, as root: the tests start a Slurm of their own, which makes device files, and take Chromium from apt.
+    container:
+      image: python:3.11-bookworm
+      options: --init
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [install, lint, audit, folders, tests, museum, slurm, browser, raft, lowest, locked, slow, numbers, cluster]
+    env:
+      VERSIONS: ${{ github.event_name == 'schedule' && 'newest' || 'lock' }}
+      PIP_NO_CACHE_DIR: "1"  # PyTorch with CUDA would be on the disk twice
+    steps:
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - if: matrix.stage == 'lint'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: .ci/run ${{ matrix.stage }}
