@@ -32,16 +32,19 @@ def _same_hash(one, other):
     return one.startswith(other) or other.startswith(one)
 
 
-def _stated_hash(job, name):
-    """Beginning of the hash of the weights that a table of a job was computed with; '' if none of its tables says."""
-    from vidmem.base.store import load_table
+def _stated_hashes(name):
+    """Table of features of this run -> beginning of the hash that it states, for the tables of one kind of weights."""
+    from vidmem.audit import sscd_weights
 
-    endings = (".flows.parquet",) if name in audit.flow_weights else (".descriptors.parquet", ".regions.parquet")
-    for table in (path for path in job.output if path.endswith(endings)):
+    found, kinds = {}, ("flows",) if name in audit.flow_weights else ("descriptors", "regions")
+    for table in (table for kind in kinds for table in Path(audit.root, "data").glob(f"*/*.{kind}.parquet")):
+        from vidmem.base.store import load_table
+
         with contextlib.suppress(VidmemError, KeyError, ValueError):  # check_results names a damaged table
-            for computed_by in load_table(table, ["computed_by"])["computed_by"][:1]:
-                return computed_by.split()[-1]
-    return ""
+            for network, *_, digest in map(str.split, load_table(table, ["computed_by"])["computed_by"][:1]):
+                if name == (network.replace("-", "_") if name in audit.flow_weights else sscd_weights(network)):
+                    found[str(table)] = digest
+    return found
 
 
 def _weights_since(path, expected, stated):
@@ -65,14 +68,15 @@ def _same_weights(dag, known):
         name, path = fetch.wildcards.name, str(fetch.output[0])
         if not (expected := given_weights(fetch.wildcards).get("sha256") or WEIGHTS[name].sha256):
             continue  # check_needs asks for a hash
-        dates = {job: made for job in dag.depending[fetch] if (made := _made_at(job)) is not None}
         noted = known.get(path)
-        stated = {} if noted else {job: one for job in dates if (one := _stated_hash(job, name))}
+        stated = {} if noted and not noted["since"] else _stated_hashes(name)  # a run that never had others needs no look
         if not noted or not _same_hash(noted["content"], expected):
             since = time.time() if noted else _weights_since(path, expected, set(stated.values()))
             noted = _new_contents[path] = {"content": expected, "since": since}
-        for job, made in dates.items():
-            if made >= noted["since"] and _same_hash(stated.get(job, ""), expected):
+        for job in dag.depending[fetch]:
+            if (made := _made_at(job)) is None:
+                continue
+            if made >= noted["since"] and all(_same_hash(stated.get(str(file), ""), expected) for file in job.output):
                 yield fetch, job
             else:
                 dag.forcefiles.update(job.output)

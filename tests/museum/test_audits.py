@@ -120,6 +120,22 @@ def test_weights_count_by_their_hash(project, run):
         (other / "results/museum/inputs.json").unlink(missing_ok=True)
 
 
+@pytest.mark.slow
+def test_a_fetch_of_other_weights_does_not_make_old_results_theirs(project, run):
+    folder = opened("b8fa1d5", project())
+    other_weights = (folder / "results/weights/sscd_distilled").resolve()
+    (folder / "results/weights").unlink()
+    own = {"weights": {"sscd_int8": {"path": str(other_weights), "sha256": WEIGHTS["sscd_distilled"].sha256}}}
+    (folder / "museum.yaml").write_text((folder / "museum.yaml").read_text() + yaml.safe_dump(own))
+    before = long_jobs(planned(run, folder)) - {("fetch_weights", "results/weights/sscd_int8")}
+    assert {rule for rule, _ in before} == {"describe_frames", "invert_images", "probe_model"}
+    run(folder, "--cores", "1", *CALL, "--", "fetch")
+    assert long_jobs(planned(run, folder)) == before
+    other = project()
+    (other / "results/weights").unlink()
+    assert {job for job in before if job[0] == "describe_frames"} <= planned(run, copied(folder, other))
+
+
 def test_what_is_out_of_date_stays_so_if_it_is_not_asked_for(project, run):
     folder = opened("653d54d", project())
     run(folder, "--cores", "2", *CALL, "--", "results/museum/thresholds.json")

@@ -1,6 +1,7 @@
 """An error of our own code is no damage of a file. One such file is a row; repeated ones stop the reading."""
 
 import av
+import numpy as np
 import pytest
 from PIL import Image
 
@@ -108,3 +109,12 @@ def test_a_small_shard_stops_if_all_its_files_fail_but_one_file_never_does():
     for name in ("a.mp4", "b.mp4"):
         errors.see(name, ["internal error: odd"])
     refused(errors.end, "2 of the first 2 files")
+
+
+def test_the_pictures_of_a_stack_are_one_file(tmp_path, monkeypatch):
+    np.save(tmp_path / "s.npy", np.full((5, 4, 4), "text"))
+    (tmp_path / "list.csv").write_text("path\n" + "".join(f"s.npy#{number}\n" for number in range(5)))
+    work = list_corpus([SOURCE | {"kind": "list", "path": str(tmp_path / "list.csv")}])
+    assert [row["status"] for row, _ in reading.read_clips(CORPUS, "a", work)] == ["undecodable"] * 5
+    monkeypatch.setattr(reading, "_read_stack", None)
+    assert [row["status"] for row, _ in reading.read_clips(CORPUS, "a", work)] == ["failed"] * 5

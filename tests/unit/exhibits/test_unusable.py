@@ -57,9 +57,11 @@ def test_the_gate_compares_with_a_release_that_lost_clips_and_names_them(verdict
         verdict["models"]["text"]["content"]["definition"] |= {"threshold": threshold, "false_positive_rate": 0.01}
     row = gate(now, before).loc["content"]
     assert row["passes"]
-    assert (
-        row["note"] == "measured in another way: threshold; the older audit could not read 2 real clips that this one compares"
-    )
+    assert row["note"].split("; ") == [
+        "measured in another way: threshold",
+        "the older audit could not read 2 real clips that this one compares, "
+        "so it cannot be verified that both had the same corpus",
+    ]
 
 
 def test_a_lost_held_out_clip_counts_too(verdicts):
@@ -81,4 +83,12 @@ def test_a_lost_held_out_clip_counts_too(verdicts):
 def test_another_corpus_is_still_refused(verdicts, lost):
     now, before = verdicts
     before["models"]["text"] |= lost
+    refused(lambda: gate(now, before), "verdicts on one corpus")
+
+
+def test_a_gain_in_one_corpus_does_not_excuse_another(verdicts):
+    now, before = verdicts
+    now["models"]["other"] = now["models"]["text"] | {"corpus": "other"}
+    before["models"]["other"] = now["models"]["other"] | {"training": {"n_clips": 30, "n_compared": 30, "absent": {}}}
+    before["models"]["text"]["training"] |= {"n_compared": 38, "absent": {"undecodable": 2}}
     refused(lambda: gate(now, before), "verdicts on one corpus")

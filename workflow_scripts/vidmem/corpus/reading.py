@@ -172,11 +172,16 @@ def read_clips(corpus: dict, name: str, work: Iterable[tuple[dict, Item]]) -> It
     first, errors = 0, InternalErrors()
     for group in together(work):
         records = read_items([item for _, item in group], wanted_of(corpus, group[0][0]))
-        errors.see(str(group[0][1].place), [record.reason for record in records])
+        errors.see(_own_file(group[0][1]), [record.reason for record in records])
         for (_, item), record in zip(group, records):
             yield _row(f"corpus-{name}", item, record, first), record.frames
             first += len(record.frames)
     errors.end()
+
+
+def _own_file(item: Item) -> str:
+    """The file of an item. A member of a tar or a row of a table is a file of its own; a picture of a stack is not."""
+    return str(item.place) if LAYOUTS[item.kind].container else item.place.file
 
 
 def wanted_of(corpus: dict, source: dict) -> Wanted:
@@ -258,6 +263,8 @@ def _read_stack(path: Path, index: str) -> np.ndarray:
         picture = np.asarray(stack[int(index)])
     except (ValueError, IndexError, OSError) as error:
         raise ClipError("undecodable", f"array: {str(error)[:120]}") from error
+    if picture.dtype.kind not in "buif":
+        raise ClipError("undecodable", f"array of {picture.dtype.name}, not of numbers")
     if picture.ndim == 2:
         picture = np.repeat(picture[..., None], 3, axis=2)
     if picture.ndim != 3 or picture.shape[2] != 3:

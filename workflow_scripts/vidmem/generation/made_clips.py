@@ -57,7 +57,7 @@ def read_made(name: str, model: dict, made: Iterable[Targeted]) -> Iterator[tupl
     for one, split, copies in made:
         record = read_items([one.item], wanted)[0]
         if one.file:  # without one, the reason is the user's text
-            errors.see(str(one.item.place), [record.reason])
+            errors.see(one.item.place.file, [record.reason])
         empty = why_empty(record.frames) if len(record.frames) else ""
         row = clip_row(
             provenance_of(one),
