@@ -116,4 +116,4 @@ onsuccess:
 
 onerror:
     _note_read()
-    print(end_display() or page_of(set(workflow.dag_settings.targets)))
+    print(end_display() or page_of(set(workflow.dag_settings.targets)) or _unread_files())

@@ -70,6 +70,13 @@ def nothing_compared(verdict):
     return "; ".join(why) if len(why) == len(verdict["models"]) else ""
 
 
+def _unread_files():
+    """After a job has failed: the files that could not be read. Too few clips are the cause of many later errors."""
+    from vidmem.exhibits._unusable import unread_so_far
+
+    return "\n".join(unread_so_far(Path(audit.root)))
+
+
 def early_answer():
     """The verdict while inversions are still to be done, which take long; '' without them, or if nothing was compared."""
     left = {job.rule.name for job in workflow.dag.needrun_jobs()}

@@ -231,7 +231,8 @@ def _check_gpus(dag):
         if computes and config["device"] == "cuda" and not visible_gpus():
             error = VidmemError("a GPU, as device: cuda asks", fault, "config key device", "device: auto takes the CPU")
             raise WorkflowError(f"What the run needs is not there.\n{error}")
-        logger.warning(f"This run takes {'the other GPUs' if visible_gpus() else 'the CPU'}, because {fault}")
+        taken = "the other GPUs" if visible_gpus() else "the CPU" if config["device"] == "auto" else "no GPU"
+        logger.warning(f"This run takes {taken}, because {fault}")
 
 
 def missing_gpu(due):

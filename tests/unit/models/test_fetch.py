@@ -87,7 +87,7 @@ def test_the_official_weights_are_pinned(tmp_path):
 
 def test_a_failed_fetch_of_the_default_names_the_official_weights(tmp_path, monkeypatch):
     monkeypatch.setattr(subprocess, "run", lambda *_, **__: subprocess.CompletedProcess([], 1, "", "No matching distribution"))
-    refused(lambda: fetch_weights("sscd_int8", tmp_path / "w"), "No matching", "weights.sscd_int8.path", "sscd-mixup-288")
+    refused(lambda: fetch_weights("sscd_int8", tmp_path / "w"), "No matching", "{sscd_int8: {path: FILE}}", "sscd-mixup-288")
 
 
 def test_another_folder_needs_no_download(tmp_path, url, user_cache):

@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
 import pandas as pd
 
 from ..base.clip_table import is_usable
+from ..base.store import load_table, stacked
+from ..errors import VidmemError
 from .table_files import on_one_line
 
 SIDES = {"training": "training clips", "held_out": "held-out clips", "generated": "samples"}
@@ -38,9 +42,9 @@ def cause_of(found: Mapping[str, Any] | None) -> str:
     """The most common cause, to follow a count; '' for a verdict that names none.
 
     >>> cause_of({"n": 5, "status": "undecodable", "cause": "empty file", "n_cause": 4})
-    ' (4 undecodable: empty file)'
+    ' (most often undecodable: empty file)'
     """
-    return f" ({found['n_cause']} {found['status']}: {on_one_line(found['cause'])})" if found else ""
+    return f" (most often {found['status']}: {on_one_line(found['cause'])})" if found else ""
 
 
 def unusable_sentences(model: Mapping[str, Any]) -> dict[str, str]:
@@ -48,7 +52,33 @@ def unusable_sentences(model: Mapping[str, Any]) -> dict[str, str]:
     told = {}
     for side, words in SIDES.items():
         if found := model.get("unusable", {}).get(side):
-            cause = f"Most common cause ({found['n_cause']} {found['status']}): {on_one_line(found['cause']).rstrip('.')}."
+            reason = on_one_line(found["cause"]).rstrip(".")
+            cause = f"Most common cause, in {found['n_cause']} of them: {reason} (status {found['status']})."
             example = f" Example: {on_one_line(found['file'])}" if "file" in found else ""
             told[side] = f"{found['n']} of {found['of']} {words} could not be compared. {cause}{example}"
     return told
+
+
+def unread_so_far(root: Path) -> list[str]:
+    """For a run that ended before its verdict: a sentence on each set of clips with files that could not be read.
+
+    Args:
+        root: folder of the run's results.
+    """
+    told = []
+    for kind, side in (("corpus", "training"), ("generated", "generated")):
+        for folder in sorted(root.glob(f"data/{kind}-*")):
+            with suppress(VidmemError):  # a damaged table is the error of the run
+                found = {"unusable": {side: _count_unread(sorted(folder.glob("*.clips.parquet")))}}
+                told += [f"{folder.name}: {text}" for text in unusable_sentences(found).values()]
+    return told
+
+
+def _count_unread(tables: Sequence[Path]) -> dict[str, Any]:
+    """As count_unusable, without skipped rows. Memory holds one shard and the failed rows."""
+    lost, total = [], 0
+    for table in tables:
+        clips = load_table(table, ["status", "reason", "provenance"]).query("status != 'skipped'")
+        lost.append(clips[~is_usable(clips)])
+        total += len(clips)
+    return found | {"of": total} if lost and (found := count_unusable(stacked(lost))) else {}

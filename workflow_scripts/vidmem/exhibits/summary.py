@@ -197,7 +197,7 @@ def notes_of(model: Model) -> list[str]:
     said += unusable.values()
     if (absent := training["n_clips"] - training["n_compared"]) and "training" not in unusable:  # of an earlier release
         said.append(f"{absent} of {training['n_clips']} training clips could not be compared.")
-    if model["n_failed"]:
+    if model["n_failed"] and (model["prompted"] or "generated" not in unusable):
         said.append(f"{model['n_failed']} of {model['n_prompts']} {counted} gave no clip.")
     return [*said, *_shared(model), *_leaks(model)]
 

@@ -249,5 +249,8 @@ def check_background(background: Background, pairs: int, where: str) -> None:
     """
     found = int(background.counts.sum())
     if pairs and found < LEAST:
-        hint = "sample more splits (motion.background.splits), take the background of another audit, or use metric: ofs_k"
+        hint = (
+            "add training videos with motion, sample more splits (motion.background.splits), take the background of another "
+            "audit, or add --config 'motion={metric: ofs_k}'"
+        )
         raise VidmemError(f"at least {LEAST} flow fields with motion for the background", found, where, hint)
