@@ -6,6 +6,7 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pandas as pd
 import pytest
 
 from slurm_cluster import wait_for
@@ -132,6 +133,16 @@ def test_a_second_run_makes_what_is_missing_and_nothing_else(audited, cluster):
     (made,) = again.jobs()
     assert made["what"].startswith("rule_show_memorization"), again.text()[-6000:]
     assert exhibits(folder, "smoke") == before
+
+
+def test_the_shards_of_a_corpus_are_read_as_one_array(cluster, project, run):
+    folder, targets = project(), [f"results/smoke/data/corpus-tiny/{shard}.clips.parquet" for shard in range(2)]
+    arguments = changed(folder, "shards", 2)
+    on_slurm = Run(cluster, folder, *targets, *arguments)
+    assert on_slurm.wait() == 0, on_slurm.text()[-6000:]
+    assert [("_" in job["id"], job["what"].startswith("rule_read_corpus")) for job in on_slurm.jobs()] == [(True, True)] * 2
+    assert {status for target in targets for status in pd.read_parquet(folder / target)["status"]} == {"ok"}
+    assert "Nothing to be done" in run(folder, "-n", "--cores", "1", *arguments, "--", *targets).text
 
 
 def test_models_run_side_by_side_and_no_gpu_is_used_twice(cluster, project):
