@@ -141,7 +141,8 @@ def test_the_shards_of_a_corpus_are_read_as_one_array(cluster, project, run):
     on_slurm = Run(cluster, folder, *targets, *arguments)
     assert on_slurm.wait() == 0, on_slurm.text()[-6000:]
     assert [("_" in job["id"], job["what"].startswith("rule_read_corpus")) for job in on_slurm.jobs()] == [(True, True)] * 2
-    assert {status for target in targets for status in pd.read_parquet(folder / target)["status"]} == {"ok"}
+    statuses = {status for target in targets for status in pd.read_parquet(folder / target)["status"]}
+    assert statuses == {"ok", "missing", "skipped"}  # the lists of the smoke audit have such rows on purpose
     assert "Nothing to be done" in run(folder, "-n", "--cores", "1", *arguments, "--", *targets).text
 
 
