@@ -3,11 +3,13 @@
 import re
 import warnings
 from itertools import combinations
+from pathlib import Path
 
 import matplotlib.pyplot as plt
 import numpy as np
 import pandas as pd
 import pytest
+from matplotlib import font_manager, get_data_path
 from matplotlib.colors import to_hex
 from matplotlib.text import Text
 
@@ -96,7 +98,9 @@ def test_a_letter_that_no_font_has_is_named_and_never_a_box(tmp_path, monkeypatc
 
 
 def test_a_font_with_the_letters_draws_them(monkeypatch):
-    families = ("DejaVu Sans", "STIXGeneral")  # matplotlib brings both
+    families = ("DejaVu Sans", "STIXGeneral")
+    # matplotlib brings both, but its list of fonts is a cache that another installation may have written.
+    font_manager.fontManager.addfont(Path(get_data_path(), "fonts/ttf/STIXGeneral.ttf"))
     monkeypatch.setattr(fonts, "installed_families", lambda: families)
     beside = next(iter(fonts.known_letters(families) - fonts.known_letters(families[:1])))
     assert fonts.drawable(chr(beside)) == chr(beside)
