@@ -21,8 +21,8 @@ import pandas as pd
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "workflow_scripts"))
 
+from vidmem.analysis.clip_rows import pair_scores, training_rows
 from vidmem.base.clip_table import clip_row, clip_table
-from vidmem.exhibits.clip_rows import pair_scores, training_rows
 from vidmem.exhibits.findings import findings
 from vidmem.exhibits.report_page import chosen_pairs, clip_records, clips_of_models, render_page, sample_rows
 

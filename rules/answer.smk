@@ -72,7 +72,7 @@ def nothing_compared(verdict):
 
 def _unread_files():
     """After a job has failed: the files that could not be read. Too few clips are the cause of many later errors."""
-    from vidmem.exhibits._unusable import unread_so_far
+    from vidmem.analysis._unusable import unread_so_far
 
     return "\n".join(unread_so_far(Path(audit.root)))
 

@@ -9,6 +9,25 @@ A subject is a module in workflow_scripts/vidmem/exhibits; catalogue.py there sa
 include: "inputs/exhibits.smk"
 
 
+rule judge_detectors:
+    input:
+        PROBED,
+    output:
+        **JUDGED_TABLES,
+    log:
+        f"{audit.root}/logs/judge_detectors.log",
+    priority: 2  # the verdict waits for it
+    conda:
+        "../envs/media.yaml"
+    resources:
+        mem_mb=growing(3000),
+    params:
+        settings={section: config[section] for section in SECTIONS["detection"]},
+        code=digest_of("judge_detectors"),
+    script:
+        "../workflow_scripts/judge_detectors.py"
+
+
 for subject, files in FILES.items():
 
     rule:
@@ -23,7 +42,7 @@ for subject, files in FILES.items():
             f"{audit.root}/logs/show_{subject}.log",
         benchmark:
             f"{audit.root}/benchmarks/show_{subject}.tsv"
-        priority: {"detection": 2, "matches": 1}.get(subject, 0)  # the verdict and the page wait for them longest
+        priority: int(subject in ("detection", "matches"))  # the page waits for them longest
         conda:
             TORCH_ENVIRONMENT if subject == "inversion" else "../envs/media.yaml"
         resources:

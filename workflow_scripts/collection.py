@@ -10,15 +10,16 @@ def collection(inputs, params, config: dict, device, threads: int, destination: 
     """Write the answer as JSON, text and page. Return the exit status that tells it."""
     import torch
 
+    from vidmem.analysis.dataset_inference import exit_status
     from vidmem.base.store import save_json, save_text
-    from vidmem.exhibits.collection import collection_page, exit_status
-    from vidmem.exhibits.collection_answers import Inquiry
+    from vidmem.detection.inquiry import Inquiry
+    from vidmem.exhibits.collection import collection_page, evidence_plot
 
     torch.set_num_threads(threads)
     page = destination.with_suffix(".html")
     for old in (destination, page, destination.with_suffix(".txt")):  # a failure must not leave the answer about other clips
         old.unlink(missing_ok=True)
-    answers = Inquiry(inputs, config, device, threads, destination.with_suffix(""), str(params.code)).answers()
+    answers = Inquiry(inputs, config, device, threads, destination.with_suffix(""), str(params.code), evidence_plot).answers()
     save_json(destination, {"collection": config["collection"], "models": {one["name"]: one["told"] for one in answers}})
     save_text(page, collection_page(Path(config["collection"]).name, config["run"], answers))
     lines = [line for one in answers for line in one["lines"]]

@@ -4,9 +4,9 @@ from pathlib import Path
 
 import pandas as pd
 
+from vidmem.analysis.gate import COLUMNS, check_complete, check_limits, compare_verdicts, gate_text, read_verdict
 from vidmem.base.logs import save_status, start_logging
 from vidmem.base.store import save_csv, save_text
-from vidmem.exhibits.gate import COLUMNS, check_complete, check_limits, compare_verdicts, gate_text, read_verdict
 
 
 def gate(verdict: Path, against: str, section: dict, level: float, destination: Path) -> bool:

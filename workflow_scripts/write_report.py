@@ -6,15 +6,15 @@ from pathlib import Path
 
 import yaml
 
+from vidmem.analysis.dismissed import dismissed_pairs
+from vidmem.analysis.summary import chance_of
 from vidmem.base.logs import start_logging
 from vidmem.base.store import save_text, write_atomic
 from vidmem.exhibits import report_page
 from vidmem.exhibits.catalogue import PAGE_FIGURES, PAGE_TABLES
 from vidmem.exhibits.contact_sheet import contact_sheet
-from vidmem.exhibits.dismissed import dismissed_pairs
 from vidmem.exhibits.findings import findings
 from vidmem.exhibits.run import Run
-from vidmem.exhibits.summary import chance_of
 from vidmem.features.metrics import KINDS
 
 

@@ -31,6 +31,12 @@ CONTROLS = [f"controls-{corpus}" for corpus in audit.audited] if audit.region_sh
 LABELLED = audit.labelled if audit.label_files else []
 MITIGATED = [f"generated-{mitigation['model']}" for mitigation in audit.mitigations.values()]
 MITIGATED += [f"mitigated-{name}" for name in audit.mitigations]
+PROBED = [
+    *below(*(f"prompts/{name}{ending}.parquet" for name in audit.guided for ending in ("", ".negatives"))),
+    *parts_of("data", GUIDED, "probe.parquet", "guidance.parquet", "clips.parquet"),
+    *scores_of(*GUIDED),
+]
+JUDGED_TABLES = {name: f"{audit.root}/detection/tables/{name}.parquet" for name in (*KINDS, "not_done")}
 FILES = {
     "corpus": audit.lists("clips", [f"corpus-{name}" for name in audit.read]) + audit.lists("motion", REAL),
     "prompts": below(*(f"prompts/curated-{corpus}.parquet" for corpus in audit.audited)),
@@ -63,11 +69,7 @@ FILES = {
         *(CALIBRATED if CONTROLS else []),
         *THRESHOLDS,
     ],
-    "detection": [
-        *below(*(f"prompts/{name}{ending}.parquet" for name in audit.guided for ending in ("", ".negatives"))),
-        *parts_of("data", GUIDED, "probe.parquet", "guidance.parquet", "clips.parquet"),
-        *scores_of(*GUIDED),
-    ],
+    "detection": [*PROBED, *JUDGED_TABLES.values()],
     "mitigation": [
         *scores_of(*MITIGATED),
         *audit.lists("content", MITIGATED),
@@ -142,7 +144,8 @@ def verdict_files():
         *audit.lists("content", GENERATED + REAL),
         *parts_of("regions", GENERATED, "parquet", parts=audit.region_shards),
         *parts_of("matches", GENERATED, "content.parquet"),
-        *below(*(f"models/{name}.json" for name in audit.prompted), "tables/not_done.csv"),
+        *below(*(f"models/{name}.json" for name in audit.prompted)),
+        JUDGED_TABLES["not_done"],
     ]
 
 

@@ -6,6 +6,8 @@ the past: it finds today's modules by their names, because it has to know where 
 
 import ast
 import re
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -16,6 +18,7 @@ FLOORS = (
     ("corpus", "features", "models"),
     ("prompts", "search", "generation", "inversion"),
     ("scoring",),
+    ("analysis",),
     ("detection",),
     ("exhibits", "planning"),
 )
@@ -150,3 +153,10 @@ def has(place: Path, name: str) -> bool:
     file = place.with_suffix(".py")
     found = rf"^(def|class) {name}\b|^(\w+, )*{name}\b.*=|import .*\b{name}\b"
     return (place / f"{name}.py").is_file() or (file.is_file() and bool(re.search(found, file.read_text(), re.MULTILINE)))
+
+
+def test_decisions_load_no_plotting_library(root):
+    names = [f"vidmem.analysis.{path.stem}" for path in (root / "workflow_scripts/vidmem/analysis").glob("*.py")]
+    program = f"import sys, {', '.join(names)}, vidmem.exhibits.statement; print('matplotlib' in sys.modules)"
+    ended = subprocess.run([sys.executable, "-c", program], cwd=root / "workflow_scripts", capture_output=True, text=True)
+    assert ended.stdout == "False\n", ended.stderr

@@ -6,8 +6,8 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from vidmem.analysis.answers import percent
 from vidmem.corpus.clip_frames import Frames
-from vidmem.exhibits.answers import percent
 from vidmem.features.descriptors import PRESETS, describer
 from workflow_helpers import ROOT
 

@@ -130,7 +130,7 @@ def test_provenance_is_in_the_rows(smoke):
 
 
 def test_verdict_fits_its_schema_and_the_table(smoke):
-    from vidmem.exhibits.verdict import check_verdict
+    from vidmem.analysis.verdict import check_verdict
 
     verdict = json.loads((smoke[0] / "results/smoke/verdict.json").read_text())
     check_verdict(verdict, ROOT / "rules/schemas/verdict.schema.yaml")

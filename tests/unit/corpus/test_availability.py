@@ -10,6 +10,7 @@ from PIL import Image
 
 from footage import picture
 from hub import COMMIT, fill_cache
+from vidmem.analysis.rates import real_rows
 from vidmem.base.clip_table import query_clips, usable
 from vidmem.corpus.availability import locate_item
 from vidmem.corpus.item import Place
@@ -17,7 +18,6 @@ from vidmem.corpus.listing import digest_shards, list_corpus, list_source
 from vidmem.corpus.own_layouts import resolve_path
 from vidmem.corpus.reading import read_clips, read_item
 from vidmem.errors import ClipError, VidmemError
-from vidmem.exhibits.memorization import real_rows
 from vidmem.features.statistics import IntervalRule
 from vidmem.scoring.scores import VerdictRule
 

@@ -8,12 +8,14 @@ import pandas as pd
 import pytest
 
 from footage import read_video
+from vidmem.analysis.rates import HELD_OUT, memorization_rows, real_rows
 from vidmem.base.clip_table import clip_row, clip_table
+from vidmem.detection._tables import not_done_table
 from vidmem.detection.evaluation import why_not_defined
-from vidmem.exhibits.detection import detection_roc, magnitude_steps, not_done_table
+from vidmem.exhibits.detection import detection_roc, magnitude_steps
 from vidmem.exhibits.figures import pair_words, plain_text, save_figure, strip
 from vidmem.exhibits.matches import gallery
-from vidmem.exhibits.memorization import HELD_OUT, copies_figure, memorization_rows, real_rows
+from vidmem.exhibits.memorization import copies_figure
 from vidmem.exhibits.playable_clips import MARK, save_mp4, side_by_side
 from vidmem.exhibits.score_distributions import score_distributions
 from vidmem.exhibits.table_files import save_exhibit, to_latex, to_markdown
@@ -223,8 +225,8 @@ def test_clips_play_in_step_and_matching_frames_are_marked(stream):
 
 
 def test_verdict_quotes_the_caption_of_the_corpus_that_was_searched(tmp_path):
+    from vidmem.analysis.verdict import audit_verdict
     from vidmem.base.store import save_table
-    from vidmem.exhibits.verdict import audit_verdict
 
     corpora, clips, scores = [], [], []
     for name in ("a", "b"):

@@ -6,6 +6,8 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from vidmem.analysis._conditions import prompts_asked, repeated
+from vidmem.analysis.rates import HELD_OUT
 from vidmem.exhibits.findings import (
     calibrated,
     copied_most,
@@ -15,10 +17,7 @@ from vidmem.exhibits.findings import (
     inverted,
     mitigated,
     not_measured,
-    prompts_asked,
-    repeated,
 )
-from vidmem.exhibits.memorization import HELD_OUT
 
 LABELS = {"m": "Model M"}
 

@@ -12,6 +12,8 @@ import yaml
 from snakemake.io import apply_wildcards
 
 from hostile_names import NAMES
+from vidmem.analysis._text import short_name
+from vidmem.analysis.verdict import _Evidence, _worst
 from vidmem.base.clip_table import clip_row, clip_table
 from vidmem.base.store import load_csv, save_csv, save_json
 from vidmem.exhibits.best_matches import best_pairs, words_of
@@ -19,8 +21,6 @@ from vidmem.exhibits.clips import SHOWN, clip_index, clip_label
 from vidmem.exhibits.figures import pair_words, save_figure
 from vidmem.exhibits.matches import gallery, image_panel, motion_panel
 from vidmem.exhibits.playable_clips import save_mp4
-from vidmem.exhibits.table_files import short_name
-from vidmem.exhibits.verdict import _Evidence, _worst
 from workflow_helpers import ROOT
 
 HOSTILE = [*NAMES, "</script><script>alert(1)</script>.mp4"]

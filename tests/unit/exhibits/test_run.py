@@ -7,11 +7,11 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from vidmem.analysis._text import as_stated
 from vidmem.base.store import save_csv
 from vidmem.errors import VidmemError
 from vidmem.exhibits.catalogue import FIGURES, PAGE_FIGURES, PAGE_TABLES, TABLES
 from vidmem.exhibits.run import Run
-from vidmem.exhibits.table_files import as_stated
 from vidmem.exhibits.undrawn import is_drawn
 from workflow_helpers import ROOT
 

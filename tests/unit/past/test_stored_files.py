@@ -12,10 +12,10 @@ import pyarrow.parquet as parquet
 import pytest
 
 from refusals import refused
+from vidmem.analysis.gate import COLUMNS, compare_verdicts, gate_text, read_verdict
 from vidmem.base import store
 from vidmem.base.checksums import sign_table
 from vidmem.detection.detectors import Detector, load_detector, save_detectors
-from vidmem.exhibits.gate import COLUMNS, compare_verdicts, gate_text, read_verdict
 from vidmem.exhibits.table_files import to_latex
 from vidmem.inversion.outcome import join_presets, split_presets
 from vidmem.past.formats import KNOWN

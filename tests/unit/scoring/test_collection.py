@@ -7,7 +7,8 @@ import pytest
 from PIL import Image
 from scipy.stats import mannwhitneyu
 
-from vidmem.exhibits.collection import EVIDENCE, NONE, UNKNOWN, answer, collection_page, exit_status, lines_of
+from vidmem.analysis.dataset_inference import EVIDENCE, NONE, UNKNOWN, answer, exit_status, lines_of
+from vidmem.exhibits.collection import collection_page
 from vidmem.features.looks import LOOKS, looks_of
 from vidmem.scoring.collection import LEVEL, ClipSet, blind_test, evidence_p, found_share, near_duplicates, repeated, surplus
 

@@ -9,6 +9,7 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 
+from ..analysis._text import short_name
 from ..audit import PLAYED
 from ..base.formula_text import unguarded_text
 from ..base.logs import LOGGER
@@ -16,7 +17,6 @@ from ..base.store import save_csv
 from .best_matches import Pair, best_of_models, playing_frames
 from .playable_clips import save_mp4
 from .run import Run
-from .table_files import short_name
 
 COLUMNS = ("clip", "file", "generated", "training", "score")
 SHOWN = "training clip left, generated clip right"

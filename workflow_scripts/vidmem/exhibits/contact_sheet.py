@@ -7,8 +7,8 @@ import io
 import numpy as np
 from PIL import Image
 
+from ..analysis.sample_quality import sampled
 from ..corpus.clip_frames import Frames
-from .doubts import sampled
 from .run import Run
 
 COLUMNS, ROWS = 12, 3

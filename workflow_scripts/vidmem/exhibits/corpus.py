@@ -4,18 +4,11 @@ from __future__ import annotations
 
 import pandas as pd
 
-from ..base.clip_table import is_usable
 from ..base.shards import load_shards
 from ..base.store import load_tables, stacked
-from ..corpus.decode import FEWER, FIRST_ONLY
-from ..corpus.listing import REPEATS
-from ..corpus.own_layouts import FORKED, NO_FOOTAGE, PREVIEW
 from ..features.clip_features import motion_features
 from ..features.natural_motion import NaturalMotionFilter, natural_windows
 from .run import Run
-
-NO_CLIPS = (FEWER, FIRST_ONLY, REPEATS, NO_FOOTAGE, FORKED, PREVIEW)
-"""How the reasons of rows begin that are no clips of their own."""
 
 
 def make(run: Run) -> None:
@@ -35,21 +28,6 @@ def clips_by_status(clips: pd.DataFrame) -> pd.DataFrame:
         clips=("clip_id", "size"), frames=("count", "sum"), copies=("copies", "sum"), mean_information=("information", "mean")
     )
     return grouped.reset_index().sort_values(keys, ignore_index=True)
-
-
-def is_clip(clips: pd.DataFrame) -> pd.Series:
-    """Whether each row is a clip of its own; bool by row.
-
-    Some skipped rows are none: windows that a short video lacks, repeated lines, previews of videos, and files that are no
-    footage by their names.
-    """
-    return (clips["status"] != "skipped") | ~clips["reason"].str.startswith(NO_CLIPS)
-
-
-def clips_to_compare(clips: pd.DataFrame) -> dict[str, int]:
-    """Number of clips of one corpus by status, of those that should be compared; a clip that can be used counts as 'ok'."""
-    counts = clips["status"].mask(is_usable(clips), "ok")[is_clip(clips)].value_counts().sort_index()
-    return {str(status): int(count) for status, count in counts.items()}
 
 
 def motion_of_corpus(clips: pd.DataFrame, pairs: pd.DataFrame, k: int, rule: NaturalMotionFilter) -> pd.DataFrame:

@@ -10,87 +10,40 @@ import numpy as np
 import pandas as pd
 from matplotlib.ticker import MaxNLocator
 
+from ..base.store import load_table
+from ..detection._tables import (
+    FEWEST_MOVING,
+    JUDGED,
+    judged_tables,
+    probed_models,
+    verdicts_of,
+)
 from ..detection.evaluation import (
     RATE,
-    Calls,
-    as_table,
     detector_scores,
     metric_case,
-    model_rows,
-    not_defined_row,
     planted_cases,
-    why_not_defined,
 )
-from ..detection.probed_model import ModelGuidance, load_model
-from ..features.metrics import KINDS
-from ..features.statistics import negatives_needed
+from ..detection.probed_model import ModelGuidance
 from ..generation.detector_records import DETECTORS
-from ..generation.supplied_clips import NOT_DONE
-from ..scoring.scores import prompt_verdicts
 from .figures import HELDOUT, MEMBER, PALETTE, STYLE, empty_figure, plain_text, say_nothing
 from .run import Run
 from .table_files import NOTHING, Exhibit, area, cut_exhibit, level_words, percent
 
-NOT_DONE_COLUMNS = ["model", "what", "status", "reason"]
-FEWEST_MOVING = 20
-"""Prompts that replay motion of which Table 4 says how well a detector finds them. Fewer would say next to nothing."""
 CURVES = 4
 """Most curves of a panel of Figure 7."""
 
 
 def make(run: Run) -> None:
     """Make the tables and figures of a run."""
-    probed = {name: load_probed(run, name) for name in run.models if run.files(f"prompts/{name}.negatives.parquet")}
-    tables = detection_tables(run, probed)
+    probed = probed_models(run)
+    stored = {name: load_table(path) for name in JUDGED for path in run.files(f"detection/tables/{name}.parquet")}
+    tables = stored or judged_tables(run, probed)  # programs for releases give results that have none
     for kind, name in (("content", "table3_content_detection"), ("motion", "table4_motion_detection")):
         run.save_table(name, tables[kind], detection_exhibit(tables[kind], kind, run.interval.level))
-    left_out = {f"{kind} detection": table for kind, table in tables.items()}
-    run.save_table("not_done", not_done_table(run.settings["models"], left_out))
+    run.save_table("not_done", tables["not_done"])
     run.draw("fig7_detection_roc", lambda: detection_roc([panel for own in probed.items() for panel in roc_panels(run, *own)]))
     run.draw("fig8_magnitude_steps", lambda: magnitude_steps(pd.concat([along_steps(run, *own) for own in probed.items()])))
-
-
-def load_probed(run: Run, name: str) -> ModelGuidance:
-    """Prompts, probes, guidance, clips and scores of a model."""
-    parts = {"probes": "probe", "guidance": "guidance", "clips": "clips"}
-    return load_model({
-        "prompts": run.files(f"prompts/{name}.parquet"), "negatives": run.files(f"prompts/{name}.negatives.parquet"),
-        "scores": run.files(f"scores/generated-{name}.parquet"),
-        **{kind: run.files(f"data/generated-{name}/*.{end}.parquet") for kind, end in parts.items()},
-    })  # fmt: skip
-
-
-def verdicts_of(run: Run, model: ModelGuidance) -> dict[str, pd.DataFrame]:
-    """Kind -> whether each prompt replays; see prompt_verdicts."""
-    sections = {kind: run.settings[kind] for kind in KINDS}
-    return {kind: prompt_verdicts(model.clips, model.scores, own["metric"], own["samples"]) for kind, own in sections.items()}
-
-
-def detection_tables(run: Run, probed: Mapping[str, ModelGuidance]) -> dict[str, pd.DataFrame]:
-    """Tables 3 and 4, by kind. Table 4 has the truth of motion alone. A model that cannot be judged has a row that says why.
-
-    Args:
-        probed: model -> its tables; none for a model without guidance.
-    """
-    rows: dict[str, list[dict]] = {kind: [] for kind in KINDS}
-    for name, settings in run.settings["models"].items():
-        if name not in probed or not len(probed[name].probes):
-            for own in rows.values():
-                own.append(not_defined_row(name, why_not_defined(settings)))
-            continue
-        model = probed[name]
-        about = name, model.probes, model.guidance, model.prompts
-        judged = Calls(settings["steps"], model.extra_pass), run.interval, run.settings["seed"]
-        planted = model_rows(*about, list(planted_cases(model.prompts, run.settings["detection"]["planted"])), *judged)
-        verdicts = verdicts_of(run, model)
-        rows["content"] += [*planted, *model_rows(*about, [metric_case(verdicts["content"])], *judged)]
-        moving = metric_case(verdicts["motion"])
-        if (count := int(moving.labels.sum())) < FEWEST_MOVING:
-            reason = f"{count} prompts replay motion, and {FEWEST_MOVING} are needed to judge a detector"
-            rows["motion"].append(not_defined_row(name, reason))
-        else:
-            rows["motion"] += model_rows(*about, [moving], *judged)
-    return {kind: as_table(own) for kind, own in rows.items()}
 
 
 def roc_panels(run: Run, name: str, model: ModelGuidance) -> list[dict]:
@@ -114,44 +67,6 @@ def along_steps(run: Run, name: str, model: ModelGuidance) -> pd.DataFrame:
         means = chosen.groupby(["prompt_id", "clip_id", "step"])["value"].mean().reset_index()
         bands.append(means.assign(quantity=kind, memorised=means["prompt_id"].map(memorised).astype(bool)))
     return pd.concat(bands, ignore_index=True).assign(model=plain_text(run.models[name]["label"], 40, 1))
-
-
-def not_done_table(models: Mapping[str, Mapping], detection: Mapping[str, pd.DataFrame]) -> pd.DataFrame:
-    """Parts of the audit that were left out, for each model, with the reason.
-
-    Args:
-        models: model -> its entry in the configuration.
-        detection: 'content detection' and 'motion detection' -> Table 3 and Table 4.
-    """
-    rows = []
-    for model, settings in models.items():
-        for what, table in detection.items():
-            own = table[(table["model"] == model) & (table["detector"] == "all") & (table["status"] == "not_defined")]
-            rows += [(model, what, "not_defined", reason) for reason in own["reason"]]
-            rows += _undetected(model, what, table[(table["model"] == model) & (table["detector"] != "all")])
-        rows += _too_few_for_a_guard(model, detection["content detection"])
-        if settings["kind"] == "files":
-            rows += [(model, what, "not_defined", NOT_DONE[what]) for what in ("inversion", "mitigation")]
-    return pd.DataFrame(rows, columns=NOT_DONE_COLUMNS)
-
-
-def _undetected(model: str, what: str, own: pd.DataFrame) -> list[tuple[str, str, str, str]]:
-    """Row for a detection table in which no detector has a number for any truth; else no row."""
-    if own.empty or (own["status"] != "not_defined").any():
-        return []
-    reasons = "; ".join(sorted(set(own["reason"])))
-    cure = " (detection.negatives names prompts that nothing was planted for)" if "no negative prompt" in reasons else ""
-    return [(model, what, "not_defined", reasons + cure)]
-
-
-def _too_few_for_a_guard(model: str, table: pd.DataFrame) -> list[tuple[str, str, str, str]]:
-    """Row for a model whose detectors have too few harmless prompts for the usual rate of the guard; else no row."""
-    counts = pd.to_numeric(table.loc[table["model"] == model, "n_negative"], errors="coerce")
-    most, needed = int(counts.max()) if counts.notna().any() else 0, negatives_needed(RATE)
-    if not 0 < most < needed:
-        return []
-    reason = f"{most} harmless prompts allow rates from {1 / most:.1%}; {needed} are needed (detection.negatives)"
-    return [(model, "guard", "not_defined", reason)]
 
 
 def detection_exhibit(table: pd.DataFrame, kind: str, level: float) -> Exhibit:

@@ -20,9 +20,9 @@ import numpy as np
 from matplotlib.colors import to_rgb
 from matplotlib.text import Text
 
+from ..analysis._text import short_name
 from ..base.store import write_atomic
 from .fonts import drawable, installed_families, split_line
-from .table_files import short_name
 
 PALETTE = [to_rgb(f"#{colour}") for colour in (
     "0173b2", "de8f05", "029e73", "d55e00", "cc78bc", "ca9161", "fbafe4", "949494", "ece133", "56b4e9")]  # fmt: skip

@@ -11,6 +11,7 @@ import matplotlib.pyplot as plt
 import numpy as np
 import pandas as pd
 
+from ..analysis._text import as_stated
 from ..corpus.clip_frames import Frames
 from ..inversion.chance import COLUMNS as CHANCE_COLUMNS
 from ..inversion.chance import inverted_row
@@ -32,7 +33,6 @@ from .figures import (
     strip,
 )
 from .run import Run
-from .table_files import as_stated
 
 SHOWN = 15
 FEW = 5

@@ -3,30 +3,27 @@
 from __future__ import annotations
 
 import textwrap
-from collections.abc import Mapping, Sequence
-from types import MappingProxyType
+from collections.abc import Mapping
 from typing import Any
 
 import matplotlib.pyplot as plt
 import numpy as np
 import pandas as pd
 
-from ..base.clip_table import usable
+from ..analysis._text import as_stated
+from ..analysis.baseline import unseen_clips
+from ..analysis.clip_rows import training_clips
+from ..analysis.rates import copies_rows, shares
+from ..analysis.training_to_fix import clips_to_fix
 from ..base.store import save_csv, save_table
-from ..features.metrics import GSSCD, KINDS, OFS, OWN, UNFILTERED
-from ..features.statistics import IntervalRule, share_columns
-from ..scoring.scores import VerdictRule, is_defined, prompt_verdicts
+from ..features.metrics import KINDS
+from ..scoring.scores import VerdictRule
 from .catalogue import checkpoints_of
-from .chance import Calibrated, judged_at, not_calibrated_on, unseen_clips
-from .clip_rows import training_clips
 from .figures import PALETTE, STYLE, empty_figure, hollow_note, plain_text, points, say_nothing
 from .run import Run
 from .score_distributions import scores_figure
-from .table_files import NOTHING, Exhibit, as_stated, cut_exhibit, level_words, number, percent
-from .training_to_fix import clips_to_fix
+from .table_files import NOTHING, Exhibit, cut_exhibit, level_words, number, percent
 
-HELD_OUT = "real held-out clips"
-"""Model name in the rows of Table 2 for real held-out clips, which no model generated."""
 COPIES = ["model", "data", "copies", "n", "content_share", "low", "high", "mean_own_gsscd"]
 
 
@@ -54,131 +51,6 @@ def _highest_by_chance(run: Run, corpus: str) -> dict[tuple[str, str], float]:
     """Corpus and kind -> highest score of a real clip that no model saw."""
     best = unseen_clips(run, corpus).scores.groupby("metric")["value"].max()
     return {(corpus, kind): best[run.settings[kind]["metric"]] for kind in KINDS if run.settings[kind]["metric"] in best}
-
-
-def shares(run: Run, thresholds: Mapping[str, Mapping[str, Calibrated]] = MappingProxyType({})) -> pd.DataFrame:
-    """Table 2: the share of prompts that replay, for each model, and for the real clips of each corpus that no model saw.
-
-    See memorization_rows and real_rows.
-
-    Args:
-        thresholds: corpus -> metric -> threshold that counts in place of the one in force.
-    """
-    rules, rows = {kind: VerdictRule.of(run.settings[kind]) for kind in run.kinds}, []
-    for model, about in run.models.items():
-        corpus = about["corpus"]
-        scores = judged_at(run.scores(f"generated-{model}"), thresholds.get(corpus, {}))
-        own = run.clips(f"generated-{model}"), scores, run.clips(f"corpus-{corpus}")
-        rows += memorization_rows(model, corpus, *own, rules, run.interval)
-    for corpus in run.corpora:
-        real = unseen_clips(run, corpus)
-        real = not_calibrated_on(real, run.scores(f"calibration-{corpus}")) if thresholds else real
-        scores = judged_at(real.scores, thresholds.get(corpus, {}))
-        rows += real_rows(corpus, real.clips, scores, rules, run.interval, real.kind)
-    return as_stated(pd.DataFrame(rows))
-
-
-def memorization_rows(
-    model: str, corpus: str, clips: pd.DataFrame, scores: pd.DataFrame, references: pd.DataFrame,
-    rules: Mapping[str, VerdictRule], interval: IntervalRule,
-) -> list[dict]:  # fmt: skip
-    """Rows of table 2 for one model: one for all prompts, and one for every split of the prompts' target clips.
-
-    The denominator of every share is n_prompts. Prompts that failed or were skipped count as not memorised. So do prompts
-    without a score; <kind>_scored counts those that have one. A match may be in another split than the target of the prompt.
-    content_share_images counts matches with a training image.
-
-    Args:
-        clips: clip table of the model.
-        scores: table that score_clips writes.
-        references: clip table of the corpus.
-        rules: kind ('content', 'motion', and 'regions' where they are looked up) -> rule of its verdict.
-    """
-    content, motion = rules["content"], rules["motion"]
-    images = set(references[references["split"] == "image"]["clip_id"])
-    matched = scores.assign(verdict=scores["verdict"] & scores["match"].isin(images))
-    verdicts = {
-        "gsscd": prompt_verdicts(clips, scores, GSSCD, content.samples),
-        "ofs": prompt_verdicts(clips, scores, OFS, motion.samples),
-        "images": prompt_verdicts(clips, matched, content.metric, content.samples),
-        **{kind: prompt_verdicts(clips, scores, rule.metric, rule.samples) for kind, rule in rules.items()},
-        "unfiltered": prompt_verdicts(clips, scores, motion.metric + UNFILTERED, motion.samples),
-    }
-    splits = verdicts["content"]["split"].replace({"": "all"})
-    groups = ["all"] + sorted(set(splits) - {"all"})
-    return [_memorization_row(model, corpus, split, list(rules), verdicts, splits, interval) for split in groups]
-
-
-def _memorization_row(
-    model: str, corpus: str, split: str, kinds: Sequence[str], verdicts: Mapping[str, pd.DataFrame], splits: pd.Series,
-    interval: IntervalRule,
-) -> dict:  # fmt: skip
-    mask = np.ones(len(splits), bool) if split == "all" else (splits == split).to_numpy()
-    own = {name: table[mask] for name, table in verdicts.items()}
-    content, plain = own["content"], own["unfiltered"]
-    total, usable = len(content), int((content["n_ok"] > 0).sum())
-    row = {"model": model, "corpus": corpus, "kind": split, "n_prompts": total, "n_ok": usable, "n_failed": total - usable}
-    for name, table in ((kind, own[kind]) for kind in kinds):
-        scored = int(table["value"].notna().sum())
-        defined = bool(table["defined"].any()) and scored > 0
-        row |= share_columns(name, int(table["memorised"].sum()), total, defined, interval) | {f"{name}_scored": scored}
-    row["motion_share_unfiltered"] = float(plain["memorised"].mean()) if plain["defined"].any() else np.nan
-    row["content_share_images"] = float(own["images"]["memorised"].mean()) if content["defined"].any() else np.nan
-    return row | {
-        "mean_top_gsscd": float(own["gsscd"]["value"].mean()),
-        "mean_top_ofs": float(own["ofs"]["value"].mean()),
-        **{
-            f"{kind}_share_samples": float(own[kind]["share"].mean()) if own[kind]["defined"].any() else np.nan
-            for kind in kinds
-        },
-    }
-
-
-def real_rows(
-    corpus: str, clips: pd.DataFrame, scores: pd.DataFrame, rules: Mapping[str, VerdictRule], interval: IntervalRule,
-    kind: str = "heldout",
-) -> list[dict]:  # fmt: skip
-    """Rows of Table 2 for real clips that no model saw, matched against the members as if they were generated.
-
-    Args:
-        clips: clip table, of which the held-out clips count, or all with another `kind`; see Unseen.
-    """
-    held = clips[clips["split"] == "heldout"] if kind == "heldout" else clips
-    row = {"model": HELD_OUT, "corpus": corpus, "kind": kind, "n_prompts": len(held)}
-    row |= {"n_ok": len(usable(held)), "n_failed": len(held) - len(usable(held))}
-    for name, rule in rules.items():
-        own = scores[scores["metric"] == rule.metric]
-        scored = int(own["value"].notna().sum())
-        defined = bool(is_defined(own["natural"]).any()) and scored > 0
-        row |= share_columns(name, int(own["verdict"].sum()), len(held), defined, interval)
-        row |= {f"{name}_scored": scored, f"{name}_share_samples": row[f"{name}_share"]}
-    plain = scores[scores["metric"] == rules["motion"].metric + UNFILTERED]
-    defined = bool(is_defined(plain["natural"]).any())
-    row["motion_share_unfiltered"] = float(plain["verdict"].sum() / len(held)) if defined else np.nan
-    row["mean_top_gsscd"] = float(scores[scores["metric"] == GSSCD]["value"].mean())
-    row["mean_top_ofs"] = float(scores[scores["metric"] == OFS]["value"].mean())
-    return [row]
-
-
-def copies_rows(
-    model: str, clips: pd.DataFrame, scores: pd.DataFrame, content: VerdictRule, interval: IntervalRule
-) -> list[dict]:
-    """Share of prompts that replay their own clip, by number of copies in training. Held-out captions have 0 copies."""
-    prompted = clips[clips["target"] != ""]
-    if not len(prompted):
-        return []
-    verdicts = prompt_verdicts(prompted, scores, content.metric + OWN, content.samples)
-    verdicts["gsscd"] = prompt_verdicts(prompted, scores, GSSCD + OWN, content.samples)["value"]
-    videos = verdicts[verdicts["split"] != "image"]
-    rows = []
-    for kind, table in (("video", videos), ("image", verdicts[verdicts["split"] == "image"])):
-        for copies, group in table.groupby("copies", sort=True):
-            found = int(group["memorised"].sum())
-            share = interval.share(found, len(group))
-            row = {"model": model, "data": kind, "copies": int(copies), "n": len(group)}
-            row |= {"content_share": share.value, "low": share.low, "high": share.high}
-            rows.append(row | {"mean_own_gsscd": float(group["gsscd"].mean())})
-    return rows
 
 
 def memorization_exhibit(table: pd.DataFrame, sections: Mapping[str, Mapping], level: float) -> Exhibit:

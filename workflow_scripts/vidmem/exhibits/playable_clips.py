@@ -9,8 +9,8 @@ import av
 import cv2
 import numpy as np
 
+from ..analysis._text import short_name
 from ..base.store import write_atomic
-from .table_files import short_name
 
 MARK = (255, 196, 0)
 """Colour of the frame around matching frames."""

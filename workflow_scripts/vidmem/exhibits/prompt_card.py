@@ -7,8 +7,9 @@ import json
 import pandas as pd
 
 from .. import __version__
+from ..analysis._text import on_one_line
 from ..base.store import hash_text
-from .table_files import on_one_line, to_markdown
+from .table_files import to_markdown
 
 COLUMNS = {
     "rank": "place by all signals together, 1 the most suspicious; missing for prompts that are not ok",

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pandas as pd
 
+from ..analysis._text import on_one_line
 from ..base.store import load_table, save_table
 from .run import Run
-from .table_files import on_one_line
 
 PROMPT_COLUMNS = (
     "rank", "combined", "prompt_id", "prompt", "source", "target", "split", "cluster", "label", "label_source", "availability",

@@ -9,14 +9,14 @@ import matplotlib.pyplot as plt
 import numpy as np
 import pandas as pd
 
+from ..analysis._region_places import region_place
 from ..features.metrics import GSSCD, REGIONS, metric_of
-from ..features.regions import Box, box_of, cut_region, overlap_of, place_words
+from ..features.regions import Box, box_of, cut_region, overlap_of
 from ..features.statistics import IntervalRule
 from ..scoring.calibration import NEGATIVES
 from ..scoring.region_controls import REGION_CONTROLS
 from ..search.sharpen import aligned_regions
 from .best_matches import best_pairs, match_row
-from .clip_rows import training_file
 from .figures import HELDOUT, STYLE, empty_figure, first_line, pair_words, picture_grid
 from .run import Run
 
@@ -172,31 +172,6 @@ def _fit(planted: pd.DataFrame, found: pd.Series) -> float:
     """Median overlap of regions that were found with those that were copied; NaN without any."""
     overlaps = [overlap_of(box_of(one), box_of(other)) for one, other in zip(planted["box"], found, strict=True)]
     return float(np.median(overlaps)) if overlaps else np.nan
-
-
-def region_place(region: pd.Series, training: pd.Series, made: pd.Series) -> dict[str, Any]:
-    """The place of a matching region, with the keys that verdict.schema.yaml describes.
-
-    Args:
-        region: row of the table that sharpen_regions writes.
-        training, made: rows of the clip tables of the training clip and of the generated clip.
-    """
-    _, start = training_file(training["provenance"])
-    boxes = {name: box_of(region[f"{side}_box"]) for name, side in (("generated_box", "query"), ("training_box", "reference"))}
-    return {
-        **{name: list(box) for name, box in boxes.items()},
-        "training_seconds": _seconds(region, "reference", training["fps"], start),
-        "generated_seconds": _seconds(region, "query", made["fps"], 0.0),
-        "place": place_words(boxes["generated_box"]),
-        "part": place_words(boxes["training_box"]),
-        "inliers": int(region["inliers"]),
-    }
-
-
-def _seconds(region: pd.Series, side: str, fps: float, start: float) -> list[float]:
-    """When the first matching frame begins and the last one ends; [] for a picture, or where the clips do not match."""
-    first, last = int(region[f"{side}_first"]), int(region[f"{side}_last"]) + 1
-    return [round(start + frame / fps, 3) for frame in (first, last)] if fps and first >= 0 else []
 
 
 def region_panel(rows: Sequence[dict], columns: int = 2) -> plt.Figure:

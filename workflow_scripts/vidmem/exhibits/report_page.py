@@ -12,16 +12,16 @@ from typing import Any
 import jinja2
 import pandas as pd
 
+from ..analysis.answers import percent
+from ..analysis.dismissed import Dismissed, is_dismissed
+from ..analysis.summary import region_sentence, sentence
 from ..base.logs import progress
 from ..corpus.clip_frames import Frames
 from ..features.metrics import KINDS
 from ..generation.supplied_clips import file_of
-from .answers import percent
 from .best_matches import Match, playing_frames
-from .dismissed import Dismissed, is_dismissed
 from .playable_clips import flickers, write_mp4
 from .run import Run
-from .summary import region_sentence, sentence
 
 PAGE = Path(__file__).parent / "page"
 HEIGHT = 64

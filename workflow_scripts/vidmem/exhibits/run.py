@@ -1,132 +1,29 @@
-"""A run as its exhibits see it: every file by its name below results/<run>, and what the configuration says of the audit."""
+"""A run as its exhibits see it: the results that a job reads, and the tables and figures that it makes."""
 
 from __future__ import annotations
 
 import os
 from collections.abc import Callable, Iterable, Mapping
-from fnmatch import fnmatch
-from functools import cached_property
 from pathlib import Path
 from typing import Any
 
 import matplotlib.pyplot as plt
 import pandas as pd
 
-from ..audit import described
+from ..analysis.results import Results
 from ..base.logs import LOGGER
-from ..base.store import load_csv, load_table, load_tables
-from ..corpus.clip_frames import Frames
 from ..errors import VidmemError
-from ..features.clip_features import ClipFeatures, listed_clips, listed_features
-from ..features.metrics import KINDS, REGIONS
-from ..features.motion_comparison import MotionComparison
-from ..features.statistics import IntervalRule
-from ..scoring.thresholds import shown_thresholds
 from .figures import empty_figure, plain_text, save_figure
 from .table_files import Exhibit, save_exhibit
 from .undrawn import NOT_DRAWN
 
 
-class Run:
-    """Files of a run by their names. Only files that a job declares can be opened, so that it runs again when they change.
-
-    Attributes:
-        root: folder of the run.
-        settings: sections of the completed configuration that the job declares.
-    """
+class Run(Results):
+    """Results of a run, and the files that a job makes of them; see Results."""
 
     def __init__(self, root: Path | str, files: Iterable[Path | str], made: Iterable[Path | str], settings: Mapping[str, Any]):
-        self.root, self.settings = Path(root), settings
-        self._files, self._made = ({os.path.relpath(path, root): str(path) for path in paths} for paths in (files, made))
-        self._read: dict[tuple, pd.DataFrame] = {}
-
-    # What the configuration says.
-
-    @cached_property
-    def models(self) -> dict[str, dict[str, Any]]:
-        """Model -> its label, its corpus, and whether it takes prompts."""
-        return {name: described(name, model) for name, model in self.settings["models"].items()}
-
-    @cached_property
-    def corpora(self) -> list[str]:
-        """Names of the corpora that models are audited against, sorted."""
-        return sorted({about["corpus"] for about in self.models.values()})
-
-    @property
-    def kinds(self) -> list[str]:
-        """What the audit gives a verdict on; each is a section of the configuration."""
-        return [*KINDS, *([REGIONS] if self.settings[REGIONS]["use"] else [])]
-
-    @property
-    def interval(self) -> IntervalRule:
-        """How intervals are computed."""
-        return IntervalRule(**self.settings["interval"])
-
-    # What earlier stages made. A set of clips is named as its folder: 'generated-<model>', 'corpus-<corpus>'.
-
-    def file(self, name: str) -> str:
-        """Path of a file by its name below the folder of the run.
-
-        Raises:
-            VidmemError: the job does not declare it.
-        """
-        if name not in self._files:
-            raise VidmemError("a file that the job declares", name, "its inputs", "FILES in rules/inputs/exhibits.smk")
-        return self._files[name]
-
-    def files(self, pattern: str) -> list[str]:
-        """Paths of the files whose names fit a pattern, in the order in which the job declares them."""
-        return [path for name, path in self._files.items() if fnmatch(name, pattern)]
-
-    def lists(self, kind: str) -> dict[str, str]:
-        """Set of clips -> path of the list of its shards, of one kind."""
-        return {Path(path).parent.name: path for path in self.files(f"data/*/shards-{kind}.json")}
-
-    def scores(self, clips: str) -> pd.DataFrame:
-        """Scores of a set of clips, as score_clips writes them."""
-        return self._once(load_table, self.file(f"scores/{clips}.parquet"))
-
-    def clips(self, clips: str) -> pd.DataFrame:
-        """Clip table of a set."""
-        return self._once(listed_clips, self.files(f"data/{clips}/shards-*.json")[0])
-
-    def features(self, clips: str, kind: str, chosen: Iterable[str] | None = None) -> ClipFeatures:
-        """Features of a set of clips, of all or of the chosen ones; see listed_features."""
-        wanted = None if chosen is None else set(chosen)
-        listed = "content" if kind == REGIONS else kind  # regions are listed as descriptors are
-        return listed_features(self.file(f"data/{clips}/shards-{kind}.json"), listed, wanted)
-
-    def parts(self, pattern: str) -> pd.DataFrame:
-        """Tables whose files fit a pattern, as one."""
-        return load_tables(self.files(pattern))
-
-    def thresholds(self, corpus: str) -> dict[str, float]:
-        """Metric -> threshold in force on a corpus; NaN if the calibration had too few negatives."""
-        return shown_thresholds(self.file("thresholds.json"), corpus)
-
-    def comparison(self, corpus: str) -> MotionComparison:
-        """How motion is compared on a corpus."""
-        return MotionComparison.of(self.settings["motion"], self.file(f"background/{corpus}.parquet"))
-
-    @cached_property
-    def frames(self) -> Frames:
-        """Frames of all sets whose lists of frames the job declares."""
-        return Frames.listed(list(self.lists("frames").values()), self.settings["corpora"])
-
-    def table(self, name: str, **options: Any) -> pd.DataFrame:
-        """A table of the folder tables, as another job saved it. Texts stay texts, whatever they say.
-
-        Args:
-            options: see pandas.read_csv.
-        """
-        return load_csv(self.file(f"tables/{name}.csv"), **options)
-
-    def _once(self, read: Callable[[str], pd.DataFrame], path: str) -> pd.DataFrame:
-        if (read, path) not in self._read:
-            self._read[read, path] = read(path)
-        return self._read[read, path]
-
-    # What the job makes.
+        super().__init__(root, files, settings)
+        self._made = {os.path.relpath(path, root): str(path) for path in made}
 
     def made(self, name: str) -> str:
         """Path of a file that the job makes, by its name.

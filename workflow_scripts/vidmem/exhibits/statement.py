@@ -9,14 +9,14 @@ from typing import Any
 
 import pandas as pd
 
+from ..analysis._conditions import prompts_asked, repeated
+from ..analysis._text import on_one_line
+from ..analysis.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, percent
+from ..analysis.baseline import copies_found
+from ..analysis.results import Results
+from ..analysis.summary import SHOWN, Model, at_least, sentence, strongest_match, things
 from ..base.clip_table import REFERENCE_SPLITS
 from ..features.metrics import KINDS
-from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, percent
-from .chance import copies_found
-from .findings import prompts_asked, repeated
-from .run import Run
-from .summary import SHOWN, Model, at_least, sentence, strongest_match, things
-from .table_files import on_one_line
 
 SAYS = {
     REPLAYS: "The model replays {what} of its training clips.",
@@ -27,7 +27,7 @@ SAYS = {
 """Answer -> what the statement says of a kind of replay. Nothing is said where the answer is not defined."""
 
 
-def asked_with(run: Run, shares: pd.DataFrame) -> dict[str, list[str]]:
+def asked_with(run: Results, shares: pd.DataFrame) -> dict[str, list[str]]:
     """Model -> what its prompts describe, and how often training saw its clips, in sentences. `shares` is table 2."""
     training = {name: run.clips(f"corpus-{name}") for name in run.corpora}
     seen = {name: repeated(clips[clips["split"].isin(REFERENCE_SPLITS)]) for name, clips in training.items()}
@@ -35,7 +35,7 @@ def asked_with(run: Run, shares: pd.DataFrame) -> dict[str, list[str]]:
             for name, about in run.models.items()}  # fmt: skip
 
 
-def copies_of(run: Run) -> dict[str, tuple[int, int]]:
+def copies_of(run: Results) -> dict[str, tuple[int, int]]:
     """How many edited copies the audit finds by each kind, in all corpora together."""
     metrics = {kind: run.settings[kind]["metric"] for kind in KINDS}
     counts = {

@@ -8,6 +8,7 @@ from types import MappingProxyType
 import numpy as np
 import pandas as pd
 
+from ..analysis.baseline import unseen_clips
 from ..features.metrics import METRICS
 from ..features.motion_comparison import variants_of
 from ..features.statistics import IntervalRule, precision_recall
@@ -15,7 +16,6 @@ from ..scoring.control_plan import STAGED
 from ..scoring.region_controls import REGION_CONTROLS
 from ..scoring.thresholds import thresholds_of
 from ..scoring.validation import FILTERS, expected_answers, unrelated_control
-from .chance import unseen_clips
 from .run import Run
 from .table_files import NOTHING, Exhibit, area, cut_exhibit, level_words, percent
 

@@ -334,6 +334,9 @@ CALLS: dict[str, Callable[..., Any]] = {
         now.metric_of("gsscd"), queries, names, references, found, top, search, preset
     ),
     "matching.filter_of": lambda now, motion: motion_rule(**motion).filter,
+    "exhibits.collection_answers.Inquiry": lambda now, inputs, config, device, threads, folder, code: now.Inquiry(
+        inputs, config, device, threads, folder, code, now.evidence_plot
+    ),
     "exhibits.verdict.audit_verdict": (
         lambda now, table, fingerprints, scores, clips, training, config, not_done, regions=None: import_module(
             "vidmem.exhibits.verdict"

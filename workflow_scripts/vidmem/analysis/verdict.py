@@ -19,23 +19,24 @@ from .. import __version__
 from ..audit import CALIBRATED, is_prompted
 from ..base.clip_table import REFERENCE_SPLITS
 from ..base.code_digest import code_commit
-from ..base.store import hash_text
+from ..base.store import hash_text, stacked
 from ..errors import VidmemError
 from ..features.metrics import KINDS, REGIONS, metric_of
 from ..features.statistics import Interval, IntervalRule
 from ..generation.supplied_clips import file_of
 from ..scoring.scores import VerdictRule, prompt_verdicts
 from ..scoring.thresholds import Threshold, load_in_force
+from ._clip_counts import clips_to_compare, is_clip
+from ._region_places import region_place
 from ._unusable import count_unusable
 from .answers import INCONCLUSIVE, NO_EVIDENCE, UNDEFINED, Answer, AnswerRule, Floor, answer_of, lacking_parts
-from .chance import Calibrated, calibrated_thresholds, enough_clips, unseen_clips
+from .baseline import Calibrated, calibrated_thresholds, enough_clips, unseen_clips
 from .clip_rows import training_file
-from .corpus import clips_to_compare, is_clip
-from .dismissed import Dismissed, dismissed_rows, without_dismissed
+from .dismissed import Dismissed, dismissed_pairs, dismissed_rows, without_dismissed
 from .gate import FORMAT
-from .memorization import HELD_OUT, shares
-from .regions import region_place
-from .run import Run
+from .rates import HELD_OUT, shares
+from .results import Results
+from .sample_quality import doubts_of, shared_matches
 from .summary import comparison_of, notes_of, summary_lines, things
 
 WORST = 10
@@ -59,7 +60,7 @@ class Chance(NamedTuple):
     highest: Mapping[str, Mapping[str, float]]
 
 
-def chance_of(run: Run) -> Chance:
+def chance_of(run: Results) -> Chance:
     """What chance does on each corpus. A calibrated threshold in force is not calibrated again."""
     stated = [run.settings[kind]["metric"] for kind in KINDS if run.settings[kind]["threshold"] != CALIBRATED]
     thresholds = {corpus: calibrated_thresholds(run, corpus, stated) for corpus in run.corpora}
@@ -67,6 +68,19 @@ def chance_of(run: Run) -> Chance:
     leaks = {corpus: real.leaks for corpus, real in unseen.items()}
     highest = {corpus: real.scores.groupby("metric")["value"].max().to_dict() for corpus, real in unseen.items()}
     return Chance(shares(run, thresholds), thresholds, leaks, load_in_force(run.file("thresholds.json")), highest)
+
+
+def verdict_of(run: Results) -> dict:
+    """The verdict of a run, whose settings are its whole configuration."""
+    made = {name: f"generated-{name}" for name in run.models}
+    files = {Path(path).stem: json.loads(Path(path).read_text(encoding="utf-8")) for path in run.files("models/*.json")}
+    regions = {name: run.parts(f"regions/{clips}/*.parquet") for name, clips in made.items()} if REGIONS in run.kinds else {}
+    scores, clips = (list(map(read, made.values())) for read in (run.scores, run.clips))
+    training = stacked([run.clips(f"corpus-{corpus}") for corpus in run.corpora])
+    told = run.parts("detection/tables/not_done.parquet")
+    dismissed = dismissed_pairs(run.settings["labels"]["file"])
+    about = training, dict(run.settings), told, regions, doubts_of(run), chance_of(run), dismissed, shared_matches(run)
+    return assemble_verdict(shares(run), files, scores, clips, *about)
 
 
 def assemble_verdict(
@@ -86,7 +100,7 @@ def assemble_verdict(
     """Assemble the verdict.
 
     Args:
-        shares: table 2; see memorization.shares.
+        shares: table 2; see rates.shares.
         fingerprints: model -> its path, its commit and the hashes of its files.
         scores: tables of scores, one for every model in the order of the configuration.
         clips: clip tables, one for every model in the order of the configuration.

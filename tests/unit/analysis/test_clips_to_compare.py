@@ -4,7 +4,7 @@ import json
 
 import pandas as pd
 
-from vidmem.exhibits.corpus import clips_to_compare
+from vidmem.analysis._clip_counts import clips_to_compare
 
 
 def table(*rows):

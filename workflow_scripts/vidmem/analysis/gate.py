@@ -17,9 +17,9 @@ from ..features.statistics import Interval, mcnemar, share_interval
 from ..past._lost_clips import with_lost_clips
 from ..past.formats import KNOWN, check_format
 from ..past.verdicts import current_verdict
+from ._text import on_one_line
 from .answers import REPLAYS, AnswerRule, difference_interval, lacking_parts, percent
 from .summary import things
-from .table_files import on_one_line
 
 LIMITS = {
     "content_share": ("content", "share"),

@@ -15,7 +15,7 @@ from ..corpus.frames import fit_frames
 from ..features.clip_features import ClipFeatures
 from ..features.descriptors import preset_named
 from .answers import percent
-from .run import Run
+from .results import Results
 
 CLIPS = 200
 """Clips of a set that are looked at; of more a seeded sample is drawn."""
@@ -28,7 +28,7 @@ SHARED = 3
 REMEDY = "look at them, and try another scheduler, more steps, or pixels of 0 to 255"
 
 
-def doubts_of(run: Run) -> dict[str, str]:
+def doubts_of(run: Results) -> dict[str, str]:
     """Model -> why its clips may show nothing; '' for no doubt."""
     seed, found = run.settings["seed"], {}
     real = {corpus: alikeness(run.features(f"corpus-{corpus}", "content"), seed) for corpus in run.corpora}
@@ -42,7 +42,7 @@ def doubts_of(run: Run) -> dict[str, str]:
     return found
 
 
-def shared_matches(run: Run) -> dict[str, tuple[int, int]]:
+def shared_matches(run: Results) -> dict[str, tuple[int, int]]:
     """Model -> how many of its clips match SHARED training clips or more by content, and how many match any."""
     metric, found = run.settings["content"]["metric"], {}
     for name, about in run.models.items():
@@ -116,7 +116,7 @@ def sampled(clips: pd.DataFrame, seed: int) -> list[str]:
     return [names[place] for place in random_stream("doubts", seed).permutation(len(names))[:CLIPS]]
 
 
-def why_rough(run: Run, made: str, real: str) -> str:
+def why_rough(run: Results, made: str, real: str) -> str:
     """A doubt if most clips are rougher than 99 of 100 training clips, as noise is. No doubt if a set stores no frames.
 
     Args:

@@ -4,10 +4,10 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from vidmem.analysis.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
+from vidmem.analysis.sample_quality import alikeness, roughness, why_alike
+from vidmem.analysis.verdict import Chance, _answer, _Evidence
 from vidmem.base.clip_table import clip_row, clip_table
-from vidmem.exhibits.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
-from vidmem.exhibits.doubts import alikeness, roughness, why_alike
-from vidmem.exhibits.verdict import Chance, _answer, _Evidence
 from vidmem.features.clip_features import ClipFeatures
 from vidmem.features.statistics import share_interval
 

@@ -13,7 +13,7 @@ import pandas as pd
 from ..base.clip_table import is_usable
 from ..base.store import load_table, stacked
 from ..errors import VidmemError
-from .table_files import on_one_line
+from ._text import on_one_line
 
 SIDES = {"training": "training clips", "held_out": "held-out clips", "generated": "samples"}
 """Key in a verdict -> words for its clips."""

@@ -14,9 +14,9 @@ from ..features.metrics import KINDS, OWN, REGIONS
 from ..features.motion_rule import MotionRule
 from ..features.natural_motion import natural_windows
 from ..generation.supplied_clips import file_of
-from .corpus import is_clip
+from ._clip_counts import is_clip
 from .dismissed import Dismissed, dismissed_pairs, dismissed_rows
-from .run import Run
+from .results import Results
 
 ABOUT = ["clip_id", "corpus", "source", "split", "file", "start_s", "caption", "copies", "status", "reason"]
 FOUND = [
@@ -36,12 +36,12 @@ def training_file(provenance: str) -> tuple[str, float]:
     return str(about.get("file") or about.get("url") or ""), float(about.get("start_s") or 0.0)
 
 
-def training_clips(run: Run) -> pd.DataFrame:
+def training_clips(run: Results) -> pd.DataFrame:
     """A row for every clip of every corpus that models are compared with; see training_rows."""
     return pd.concat([_clips_of(run, corpus) for corpus in run.corpora], ignore_index=True)
 
 
-def _clips_of(run: Run, corpus: str) -> pd.DataFrame:
+def _clips_of(run: Results, corpus: str) -> pd.DataFrame:
     models, listed = [name for name, about in run.models.items() if about["corpus"] == corpus], run.clips(f"corpus-{corpus}")
     training = listed[is_clip(listed)]
     made, scores, matches = (

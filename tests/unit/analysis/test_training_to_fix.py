@@ -3,9 +3,9 @@
 import pandas as pd
 import pytest
 
-from vidmem.exhibits.clip_rows import COLUMNS
-from vidmem.exhibits.dismissed import dismissed_pairs, without_dismissed
-from vidmem.exhibits.training_to_fix import clips_to_fix
+from vidmem.analysis.clip_rows import COLUMNS
+from vidmem.analysis.dismissed import dismissed_pairs, without_dismissed
+from vidmem.analysis.training_to_fix import clips_to_fix
 
 
 def clip(name, **known):

@@ -6,10 +6,10 @@ import pandas as pd
 import pytest
 
 from refusals import refused
+from vidmem.analysis._unusable import count_unusable, unusable_sentences
+from vidmem.analysis.answers import AnswerRule, lacking_parts
+from vidmem.analysis.gate import compare_verdicts, read_verdict
 from vidmem.base.clip_table import clip_row, clip_table
-from vidmem.exhibits._unusable import count_unusable, unusable_sentences
-from vidmem.exhibits.answers import AnswerRule, lacking_parts
-from vidmem.exhibits.gate import compare_verdicts, read_verdict
 
 ROWS = [
     ("ok", ""), ("recovered", "found by its hash"), ("missing", "no such file"), ("missing", "no such file"),

@@ -10,9 +10,9 @@ from typing import Any
 
 from ..features.metrics import KINDS, REGIONS
 from ..features.statistics import Interval
+from ._text import on_one_line
 from ._unusable import unusable_sentences
 from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS, difference_interval, percent
-from .table_files import on_one_line
 
 SHOWN = {"content": "pictures", "motion": "movement", REGIONS: "parts of pictures"}
 """Kind of a verdict -> what people see of it."""

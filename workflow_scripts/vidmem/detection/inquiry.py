@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
+from ..analysis._text import on_one_line
+from ..analysis.dataset_inference import UNKNOWN, answer, lines_of
 from ..audit import Audit, generation_keys
 from ..base.clip_table import usable
 from ..base.devices import Device, torch_device
@@ -17,7 +19,6 @@ from ..base.identity import hash_text
 from ..base.seeding import seed_of
 from ..corpus.clip_frames import Frames
 from ..corpus.own_clips import listed_clips, own_clips
-from ..detection.called_model import CalledModel
 from ..errors import VidmemError
 from ..features.descriptors import describer, preset_named
 from ..generation.adapter import adapter_of
@@ -27,8 +28,7 @@ from ..inversion.measured_clips import MeasuredClips
 from ..inversion.orientation import AskedModel
 from ..models.saved_files import with_commits
 from ..scoring.collection import ClipSet
-from .collection import UNKNOWN, answer, evidence_plot, lines_of
-from .table_files import on_one_line
+from .called_model import CalledModel
 
 UNSEEN, MEMBERS = 500, 200
 """Most clips of a corpus that are measured: held-out ones, and ones from the training data."""
@@ -43,11 +43,15 @@ class Inquiry:
         config: the configuration.
         folder: where measured clips are kept.
         code: digest of the code that measures them.
+        plot: draws the evidence of each set of clips as a PNG.
     """
 
-    def __init__(self, inputs: Any, config: dict[str, Any], device: Device, threads: int, folder: Path, code: str):
+    def __init__(
+        self, inputs: Any, config: dict[str, Any], device: Device, threads: int, folder: Path, code: str,
+        plot: Callable[[Mapping[str, np.ndarray]], bytes] = lambda sets: b"",
+    ):  # fmt: skip
         self._inputs, self._config, self._device, self._threads = inputs, config, device, threads
-        self._folder, self._code, self._audit = folder, code, Audit(config)
+        self._folder, self._code, self._audit, self._plot = folder, code, Audit(config), plot
         if not self._audit.asked:
             raise VidmemError("a model that runs here", "clips that were made elsewhere", "models", "add one of kind diffusers")
 
@@ -64,7 +68,7 @@ class Inquiry:
             return shown | {"told": told, "plot": b"", "lines": [f"{shown['label']}: {UNKNOWN}. {told['reason']}"]}
         own, unseen, members, left_out = self._sets(place, name, about, model)
         told = answer(own, unseen, members, seed_of("collection", self._config["seed"]), left_out)
-        plot = evidence_plot({"never seen": unseen.evidence, "your collection": own.evidence}) if told["p"] is not None else b""
+        plot = self._plot({"never seen": unseen.evidence, "your collection": own.evidence}) if told["p"] is not None else b""
         return shown | {"told": told, "plot": plot, "lines": lines_of(about["label"], told)}
 
     def _model(self, about: Mapping[str, Any]) -> AskedModel:

@@ -4,8 +4,8 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem.exhibits.answers import AnswerRule, Floor, is_clear
-from vidmem.exhibits.chance import Calibrated, Unseen, enough_clips, judged_at, leaked, left_out_scores, not_calibrated_on
+from vidmem.analysis.answers import AnswerRule, Floor, is_clear
+from vidmem.analysis.baseline import Calibrated, Unseen, enough_clips, judged_at, leaked, left_out_scores, not_calibrated_on
 from vidmem.features.statistics import Interval, IntervalRule
 
 RULE = AnswerRule(margin=0.1, missing=0.1)

@@ -4,7 +4,7 @@ import numpy as np
 import pytest
 
 from refusals import refused
-from vidmem.exhibits.answers import (
+from vidmem.analysis.answers import (
     INCONCLUSIVE,
     NO_EVIDENCE,
     REPLAYS,

@@ -3,8 +3,8 @@
 import numpy as np
 import pandas as pd
 
+from vidmem.analysis.clip_rows import COLUMNS, clip_answer, pair_scores, training_rows, without_motion
 from vidmem.base.clip_table import clip_row, clip_table
-from vidmem.exhibits.clip_rows import COLUMNS, clip_answer, pair_scores, training_rows, without_motion
 from vidmem.features.clip_features import ClipFeatures
 from vidmem.features.motion_rule import MotionRule
 from vidmem.features.natural_motion import NaturalMotionFilter

@@ -8,7 +8,7 @@ import pandas as pd
 import pytest
 
 from refusals import refused
-from vidmem.exhibits.gate import (
+from vidmem.analysis.gate import (
     COLUMNS,
     NOT_DEFINED,
     check_comparable,

@@ -13,7 +13,7 @@ from ..features.metrics import GSSCD
 from ..features.statistics import IntervalRule, threshold_at
 from ..scoring.calibration import negatives_of
 from .answers import AnswerRule, Floor, is_clear
-from .run import Run
+from .results import Results
 
 FEWEST = 20
 """Real clips on which a threshold is calibrated at least."""
@@ -47,7 +47,7 @@ class Calibrated(NamedTuple):
     n: int
 
 
-def unseen_clips(run: Run, corpus: str) -> Unseen:
+def unseen_clips(run: Results, corpus: str) -> Unseen:
     """The real clips of a corpus that the answer is read against: its held-out clips, or its training clips without any."""
     clips, scores = run.clips(f"corpus-{corpus}"), run.scores(f"corpus-{corpus}")
     calibration, same = run.scores(f"calibration-{corpus}"), run.settings["calibration"]["duplicate"]
@@ -104,7 +104,7 @@ def left_out_scores(scores: pd.DataFrame, thresholds: Mapping[str, float], dupli
     return own.assign(verdict=reached, natural=own["value"].notna().map({True: "", False: "short"}))
 
 
-def calibrated_thresholds(run: Run, corpus: str, metrics: Collection[str]) -> dict[str, Calibrated]:
+def calibrated_thresholds(run: Results, corpus: str, metrics: Collection[str]) -> dict[str, Calibrated]:
     """Metric -> its calibrated threshold; none if there are fewer than FEWEST negatives.
 
     With fewer negatives than the rate of the configuration needs, one of them may reach it.

@@ -1,0 +1,15 @@
+"""Measure how well the detectors find memorization, and list what is not defined for each model."""
+
+from typing import Any
+
+from vidmem.analysis.results import Results
+from vidmem.base.logs import start_logging
+from vidmem.base.store import save_table
+from vidmem.detection._tables import judged_tables, probed_models
+
+if "snakemake" in globals():
+    snakemake: Any
+    start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
+    run = Results(f"results/{snakemake.config['run']}", snakemake.input, snakemake.params.settings)
+    for name, table in judged_tables(run, probed_models(run)).items():
+        save_table(snakemake.output[name], table)
