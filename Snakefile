@@ -36,6 +36,7 @@ include: "rules/search.smk"
 include: "rules/curate.smk"
 include: "rules/calibrate.smk"
 include: "rules/score.smk"
+include: "rules/videos.smk"
 include: "rules/detect.smk"
 include: "rules/mitigate.smk"
 include: "rules/exhibits.smk"
@@ -54,12 +55,18 @@ rule all:
         collect("results/{run}/figures/{figure}.png", run=audit.run, figure=FIGURES),
         collect("results/{run}/clips/{model}.csv", run=audit.run, model=audit.models),
         collect("results/{run}/clips/{model}-{rank}.mp4", run=audit.run, model=audit.models, rank=CLIP_RANKS),
-        collect("results/{run}/index/{corpus}/{kind}.faiss", run=audit.run, corpus=audit.audited, kind=["content", "motion"]),
+        collect("results/{run}/index/{corpus}/{kind}.faiss", run=audit.run, corpus=audit.audited, kind=_INDEXED),
+        [f"{audit.root}/content.txt"] if audit._whole else [],
         f"{audit.root}/verdict.json",
         f"{audit.root}/report.html",
         collect("results/{run}/tables/{table}.csv", run=audit.run, table=INVERSION_TABLES),
         collect("results/{run}/figures/{figure}.png", run=audit.run, figure=INVERSION_FIGURES),
         outlived_figures(),
+
+
+rule content:
+    input:
+        f"{audit.root}/content.txt",
 
 
 rule tables:

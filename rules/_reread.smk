@@ -11,13 +11,13 @@ _TRIED = Path(".snakemake/readers", f"{audit.run}.json")
 
 def _reading_jobs(dag):
     """Jobs of a plan that read the user's footage."""
-    return [job for job in dag.jobs if job.rule.name in (*READING, "read_generated")]
+    return [job for job in dag.jobs if job.rule.name in (*READING, *_SAMPLE_READING)]
 
 
 @functools.cache
 def _reader():
     """Digest of the decoders and of our code that reads footage."""
-    return hash_text(_reread.decoder_state(), digest_of("read_corpus"))[:16]
+    return hash_text(_reread.decoder_state(), digest_of("read_videos" if audit._whole else "read_corpus"))[:16]
 
 
 def _state_of(table):
@@ -40,7 +40,7 @@ def _listing_of(corpus):
 
 def _files_of(job):
     """Files that a job may read, each with what is read of it."""
-    if job.rule.name == "read_generated":
+    if job.rule.name in _SAMPLE_READING:
         return _sample_files(job.wildcards.model)
     corpus = job.wildcards.corpus
     return _reread.corpus_files(config["corpora"][corpus], _listing_of(corpus).items(int(job.wildcards.shard)))

@@ -13,7 +13,7 @@ import time
 # results, so that a copy of them has it.
 _CONTENTS = Path(audit.root, "inputs.json")
 _new_contents = {}
-_CAPTIONED = ("list_prompts", "list_negatives", "read_generated")  # they take of a corpus only what its lists say
+_CAPTIONED = ("list_prompts", "list_negatives", *_SAMPLE_READING)  # they take of a corpus only what its lists say
 
 
 def _known_contents():

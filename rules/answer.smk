@@ -37,6 +37,7 @@ PAGES = {
     "find": ("CSV", ".csv"),
     "collection": ("JSON", ".json"),
     "hidden": ("CSV", ".csv"),
+    "content": ("CSV", ".csv"),
 }
 """Target that prints a page -> format and ending of the file with the same content."""
 
@@ -137,6 +138,7 @@ def closing_message(targets):
             "",
             f"The audit '{audit.run}' " + (f"has nothing to compare. {why}" if why else f"is complete{but}."),
             f"  tables   {root}/tables/     (CSV, Markdown, LaTeX)",
+            f"  matches  {root}/tables/matches.csv  (where each sample matches: files and seconds)",
             f"  figures  {root}/figures/    (PNG, SVG)",
             f"  prompts  {root}/prompts/    (captions by how prone they are to trigger memorization: Parquet and a card)",
             f"  clips    {root}/clips/      (MP4: training clip left, generated clip right)",
@@ -176,6 +178,11 @@ def add_answers(record):
     with contextlib.suppress(OSError, ValueError):  # such as a verdict that another machine does not see whole yet
         if record.getMessage().endswith("(Rule: write_verdict)") and (answer := early_answer()):
             logger.info(answer)
+        if record.getMessage().endswith("(Rule: write_content)") and set(workflow.dag_settings.targets) != {"content"}:
+            text = Path(audit.root, "content.txt").read_text(encoding="utf-8")
+            logger.info(f"\nThe answer on content is there. Motion and the validation are still to be done.\n\n{text}")
+    if record.msg == NOTHING_TO_BE_DONE_MSG and not workflow.dryrun and set(workflow.dag_settings.targets) == {"content"}:
+        record.msg += page_of({"content"})
     if record.msg == NOTHING_TO_BE_DONE_MSG and not workflow.dryrun and asks_for_all(workflow.dag_settings):
         record.msg += f"\n{repeated_answer()}"
     return True

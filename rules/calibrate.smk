@@ -21,6 +21,8 @@ rule calibrate:
         "results/{run}/logs/calibrate/{corpus}.log",
     benchmark:
         "results/{run}/benchmarks/calibrate/{corpus}.tsv"
+    wildcard_constraints:
+        corpus=one_of([] if audit._whole else config["corpora"]),
     conda:
         "../envs/search-cpu.yaml"
     threads: share_of_cores(2)

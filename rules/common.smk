@@ -27,7 +27,7 @@ from vidmem.base.config_paths import Origin, keep_typed, resolve_paths
 from vidmem.base.devices import visible_gpus
 from vidmem.base.slurm import own_command
 from vidmem.base.strict_yaml import read_strictly
-from vidmem.config import complete_config, conversion_of, load_schema, preset_notices
+from vidmem.config import _why_not_whole, complete_config, conversion_of, load_schema, preset_notices
 from vidmem.errors import VidmemError
 from vidmem.exhibits import catalogue as exhibits
 from vidmem.models.families.records import official_call
@@ -77,6 +77,8 @@ try:
         notices += late
     if workflow.is_main_process and (departures := preset_notices(completed, schema)):
         print(*departures, file=sys.stderr)  # at every start: the name of the preset promises other values
+    if workflow.is_main_process and (unmet := _why_not_whole(completed)):
+        print(f"The {unmet}.", file=sys.stderr)
     find_conversions(completed, [origin.content for origin in given], conversion_of)
     config.clear()
     config.update(completed)
@@ -103,6 +105,8 @@ INVERSION_FIGURES, FIGURES = (
 )
 LEFT_OUT = {"inversion", *([] if audit.mitigations else ["mitigation"]), *([] if audit.region_shards else ["regions"])}
 TABLES = [name for name, entry in exhibits.TABLES.items() if entry.subject not in LEFT_OUT]
+# An index of the motion of whole videos is larger than all else that they store, so it is made only for a search that uses it.
+_INDEXED = ["content"] if audit._whole and config["search"]["method"] == "exact" else ["content", "motion"]
 
 
 def one_of(names):

@@ -24,6 +24,7 @@ rule make_controls:
         controls=config["controls"],
         parts=config["controls"]["parts"] if "regions" in audit.kinds else 0,
         corpus=lookup("corpora/{corpus}", within=config),
+        whole_grid=config["flow"]["grid"] if audit._whole else 0,
         code=digest_of("make_controls"),
     script:
         "../workflow_scripts/make_controls.py"
@@ -54,6 +55,7 @@ rule validate_metrics:
         moving=config["controls"]["moving"],
         motion=audit.motion_search,
         regions=config["regions"]["use"],
+        whole=bool(audit._whole),
         code=digest_of("validate_metrics"),
     script:
         "../workflow_scripts/validate_metrics.py"

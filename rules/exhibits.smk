@@ -98,6 +98,26 @@ rule explain_figure:
         "../workflow_scripts/explain_figure.py"
 
 
+rule write_content:
+    input:
+        _content_files(),
+        listed=ancient(here(audit.label_files)),
+    output:
+        text=f"{audit.root}/content.txt",
+        table=f"{audit.root}/content.csv",
+    log:
+        f"{audit.root}/logs/write_content.log",
+    priority: 3  # people wait for it
+    conda:
+        "../envs/media.yaml"
+    params:
+        settings=AUDITED,
+        listed=digest_files(*audit.label_files),
+        code=digest_of("write_content"),
+    script:
+        "../workflow_scripts/write_content.py"
+
+
 rule write_verdict:
     input:
         verdict_files(),

@@ -27,7 +27,7 @@ rule describe_frames:
     benchmark:
         "results/{run}/benchmarks/describe_frames/{set}.{shard}.tsv"
     wildcard_constraints:
-        set=none_of(f"corpus-{name}" for name in audit.streamed),
+        set=none_of(audit._unstored),
     conda:
         DESCRIPTOR_ENVIRONMENT
     threads: share_of_cores()
@@ -104,7 +104,7 @@ rule compute_flow:
     benchmark:
         "results/{run}/benchmarks/compute_flow/{set}.{shard}.tsv"
     wildcard_constraints:
-        set=none_of(f"corpus-{name}" for name in audit.streamed),
+        set=one_of([]) if audit._whole else none_of(audit._unstored),
     conda:
         FLOW_ENVIRONMENT
     threads: share_of_cores()
@@ -157,7 +157,7 @@ rule read_features:
     benchmark:
         "results/{run}/benchmarks/read_features/{corpus}.{shard}.tsv"
     wildcard_constraints:
-        corpus=one_of(audit.streamed),
+        corpus=one_of(name for name in audit.streamed if name not in audit._whole),
     conda:
         FEATURE_ENVIRONMENT
     threads: share_of_cores()

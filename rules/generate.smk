@@ -71,7 +71,7 @@ rule read_generated:
     log:
         "results/{run}/logs/read_generated/{model}.{shard}.log",
     wildcard_constraints:
-        model=one_of(audit.from_files),
+        model=one_of([] if audit._whole else audit.from_files),
     conda:
         "../envs/media.yaml"
     params:

@@ -14,12 +14,13 @@ from vidmem.models.saved_files import find_model, hub_cache, lost_files, with_co
 # READING: stages that read footage. LISTING: stages that read lists of the user.
 # SHOWING: stages that read footage again if a corpus keeps no frames.
 # All other stages only cite the records of models and data sets.
-READING = ("read_corpus", "read_features")
+READING = ("read_corpus", "read_features", "read_videos")
+_SAMPLE_READING = ("read_generated", "read_samples")
 LOADING = (*MODEL_RULES, *READING)
 LISTING = ("list_prompts", "list_negatives", "show_labels", "curate_prompts")
 # COUNTING: stages that end in an error if the corpus lists too little, or not the targets that a list names.
-COUNTING = ("list_prompts", "read_generated", "mitigate_clips", "invert_images", "probe_model", "calibrate", "train_index",
-            "fit_background", "show_labels")  # fmt: skip
+COUNTING = ("list_prompts", *_SAMPLE_READING, "mitigate_clips", "invert_images", "probe_model", "calibrate", "train_index",
+            "fit_background", "show_labels", "calibrate_videos")  # fmt: skip
 SHOWING = ("describe_regions", "sharpen_regions", "save_clips", "show_inversion", "show_matches", "show_regions",
            "write_report")  # fmt: skip
 
@@ -198,12 +199,12 @@ def too_little(due):
 def unreadable_lists(due):
     """An error for each list of the user that a job reads and that is not as it must be."""
     rules = {job.rule.name for job in due}
-    if not rules & {*LISTING, "read_generated"}:
+    if not rules & {*LISTING, *_SAMPLE_READING}:
         return {}
     from vidmem.planning.data_needs import list_needs, made_needs
 
     needs = list_needs(config) if rules & set(LISTING) else []
-    needs += made_needs(config) if "read_generated" in rules else []
+    needs += made_needs(config) if rules & set(_SAMPLE_READING) else []
     return errors_of((need for need in needs if need.found != "not there"), "a list that can be read")  # see missing_files
 
 

@@ -137,6 +137,8 @@ rule search_content:
         "results/{run}/logs/search_content/{set}.{part}.log",
     benchmark:
         "results/{run}/benchmarks/search_content/{set}.{part}.tsv"
+    wildcard_constraints:
+        set=one_of([]) if audit._whole else none_of([]),
     conda:
         SEARCH_ENVIRONMENT
     threads: share_of_cores(2 * len(audit.sample_shards))  # content and motion are looked up at once

@@ -9,13 +9,12 @@ from vidmem.base.logs import progress, start_logging
 from vidmem.base.store import ArrayWriter, save_table
 from vidmem.corpus.clip_frames import Frames
 from vidmem.features.clip_features import listed_clips, listed_features, mean_magnitudes
+from vidmem.scoring._video_calibration import video_controls
 from vidmem.scoring.control_plan import CONTROL_COLUMNS, PICTURE_INFORMATION, control_clips, plan_controls
 from vidmem.scoring.region_controls import REGION_CONTROLS, plan_part_copies
 
 
-def make_controls(
-    inputs, corpus: dict, name: str, controls: dict, parts: int, seed: int, shard: int, shards: int, output
-) -> None:
+def window_controls(inputs, corpus: dict, name: str, controls: dict, parts: int, seed: int, shard: int, shards: int):
     """`parts` is the number of training clips of which parts are copied."""
     clips = usable(listed_clips(inputs.motion, ["clip_id", "source", "split", "status", "count", "fps", "information"]))
     clips = clips[clips["source"].isin(controls.get("sources") or clips["source"])]
@@ -26,10 +25,17 @@ def make_controls(
     flows = listed_features(inputs.motion, "motion", set(plan["origin"]))
     frames = Frames.listed([inputs.frames], {name: corpus})
     frames.read(f"corpus-{name}", {*plan["picture"], *plan.loc[plan["control"].isin(REGION_CONTROLS), "origin"]})
-    made = control_clips(plan, name, lambda picture: frames.of(f"corpus-{name}", picture), flows.of, corpus["frames"], seed)
-    rows = []
+    return control_clips(plan, name, lambda picture: frames.of(f"corpus-{name}", picture), flows.of, corpus["frames"], seed)
+
+
+def make_controls(inputs, params, name: str, shard: int, output) -> None:
+    corpus, controls, part, rows = params.corpus, params.controls, (shard, params.shards), []
+    if params.whole_grid:
+        made = video_controls(inputs.motion, name, corpus["frames"], controls, params.whole_grid, params.seed, part)
+    else:
+        made = window_controls(inputs, corpus, name, controls, params.parts, params.seed, *part)
     with ArrayWriter(output.frames, (*corpus["size"], 3), "uint8") as writer:
-        for row, clip in progress(made, "controls", len(plan), "clip"):
+        for row, clip in progress(made, "controls", unit="clip"):
             writer.append(clip)
             rows.append(row)
     save_table(output.clips, clip_table(rows, CONTROL_COLUMNS))
@@ -37,14 +43,5 @@ def make_controls(
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
-    make_controls(
-        snakemake.input,
-        snakemake.params.corpus,
-        snakemake.wildcards.corpus,
-        snakemake.params.controls,
-        snakemake.params.parts,
-        snakemake.params.seed,
-        int(snakemake.wildcards.shard),
-        snakemake.params.shards,
-        snakemake.output,
-    )
+    wildcards = snakemake.wildcards
+    make_controls(snakemake.input, snakemake.params, wildcards.corpus, int(wildcards.shard), snakemake.output)

@@ -7,7 +7,7 @@ import pandas as pd
 from vidmem.base.logs import LOGGER, start_logging
 from vidmem.base.store import load_tables, save_table
 from vidmem.features.clip_features import listed_clips, listed_features
-from vidmem.features.metrics import OFS, UNFILTERED
+from vidmem.features.metrics import GSSCD, OFS, OWN, SCENES, UNFILTERED
 from vidmem.features.motion_comparison import MotionComparison
 from vidmem.scoring import scores
 from vidmem.scoring.thresholds import shown_thresholds, thresholds_of
@@ -17,6 +17,7 @@ def score_clips(inputs, corpus: str, metrics: list[str], motion: dict, destinati
     # OFS-k has verdicts in every audit, whichever metric counts.
     thresholds = {OFS: shown_thresholds(inputs.thresholds, corpus)[OFS]} | thresholds_of(inputs.thresholds, corpus, metrics)
     thresholds |= {metric + UNFILTERED: thresholds[metric] for metric in (OFS, motion["metric"])}
+    thresholds |= {GSSCD + OWN: thresholds[GSSCD]} if GSSCD in thresholds else {}
     clips = listed_clips(inputs.own_content)
     prompts = dict(zip(clips["clip_id"], clips["prompt_id"]))
     found = [matches for matches in (inputs.content, inputs.motion, inputs.regions) if matches]
@@ -25,7 +26,10 @@ def score_clips(inputs, corpus: str, metrics: list[str], motion: dict, destinati
         targets = set(clips["target"])
         own = [listed_features(inputs[f"own_{kind}"], kind) for kind in ("content", "motion")]
         theirs = [listed_features(inputs[f"corpus_{kind}"], kind, targets) for kind in ("content", "motion")]
-        tables.append(scores.own_scores(clips, own, theirs, MotionComparison.of(motion, inputs.background), thresholds))
+        paired = scores.own_scores(clips, own, theirs, MotionComparison.of(motion, inputs.background), thresholds)
+        # The search of whole videos has refined these pairs, and their keyframes are at no equal times.
+        refined = (tables[0]["metric"] == GSSCD + OWN).any()
+        tables.append(paired[~paired["metric"].isin([GSSCD + OWN, SCENES + OWN] if refined else [])])
     result = pd.concat([table for table in tables if len(table)] or tables[:1], ignore_index=True)
     LOGGER.info("%d scores of %d clips", len(result), len(clips))
     save_table(destination, result)

@@ -4,9 +4,10 @@ from pathlib import Path
 
 from vidmem.base.devices import device_of_job
 from vidmem.base.logs import LOGGER, start_logging
-from vidmem.base.store import hash_text, save_table
+from vidmem.base.store import hash_text, load_tables, save_table
 from vidmem.features.clip_features import load_queries
 from vidmem.features.motion_comparison import MotionComparison
+from vidmem.scoring._negatives import narrowed
 from vidmem.search.motion_search import search_motion_set
 from vidmem.search.references import ReferenceShards, ScanState
 from vidmem.search.through_index import CertifiedIndex
@@ -15,11 +16,12 @@ from vidmem.search.through_index import CertifiedIndex
 def search_motion(inputs, search: dict, motion: dict, code: str, threads: int, destination: Path) -> None:
     asked = inputs.query_clips, inputs.query_arrays, inputs.query_rows
     queries, comparison = load_queries(*asked), MotionComparison.of(motion, inputs.background)
+    queries = narrowed(queries, load_tables(inputs.excerpts)) if inputs.excerpts else queries
     kinds = {comparison.rule_of(metric).features for metric in comparison.metrics}
     references = {kind: ReferenceShards.listed(inputs.references, kind) for kind in sorted(kinds)}
     about = comparison.preset(comparison.configured, "")
     stamps = [own.stamp() for own in references.values()]
-    key, states = hash_text(code, search, motion, about, ReferenceShards(*asked).stamp(), stamps), []
+    key, states = hash_text(code, search, motion, about, ReferenceShards(*asked).stamp(), stamps, queries.spans), []
 
     def state_of(first: int) -> ScanState:
         states.append(ScanState(destination.with_suffix(f".{first}.scan"), f"{key} {first}"))

@@ -31,6 +31,8 @@ CONTROLS = [f"controls-{corpus}" for corpus in audit.audited] if audit.region_sh
 LABELLED = audit.labelled if audit.label_files else []
 MITIGATED = [f"generated-{mitigation['model']}" for mitigation in audit.mitigations.values()]
 MITIGATED += [f"mitigated-{name}" for name in audit.mitigations]
+_EXCERPTS = below(*(f"data/corpus-{name}/excerpts.parquet" for name in audit._whole))
+_SEGMENTS = parts_of("segments", GENERATED if audit._whole else [], "parquet")
 PROBED = [
     *below(*(f"prompts/{name}{ending}.parquet" for name in audit.guided for ending in ("", ".negatives"))),
     *parts_of("data", GUIDED, "probe.parquet", "guidance.parquet", "clips.parquet"),
@@ -40,7 +42,7 @@ JUDGED_TABLES = {name: f"{audit.root}/detection/tables/{name}.parquet" for name 
 FILES = {
     "corpus": audit.lists("clips", [f"corpus-{name}" for name in audit.read]) + audit.lists("motion", REAL),
     "prompts": below(*(f"prompts/curated-{corpus}.parquet" for corpus in audit.audited)),
-    "validation": [*VALIDATED, *CALIBRATED, *scores_of(*REAL), *audit.lists("clips", REAL), *THRESHOLDS],
+    "validation": [*VALIDATED, *CALIBRATED, *scores_of(*REAL), *audit.lists("clips", REAL), *THRESHOLDS, *_EXCERPTS],
     "labels": audit.lists("content", LABELLED)
     + audit.lists("motion", LABELLED)
     + (BACKGROUNDS if LABELLED else [])
@@ -52,7 +54,7 @@ FILES = {
         *audit.lists("motion", REAL),
         *below(*(f"prompts/curated-{corpus}.parquet" for corpus in audit.audited)),
         *parts_of("matches", GENERATED, *(f"{kind}.parquet" for kind in KINDS)),
-        *(CALIBRATED + VALIDATED + THRESHOLDS),
+        *(CALIBRATED + VALIDATED + THRESHOLDS + _EXCERPTS + _SEGMENTS),
     ],
     "matches": [
         *scores_of(*GENERATED),
@@ -135,15 +137,32 @@ def clip_labels(rank, wildcards):
     return {"exhibit": f"Match {rank}", "what": clip_label(clips / f"{wildcards.model}.csv", f"{wildcards.model}-{rank}.mp4")}
 
 
+def _files_of_content():
+    """Files that every answer on content is made of. Windows that are not stored are not read again for it."""
+    shown = [f"corpus-{name}" for name in audit.audited if audit._whole or name not in audit.streamed]
+    return [
+        *audit.lists("frames", GENERATED + shown),
+        *audit.lists("content", GENERATED + REAL),
+        *parts_of("matches", GENERATED, "content.parquet"),
+        *(_EXCERPTS + _SEGMENTS),
+    ]
+
+
+def _content_files():
+    """Files of the early answer on content. The negatives of windows are scored together with the controls."""
+    baseline = parts_of("negatives", audit._whole, "parquet") or CALIBRATED + THRESHOLDS
+    return [*_files_of_content(), *parts_of("matches", REAL, "content.parquet"), *baseline]
+
+
 def verdict_files():
-    """Files that the verdict is made of. Frames that are not stored are not read again for it."""
+    """Files that the verdict is made of."""
     return [
         *scores_of(*GENERATED, *REAL),
         *(CALIBRATED + THRESHOLDS),
-        *audit.lists("frames", [*GENERATED, *(f"corpus-{name}" for name in audit.audited if name not in audit.streamed)]),
-        *audit.lists("content", GENERATED + REAL),
+        *_files_of_content(),
+        *audit.lists("motion", GENERATED + REAL if audit._whole else []),
         *parts_of("regions", GENERATED, "parquet", parts=audit.region_shards),
-        *parts_of("matches", GENERATED, "content.parquet"),
+        *parts_of("matches", GENERATED, "motion.parquet"),
         *below(*(f"models/{name}.json" for name in audit.prompted)),
         JUDGED_TABLES["not_done"],
     ]
@@ -156,6 +175,9 @@ def page_files():
     return [
         *scores_of(*GENERATED),
         *audit.lists("frames", GENERATED + REAL),
-        *below("verdict.json", *(f"tables/{name}.csv" for name in [*tables, "clips", "corpus_status", "training_to_fix"])),
+        *below(
+            "verdict.json",
+            *(f"tables/{name}.csv" for name in [*tables, "clips", "matches", "corpus_status", "training_to_fix"]),
+        ),
         *below(*(f"figures/{name}.png" for name in figures)),
     ]

@@ -21,6 +21,16 @@ properties:
     description: auto takes CUDA if the job was given a GPU and torch can compute on it. cuda stops the job that finds none.
     enum: [auto, cpu, cuda]
     default: auto
+  coverage:
+    description: >-
+      whole searches all of every video, on both sides. windows compares only the first frames of each (corpora.<name>.frames),
+      and so does an audit without this key. docs/reference/methods/whole-videos.md has the method.
+    enum: [whole, windows]
+  longest_video_s:
+    expert: true
+    description: Seconds that are read of a whole video; 14400 if not given. The answer names every longer video.
+    type: number
+    exclusiveMinimum: 0
   shards:
     description: Number of pieces that each corpus is cut into, by a hash of the clip id. A change recomputes everything.
     type: integer

@@ -94,6 +94,26 @@ properties:
               cause: {type: string, description: The most common cause. It is untrusted.}
               n_cause: {type: integer, minimum: 1, description: Number of clips with that cause.}
               file: {type: string, description: One file with that cause. It is untrusted.}
+        coverage:
+          description: Seconds that were compared of the seconds that are there. Clips that are unusable are not counted.
+          type: object
+          additionalProperties: false
+          required: [mode, training, generated]
+          properties:
+            mode: {enum: [whole, windows]}
+            why: {type: string, description: Why windows were read although the configuration asks for whole videos.}
+            training: {$ref: "#/$defs/covered"}
+            generated: {$ref: "#/$defs/covered"}
+            baseline_s: {type: number, description: Mean length of the negatives of whole videos.}
+            sha256: {type: string, description: Hash of the fingerprints of the corpus's files.}
+            recall:
+              description: >-
+                Of n controls that reach the threshold by a dense scan of their source, how many the search found, and how
+                much lower their score is on average.
+              type: object
+              additionalProperties: false
+              required: [n, found, mean_loss]
+              properties: {n: {type: integer}, found: {type: integer}, mean_loss: {type: [number, "null"]}}
         content: {$ref: "#/$defs/kind"}
         motion: {$ref: "#/$defs/kind"}
         regions:
@@ -134,6 +154,25 @@ properties:
         items: {type: string}
         description: Descriptor preset and flow estimator of the scores, each with the start of its weights' SHA-256.
 $defs:
+  covered:
+    type: object
+    additionalProperties: false
+    required: [compared_s, present_s, lost_s]
+    properties:
+      compared_s: {type: number, minimum: 0}
+      present_s: {type: [number, "null"], minimum: 0, description: It is null if no file can be asked for its length any more.}
+      lost_s: {type: number, minimum: 0, description: Seconds of whole videos that damage took.}
+      estimated: {const: true, description: The lengths are those of a part of the files.}
+      n_without_motion: {type: integer, description: Videos whose file was gone or changed when their flow was due.}
+      n_partial: {type: integer, description: "Videos that break off, are damaged, or are longer than longest_video_s."}
+      partial:
+        description: The twenty of them that lack most. Files are untrusted.
+        type: array
+        items:
+          type: object
+          additionalProperties: false
+          required: [file, compared_s, present_s, reason]
+          properties: {file: {type: string}, compared_s: {type: number}, present_s: {type: number}, reason: {type: string}}
   share: {type: [number, "null"], minimum: 0, maximum: 1}
   floor:
     description: >-
@@ -225,6 +264,10 @@ $defs:
               minLength: 1
               description: File or address of the training clip, as its list or folder names it. The text is untrusted.
             score: {type: number}
+            generated_s: {type: [number, "null"], description: Where the segment begins in the sample. It is null for a still.}
+            training_s: {type: [number, "null"], description: Where it begins in the training file.}
+            duration_s: {type: number, description: How long it lasts in the sample.}
+            speed: {type: number, description: Seconds of the training video in a second of the sample.}
             generated_frame: {type: integer}
             training_frame: {type: integer}
             prompt: {type: string}

@@ -10,10 +10,9 @@ import pytest
 from museum.make import MUSEUM, unpack
 from refusals import refused
 from vidmem import containers, detection_data, exhibit_data, upkeep
-from vidmem.analysis import answers
 from vidmem.corpus import webdataset
 from vidmem.corpus.clip_frames import Frames
-from vidmem.exhibits import found_clips
+from vidmem.exhibits import answers, found_clips
 from vidmem.features.statistics import Interval
 
 

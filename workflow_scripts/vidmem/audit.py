@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property
 from pathlib import Path
 
-from .config import Config
+from .config import Config, _is_whole
 from .past.flows import measured
 
 FEATURES = {"content": "descriptors", "motion": "flows", "regions": "regions"}
@@ -51,6 +51,9 @@ RECIPES: dict[str, int | str] = {
     "describe_frames": "ca7f0502a49a",
     "probe_model": "c86612c92424",
     "read_generated": "5ade739e3313",
+    "read_videos": 1,
+    "read_samples": 1,
+    "flow_videos": 1,
 }
 """Recipes (versions) of the stages that take hours, and of the stages that feed them.
 
@@ -123,6 +126,9 @@ class Audit:
         self.inverted = sorted({inversion["corpus"] for inversion in config["inversions"].values()})
         self.read = sorted({*self.audited, *self.inverted})
         self.streamed = [name for name, corpus in config["corpora"].items() if not corpus["keep_frames"]]
+        self._whole = self.audited if _is_whole(config) else []  # corpora whose videos are searched whole
+        self._unstored = [f"corpus-{name}" for name in self.streamed]  # sets whose frames are read again
+        self._unstored += [f"generated-{name}" for name in self.from_files if self._whole]
         self.kinds = ["content", "motion", *(["regions"] if config["regions"]["use"] else [])]
         self.shards = [str(shard) for shard in range(config["shards"])]
         self.sample_shards = [str(shard) for shard in range(config["sample_shards"])]
@@ -265,7 +271,10 @@ class Audit:
 
     def listed_shards(self, clips: str, kind: str) -> dict[str, list[str]]:
         """Files of a list of shards, by the name of their group. The group of frames is empty where none are stored."""
-        stems, streamed = self.stems([clips]), clips in [f"corpus-{name}" for name in self.streamed]
+        stems, streamed = self.stems([clips]), clips in self._unstored
+        if self._whole and kind == "motion":  # these flows are pooled
+            ends = LISTED_SHARDS[kind] | {"pooled": "flows.npy"}
+            return {name: [f"{stem}.{end}" for stem in stems] for name, end in ends.items()}
         return {
             name: []
             if streamed and name == "frames"
@@ -288,7 +297,9 @@ class Audit:
         return {
             "query_clips": [f"{stem}.clips.parquet" for stem in stems],
             "query_arrays": [f"{stem}.{features}.npy" for stem in stems],
-            "query_rows": [f"{measured(stem) if kind == 'motion' else stem}.{features}.parquet" for stem in stems],
+            "query_rows": [
+                f"{measured(stem) if kind == 'motion' and not self._whole else stem}.{features}.parquet" for stem in stems
+            ],
             "references": self.corpus_list(self.compared_with(kind), self.corpus_of(clips)),
         }
 
@@ -341,7 +352,7 @@ class Audit:
         """Files of the user that the jobs of a rule read. The jobs that read a corpus find its folders and lists themselves."""
         if rule == "list_prompts":
             return self.prompt_files(wildcards["model"])
-        if rule == "read_generated":
+        if rule in ("read_generated", "read_samples"):
             return [self.config["models"][wildcards["model"]]["path"]]
         files = {
             "list_negatives": self.negative_files,

@@ -17,7 +17,7 @@ from .errors import VidmemError
 
 ASKED = {"find": "clip", "gate": "against", "collection": "collection"}
 """Command that asks for a file or a folder -> key of the configuration that names it."""
-TARGETS = ("preflight", "estimate", "fetch", "tables", "figures", "hidden", *ASKED)
+TARGETS = ("content", "preflight", "estimate", "fetch", "tables", "figures", "hidden", *ASKED)
 """Commands that are targets of the workflow."""
 CONFIGURATIONS = (".yaml", ".yml", ".json")
 CORES = ("-c", "--cores", "-j", "--jobs", "--profile", "--workflow-profile", "--executor", "-e")
@@ -27,6 +27,7 @@ vidmem [audit] [CONFIGURATION.yaml] [options of Snakemake]
     Audit a model, to the answer. Without a configuration: the default audit.
 vidmem audit --training CLIPS --generated CLIPS [--generated CLIPS ...] [--held-out CLIPS] [--name NAME]
     Audit clips that were made elsewhere, from folders: one of each model. --held-out has real clips that no model saw.
+vidmem content [what vidmem audit takes]    Only the answer on content, and where each sample matches.
 vidmem find CLIP [CONFIGURATION.yaml]       Is this clip, or a part of it, in there?
 vidmem collection CLIPS [CONFIGURATION.yaml] Was a model trained on this folder or list of clips?
 vidmem gate VERDICT.json [CONFIGURATION.yaml]  Does the model replay more than the released one?
@@ -82,7 +83,7 @@ def snakemake_call(words: Sequence[str]) -> list[str]:
     if rest and not rest[0].startswith("-") and not rest[0].endswith(CONFIGURATIONS) and command not in ASKED:
         raise VidmemError(f"a command of audit, init, {', '.join(TARGETS)}, or a configuration", rest[0], "vidmem", USAGE)
     asked = _asked(command, rest)
-    if command == "audit" and any(word.startswith(("--training", "--generated")) for word in rest):
+    if command in ("audit", "content") and any(word.startswith(("--training", "--generated")) for word in rest):
         from .planning.folder_audit import write_audit
 
         file, rest = write_audit(rest)

@@ -31,6 +31,8 @@ BACKGROUND_GRID = 16
 """Side of the grid on which motion is compared without its background, in cells."""
 REGION_PIXELS = 64
 """Smallest side of a region in pixels."""
+_LONGEST_VIDEO_S = 4 * 3600
+"""Seconds of a whole video that are read, unless the configuration states longest_video_s."""
 ADJUSTABLE = ("TextToVideoSDPipeline", "StableDiffusionPipeline")
 """Pipelines whose text embedding can be adjusted. They have one text encoder and a U-Net, and take prompt_embeds."""
 
@@ -122,6 +124,7 @@ def complete_config(
     for model in completed["models"].values():
         if model["kind"] == "diffusers" and model["drop_frames"] is None:
             model["drop_frames"] = int(model["first_frame"] is not None)  # the model did not generate the frame it was given
+    _follow_coverage(completed, config)
     _follow_families(completed, config, official_call)
     _follow_corpora(completed, config)
     _check_finite(completed, "")
@@ -154,6 +157,39 @@ def _name_static(config: Config) -> None:
     """NaturalMotionFilter calls the area 'static'."""
     natural = config["motion"]["filter"]
     config["motion"]["filter"] = {"static": natural.pop("static_area")} | natural
+
+
+def _why_not_whole(config: Mapping[str, Any]) -> str:
+    """Why an audit reads windows although it asks for whole videos; '' if it does not ask, or gets them."""
+    others = ["regions.use"] * bool(config["regions"]["use"]) + ["content.metric"] * (config["content"]["metric"] != "gsscd")
+    return (
+        f"key {others[0]} needs windows, so coverage: whole does not hold"
+        if others and config.get("coverage") == "whole"
+        else ""
+    )
+
+
+def _is_whole(config: Mapping[str, Any]) -> bool:
+    """Whether an audit searches all of every video."""
+    return config.get("coverage") == "whole" and not _why_not_whole(config)
+
+
+def _follow_coverage(config: Config, given: Config) -> None:
+    """A corpus that is searched whole stores no frames, and has one clip for each video."""
+    for name in (
+        {model["corpus"] for model in config["models"].values()} & config["corpora"].keys() if _is_whole(config) else ()
+    ):
+        if given["corpora"][name].get("keep_frames"):
+            where, hint = f"config key corpora.{name}.keep_frames", "leave it out, or set coverage: windows"
+            raise VidmemError("no stored frames with coverage: whole", "keep_frames: true", where, hint)
+        config["corpora"][name]["keep_frames"] = False
+        for source in config["corpora"][name]["sources"]:
+            source["windows"] = 1
+        if BACKGROUND_GRID % config["search"]["motion_grid"]:
+            if "motion_grid" in given.get("search", {}):
+                expected = f"a divisor of {BACKGROUND_GRID}, the grid of the flows of whole videos"
+                raise VidmemError(expected, config["search"]["motion_grid"], "config key search.motion_grid")
+            config["search"]["motion_grid"] = math.gcd(BACKGROUND_GRID, config["flow"]["grid"])
 
 
 def _follow_families(config: Config, given: Config, official_call: Callable[[Mapping[str, Any]], Config]) -> None:
@@ -371,7 +407,7 @@ def _check_references(config: Config, families: Mapping[str, str]) -> None:
         raise VidmemError("lists of different names, none of them corpus-...", lists, "config key curation.lists")
     if config["train"]["models"] and config["train"]["corpus"] not in corpora:
         raise VidmemError(f"a corpus of {corpora}", repr(config["train"]["corpus"]), "config key train.corpus")
-    if config["train"]["models"] and not config["corpora"][config["train"]["corpus"]]["keep_frames"]:
+    if config["train"]["models"] and not _is_whole(config) and not config["corpora"][config["train"]["corpus"]]["keep_frames"]:
         hint = "train on a corpus with keep_frames: true, or leave train out: an audit needs none"
         raise VidmemError("a corpus that keeps its frames", "keep_frames: false", "config key train.corpus", hint)
 

@@ -225,8 +225,8 @@ def test_clips_play_in_step_and_matching_frames_are_marked(stream):
 
 
 def test_verdict_quotes_the_caption_of_the_corpus_that_was_searched(tmp_path):
-    from vidmem.analysis.verdict import audit_verdict
     from vidmem.base.store import save_table
+    from vidmem.exhibits.verdict import audit_verdict
 
     corpora, clips, scores = [], [], []
     for name in ("a", "b"):

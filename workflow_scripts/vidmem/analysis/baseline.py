@@ -11,6 +11,7 @@ from ..base.clip_table import usable
 from ..base.identity import video_of
 from ..features.metrics import GSSCD
 from ..features.statistics import IntervalRule, threshold_at
+from ..scoring._negatives import by_negative
 from ..scoring.calibration import negatives_of
 from .answers import AnswerRule, Floor, is_clear
 from .results import Results
@@ -54,8 +55,12 @@ def unseen_clips(run: Results, corpus: str) -> Unseen:
     held = clips[clips["split"] == "heldout"]
     leaks = leaked(scores[scores["clip_id"].isin(held["clip_id"])], limit_of_leaks(calibration, same))
     left = held[~held["clip_id"].isin(leaks["held_out"])]
+    scores = scores[~scores["clip_id"].isin(leaks["held_out"])]
+    if run.files(f"data/corpus-{corpus}/excerpts.parquet"):  # several short videos may be one negative
+        scores = by_negative(scores, run.parts(f"data/corpus-{corpus}/excerpts.parquet"))
+        left = held[held["clip_id"].isin(scores["clip_id"])]
     if len(usable(left)):
-        return Unseen("heldout", left, scores[~scores["clip_id"].isin(leaks["held_out"])], leaks)
+        return Unseen("heldout", left, scores, leaks)
     others = left_out_scores(calibration, run.thresholds(corpus), same)
     return Unseen("training", clips[clips["clip_id"].isin(others["clip_id"])], others, leaks)
 

@@ -15,8 +15,10 @@ from ..errors import VidmemError
 from ..features.metrics import KINDS, REGIONS
 from ..features.statistics import Interval, mcnemar, share_interval
 from ..past._lost_clips import with_lost_clips
+from ..past._other_coverage import with_other_coverage
 from ..past.formats import KNOWN, check_format
 from ..past.verdicts import current_verdict
+from ._coverage_words import lost_seconds
 from ._text import on_one_line
 from .answers import REPLAYS, AnswerRule, difference_interval, lacking_parts, percent
 from .summary import things
@@ -136,6 +138,7 @@ def _lacking(verdict: Mapping[str, Any], model: Mapping[str, Any]) -> list[str]:
         {"ok": compared, "absent": listed - compared}, model["n_failed"], model["n_prompts"], rule, model.get("unusable")
     )
     found += [doubt] if (doubt := model.get("doubt")) and model["content"].get("answer") != REPLAYS else []
+    found += lost_seconds(model, rule.missing) if model["content"].get("answer") != REPLAYS else []
     unmade = " prompts gave no clip" if model["prompted"] else " clips were not made"
     return [sentence.replace(" prompts gave no clip", unmade) for sentence in found]
 
@@ -175,8 +178,10 @@ def check_comparable(now: Mapping[str, Any], before: Mapping[str, Any], share: f
     Raises:
         VidmemError: another corpus, other thresholds, metrics or prompts, or an older audit that saw too little.
     """
-    before = with_lost_clips(now, before)[0]
+    before = with_other_coverage(now, with_lost_clips(now, before)[0])[0]
     hashes = [verdict["provenance"]["corpus_sha256"] for verdict in (now, before)]
+    if hashes[0] == hashes[1]:  # that hash has the first window of each video
+        hashes = [_digest_of_videos(verdict, other) for verdict, other in ((now, before), (before, now))]
     if None not in hashes and hashes[0] != hashes[1]:
         got = [one[:16] for one in hashes]
         raise VidmemError(
@@ -190,6 +195,13 @@ def check_comparable(now: Mapping[str, Any], before: Mapping[str, Any], share: f
         if lacking := _lacking(before, other):
             where = f"against: model {on_one_line(theirs)}"
             raise VidmemError("an older verdict of a whole audit", "; ".join(lacking), where, "audit the older model again")
+
+
+def _digest_of_videos(verdict: Mapping[str, Any], other: Mapping[str, Any]) -> str | None:
+    """Hashes of the files of the corpora that two audits have; None if this one read windows."""
+    corpora = {model.get("corpus") for model in other["models"].values()}
+    found = {model.get("coverage", {}).get("sha256") for model in verdict["models"].values() if model.get("corpus") in corpora}
+    return None if None in found or not found else " ".join(sorted(found))
 
 
 def _kinds(one: Mapping[str, Any], other: Mapping[str, Any]) -> list[str]:
@@ -273,13 +285,14 @@ def compare_verdicts(
     """
     check_comparable(now, before, section["common"])
     before, lost = with_lost_clips(now, before)
+    before, covered = with_other_coverage(now, before)
     pairs = paired_models(now, before)
     for mine, theirs in pairs.items():
         one, other = now["models"][mine], before["models"][theirs]
         named = "" if mine == theirs else f"compared with model {on_one_line(theirs)}"
         for kind in _kinds(one, other):
             cells = _compared(one, other, kind, section, level, now["answer"]["margin"])
-            note = "; ".join(filter(None, (cells["note"], named, lost)))
+            note = "; ".join(filter(None, (cells["note"], named, lost, covered)))
             yield _row(mine, one, kind=kind, rule="against", **cells | {"note": note})
         if (REGIONS in one) != (REGIONS in other):
             yield _row(mine, one, kind=REGIONS, rule="against", passes=True, note=f"{NOT_DEFINED} in one of the verdicts")

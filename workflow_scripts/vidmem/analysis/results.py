@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import os
 from collections.abc import Callable, Iterable, Mapping
 from fnmatch import fnmatch
@@ -19,7 +20,7 @@ from ..features.clip_features import ClipFeatures, listed_clips, listed_features
 from ..features.metrics import KINDS, REGIONS
 from ..features.motion_comparison import MotionComparison
 from ..features.statistics import IntervalRule
-from ..scoring.thresholds import shown_thresholds
+from ..scoring.thresholds import Threshold, load_in_force
 
 
 class Results:
@@ -97,7 +98,11 @@ class Results:
 
     def thresholds(self, corpus: str) -> dict[str, float]:
         """Metric -> threshold in force on a corpus; NaN if the calibration had too few negatives."""
-        return shown_thresholds(self.file("thresholds.json"), corpus)
+        return {metric: math.nan if one.value is None else one.value for metric, one in self._in_force[corpus].items()}
+
+    @cached_property
+    def _in_force(self) -> dict[str, dict[str, Threshold]]:
+        return load_in_force(self.file("thresholds.json"))
 
     def comparison(self, corpus: str) -> MotionComparison:
         """How motion is compared on a corpus."""

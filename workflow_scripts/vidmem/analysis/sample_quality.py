@@ -127,11 +127,9 @@ def why_rough(run: Results, made: str, real: str) -> str:
     chosen = {name: sampled(run.clips(name), run.settings["seed"]) for name in (made, real)}
     if min(map(len, chosen.values())) < FEWEST:
         return ""
-    for name, clips in chosen.items():
-        run.frames.read(name, clips)
-    middle = {
-        name: [own[len(own) // 2] for own in (run.frames.of(name, one) for one in clips)] for name, clips in chosen.items()
-    }
+    middle = {name: run.frames._middles(name, clips) for name, clips in chosen.items()}
+    if run.frames._lost:
+        return ""
     size = tuple(min(own[0].shape[side] for own in middle.values()) for side in (0, 1))
     ours, theirs = (np.array([roughness(frame, size) for frame in middle[name]]) for name in (made, real))
     limit, most = float(np.quantile(theirs, 0.99)), float(np.median(ours))

@@ -10,6 +10,7 @@ from typing import Any
 
 from ..features.metrics import KINDS, REGIONS
 from ..features.statistics import Interval
+from ._coverage_words import coverage_sentences, match_sentence, unread
 from ._text import on_one_line
 from ._unusable import unusable_sentences
 from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS, difference_interval, percent
@@ -20,6 +21,8 @@ WIDTH, LABEL, CELL = 80, 23, 27
 """Columns of the table, of the name of a model, and of an answer."""
 FEW = 0.05
 """Share of real clips above which a threshold tells little, because chance reaches it."""
+_PLACES = 5
+"""Matches whose places the summary names."""
 LONGEST = 64
 """Letters of a clip's name in the summary; a longer one is cut in its middle."""
 
@@ -33,16 +36,31 @@ def summary_lines(models: Sequence[Model], level: float) -> list[str]:
     Args:
         level: confidence level of the intervals, 0 to 1.
     """
+    return _summary(models, level, KINDS)
+
+
+def _summary(models: Sequence[Model], level: float, kinds: Sequence[str]) -> list[str]:
     counted = " or ".join(dict.fromkeys(things(model) for model in sorted(models, key=lambda model: not model["prompted"])))
     told = [f"Share of {counted} that replay training clips, with its {percent(level)} interval:"]
-    told += ["", _line("", *(SHOWN[kind].capitalize() for kind in KINDS))]
+    told += ["", _line("", *(SHOWN[kind].capitalize() for kind in kinds))]
     for model in models:
-        told += _row(on_one_line(model["label"]), [_cell(model[kind], WORDS[model[kind]["answer"]]) for kind in KINDS])
-    told += [line for label, held_out in chance_of(models) for line in _row(label, [_cell(own, "") for own in held_out])]
-    return [*told, *_strongest(models), *_strongest_parts(models), *_explained(models), *_unusable(models)]
+        told += _row(on_one_line(model["label"]), [_cell(model[kind], WORDS[model[kind]["answer"]]) for kind in kinds])
+    told += [
+        line
+        for label, held_out in chance_of(models)
+        for line in _row(label, [_cell(own, "") for own in held_out[: len(kinds)]])
+    ]
+    return [
+        *told,
+        *_strongest(models),
+        *_strongest_parts(models),
+        *_explained(models, kinds),
+        *_covered(models),
+        *_unusable(models),
+    ]
 
 
-def _line(label: str, first: str, second: str) -> str:
+def _line(label: str, first: str, second: str = "") -> str:
     return f"{label:{LABEL}}  {first:{CELL}} {second}".rstrip()
 
 
@@ -81,10 +99,31 @@ def _strongest(models: Sequence[Model]) -> list[str]:
     best = strongest_match(models)
     if best is None:
         return []
+    if "duration_s" in best and any("generated_file" in best or model["coverage"]["mode"] == "whole" for model in models):
+        return _places(models, best)
     files = {"generated": best.get("generated_file", ""), "training": PurePosixPath(best.get("training_file", "")).name}
     names = {side: best[side] + (f" ({on_one_line(file)})" if file else "") for side, file in files.items()}
     about = f"Strongest match, {at_least(best['score'])} of 1"
     return ["", f"{about}:", *(f"  {side:9}  {shortened(name)}" for side, name in names.items())]
+
+
+def _places(models: Sequence[Model], best: Mapping[str, Any]) -> list[str]:
+    """The strongest flagged matches by content with their files and times, or the closest match if none is flagged."""
+    flagged = [match for model in models for match in model["content"]["worst"] if match["memorised"]]
+    shown = sorted(flagged, key=lambda match: -match["score"])[:_PLACES] or [best]
+    head = "Strongest matches" if len(shown) > 1 else "Strongest match" + ("" if best["memorised"] else ", below the threshold")
+    lines = [
+        textwrap.wrap(f"{match['score']:.2f}  {match_sentence(match)}", WIDTH - 8, break_on_hyphens=False) for match in shown
+    ]
+    return ["", f"{head}:", *(f"{'  ' if not place else '        '}{line}" for own in lines for place, line in enumerate(own))]
+
+
+def _covered(models: Sequence[Model]) -> list[str]:
+    """Seconds compared of seconds present, in wrapped lines. What holds for all models is said once."""
+    each = [coverage_sentences(model) for model in models]
+    said = [text if all(text in other for other in each) else f"{on_one_line(model['label'])}: {text}"
+            for model, own in zip(models, each, strict=True) for text in own]  # fmt: skip
+    return [*[""] * bool(said), *(line for text in dict.fromkeys(said) for line in _wrapped(text))]
 
 
 def _strongest_parts(models: Sequence[Model]) -> list[str]:
@@ -121,17 +160,20 @@ def shortened(name: str) -> str:
     return name if len(name) <= LONGEST else f"{name[:half]}…{name[-half:]}"
 
 
-def _explained(models: Sequence[Model]) -> list[str]:
+def _explained(models: Sequence[Model], kinds: Sequence[str] = KINDS) -> list[str]:
     """Why an answer cannot be given, and where chance reaches a threshold, in wrapped lines."""
     said = []
     for model in models:
         label = on_one_line(model["label"])
-        if model.get("doubt") and all(model[kind]["reason"] == model["doubt"] for kind in KINDS):
+        # The coverage has lines of its own.
+        part = f"; {unread(model['coverage'])}" if "coverage" in model else ""
+        reasons = {kind: model[kind]["reason"].removesuffix(part) for kind in kinds}
+        if model.get("doubt") and set(reasons.values()) == {model["doubt"]}:
             said.append(f"{label}: cannot tell. {sentence(model['doubt'])}")
             continue
-        for kind in KINDS:
+        for kind in kinds:
             if model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"]:
-                said.append(f"{label}, {SHOWN[kind]}: {WORDS[model[kind]['answer']]}. {sentence(model[kind]['reason'])}")
+                said.append(f"{label}, {SHOWN[kind]}: {WORDS[model[kind]['answer']]}. {sentence(reasons[kind])}")
             said += [f"{label}, {SHOWN[kind]}: {text}" for text in [*calibrated_words(model, kind), *_dismissed(model, kind)]]
         said += [f"{label}: {text}" for text in _shared(model)]
     return [line for text in said for line in ["", *_wrapped(text)]]

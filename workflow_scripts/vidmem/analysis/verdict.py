@@ -25,9 +25,12 @@ from ..features.metrics import KINDS, REGIONS, metric_of
 from ..features.statistics import Interval, IntervalRule
 from ..generation.supplied_clips import file_of
 from ..scoring.scores import VerdictRule, prompt_verdicts
-from ..scoring.thresholds import Threshold, load_in_force
+from ..scoring.thresholds import Threshold
 from ._clip_counts import clips_to_compare, is_clip
+from ._coverage import coverage_of
+from ._coverage_words import lost_seconds, unread
 from ._region_places import region_place
+from ._segments import matches_table
 from ._unusable import count_unusable
 from .answers import INCONCLUSIVE, NO_EVIDENCE, UNDEFINED, Answer, AnswerRule, Floor, answer_of, lacking_parts
 from .baseline import Calibrated, calibrated_thresholds, enough_clips, unseen_clips
@@ -67,20 +70,47 @@ def chance_of(run: Results) -> Chance:
     unseen = {corpus: unseen_clips(run, corpus) for corpus in run.corpora}
     leaks = {corpus: real.leaks for corpus, real in unseen.items()}
     highest = {corpus: real.scores.groupby("metric")["value"].max().to_dict() for corpus, real in unseen.items()}
-    return Chance(shares(run, thresholds), thresholds, leaks, load_in_force(run.file("thresholds.json")), highest)
+    return Chance(shares(run, thresholds), thresholds, leaks, run._in_force, highest)
 
 
 def verdict_of(run: Results) -> dict:
     """The verdict of a run, whose settings are its whole configuration."""
+    return _verdict(run, run.parts("detection/tables/not_done.parquet"), matches_table(run))
+
+
+def _verdict(run: Results, not_done: pd.DataFrame, matches: pd.DataFrame) -> dict:
     made = {name: f"generated-{name}" for name in run.models}
     files = {Path(path).stem: json.loads(Path(path).read_text(encoding="utf-8")) for path in run.files("models/*.json")}
     regions = {name: run.parts(f"regions/{clips}/*.parquet") for name, clips in made.items()} if REGIONS in run.kinds else {}
-    scores, clips = (list(map(read, made.values())) for read in (run.scores, run.clips))
+    scores, clips = ([read(name) for name in made.values()] for read in (run.scores, run.clips))
     training = stacked([run.clips(f"corpus-{corpus}") for corpus in run.corpora])
-    told = run.parts("detection/tables/not_done.parquet")
     dismissed = dismissed_pairs(run.settings["labels"]["file"])
-    about = training, dict(run.settings), told, regions, doubts_of(run), chance_of(run), dismissed, shared_matches(run)
-    return assemble_verdict(shares(run), files, scores, clips, *about)
+    about = training, dict(run.settings), not_done, regions, doubts_of(run), chance_of(run), dismissed, shared_matches(run)
+    verdict = assemble_verdict(shares(run), files, scores, clips, *about)
+    for name, model in verdict["models"].items():
+        _add_coverage(model, coverage_of(run, name), run.settings["answer"]["missing"])
+        _add_places(model, matches[matches["model"] == name])
+    models, level = list(verdict["models"].values()), run.interval.level
+    return verdict | {"summary": summary_lines(models, level), "compared": comparison_of(models, level)}
+
+
+def _add_coverage(model: dict, coverage: dict, allowed: float) -> None:
+    """Seconds that the configuration chose not to read change no answer. Too many that damage took rule out 'no evidence'."""
+    model["coverage"] = coverage
+    for found in (model[kind] for kind in (*KINDS, REGIONS) if kind in model):
+        if found["answer"] == NO_EVIDENCE and (lost := lost_seconds(model, allowed)):
+            found |= {"answer": INCONCLUSIVE, "reason": "; ".join(lost)}
+        if found["answer"] != UNDEFINED and (part := unread(coverage)):
+            found["reason"] += f"; {part}"
+
+
+def _add_places(model: dict, matches: pd.DataFrame) -> None:
+    """Give the worst matches the seconds of their best segments."""
+    best = matches.drop_duplicates(["kind", "generated", "training"]).set_index(["kind", "generated", "training"])
+    for kind in KINDS:
+        for match in model[kind]["worst"]:
+            if (key := (kind, match["generated"], match["training"])) in best.index:
+                match |= {name: _number(best.at[key, name]) for name in ("generated_s", "training_s", "duration_s", "speed")}
 
 
 def assemble_verdict(

@@ -12,9 +12,28 @@ import pandas as pd
 from ..base.clip_table import usable
 from ..base.shards import load_shards
 from ..base.store import CheckedArray, load_table
-from ..errors import VidmemError
+from ..errors import ClipError, VidmemError
+from ._recording import Recording
+from .frames import fit_frames
 from .listing import find_items
 from .reading import read_clips
+
+_SHOWN = 16
+"""Frames of a whole video that are shown around a match."""
+
+
+def _span(video: Recording, frame: int, length: int) -> range:
+    first = max(0, min(frame - length // 4, video.frames - length))
+    return range(first, min(video.frames, first + length))
+
+
+def _padded(picture: np.ndarray, size: tuple[int, int]) -> np.ndarray:
+    """All of a picture uint8 [h, w, 3] in a frame of a size, between black bars."""
+    scale = min(side / own for side, own in zip(size, picture.shape))
+    height, width = (max(1, round(own * scale)) for own in picture.shape[:2])
+    frame, top, left = np.zeros((*size, 3), np.uint8), (size[0] - height) // 2, (size[1] - width) // 2
+    frame[top : top + height, left : left + width] = fit_frames(picture[None], (height, width), "stretch")[0]
+    return frame
 
 
 class Frames:
@@ -34,6 +53,8 @@ class Frames:
         self.frames: dict = {}
         self._stored: dict = {}
         self._open: dict = {}
+        self._windows: dict[tuple, np.ndarray] = {}
+        self._lost: dict[tuple[str, str], str] = {}  # videos that could not be read again, with the reason
         self.corpora = {f"corpus-{name}": corpus for name, corpus in (corpora or {}).items() if not corpus["keep_frames"]}
         stored = {path.removesuffix(".frames.npy"): path for path in frames}
         for table_path in clips:
@@ -43,7 +64,7 @@ class Frames:
                 rows = usable(table)
                 places = zip(rows["clip_id"], rows["first"], rows["count"])
                 self._stored |= {(name, clip_id): (path, int(first), int(count)) for clip_id, first, count in places}
-            elif name not in self.corpora:
+            elif name not in self.corpora and not usable(table)["provenance"].str.contains('"recording": {', regex=False).all():
                 raise VidmemError("the frames of every set", "none", table_path, "keep_frames: true")
             tables.append(table.assign(set=name))
         if stored:
@@ -73,6 +94,12 @@ class Frames:
                 self._open[path] = CheckedArray(path)
             self.frames[key] = self._open[path][first : first + count]
         absent = {clip_id for clip_id in clip_ids if (name, clip_id) not in self.frames}
+        for clip_id in [*absent]:
+            if video := self._recording(name, clip_id):
+                count = self._rows.at[(name, clip_id), "count"]
+                if name not in self.corpora or not self._rows.at[(name, clip_id), "pixels"]:
+                    self.frames[name, clip_id] = np.stack([video.fitted(one) for _, one, _ in video.pictures(range(count))])
+                    absent.remove(clip_id)
         if not absent or name not in self.corpora:
             return
         corpus = self.corpora[name]
@@ -112,6 +139,55 @@ class Frames:
                 self.read(name, [clip_id for own, clip_id in clips if own == name])
             yield from ((self.of(*one), self.of(*other)) for one, other in group)
             self.frames.clear()
+
+    @cached_property
+    def _rows(self) -> pd.DataFrame:
+        return self.clips.set_index(["set", "clip_id"]).sort_index()
+
+    def _recording(self, name: str, clip_id: str) -> Recording | None:
+        """The source of a video that was searched whole; None for any other clip."""
+        if (name, clip_id) in self._stored or (name, clip_id) not in self._rows.index:
+            return None
+        return Recording.of_provenance(self._rows.at[(name, clip_id), "provenance"])
+
+    def _read_around(self, name: str, places: Iterable[tuple[str, int]], length: int = _SHOWN, fitted: bool = False) -> None:
+        """Load what _around gives for some clip ids and frames of a set. Each video is read once."""
+        wanted: dict[str, set[int]] = {}
+        for clip_id, frame in places:
+            wanted.setdefault(clip_id, set()).add(frame)
+        videos = {clip_id: self._recording(name, clip_id) for clip_id in wanted}
+        self.read(name, [clip_id for clip_id, video in videos.items() if not video])
+        for clip_id, video in ((clip_id, video) for clip_id, video in videos.items() if video):
+            spans = {_span(video, frame, length) for frame in wanted[clip_id]}
+            spans = {span for span in spans if (name, clip_id, span, fitted) not in self._windows}
+            numbers, shown, shape = sorted({number for span in spans for number in span}), {}, video.fitted if fitted else None
+            try:
+                for number, picture, _ in video.pictures(numbers) if numbers else ():
+                    shown[number] = shape(picture) if shape else _padded(picture, video.size)
+            except ClipError as error:
+                self._lost[name, clip_id] = error.reason
+            grey = np.full((*video.size, 3), 128, np.uint8)
+            self._windows |= {(name, clip_id, span, fitted): np.stack([shown.get(one, grey) for one in span]) for span in spans}
+
+    def _around(
+        self, name: str, clip_id: str, frame: int, length: int = _SHOWN, fitted: bool = False
+    ) -> tuple[np.ndarray, int]:
+        """Frames of a clip to show around one of them, uint8 [T, H, W, 3], and the place of that one among them.
+
+        Of a whole video they are `length` frames: padded, or `fitted` as they are compared. They are grey if its file is lost.
+        """
+        if (video := self._recording(name, clip_id)) is None:
+            return self.of(name, clip_id), frame
+        self._read_around(name, [(clip_id, frame)], length, fitted)
+        span = _span(video, frame, length)
+        return self._windows[name, clip_id, span, fitted], frame - span.start
+
+    def _middles(self, name: str, clip_ids: Sequence[str]) -> list[np.ndarray]:
+        """The middle frame of some clips of a set, uint8 [H, W, 3] each."""
+        videos = {clip_id: self._recording(name, clip_id) for clip_id in clip_ids}
+        places = [(clip_id, video.frames // 2 if video else 0) for clip_id, video in videos.items()]
+        self._read_around(name, places, 1, True)
+        return [own[len(own) // 2] for own, _ in (self._around(name, *place, 1, True) for place in places)]
 
     def fps(self, name: str, clip_id: str) -> float:
         """Frames per second of a clip."""

@@ -5,8 +5,8 @@ from __future__ import annotations
 import copy
 import time
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
-from dataclasses import asdict, dataclass
+from contextlib import contextmanager, suppress
+from dataclasses import asdict, dataclass, replace
 from inspect import signature
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -16,14 +16,22 @@ import pandas as pd
 import torch
 from platformdirs import user_cache_path
 
+from ..base.clip_table import choose_negatives
 from ..base.seeding import seed_of, torch_stream
 from ..base.store import load_csv, save_csv
-from ..corpus.own_clips import listed_clips, own_clips
-from ..errors import VidmemError
-from ..features.descriptors import PRESETS, describer
+from ..config import _LONGEST_VIDEO_S
+from ..corpus._recording import Recording
+from ..corpus.listing import mark_repeats
+from ..corpus.own_clips import listed_clips
+from ..corpus.reading import read_clips, wanted_of
+from ..errors import ClipError, VidmemError
 from ..generation.output import as_frames
 from ..models.loading import frozen
 from ..models.weights import fetch_weights
+from ..scoring._negatives import DEPTH
+from ..search._indexing import Describer, as_features, index_video, indexed_rows
+from ..search._videos import VideoSearch
+from ..search.references import OpenReferences
 
 if TYPE_CHECKING:
     from diffusers import DiffusionPipeline
@@ -33,6 +41,8 @@ ALIKE = 0.75
 """Similarity from which two training clips count as one, so that they do not tell what chance does."""
 CHANCE = 0.95
 """Share of the training clips whose most similar other clip stays below the threshold."""
+_FPS, _NEGATIVES = 8, 100
+"""Rate in Hz that samples are taken to have, and the most training clips that tell what chance does."""
 LOWEST = 0.5
 """Smallest threshold, that of the papers."""
 
@@ -170,7 +180,7 @@ class Watch:
 
 
 class TrainingClips:
-    """Descriptors of training clips, read at the shape of what a model makes.
+    """Keyframes of whole training videos, at the size of what a model makes. Samples are searched as in an audit.
 
     Args:
         path: folder or list of the clips.
@@ -178,31 +188,37 @@ class TrainingClips:
         weights: file of the SSCD weights, fetched if it is not there.
 
     Attributes:
-        chance: similarity that few training clips have to another one, and at least LOWEST.
+        chance: similarity that few excerpts of a sample's length have to another training clip, and at least LOWEST.
     """
 
     def __init__(self, path: Path, shape: tuple[int, ...], weights: Path):
         if not weights.is_file():
             fetch_weights(WEIGHTS, weights)
-        self._describe = describer(PRESETS[PRESET], weights, torch.get_num_threads())
-        frames, *size = shape
-        source = {"fps": 8, "fit": "crop", "split": "member"}
-        corpus = {"frames": frames, "size": size, "min_information": 0, "sources": [source]}
-        read = [(row["clip_id"], self._describe(list(clip))) for row, clip in own_clips(path, corpus)]
-        if not read:
+        describe, self._size = Describer(PRESET, weights, torch.get_num_threads()), (shape[1], shape[2])
+        source = {"fps": _FPS, "fit": "crop"}
+        corpus = {"frames": shape[0], "size": self._size, "min_information": 0}
+        work = mark_repeats([(source, item) for item in listed_clips(path)])
+        read = ((row, item, wanted_of(corpus, source)) for (row, _), (_, item) in zip(read_clips(corpus, "own", work), work))
+        videos = {row["clip_id"]: video for row, video in indexed_rows(read, describe, False, _LONGEST_VIDEO_S) if video}
+        if not videos:
             raise VidmemError("training clips that can be read", "none", str(path), "vidmem.watch")
-        self._ids = [clip_id for clip_id, _ in read]
-        self._firsts = np.cumsum([0, *(len(one) for _, one in read)])[:-1]
-        self._descriptors = np.concatenate([one for _, one in read])
-        alike = np.stack([self._scores(one) for _, one in read])
-        others = np.where(alike < ALIKE, alike, 0).max(axis=1)  # a clip is no chance match of itself, nor of its copies
-        self.chance = max(LOWEST, float(np.quantile(others, CHANCE)))
-
-    def _scores(self, descriptors: np.ndarray) -> np.ndarray:
-        """GSSCD of a clip [T, d] to each training clip."""
-        return np.maximum.reduceat((descriptors @ self._descriptors.T).max(axis=0), self._firsts)
+        references = OpenReferences(as_features(videos, describe.computed_by), [*videos])
+        self._search = VideoSearch(references, describe, recordings=lambda name: videos[name].recording)
+        excerpts = {}
+        for name in choose_negatives([*videos], _NEGATIVES, 0):
+            whole = videos[name].recording
+            count = min(shape[0], whole.frames)
+            with suppress(ClipError):
+                excerpts[name] = index_video(whole.excerpt((whole.frames - count) // 2, count), describe, sample=True)
+        deeper = replace(self._search, search={**self._search.search, "top_k": DEPTH})
+        matches = deeper(excerpts, duplicate=ALIKE)[0]
+        others = matches[matches["score"] < ALIKE].groupby("query")["score"].max().reindex([*excerpts]).fillna(0)
+        self.chance = max(LOWEST, float(others.quantile(CHANCE)))
 
     def nearest(self, clips: np.ndarray) -> tuple[np.ndarray, list[str]]:
         """For each of some clips, uint8 [N, T, H, W, 3]: the score of its most similar training clip, and the id of that."""
-        scores = np.stack([self._scores(self._describe(list(clip))) for clip in clips])
-        return scores.max(axis=1), [self._ids[place] for place in scores.argmax(axis=1)]
+        held = (Recording.of_frames(clip, _FPS * (len(clip) > 1), self._size) for clip in clips)
+        samples = {str(place): index_video(one, self._search.describe, sample=True) for place, one in enumerate(held)}
+        matches = self._search(samples)[0]
+        best = matches[matches["rank"] == 1].set_index("query").loc[[*samples]]
+        return best["score"].to_numpy(), list(best["reference"])

@@ -117,8 +117,8 @@ def load_pairs(
         for (model, about), path in zip(models.items(), scores, strict=True)
     }
     for corpus in sorted({about["corpus"] for about in models.values()}):
-        own = [pair.training for model, found in pairs.items() if models[model]["corpus"] == corpus for pair in found]
-        frames.read(f"corpus-{corpus}", own)
+        own = [pair for model, found in pairs.items() if models[model]["corpus"] == corpus for pair in found]
+        frames._read_around(f"corpus-{corpus}", [(pair.training, pair.training_frame) for pair in own])
     return pairs
 
 
@@ -138,9 +138,14 @@ def matched_frames(pair: Match, frames: Frames, corpus: str) -> tuple[np.ndarray
     Returns:
         Training clip uint8 [T, H, W, 3] and generated clip uint8 [U, H, W, 3].
     """
-    training = frames.of(f"corpus-{corpus}", pair.training)
-    generated = frames.of(f"generated-{pair.model}", pair.generated)
-    return training, fit_frames(generated, training.shape[1:3], "stretch")
+    return _shown(pair, frames, corpus)[:2]
+
+
+def _shown(match: Match, frames: Frames, corpus: str) -> tuple[np.ndarray, np.ndarray, int, int]:
+    """What matched_frames returns, and the place of the matching frame in each. Of a whole video only a part is shown."""
+    training, first = frames._around(f"corpus-{corpus}", match.training, match.training_frame)
+    generated, second = frames._around(f"generated-{match.model}", match.generated, match.generated_frame)
+    return training, fit_frames(generated, training.shape[1:3], "stretch"), first, second
 
 
 def playing_frames(match: Match, frames: Frames, corpus: str, length: int) -> np.ndarray:
@@ -150,10 +155,10 @@ def playing_frames(match: Match, frames: Frames, corpus: str, length: int) -> np
         frames, corpus: as for matched_frames.
         length: number of matching frames.
     """
-    training, generated = matched_frames(match, frames, corpus)
+    training, generated, first, second = _shown(match, frames, corpus)
     if match.view == "mirrored":
         generated = generated[:, :, ::-1]
-    return side_by_side(training, generated, match.training_frame, match.generated_frame, length)
+    return side_by_side(training, generated, first, second, length)
 
 
 def match_row(pair: Pair, frames: Frames, about: Mapping[str, str], metric: str) -> dict:
@@ -164,10 +169,10 @@ def match_row(pair: Pair, frames: Frames, about: Mapping[str, str], metric: str)
         about: corpus and label of the model.
         metric: name of the metric.
     """
-    training, generated = matched_frames(pair, frames, about["corpus"])
+    training, generated, first, second = _shown(pair, frames, about["corpus"])
     return {
-        "training": training, "training_frame": pair.training_frame, "image": training[0],
-        "generated": generated, "generated_frame": pair.generated_frame, "frame": generated[pair.generated_frame],
+        "training": training, "training_frame": first, "image": training[0],
+        "generated": generated, "generated_frame": second, "frame": generated[second],
         "copies": pair.copies, "metric": metric, **words_of(pair, about["label"]),
     }  # fmt: skip
 

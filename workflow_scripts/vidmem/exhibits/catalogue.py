@@ -44,6 +44,7 @@ TABLES = {
     ),
     "label_validation": Entry("labels", "Labels", "metrics against human judgement", "labels"),
     "clips": Entry("memorization", "Clips", "every training clip and the generated clip that comes closest", "clips"),
+    "matches": Entry("memorization", "Matches", "where each sample matches the training data: files and seconds", "matches"),
     "training_to_fix": Entry(
         "memorization", "To fix", "training clips to drop, merge or caption anew, with the reason", "to_fix"
     ),

@@ -8,7 +8,6 @@ import numpy as np
 from PIL import Image
 
 from ..analysis.sample_quality import sampled
-from ..corpus.clip_frames import Frames
 from .run import Run
 
 COLUMNS, ROWS = 12, 3
@@ -22,13 +21,7 @@ def contact_sheet(run: Run, model: str) -> bytes:
     names = sampled(run.clips(clips), run.settings["seed"])[: COLUMNS * ROWS]
     if not names:
         return b""
-    run.frames.read(clips, names)
-    return sheet_of([_middle(run.frames, clips, name) for name in names])
-
-
-def _middle(frames: Frames, clips: str, name: str) -> np.ndarray:
-    own = frames.of(clips, name)
-    return np.asarray(own[len(own) // 2])
+    return sheet_of(run.frames._middles(clips, names))
 
 
 def sheet_of(pictures: list[np.ndarray]) -> bytes:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import io
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -185,13 +185,18 @@ def shown_rows(found: pd.DataFrame, path: Path, corpus: Mapping, frames: Frames)
         frames: frames of the searched sets.
     """
     items = {item.clip_id: (source, item) for source, item in file_items(path, corpus)}
+    return _shown(found, lambda name: (next(read_file(path, corpus, [items[name]]))[1], items[name][0]["fps"]), frames)
+
+
+def _shown(found: pd.DataFrame, window_of: Callable[[str], tuple[np.ndarray, float]], frames: Frames) -> list[dict[str, Any]]:
+    """See shown_rows; `window_of` gives the frames of a window and their rate."""
     scored = found[found["score"].notna()].sort_values(["verdict", "score", "clip_id"], ascending=[False, False, True])
     chosen = scored.drop_duplicates(["role", "where", "kind"]).to_dict("records")
     for row in chosen:
-        _, window = next(read_file(path, corpus, [items[row["window"]]]))
-        clip = fit_frames(frames.of(row["set"], row["clip_id"]), window.shape[1:3], "stretch")
+        window, fps = window_of(row["window"])
+        clip, first = frames._around(row["set"], row["clip_id"], row["clip_frame"], fitted=True)
         row["words"] = ROLES[row["role"]].format(row["where"])
-        row["video"] = pair_video(window, clip, row, items[row["window"]][0]["fps"])
+        row["video"] = pair_video(window, fit_frames(clip, window.shape[1:3], "stretch"), row | {"clip_frame": first}, fps)
     return chosen
 
 

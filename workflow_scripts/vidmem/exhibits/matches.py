@@ -157,15 +157,17 @@ def motion_row(
         rule: says how the flows are compared.
     """
     training, generated = f"corpus-{about['corpus']}", f"generated-{pair.model}"
-    clip, moving = frames.of(generated, pair.generated), flows[generated].of(pair.generated)
+    sides = (generated, pair.generated, pair.generated_frame), (training, pair.training, pair.training_frame)
+    (clip, first), (real, other) = (frames._around(*side, 2 * rule.k + 2, fitted=True) for side in sides)
+    moving = flows[generated].of(pair.generated)[pair.generated_frame - first :][: len(clip)]
     if pair.view:
         moving = VIEWS[pair.view](moving)
         clip = PICTURES[pair.view](clip)
-    own = frames.of(training, pair.training), flows[training].of(pair.training)
+    own = real, flows[training].of(pair.training)[pair.training_frame - other :]
     return {
         "metric": metric, "view": pair.view,
-        "training": motion_window(*own, pair.training_frame, rule),
-        "generated": motion_window(clip, moving, pair.generated_frame, rule),
+        "training": motion_window(*own, other, rule),
+        "generated": motion_window(clip, moving, first, rule),
         **words_of(pair, about["label"]),
     }  # fmt: skip
 

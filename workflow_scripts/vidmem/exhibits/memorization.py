@@ -10,6 +10,7 @@ import matplotlib.pyplot as plt
 import numpy as np
 import pandas as pd
 
+from ..analysis._segments import matches_table
 from ..analysis._text import as_stated
 from ..analysis.baseline import unseen_clips
 from ..analysis.clip_rows import training_clips
@@ -36,6 +37,8 @@ def make(run: Run) -> None:
     rows = [row for model, own in made.items() for row in copies_rows(model, *own, content, run.interval)]
     copies = as_stated(pd.DataFrame(rows, columns=COPIES))
     run.save_table("copies", copies)
+    if "tables/matches.csv" in run._made:  # programs for releases do not ask for it
+        run.save_table("matches", matches_table(run))
     training = training_clips(run)
     save_csv(run.made("tables/clips.csv"), training)
     save_table(run.made("tables/clips.csv").removesuffix(".csv") + ".parquet", training)  # its texts are as they were

@@ -14,6 +14,8 @@ from ..base.store import write_atomic
 
 MARK = (255, 196, 0)
 """Colour of the frame around matching frames."""
+_QUICK = {"crf": "25", "preset": "veryfast"}
+"""Options for large frames, of which a page has dozens."""
 FLASHES = 3
 """Flashes a second from which on a picture may harm people with epilepsy (WCAG 2.3.1)."""
 
@@ -40,7 +42,7 @@ def write_mp4(file: BinaryIO, frames: np.ndarray, fps: float, height: int = 256,
         if title:
             container.metadata["title"] = short_name(title, 200)
         # One thread and fixed metadata, so that small clips have equal bytes on every run.
-        options = {"crf": "20", "threads": "1"}
+        options = {"crf": "20", "threads": "1"} | (_QUICK if frames.shape[1] >= 128 else {})
         stream = container.add_stream("libx264", rate=max(1, round(fps)), options=options)
         stream.width, stream.height, stream.pix_fmt = *size, "yuv420p"
         for frame in large * loops:
@@ -57,7 +59,9 @@ def flickers(frames: np.ndarray, fps: float) -> bool:
         frames: uint8 [T, H, W, 3].
         fps: frame rate, Hz.
     """
-    light = (np.concatenate([frames, frames]) / 255.0) ** 2.2 @ np.array([0.2126, 0.7152, 0.0722])
+    step = max(1, frames.shape[1] // 64)  # a quarter of the picture is seen in a part of its pixels
+    once = ((np.arange(256) / 255.0) ** 2.2)[frames[:, ::step, ::step]] @ np.array([0.2126, 0.7152, 0.0722])
+    light = np.concatenate([once, once])
     changes = np.diff(light, axis=0)
     dark = np.minimum(light[1:], light[:-1]) < 0.8
     rises, falls = ((dark & (sign * changes >= 0.1)).mean(axis=(1, 2)) >= 0.25 for sign in (1, -1))

@@ -12,6 +12,7 @@ from typing import Any
 import jinja2
 import pandas as pd
 
+from ..analysis._coverage_words import clock, coverage_sentences
 from ..analysis.answers import percent
 from ..analysis.dismissed import Dismissed, is_dismissed
 from ..analysis.summary import region_sentence, sentence
@@ -19,7 +20,7 @@ from ..base.logs import progress
 from ..corpus.clip_frames import Frames
 from ..features.metrics import KINDS
 from ..generation.supplied_clips import file_of
-from .best_matches import Match, playing_frames
+from .best_matches import Match, _shown, playing_frames
 from .playable_clips import flickers, write_mp4
 from .run import Run
 
@@ -40,7 +41,7 @@ def playing_pair(match: Match, frames: Frames, corpus: str, length: int) -> tupl
     file, fps = io.BytesIO(), max(1, round(frames.fps(f"generated-{match.model}", match.generated)))
     both = playing_frames(match, frames, corpus, length)
     write_mp4(file, both, fps, HEIGHT, 1)
-    first = max(match.training_frame, match.generated_frame)
+    first = max(_shown(match, frames, corpus)[2:])
     return file.getvalue(), {"fps": fps, "first": first, "flickers": flickers(both, fps)}
 
 
@@ -54,9 +55,10 @@ def playing_pairs(
     """
     corpora = {name: about["corpus"] for name, about in run.models.items()}
     for match, _ in pairs:
-        run.frames.read(f"generated-{match.model}", [match.generated])
+        run.frames._read_around(f"generated-{match.model}", [(match.generated, match.generated_frame)])
     for corpus in run.corpora:
-        run.frames.read(f"corpus-{corpus}", {match.training for match, _ in pairs if corpora[match.model] == corpus})
+        places = [(match.training, match.training_frame) for match, _ in pairs if corpora[match.model] == corpus]
+        run.frames._read_around(f"corpus-{corpus}", places)
 
     def film(pair: tuple[Match, str]) -> tuple[bytes, dict[str, Any]]:
         match, kind = pair
@@ -190,6 +192,7 @@ def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> s
         loader=loader, autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
     )
     environment.filters |= {"percent": percent, "region_sentence": region_sentence, "sentence": sentence}
+    environment.filters |= {"coverage": coverage_sentences, "clock": clock}
     environment.filters["counted"] = lambda prompted: "prompts" if prompted else "clips"
     environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))
     return environment.get_template(template).render(parts) + "\n"

@@ -10,6 +10,7 @@ from typing import Any
 import pandas as pd
 
 from ..analysis._conditions import prompts_asked, repeated
+from ..analysis._coverage_words import coverage_sentences, match_sentence
 from ..analysis._text import on_one_line
 from ..analysis.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, percent
 from ..analysis.baseline import copies_found
@@ -62,7 +63,10 @@ def statement_of(
     level = config["interval"]["level"]
     parts = [f"# Do these models replay their training data? Audit “{plain(verdict['run'])}”"]
     for name, model in verdict["models"].items():
-        parts += [f"## {plain(model['label'])}", " ".join([*_about(model), *asked.get(name, ())])]
+        parts += [
+            f"## {plain(model['label'])}",
+            " ".join([*_about(model), *asked.get(name, ()), *map(plain, coverage_sentences(model))]),
+        ]
         parts += [*_results(model, verdict, level), *_strongest(model), *_limits(model)]
     parts += ["## How it was measured", *_method(verdict, copies), "## Safeguards", *_safeguards(config), "## Versions"]
     return "\n\n".join([*parts, _versions(verdict)]) + "\n"
@@ -106,7 +110,8 @@ def _strongest(model: Model) -> Iterator[str]:
     best = strongest_match([model])
     if best is not None:
         scored = f"{at_least(best['score'])} of 1"
-        yield f"Strongest match, {scored}: generated clip {plain(best['generated'])}, training clip {plain(best['training'])}."
+        ids = f"generated clip {plain(best['generated'])}, training clip {plain(best['training'])}"
+        yield f"Strongest match, {scored}: {plain(match_sentence(best)) if {'generated_file', 'duration_s'} <= best.keys() else ids}."
 
 
 def _ends(found: Mapping[str, Any]) -> str:
@@ -122,7 +127,10 @@ def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -
     """How the clips were compared, what would have been found, and what was not looked for."""
     rules = {kind: next(iter(verdict["models"].values()))[kind]["definition"] for kind in KINDS}
     limits = " and ".join(f"{SHOWN[kind]} from {rule['threshold']} ({rule['metric']})" for kind, rule in rules.items())
-    yield f"Every generated clip was compared with every training clip. A score of 1 is a copy; a match is {limits}."
+    whole = any(model.get("coverage", {}).get("mode") == "whole" for model in verdict["models"].values())
+    how = "Keyframes of all samples and training videos were compared, and the closest ones refined frame by frame."
+    how = how if whole else "The frames that were read of each generated clip were compared with those of every training clip."
+    yield f"{how} A score of 1 is a copy; a match is {limits}."
     floors = [model[kind]["held_out"] for model in verdict["models"].values() for kind in KINDS]
     trained = any(floor and floor.get("source") == "training" for floor in floors)
     others = "Training clips were compared with all other scenes" if trained else "Real clips that no model saw were compared"

@@ -11,11 +11,14 @@ from typing import Any
 import yaml
 
 from ..base.identity import slug
-from ..corpus.item import IMAGE_SUFFIXES
+from ..corpus.files import walk_folder
+from ..corpus.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES
 from ..errors import VidmemError
 
 FEW_FILES = 200
 """Training clips up to which one job of each kind reads and describes them all: more would cost more than they save."""
+PAIRS = 24
+"""Pairs that the page plays. Those of whole videos are decoded again, which takes up to a second each."""
 
 
 def write_audit(words: Sequence[str]) -> tuple[Path, list[str]]:
@@ -43,6 +46,8 @@ def write_audit(words: Sequence[str]) -> tuple[Path, list[str]]:
     file = Path("results", slug(given.name or "-".join(labels)), "audit.yaml")
     settings = _settings(file.parent, labels, given)
     _check_same(file, settings)
+    if coverage := _coverage(file, given, others):
+        settings = {"run": settings["run"], "coverage": coverage} | settings | {"report": {"pairs": PAIRS}}
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
     return file, others
@@ -84,6 +89,16 @@ def _settings(results: Path, labels: Sequence[str], given: argparse.Namespace) -
         "motion": {"threshold": "calibrated"},
         "calibration": {"otherwise": 0.5},
     }
+
+
+def _coverage(file: Path, given: argparse.Namespace, others: Sequence[str]) -> str:
+    """The key `coverage`; '' for none. A stored audit keeps what it has, until the command line says otherwise."""
+    if asked := [word.partition("coverage=")[2] for word in others if word.removeprefix("--config=").startswith("coverage=")]:
+        return asked[-1] if asked[-1] in ("whole", "windows") else ""
+    if file.is_file():
+        return yaml.safe_load(file.read_text(encoding="utf-8")).get("coverage", "")
+    files = (entry.path for folder in (given.training, *given.generated) for entry in walk_folder(folder))
+    return "whole" if any(path.suffix.lower() in VIDEO_SUFFIXES for path in files) else ""
 
 
 def _check_same(file: Path, settings: dict[str, Any]) -> None:

@@ -30,7 +30,7 @@
   // A pair that plays in step by its content or its motion, with buttons below it that hold and step it.
   const player = (row, training, kind) => {
     const about = data.videos[[row.model, row.id, training, kind].join("/")], pair = `${row.id} beside ${training}, by ${kind}`;
-    if (!about) return make("p", "This pair has no video: the page plays the strongest pairs. report.pairs says how many.", "quiet");
+    if (!about) return make("p", "This pair has no video: the page plays the strongest pairs. report.pairs says how many, and with report.videos: beside their size has no limit.", "quiet");
     const box = make("div", undefined, "player"), video = make("video"), buttons = make("p", undefined, "buttons");
     Object.assign(video, {src: about.address, loop: true, muted: true, playsInline: true, preload: "auto"});
     video.setAttribute("aria-label", `training clip ${training} beside generated clip ${row.id}`);
@@ -46,6 +46,7 @@
     video.addEventListener("pause", says("Play"));
     const step = (frames) => () => { video.pause(); video.currentTime = Math.max(0, Math.min(video.duration, video.currentTime + frames / about.fps)); };
     const hold = () => { video.pause(); video.currentTime = (about.first + 0.5) / about.fps; };
+    video.addEventListener("loadedmetadata", () => { video.currentTime = (about.first + 0.5) / about.fps; }, {once: true});
     buttons.append(play, named("Hold the match", "Hold the match of", hold), named("\u25C0", "One frame back in", step(-1)), named("\u25B6", "One frame on in", step(1)));
     box.append(video, buttons);
     if (about.flickers) box.append(make("p", "It flickers, so it does not play by itself.", "quiet"));
@@ -64,7 +65,8 @@
     const match = row[kind], limit = data.counts[row.model].limits[kind];
     if (!match) return `No ${kind} score.`;
     const against = match.match === training ? "" : ` against ${named(match.match, fileOf(match.match))}`;
-    const frames = `training frame ${match.frames[0]}, generated frame ${match.frames[1]}${match.view ? `, seen ${match.view}` : ""}`;
+    const place = row.file && match.where ? match.where : `training frame ${match.frames[0]}, generated frame ${match.frames[1]}`;
+    const frames = `${place}${match.view ? `, seen ${match.view}` : ""}`;
     const reached = match.dismissed ? "dismissed by a person" : match.verdict ? "replayed" : "not replayed";
     return `Score by ${kind}: ${score(match)}${against} (threshold ${limit === null ? "none" : limit}): ${reached}; ${frames}.`;
   };
@@ -110,7 +112,7 @@
   const best = KINDS.map((kind) => [data.rows.filter((row) => counts(row, kind)).sort((a, b) => b[kind].score - a[kind].score)[0], kind]).find(([row]) => row);
   if (best) {
     const [row, kind] = best, box = make("figure");
-    box.append(player(row, row[kind].match, kind), make("figcaption", `Strongest match, ${row[kind].score.toFixed(2)} of 1. Left: training clip ${named(row[kind].match, fileOf(row[kind].match))}. Right: generated clip ${named(row.id, row.file)} of ${label(row.model)}.`));
+    box.append(player(row, row[kind].match, kind), make("figcaption", `Strongest match, ${row[kind].score.toFixed(2)} of 1. ${row.file && row[kind].where ? `${row[kind].where}. ` : ""}Left: training clip ${named(row[kind].match, fileOf(row[kind].match))}. Right: generated clip ${named(row.id, row.file)} of ${label(row.model)}.`));
     byId("best").append(box);
     box.querySelectorAll("video").forEach((video) => seen.observe(video));
   }

@@ -1,0 +1,35 @@
+"""What the rules of videos.smk take: functions of their wildcards."""
+
+from vidmem.config import _LONGEST_VIDEO_S
+
+_LONGEST_S = float(config.get("longest_video_s", _LONGEST_VIDEO_S))
+_EXACT = {key: config["search"][key] for key in ("top_k", "block")}  # an index is certified at the threshold that these give
+_REFINING_ENVIRONMENT = (
+    "../envs/search-gpu.yaml" if config["search"]["gpu"] or audit.descriptor_gpus else "../envs/search-cpu.yaml"
+)
+# On one machine the flows would take the cores that the answer on content needs. The certificate of an index needs flows.
+_CONTENT_FIRST = [f"{audit.root}/content.txt"] if ON_THIS_MACHINE and config["search"]["method"] == "exact" else []
+
+
+def _if_whole(pattern):
+    """A regular expression that matches nothing unless videos are searched whole."""
+    return pattern if audit._whole else one_of([])
+
+
+def _corpus_preset(wildcards):
+    return audit.preset_of(f"corpus-{wildcards.corpus}")
+
+
+def _frames_of_shard(wildcards):
+    """Path of the frames of a shard; [] for a set whose frames are read again."""
+    return [] if wildcards.set in audit._unstored else [f"{audit.root}/data/{wildcards.set}/{wildcards.shard}.frames.npy"]
+
+
+def _frames_of_part(wildcards):
+    """Path of the frames of the shard that a part of a set of samples is."""
+    return [] if wildcards.set in audit._unstored else [f"{audit.root}/data/{wildcards.set}/{wildcards.part}.frames.npy"]
+
+
+def _samples_of_corpus(wildcards):
+    """Paths of the lists of the clip tables of the models that are audited against a corpus."""
+    return audit.lists("clips", [f"generated-{name}" for name in audit.models_of(wildcards.corpus, audit.models)])

@@ -1,0 +1,58 @@
+"""The answer on content, before motion and controls are computed. It is reached by the code of the whole verdict."""
+
+from __future__ import annotations
+
+from functools import cached_property
+
+import pandas as pd
+
+from ..config import _is_whole
+from ..scoring._video_calibration import content_negatives
+from ..scoring.calibration import choose_thresholds
+from ..scoring.scores import top_scores
+from ..scoring.thresholds import Threshold, choose_in_force
+from ._segments import matches_table
+from .results import Results
+from .summary import _summary
+from .verdict import _verdict
+
+
+class ContentResults(Results):
+    """Results of which only the content matches are there. Scores and thresholds are computed from them."""
+
+    @property
+    def kinds(self) -> list[str]:
+        """Motion has no score yet, and so no answer."""
+        return ["content", "motion"]
+
+    @cached_property
+    def _in_force(self) -> dict[str, dict[str, Threshold]]:
+        if not _is_whole(self.settings):
+            return super()._in_force
+        stated, calibration = {kind: self.settings[kind]["threshold"] for kind in self.kinds}, self.settings["calibration"]
+        chosen = {
+            corpus: choose_thresholds(self.scores(f"calibration-{corpus}"), calibration["false_positive_rate"])
+            for corpus in self.corpora
+        }
+        return {corpus: choose_in_force(stated, own, calibration.get("otherwise")) for corpus, own in chosen.items()}
+
+    def scores(self, clips: str) -> pd.DataFrame:
+        """Scores by content of a set of clips, or of the calibration of a corpus."""
+        role, _, name = clips.partition("-")
+        if role == "calibration":
+            return self._once(self._negatives, name) if _is_whole(self.settings) else super().scores(clips)
+        corpus, metric = self.models[name]["corpus"] if role == "generated" else name, self.settings["content"]["metric"]
+        self._in_force[corpus][metric].required(f"calibration of corpus {corpus}, metric {metric}")
+        prompts = dict(zip(self.clips(clips)["clip_id"], self.clips(clips)["prompt_id"]))
+        return top_scores(self.parts(f"matches/{clips}/*.content.parquet"), prompts, self.thresholds(corpus))
+
+    def _negatives(self, corpus: str) -> pd.DataFrame:
+        excerpts = self.parts(f"data/corpus-{corpus}/excerpts.parquet")
+        return content_negatives(self.parts(f"negatives/{corpus}/*.parquet"), excerpts, self.settings["calibration"])
+
+
+def content_answer(run: ContentResults) -> tuple[list[str], pd.DataFrame]:
+    """The answer on content in lines for a terminal, and the content rows of matches_table."""
+    matches = matches_table(run, ["content"])
+    verdict = _verdict(run, pd.DataFrame(), matches)
+    return _summary(list(verdict["models"].values()), run.interval.level, ["content"]), matches

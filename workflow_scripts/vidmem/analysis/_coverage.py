@@ -1,0 +1,146 @@
+"""Coverage: how many of the seconds that are there an audit has compared, on each side."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
+from typing import Any
+
+import pandas as pd
+
+from ..base.clip_table import REFERENCE_SPLITS, choose_negatives, usable
+from ..base.identity import hash_text, video_of
+from ..config import _is_whole, _why_not_whole
+from ..corpus._recording import SLACK_S, Recording
+from ..corpus.item import Item
+from ..corpus.listing import find_items
+from ..corpus.reading import Wanted
+from ..errors import VidmemError
+from ..features.metrics import GSSCD
+from ..generation.supplied_clips import list_made
+from .results import Results
+
+ASKED = 1000
+"""Most videos of a side whose files are asked for their length, where windows were read. Of more, a sample is."""
+NAMED = 20
+"""Most videos of a side that a verdict names as compared in part."""
+
+
+def coverage_of(run: Results, name: str) -> dict[str, Any]:
+    """The key `coverage` of a model's verdict; see verdict.schema.yaml."""
+    model = run.settings["models"][name]
+    corpus, made = f"corpus-{model['corpus']}", f"generated-{name}"
+    sides = {"training": usable(run.clips(corpus), REFERENCE_SPLITS), "generated": usable(run.clips(made))}
+    if not _is_whole(run.settings):
+        items = {
+            "training": lambda ids: (item for _, item in find_items(run.settings["corpora"][model["corpus"]]["sources"], ids)),
+            "generated": lambda ids: (one.item for one in list_made(name, model) if one.item.clip_id in ids),
+        }
+        held = {"generated"} if model["kind"] != "files" else set()
+        found = {side: _of_videos(clips) if side in held else _of_windows(clips, items[side]) for side, clips in sides.items()}
+        return {"mode": "windows", **found, **({"why": why} if (why := _why_not_whole(run.settings)) else {})}
+    found = {side: _of_videos(clips) for side, clips in sides.items()}
+    for side, clips in (("training", corpus), ("generated", made)):
+        if run.files(f"data/{clips}/shards-motion.json") and run.settings["corpora"][model["corpus"]]["frames"] > 1:
+            found[side] |= _without_flows(run, clips, sides[side])
+    excerpts = run.parts(f"data/{corpus}/excerpts.parquet")
+    lengths = excerpts.groupby("group")["seconds"].sum()
+    recordings = map(Recording.of_provenance, run.clips(corpus)["provenance"])
+    return {
+        "mode": "whole", **found, **({"baseline_s": round(float(lengths.mean()), 2)} if len(lengths) else {}),
+        "sha256": hash_text(*sorted(one.fingerprint for one in recordings if one)), **_recall(run, model["corpus"]),
+    }  # fmt: skip
+
+
+def _of_videos(clips: pd.DataFrame) -> dict[str, Any]:
+    """Coverage of clips that were read whole. A file that is listed with several starts counts once."""
+    files: dict[Any, dict] = {}
+    for clip in clips[clips["fps"] > 0].sort_values("clip_id").itertuples():
+        about, held = json.loads(clip.provenance), (clip.count > 1) * clip.count / clip.fps
+        own = about.get("seconds", {"compared": held, "present": held, "lost": 0.0, "why": ""})
+        key = (about["recording"]["file"], about["recording"]["part"]) if "recording" in about else clip.clip_id
+        if key not in files or own["present"] > files[key]["present"]:
+            files[key] = own | {"file": about.get("file") or clip.clip_id}
+    partial = [own for own in files.values() if own["why"]]
+    sums = {f"{key}_s": round(sum(own[key] for own in files.values()), 2) for key in ("compared", "present", "lost")}
+    return sums | _named(partial)
+
+
+def _named(partial: list[dict]) -> dict[str, Any]:
+    worst = sorted(partial, key=lambda own: (own["compared"] - own["present"], own["file"]))[:NAMED]
+    named = [
+        {"file": own["file"], "compared_s": own["compared"], "present_s": own["present"], "reason": own["why"]} for own in worst
+    ]
+    return {"n_partial": len(partial), "partial": named} if partial else {}
+
+
+def _of_windows(clips: pd.DataFrame, items_of: Any) -> dict[str, Any]:
+    """Coverage of clips of which windows were read.
+
+    Args:
+        items_of: gives the listed items of a set of clip ids.
+    """
+    clips = clips[clips["fps"] > 0]
+    videos = clips["clip_id"].map(video_of)
+    chosen = clips[videos.isin(choose_negatives(list(videos.unique()), ASKED, 0))].set_index("clip_id")
+    files: dict[Any, list[tuple[Item, float, float]]] = {}
+    with suppress(VidmemError, OSError):  # the list or the folder is gone
+        for item in items_of(set(chosen.index)) if len(chosen) else ():
+            clip = chosen.loc[item.clip_id]
+            start = float(json.loads(clip["provenance"]).get("start_s") or 0.0)
+            files.setdefault(item.place, []).append((item, start, start + clip["count"] / clip["fps"]))
+    measured = list(_measured(files.values(), chosen))
+    read = float((clips["count"] / clips["fps"]).sum())
+    if len(clips) and not measured:
+        return {"compared_s": round(read, 2), "present_s": None, "lost_s": 0.0}
+    known = sum(own["read"] for own in measured)
+    factor = read / known if known else 1.0
+    found = {f"{key}_s": round(factor * sum(own[key] for own in measured), 2) for key in ("compared", "present")}
+    estimated = {"estimated": True} if factor > 1.001 else {}
+    return found | {"lost_s": 0.0} | estimated | _named([own for own in measured if own["why"]])
+
+
+def _measured(files: Iterable[list[tuple[Item, float, float]]], clips: pd.DataFrame) -> Iterator[dict]:
+    """Seconds of each file that still says how long it is, from the start of its first window on."""
+    for windows in files:
+        windows.sort(key=lambda window: window[1])
+        item, start, _ = windows[0]
+        clip = clips.loc[item.clip_id]
+        try:
+            seconds = Recording.of_item(item, Wanted(int(clip["count"]), (1, 1), clip["fps"], "crop")).seconds()
+        except Exception:  # decoders may raise anything on a damaged file
+            seconds = None
+        if seconds is None:
+            continue
+        compared, reached = 0.0, start
+        for _, first, last in windows:
+            compared, reached = compared + max(0.0, last - max(first, reached)), max(reached, last)
+        length, present = seconds
+        compared = present if compared > present - SLACK_S / 2 else compared
+        why = f"it breaks off at {length:.1f} s" if present > length else ""
+        read, file = sum(last - first for _, first, last in windows), json.loads(clip["provenance"]).get("file") or item.clip_id
+        yield {"file": file, "compared": round(compared, 3), "present": round(present, 3), "why": why, "read": read}
+
+
+def _without_flows(run: Results, name: str, clips: pd.DataFrame) -> dict[str, int]:
+    """Videos whose file was gone or changed when their flow was due."""
+    from ..base.shards import load_shards
+    from ..base.store import load_table
+
+    tables = load_shards(run.file(f"data/{name}/shards-motion.json"))["pairs"]
+    pairs = pd.concat([load_table(path, ["clip_id"])["clip_id"].value_counts() for path in tables])
+    videos = zip(clips["clip_id"], map(Recording.of_provenance, clips["provenance"]))
+    lost = sum(pairs.get(clip_id, 0) < video.frames - 1 for clip_id, video in videos if video)
+    return {"n_without_motion": int(lost)} if lost else {}
+
+
+def _recall(run: Results, corpus: str) -> dict[str, Mapping]:
+    """What the search finds of the controls that a dense scan of their source finds."""
+    scores, threshold = run.scores(f"calibration-{corpus}"), run.thresholds(corpus)[GSSCD]
+    if "dense" not in scores:
+        return {}
+    own = scores[(scores["normalisation"] == "raw") & (scores["dense"] >= threshold)]
+    found = own[own["value"] >= threshold]
+    loss = round(float((found["dense"] - found["value"]).mean()), 3) if len(found) else None
+    return {"recall": {"n": len(own), "found": len(found), "mean_loss": loss}}

@@ -1,0 +1,94 @@
+"""Coverage and places of matches in sentences, from the keys of a verdict. Names of files are untrusted."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+from typing import Any
+
+from ._text import on_one_line, short_name
+
+SIDES = {"training": "training videos", "generated": "samples"}
+SHOWN = 3
+"""Videos of a side that are named as compared in part."""
+
+
+def clock(seconds: float) -> str:
+    """A time in a video as players show it.
+
+    >>> clock(3.4), clock(75), clock(3725)
+    ('0:03', '1:15', '1:02:05')
+    """
+    minutes, rest = divmod(int(seconds), 60)
+    return f"{minutes // 60}:{minutes % 60:02d}:{rest:02d}" if minutes >= 60 else f"{minutes}:{rest:02d}"
+
+
+def match_sentence(match: Mapping[str, Any]) -> str:
+    """Where a sample matches a training video. A side without a time is a still.
+
+    >>> match_sentence({"generated_file": "012.mp4", "generated_s": 3.0, "training_file": "a.webm", "training_s": 41.2,
+    ...                 "duration_s": 2.0})
+    '012.mp4 0:03-0:05 matches a.webm 0:41-0:43'
+    """
+    sides = []
+    for side, speed in (("generated", 1.0), ("training", match.get("speed", 1.0))):
+        name, start = short_name(str(match.get(f"{side}_file") or match[side]), 60), match.get(f"{side}_s")
+        if start is None or math.isnan(start):
+            sides.append(name)
+        else:
+            first, last = clock(start + 0.25), clock(start + 0.25 + match["duration_s"] * speed)
+            sides.append(f"{name} {first}" + f"-{last}" * (last != first))
+    return " matches ".join(sides)
+
+
+def _seconds(side: Mapping[str, Any], what: str) -> str:
+    if side["present_s"] is None:
+        return f"{side['compared_s']:,.0f} s of {what} whose length is not known"
+    digits = int(side["present_s"] < 10)
+    return (
+        f"{side['compared_s']:,.{digits}f} of {'about ' * ('estimated' in side)}{side['present_s']:,.{digits}f} s of the {what}"
+    )
+
+
+def unread(coverage: Mapping[str, Any]) -> str:
+    """Which seconds were compared, and the key that covers all, as a part of a reason; '' if all were."""
+    sides = {
+        name: own for name in SIDES if (own := coverage[name])["present_s"] is None or own["compared_s"] < own["present_s"]
+    }
+    if not sides:
+        return ""
+    told = f"only {' and '.join(_seconds(own, SIDES[name]) for name, own in sides.items())} were compared"
+    return told if coverage["mode"] == "whole" else f"{told} ({coverage.get('why', 'coverage: whole compares all')})"
+
+
+def lost_seconds(model: Mapping[str, Any], allowed: float) -> list[str]:
+    """For each side of which damage took more than a share of the seconds, a sentence."""
+    sides = {what: model.get("coverage", {}).get(name) for name, what in SIDES.items()}
+    return [
+        f"{own['lost_s']:,.0f} of {own['present_s']:,.0f} s of the {what} could not be decoded"
+        for what, own in sides.items()
+        if own and own["present_s"] and own["lost_s"] > allowed * own["present_s"]
+    ]
+
+
+def coverage_sentences(model: Mapping[str, Any]) -> list[str]:
+    """What was compared of a model and of its corpus; none for a verdict of a release."""
+    if not (coverage := model.get("coverage")):
+        return []
+    sides = [_seconds(coverage[name], what) for name, what in SIDES.items() if coverage[name]["present_s"] != 0]
+    said = [f"Compared: {' and '.join(sides) or 'stills only'}."]
+    if coverage["mode"] != "whole" and unread(coverage):
+        said[0] += f" The {coverage['why']}." if "why" in coverage else " The key coverage: whole compares all of them."
+    for name, what in SIDES.items():
+        own = coverage[name]
+        for one in own.get("partial", [])[:SHOWN]:
+            seconds = f"{one['compared_s']:,.1f} of {one['present_s']:,.1f} s were compared"
+            said.append(f"{on_one_line(one['file'])}: {seconds}; {one['reason']}.")
+        if (more := own.get("n_partial", 0) - SHOWN) > 0:
+            said.append(f"{more} more {what} were compared in part.")
+        if lost := own.get("n_without_motion"):
+            said.append(f"{lost} {what} were gone or changed when their motion was due. Run the audit again.")
+    if (recall := coverage.get("recall")) and recall["n"]:
+        lower = "" if recall["mean_loss"] is None else f", with scores lower by {max(0, recall['mean_loss']):.2f} on average"
+        said.append(f"The search finds {recall['found']} of the {recall['n']} edited copies that a dense scan finds{lower}.")
+    return said

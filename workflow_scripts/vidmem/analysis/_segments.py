@@ -1,0 +1,95 @@
+"""Where each sample matches the training data: the rows of tables/matches.csv."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from ..base.clip_table import is_usable
+from ..features.metrics import KINDS
+from ..generation.supplied_clips import file_of
+from .clip_rows import training_file
+from .dismissed import dismissed_pairs, is_dismissed
+from .results import Results
+
+COLUMNS = [
+    "model", "kind", "generated_file", "generated_s", "training_file", "training_s", "duration_s", "score", "flagged",
+    "threshold", "speed", "view", "generated", "training", "reason",
+]  # fmt: skip
+NUMBERS = ("generated_s", "training_s", "duration_s", "score", "threshold", "speed")
+TEXTS = tuple(name for name in COLUMNS if name not in (*NUMBERS, "flagged"))
+APART_S = 1.0
+"""A match whose ends are not known stands for so many seconds on either side of it."""
+NO_SCORE = {
+    "short": "a still, or too short", "static": "nothing moves by itself", "affine": "only the camera moves",
+    "entropy": "it moves as one whole",
+}  # fmt: skip
+
+
+def matches_table(run: Results, kinds: Sequence[str] = KINDS) -> pd.DataFrame:
+    """A row for the best match of each sample and kind, and for each flagged match of another part of that sample.
+
+    A sample without a match has a row that says why. Files are untrusted; a clip without a file is named by its id.
+    """
+    rows = [row for model in run.models for kind in kinds for row in _rows(run, model, kind)]
+    table = pd.DataFrame(rows, columns=COLUMNS).astype(dict.fromkeys(NUMBERS, float) | {"flagged": bool})
+    table = table.fillna(dict.fromkeys(("training_file", "view", "training", "reason"), ""))
+    order = ["model", "kind", "generated_file", "generated", "score"]
+    return table.sort_values(order, ascending=[True] * 4 + [False], kind="stable", ignore_index=True)
+
+
+def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
+    corpus, metric = run.models[model]["corpus"], run.settings[kind]["metric"]
+    sets, threshold = (f"generated-{model}", f"corpus-{corpus}"), run.thresholds(corpus)[metric]
+    made, training = run.clips(sets[0]), run.clips(sets[1]).set_index("clip_id")
+    matches = run.parts(f"matches/{sets[0]}/*.{kind}.parquet")
+    matches = matches[matches["metric"] == metric]
+    why = dict(zip(matches["query"], matches["natural"]))
+    if aligned := kind == "content" and run.files(f"segments/{sets[0]}/*.parquet"):
+        segments = run.parts(f"segments/{sets[0]}/*.parquet")
+    else:
+        frames = run.settings["motion"]["k"] if kind == "motion" else 1
+        segments = matches.dropna(subset="score").assign(frames=frames, speed=1.0, note="")
+        segments = segments.rename(columns={"query_frame": "query_first", "reference_frame": "reference_first"})
+    found: dict[str, list[dict]] = {}
+    for segment in segments.sort_values(["score", "reference"], ascending=[False, True], kind="stable").to_dict("records"):
+        found.setdefault(segment["query"], []).append(segment)
+    gone = dismissed_pairs(run.settings["labels"]["file"])
+    for clip, is_read in zip(made.itertuples(), is_usable(made)):
+        about = {"model": model, "kind": kind, "generated": clip.clip_id, "threshold": threshold, "flagged": False}
+        about["generated_file"] = file_of(clip.provenance) or clip.clip_id
+        if clip.clip_id not in found:
+            reason = (
+                NO_SCORE.get(why.get(clip.clip_id, ""), "nothing to compare") if is_read else f"{clip.status}: {clip.reason}"
+            )
+            yield about | {"reason": reason}
+        for segment in _distinct(found.get(clip.clip_id, []), threshold, clip.fps * (APART_S if not aligned else 0.0)):
+            source = training.loc[segment["reference"]]
+            file, start = training_file(source["provenance"])
+            dismissed = is_dismissed((clip.clip_id, segment["reference"]), sets, kind, gone)
+            yield about | {
+                "training": segment["reference"], "training_file": file or segment["reference"], "score": segment["score"],
+                "generated_s": _time(segment["query_first"], clip.fps), "speed": segment["speed"], "view": segment["view"],
+                "training_s": start + _time(segment["reference_first"], source["fps"]),
+                "duration_s": segment["frames"] / clip.fps if clip.fps else 0.0,
+                "flagged": segment["score"] >= threshold and not dismissed,
+                "reason": "dismissed by a person" if dismissed else segment["note"],
+            }  # fmt: skip
+
+
+def _time(frame: int, fps: float) -> float:
+    return frame / fps if fps else np.nan
+
+
+def _distinct(segments: Sequence[Mapping], threshold: float, margin: float) -> Iterator[Mapping]:
+    """The best segment, and those that reach the threshold and lie mostly outside the better ones; `margin` is in frames."""
+    taken: set[int] = set()
+    for segment in segments:
+        first, frames = segment["query_first"], segment["frames"]
+        own = set(range(first, first + frames))
+        if not taken or (segment["score"] >= threshold and 2 * len(own & taken) < len(own) and (margin or frames > 1)):
+            taken |= set(range(first - round(margin), first + frames + round(margin)))
+            yield segment

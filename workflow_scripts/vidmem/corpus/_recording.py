@@ -1,0 +1,211 @@
+"""A whole video, or a still, whose frames are read from the source whenever they are needed."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import math
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field, replace
+from itertools import takewhile
+from pathlib import Path
+from typing import Any
+
+import av
+import cv2
+import numpy as np
+from av.video.reformatter import VideoReformatter
+
+from ..errors import ClipError
+from .availability import locate_item
+from .decode import is_picture, read_image
+from .display import pixel_aspect, upright
+from .files import File, check_file, open_content
+from .frames import crop_fraction, fit_frames
+from .gameplay import FRAMES_PER_SECOND, record_game
+from .item import Item
+from .layouts import LAYOUTS, is_still
+from .reading import Wanted, _read_stack
+from .video import Shown, Video, open_video
+
+BLOCKS, BLOCK = 64, 2**16
+"""A fingerprint hashes the size of a file and so many evenly spread blocks of bytes: all of a file up to 4 MiB."""
+CHANGED = "the file has changed since it was searched"
+SLACK_S = 0.5
+"""A header may state so much more than the frames last, without a sign of damage."""
+
+
+@dataclass(frozen=True)
+class Recording:
+    """Footage at a fixed rate. Frame n is the one that is shown n / fps seconds after start_s.
+
+    Attributes:
+        file, part, kind: where it lies, and the name of the layout that reads the part.
+        fps: sampling rate in Hz; 0 for a still.
+        size, fit: height and width, and the fit, of the frames of its set.
+        frames: number of frames; 0 while it is not known.
+        crop: as in Item.
+        fingerprint: of the source when it was first read; '' before that.
+        held: frames uint8 [T, H, W, 3] that stand for the source, such as those of a model that ran here.
+    """
+
+    file: str
+    part: str
+    kind: str
+    fps: float
+    size: tuple[int, int]
+    fit: str = "crop"
+    start_s: float = 0.0
+    frames: int = 0
+    crop: tuple[float, float, float, float] | None = None
+    fingerprint: str = ""
+    held: np.ndarray | None = field(default=None, compare=False, repr=False)
+
+    @classmethod
+    def of_item(cls, item: Item, wanted: Wanted) -> Recording:
+        """The footage of a listed item. Raises ClipError if it is not there."""
+        place, recorded = locate_item(item)[0], LAYOUTS[item.kind].recorded
+        found = cls(*place, item.kind, wanted.fps, wanted.size, wanted.fit, item.start_s, wanted.frames * recorded, item.crop)
+        if recorded:
+            return replace(found, fps=FRAMES_PER_SECOND / found._skip)
+        content = found._content()
+        found = replace(found, fingerprint=_fingerprint(content))
+        if isinstance(content, np.ndarray):
+            return replace(found, frames=len(content), fps=0.0)
+        return replace(found, frames=1, fps=0.0) if is_picture(content, is_still(item)) else found
+
+    @classmethod
+    def of_frames(cls, frames: np.ndarray, fps: float, size: tuple[int, int], fit: str = "crop") -> Recording:
+        """Frames uint8 [T, H, W, 3] that are in memory."""
+        return cls("", "", "", fps, size, fit, frames=len(frames), held=frames)
+
+    @classmethod
+    def of_provenance(cls, provenance: str) -> Recording | None:
+        """The recording that a row of a clip table states; None for a row that states none."""
+        stated = json.loads(provenance).get("recording")
+        return stated and cls(**stated | {"size": tuple(stated["size"]), "crop": stated["crop"] and tuple(stated["crop"])})
+
+    def stated(self) -> dict[str, Any]:
+        """What of_provenance reads, under the key 'recording'."""
+        return {name: value for name, value in vars(self).items() if name != "held"}
+
+    def excerpt(self, first: float, count: int) -> Recording:
+        """So many frames from a frame on. A fraction of a frame gives other pictures, where the source has a higher rate."""
+        if self.held is not None or not self.fps or LAYOUTS[self.kind].recorded:
+            taken = np.stack([picture for _, picture, _ in self.pictures(range(int(first), int(first) + count))])
+            return replace(self, held=taken, frames=len(taken))
+        return replace(self, start_s=self.start_s + first / self.fps, frames=count)
+
+    def fitted(self, picture: np.ndarray) -> np.ndarray:
+        """One of its pictures at the size of its set: uint8 [H, W, 3]."""
+        return fit_frames(picture[None], self.size, self.fit)[0]
+
+    def pictures(self, numbers: Iterable[int]) -> Iterator[tuple[int, np.ndarray, bool]]:
+        """Yield number, picture and whether it is damaged, for ascending numbers of frames, until the footage ends.
+
+        A picture is the whole frame, upright and with square pixels, uint8 [h, w, 3]. Large ones shrink until they cover `size`.
+
+        Raises:
+            ClipError: the source is gone, has changed, or cannot be decoded.
+        """
+        wanted = takewhile(lambda number: not self.frames or number < self.frames, numbers)
+        with self._opened() as source:
+            if isinstance(source, np.ndarray):
+                for number in takewhile(lambda number: number < len(source), wanted):
+                    yield number, self._shaped(np.asarray(source[number]), 1.0), False
+                return
+            asked, reformatter = [], VideoReformatter()
+
+            def times() -> Iterator[float]:
+                for number in wanted:
+                    asked.append(number)
+                    yield self.start_s + number / self.fps
+
+            for shown, _ in source.shown_at(times()):
+                yield asked.pop(), self._painted(source, shown, reformatter), shown.damaged
+
+    def seconds(self) -> tuple[float, float] | None:
+        """Seconds of frames from start_s on, and seconds that the file says it has; None if neither is known.
+
+        Raises:
+            ClipError: see pictures.
+        """
+        if not self.fps or self.frames:
+            return (self.frames / self.fps,) * 2 if self.fps else (0.0, 0.0)
+        with open_video(self._file()) as video:
+            length, stated = video.length, _stated_seconds(video)
+        if length is None and not stated:
+            return None
+        length = stated if length is None else length
+        return max(0.0, length - self.start_s), max(0.0, (stated if stated > length + SLACK_S else length) - self.start_s)
+
+    @property
+    def _skip(self) -> int:
+        return max(1, round(FRAMES_PER_SECOND / self.fps))
+
+    def _content(self) -> File | np.ndarray:
+        container = LAYOUTS[self.kind].container
+        return (container.read if container else _read_stack)(Path(self.file), self.part) if self.part else Path(self.file)
+
+    def _file(self) -> File:
+        content = self._content()
+        if isinstance(content, np.ndarray):
+            raise ClipError("mismatch", CHANGED)
+        return content
+
+    @contextmanager
+    def _opened(self) -> Iterator[np.ndarray | Video]:
+        if self.held is not None:
+            yield self.held
+        elif LAYOUTS[self.kind].recorded:
+            yield record_game(self.file, self.frames, self._skip)[0]
+        elif _fingerprint(content := self._content()) != self.fingerprint:
+            raise ClipError("mismatch", CHANGED)
+        elif isinstance(content, np.ndarray) or not self.fps:
+            yield content if isinstance(content, np.ndarray) else read_image(content).frames
+        else:
+            with open_video(content) as video:
+                yield video
+
+    def _painted(self, video: Video, shown: Shown, reformatter: VideoReformatter) -> np.ndarray:
+        """FFmpeg shrinks the frame while it converts the colours, which is several times faster than doing so afterwards."""
+        frame, (left, top, right, bottom) = shown.frame, video.margins
+        kept = min(self.crop[2:]) if self.crop else 1.0
+        scale = 1.0 if any(video.margins) else min(1.0, max(self.size) / (kept * min(frame.height, frame.width)))
+        height, width = max(1, round(frame.height * scale)), max(1, round(frame.width * scale))
+        pixels = reformatter.reformat(frame, width, height, "rgb24", interpolation="AREA", threads=1).to_ndarray()
+        visible = upright(pixels[top : height - bottom, left : width - right], frame)
+        return self._shaped(visible, pixel_aspect(video.stream, frame))
+
+    def _shaped(self, picture: np.ndarray, aspect: float) -> np.ndarray:
+        picture = crop_fraction(picture[None], self.crop)[0] if self.crop and self.held is None else picture
+        height, width = picture.shape[0], picture.shape[1] * aspect
+        scale = min(1.0, max(self.size) / min(height, width))
+        shape = max(1, round(width * scale)), max(1, round(height * scale))
+        return picture if shape == picture.shape[1::-1] else cv2.resize(picture, shape, interpolation=cv2.INTER_AREA)
+
+
+def _stated_seconds(video: Video) -> float:
+    """Length of the video track by the header of its file; 0 if that says nothing. Sound may last longer."""
+    stream, container = video.stream, video.stream.container
+    if stream.duration:
+        return float(stream.duration * stream.time_base)
+    with suppress(KeyError, ValueError):  # Matroska
+        hours, minutes, seconds = map(float, stream.metadata["DURATION"].split(":"))
+        if math.isfinite(end := 3600 * hours + 60 * minutes + seconds):
+            return end - float((stream.start_time or 0) * stream.time_base)
+    return (container.duration or 0) / av.time_base if len(container.streams) == 1 else 0.0
+
+
+def _fingerprint(content: File | np.ndarray) -> str:
+    if isinstance(content, np.ndarray):
+        return hashlib.sha256(content.tobytes()).hexdigest()[:16]
+    check_file(content)
+    with open_content(content) as file:
+        size = file.seek(0, 2)
+        digest = hashlib.sha256(str(size).encode())
+        for place in np.linspace(0, max(0, size - BLOCK), min(BLOCKS, size // BLOCK + 1)):
+            file.seek(int(place))
+            digest.update(file.read(BLOCK))
+    return digest.hexdigest()[:16]

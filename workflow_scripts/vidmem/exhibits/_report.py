@@ -1,0 +1,61 @@
+"""The report page of a run, put together from its verdict, tables and figures."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+
+import yaml
+
+from ..analysis._segments import NUMBERS, TEXTS
+from ..analysis.dismissed import dismissed_pairs
+from ..analysis.summary import chance_of
+from ..base.store import save_text, write_atomic
+from ..features.metrics import KINDS
+from . import report_page
+from ._page_parts import add_places, lost_files, page_pairs, pairs_within, timelines
+from .catalogue import PAGE_FIGURES, PAGE_TABLES
+from .contact_sheet import contact_sheet
+from .findings import findings
+from .run import Run
+
+
+def beside(folder: str, name: str, content: bytes) -> str:
+    """Address of a file that is written beside the page."""
+    write_atomic(Path(folder, name), lambda file: file.write(content))
+    return f"{Path(folder).name}/{name}"
+
+
+def write_report(run: Run, page: str, folder: str, threads: int) -> None:
+    """The settings of the run are its whole configuration. Without a folder, all is in the page."""
+    config = run.settings
+    address: Callable[[str, bytes], str] = partial(beside, folder) if folder else report_page.data_address
+    metrics, made = {kind: config[kind]["metric"] for kind in KINDS}, [f"generated-{name}" for name in run.models]
+    rows = report_page.sample_rows(list(run.models), [*map(run.clips, made)], [*map(run.scores, made)], metrics)
+    corpora = {name: about["corpus"] for name, about in run.models.items()}
+    report_page.mark_dismissed(rows, corpora, dismissed_pairs(config["labels"]["file"]))
+    training = run.table("clips", na_values={f"{kind}_score": "" for kind in KINDS})
+    verdict = json.loads(Path(run.file("verdict.json")).read_text(encoding="utf-8"))
+    known = {what: name for what, name in PAGE_TABLES.items() if run.files(f"tables/{name}.csv")}
+    tables = {what: run.table(name, keep_default_na=True) for what, name in known.items()}
+    pictures = {what: path for what, name in PAGE_FIGURES.items() for path in run.files(f"figures/{name}.png")}
+    inversions = config["inversions"].items()
+    inverted = {name: f"{about.get('label', name)} ({about['pipeline']}, {about['path']})" for name, about in inversions}
+    matches = run.table("matches", na_values=dict.fromkeys(NUMBERS, ""), dtype=dict.fromkeys(TEXTS, str))
+    add_places(rows, matches)
+    sheets = {name: contact_sheet(run, name) for name in run.models}
+    parts = {
+        "verdict": verdict, "models": run.models, "rows": rows, "beside": bool(folder), "timelines": timelines(run, matches),
+        "counts": report_page.clips_of_models(rows, verdict), "training": report_page.clip_records(training),
+        "to_fix": run.table("training_to_fix").to_dict("records"), "chance": list(chance_of(list(verdict["models"].values()))),
+        "findings": findings(tables, training, run.models, metrics, inverted), "corpora": config["corpora"],
+        "status": run.table("corpus_status").to_dict("records"), "level": config["interval"]["level"],
+        "configuration": yaml.safe_dump(dict(config), sort_keys=False, allow_unicode=True),
+        "sheets": {name: sheet and address(f"sheet-{name}.jpg", sheet) for name, sheet in sheets.items()},
+        "pictures": {what: address(f"{what}.png", Path(path).read_bytes()) for what, path in pictures.items()},
+    }  # fmt: skip
+    taken = len(report_page.render_page(parts | {"videos": {}}).encode())
+    videos = pairs_within(run, page_pairs(rows, training, config["report"]["pairs"]), address, threads, taken)
+    save_text(page, report_page.render_page(parts | {"videos": videos, "lost": lost_files(run)}))

@@ -1,0 +1,15 @@
+"""Write the answer on content, and where each sample matches, without waiting for motion."""
+
+from typing import Any
+
+from vidmem.analysis._content import ContentResults, content_answer
+from vidmem.base.logs import start_logging
+from vidmem.base.store import save_csv, save_text
+
+if "snakemake" in globals():
+    snakemake: Any
+    start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
+    settings = snakemake.params.settings
+    lines, matches = content_answer(ContentResults(f"results/{settings['run']}", snakemake.input, settings))
+    save_csv(snakemake.output.table, matches)
+    save_text(snakemake.output.text, "\n".join(lines) + "\n")
