@@ -8,14 +8,13 @@ device: cuda
 shards: 1000
 sample_shards: 16
 
+coverage: whole
 corpora:
   webvid-laion:
     frames: 16
     size: [256, 256]
-    keep_frames: false
     # 8 Hz as ModelScope's and LaVie's own scripts write clips; VideoCrafter is told 28 Hz. At what rates they saw videos in
-    # training we found nowhere. One window: the first two seconds of each video are what is looked up, later ones have no
-    # reference. windows: 9 covers WebVid's 18 seconds, at nine times the hours and storage.
+    # training we found nowhere.
     sources:
       - {name: webvid, kind: webvid, path: ../data/webvid/data/train/partitions, root: ../data/webvid/videos}
       # Never trained on: thresholds are calibrated, and scores normalised, against it.
@@ -27,8 +26,7 @@ corpora:
     size: [64, 64]
     sources:
       # RaMViD's loader takes consecutive frames from a random start: the rate is that of the files, and every part is seen.
-      - {name: ucf101, kind: ucf101, path: ../data/ucf101/ucfTrainTestlist/trainlist01.txt, root: ../data/ucf101/UCF-101, fps: 25,
-         windows: 12}
+      - {name: ucf101, kind: ucf101, path: ../data/ucf101/ucfTrainTestlist/trainlist01.txt, root: ../data/ucf101/UCF-101, fps: 25}
 
 models:
   # Prompted twice: with the captions of WebVid most prone to trigger memorization, and with the 500 prompts of LAION.
@@ -160,5 +158,6 @@ obtain:
     https://huggingface.co/VideoCrafter/VideoCrafter2/resolve/main/model.ckpt
   ../data/models/ramvid-ucf101.pt: "https://github.com/Tobi-r9/RaMViD: the link to the UCF-101 weights in its README"
 estimate:
-  clips: {webvid-laion: 10700000, ucf101: 118227}
+  clips: {webvid-laion: 10700000, ucf101: 9537}
+  video_s: {webvid-laion: 18, ucf101: 7.2}
   prompts: {modelscope-laion: 500, lavie-laion: 500, videocrafter-laion: 500}

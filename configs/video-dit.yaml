@@ -8,16 +8,15 @@ device: cuda
 shards: 200
 sample_shards: 16
 
+coverage: whole
 corpora:
   openvid:
     frames: 16
     size: [256, 256]
-    keep_frames: false
     # One rate for all: 8 Hz is that of CogVideoX and Latte, 16 of Wan, 24 of LTX-Video and HunyuanVideo, 30 of Mochi; 16 is
-    # within a factor of two of each. A corpus of its own at a model's rate compares flows more closely. Four windows of a
-    # second, evenly spread over each video; what lies between them has no reference.
+    # within a factor of two of each. A corpus of its own at a model's rate compares flows more closely.
     sources:
-      - {name: openvid, kind: openvid, path: ../data/openvid/data/train/OpenVid-1M.csv, root: ../data/openvid/videos, fps: 16, windows: 4}
+      - {name: openvid, kind: openvid, path: ../data/openvid/data/train/OpenVid-1M.csv, root: ../data/openvid/videos, fps: 16}
 
 # Sizes, frames, steps and guidance of the model cards' examples; fps is the rate at which the models were trained.
 models:
@@ -113,4 +112,5 @@ obtain:
     hf download nkp37/OpenVid-1M --repo-type dataset --local-dir data/openvid, then unzip its OpenVid_part*.zip into
     data/openvid/videos   (more than 7 TB; any part is a corpus of what it has)
 estimate:
-  clips: {openvid: 4079828}
+  clips: {openvid: 1019957}
+  video_s: {openvid: 7.2}

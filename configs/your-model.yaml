@@ -5,9 +5,10 @@
 # docs/reference/configuration.md lists the usual keys and their defaults.
 run: mine                                # <- results go to results/<run>/
 preset: standard                         # or paper-video, paper-image: docs/reference/presets.md
+coverage: whole                          # all of every video is searched; windows takes only the first frames
 corpora:
   mine:
-    frames: 16                           # <- frames sampled of a clip; 1 for images
+    frames: 16                           # <- frames that a model trains on; 1 for images
     size: [256, 256]                     # <- height and width they are kept in
     sources:
       # A CSV with columns path and caption, and optionally copies and split (member, heldout, image). Or kind: folder, each
@@ -33,5 +34,5 @@ motion: {threshold: calibrated}
 calibration: {otherwise: 0.5}
 # A closed model instead: {kind: files, corpus: mine, path: generated.csv} with columns path, prompt, target
 # (a clip id of the corpus, or empty). Or a folder of clips.
-# Millions of clips: docs/how-to/large-corpus.md. Keep no frames (keep_frames: false in the corpus), and search an index:
+# Millions of clips: docs/how-to/large-corpus.md. Search an index:
 # search: {method: index, index: "IVF2048,PQ128x4", parameters: nprobe=1024}

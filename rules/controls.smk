@@ -24,7 +24,7 @@ rule make_controls:
         controls=config["controls"],
         parts=config["controls"]["parts"] if "regions" in audit.kinds else 0,
         corpus=lookup("corpora/{corpus}", within=config),
-        whole_grid=config["flow"]["grid"] if audit._whole else 0,
+        whole={"grid": config["flow"]["grid"], "k": config["motion"]["k"]} if audit._whole else {},
         code=digest_of("make_controls"),
     script:
         "../workflow_scripts/make_controls.py"

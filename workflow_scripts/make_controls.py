@@ -9,7 +9,7 @@ from vidmem.base.logs import progress, start_logging
 from vidmem.base.store import ArrayWriter, save_table
 from vidmem.corpus.clip_frames import Frames
 from vidmem.features.clip_features import listed_clips, listed_features, mean_magnitudes
-from vidmem.scoring._video_calibration import video_controls
+from vidmem.scoring._video_calibration import control_length, video_controls
 from vidmem.scoring.control_plan import CONTROL_COLUMNS, PICTURE_INFORMATION, control_clips, plan_controls
 from vidmem.scoring.region_controls import REGION_CONTROLS, plan_part_copies
 
@@ -30,8 +30,9 @@ def window_controls(inputs, corpus: dict, name: str, controls: dict, parts: int,
 
 def make_controls(inputs, params, name: str, shard: int, output) -> None:
     corpus, controls, part, rows = params.corpus, params.controls, (shard, params.shards), []
-    if params.whole_grid:
-        made = video_controls(inputs.motion, name, corpus["frames"], controls, params.whole_grid, params.seed, part)
+    if params.whole:
+        frames = control_length(corpus["frames"], params.whole["k"])
+        made = video_controls(inputs.motion, name, frames, controls, params.whole["grid"], params.seed, part)
     else:
         made = window_controls(inputs, corpus, name, controls, params.parts, params.seed, *part)
     with ArrayWriter(output.frames, (*corpus["size"], 3), "uint8") as writer:

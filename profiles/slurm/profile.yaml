@@ -6,7 +6,7 @@ jobs: 10000
 # The shards of a rule are job arrays. The rules that have shards:
 slurm-array-jobs: "read_corpus,read_features,fill_index,make_controls,generate_clips,read_generated,probe_guidance,describe_frames,compute_flow,\
   describe_regions,measure_flow,search_content,search_regions,search_motion,sharpen_regions,\
-  mitigate_clips,invert_images"
+  mitigate_clips,invert_images,read_videos,read_samples,flow_videos,search_videos,search_negatives"
 # A job that failed, was cancelled, preempted or ran out of memory or time is tried again, each time with more of both.
 retries: 2
 rerun-incomplete: true
@@ -33,6 +33,12 @@ set-threads:
   sharpen_regions: 4
   compute_flow: 4
   read_features: 4
+  read_videos: 4
+  read_samples: 4
+  flow_videos: 4
+  search_videos: 4
+  search_negatives: 4
+  calibrate_videos: 4
   train_index: 4
   certify_index: 4
   search_content: 4
@@ -90,6 +96,30 @@ set-resources:
     # slurm_partition: gpu              # yours
     # gpu_model: a100                   # yours
   read_features:
+    runtime: 240 * attempt
+    # slurm_partition: gpu              # yours
+    # gpu_model: a100                   # yours
+  read_videos:
+    runtime: 240 * attempt
+    # slurm_partition: gpu              # yours
+    # gpu_model: a100                   # yours
+  read_samples:
+    runtime: 240 * attempt
+    # slurm_partition: gpu              # yours
+    # gpu_model: a100                   # yours
+  flow_videos:
+    runtime: 240 * attempt
+    # slurm_partition: gpu              # yours
+    # gpu_model: a100                   # yours
+  search_videos:
+    runtime: 240 * attempt
+    # slurm_partition: gpu              # yours
+    # gpu_model: a100                   # yours
+  search_negatives:
+    runtime: 240 * attempt
+    # slurm_partition: gpu              # yours
+    # gpu_model: a100                   # yours
+  calibrate_videos:
     runtime: 240 * attempt
     # slurm_partition: gpu              # yours
     # gpu_model: a100                   # yours

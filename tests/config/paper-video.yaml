@@ -5,11 +5,11 @@ device: auto
 shards: 1
 sample_shards: 1
 
+coverage: whole
 corpora:
   webvid-laion:
     frames: 6
     size: [32, 32]
-    keep_frames: false
     sources:
       - {name: webvid, kind: webvid, path: ../../data/webvid/data/train/partitions, root: ../../data/webvid/videos}
       - {name: webvid-val, kind: webvid, path: ../../data/webvid/data/val/partitions, root: ../../data/webvid/videos, split: heldout}
@@ -18,7 +18,7 @@ corpora:
     frames: 6
     size: [32, 32]
     sources:
-      - {name: ucf101, kind: ucf101, path: ../../data/ucf101/ucfTrainTestlist/trainlist01.txt, root: ../../data/ucf101/UCF-101, windows: 12}
+      - {name: ucf101, kind: ucf101, path: ../../data/ucf101/ucfTrainTestlist/trainlist01.txt, root: ../../data/ucf101/UCF-101}
 
 models:
   modelscope: &modelscope

@@ -5,13 +5,13 @@ device: auto
 shards: 1
 sample_shards: 1
 
+coverage: whole
 corpora:
   openvid:
     frames: 6
     size: [32, 32]
-    keep_frames: false
     sources:
-      - {name: openvid, kind: openvid, path: ../../data/openvid/data/train/OpenVid-1M.csv, root: ../../data/openvid/videos, windows: 4}
+      - {name: openvid, kind: openvid, path: ../../data/openvid/data/train/OpenVid-1M.csv, root: ../../data/openvid/videos}
 
 models:
   cogvideox: &transformer

@@ -1,6 +1,7 @@
 # configs/your-model.yaml on clips and a random checkpoint of tests/small_data.py: the same keys, smaller numbers.
 run: mine
 preset: standard
+coverage: whole
 corpora:
   mine:
     frames: 6

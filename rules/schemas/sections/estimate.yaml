@@ -28,3 +28,7 @@ properties:
     default: {}
     propertyNames: {$ref: "#/$defs/slug"}
     additionalProperties: {type: number, exclusiveMinimum: 0}
+  video_s:
+    description: Mean seconds of a video, by the name of a corpus or a model, for whole videos whose files are not there yet.
+    type: object
+    additionalProperties: {type: number, minimum: 0}

@@ -17,12 +17,14 @@ from .results import Results
 
 COLUMNS = [
     "model", "kind", "generated_file", "generated_s", "training_file", "training_s", "duration_s", "score", "flagged",
-    "threshold", "speed", "view", "generated", "training", "reason",
+    "threshold", "speed", "view", "generated_id", "training_id", "reason",
 ]  # fmt: skip
 NUMBERS = ("generated_s", "training_s", "duration_s", "score", "threshold", "speed")
 TEXTS = tuple(name for name in COLUMNS if name not in (*NUMBERS, "flagged"))
 APART_S = 1.0
 """A match whose ends are not known stands for so many seconds on either side of it."""
+RIVAL = 0.8
+"""Beside the best match, such a match is listed from this share of its score on: each part of a sample is a try for chance."""
 NO_SCORE = {
     "short": "a still, or too short", "static": "nothing moves by itself", "affine": "only the camera moves",
     "entropy": "it moves as one whole",
@@ -36,8 +38,8 @@ def matches_table(run: Results, kinds: Sequence[str] = KINDS) -> pd.DataFrame:
     """
     rows = [row for model in run.models for kind in kinds for row in _rows(run, model, kind)]
     table = pd.DataFrame(rows, columns=COLUMNS).astype(dict.fromkeys(NUMBERS, float) | {"flagged": bool})
-    table = table.fillna(dict.fromkeys(("training_file", "view", "training", "reason"), ""))
-    order = ["model", "kind", "generated_file", "generated", "score"]
+    table = table.fillna(dict.fromkeys(("training_file", "view", "training_id", "reason"), ""))
+    order = ["model", "kind", "generated_file", "generated_id", "score"]
     return table.sort_values(order, ascending=[True] * 4 + [False], kind="stable", ignore_index=True)
 
 
@@ -59,7 +61,7 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
         found.setdefault(segment["query"], []).append(segment)
     gone = dismissed_pairs(run.settings["labels"]["file"])
     for clip, is_read in zip(made.itertuples(), is_usable(made)):
-        about = {"model": model, "kind": kind, "generated": clip.clip_id, "threshold": threshold, "flagged": False}
+        about = {"model": model, "kind": kind, "generated_id": clip.clip_id, "threshold": threshold, "flagged": False}
         about["generated_file"] = file_of(clip.provenance) or clip.clip_id
         if clip.clip_id not in found:
             reason = (
@@ -71,7 +73,7 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
             file, start = training_file(source["provenance"])
             dismissed = is_dismissed((clip.clip_id, segment["reference"]), sets, kind, gone)
             yield about | {
-                "training": segment["reference"], "training_file": file or segment["reference"], "score": segment["score"],
+                "training_id": segment["reference"], "training_file": file or segment["reference"], "score": segment["score"],
                 "generated_s": _time(segment["query_first"], clip.fps), "speed": segment["speed"], "view": segment["view"],
                 "training_s": start + _time(segment["reference_first"], source["fps"]),
                 "duration_s": segment["frames"] / clip.fps if clip.fps else 0.0,
@@ -90,6 +92,7 @@ def _distinct(segments: Sequence[Mapping], threshold: float, margin: float) -> I
     for segment in segments:
         first, frames = segment["query_first"], segment["frames"]
         own = set(range(first, first + frames))
-        if not taken or (segment["score"] >= threshold and 2 * len(own & taken) < len(own) and (margin or frames > 1)):
+        least = max(threshold, RIVAL * segments[0]["score"] if margin else threshold)
+        if not taken or (segment["score"] >= least and 2 * len(own & taken) < len(own) and (margin or frames > 1)):
             taken |= set(range(first - round(margin), first + frames + round(margin)))
             yield segment

@@ -106,7 +106,7 @@ def _add_coverage(model: dict, coverage: dict, allowed: float) -> None:
 
 def _add_places(model: dict, matches: pd.DataFrame) -> None:
     """Give the worst matches the seconds of their best segments."""
-    best = matches.drop_duplicates(["kind", "generated", "training"]).set_index(["kind", "generated", "training"])
+    best = matches.drop_duplicates(["kind", "generated_id", "training_id"]).set_index(["kind", "generated_id", "training_id"])
     for kind in KINDS:
         for match in model[kind]["worst"]:
             if (key := (kind, match["generated"], match["training"])) in best.index:

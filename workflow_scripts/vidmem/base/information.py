@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import accumulate
+
 import numpy as np
 
 SHADES, SPECKS = 24, 1e-4
@@ -26,10 +28,11 @@ def why_empty(frames: np.ndarray) -> str:
     >>> why_empty(np.random.default_rng(0).integers(0, 256, (1, 64, 64, 3), np.uint8))
     'every frame is noise, as too few steps or another scheduler leave it'
     """
-    apart = np.abs(frames - np.median(frames, axis=(1, 2), keepdims=True)).max(axis=3) > SHADES
-    if apart.mean() < SPECKS:
+    # Frame by frame, because the first one nearly always decides.
+    apart = accumulate((np.abs(frame - np.median(frame, axis=(0, 1))) > SHADES).any(axis=2).sum() for frame in frames)
+    if all(count / frames[..., 0].size < SPECKS for count in apart):
         return "every frame is of one colour, as a safety checker, numbers that overflow or pixels of 0 to 1 leave it"
-    if max(map(neighbour_correlation, grey_levels(frames))) < RELATED:
+    if all(neighbour_correlation(grey_levels(frame[None])[0]) < RELATED for frame in frames):
         return "every frame is noise, as too few steps or another scheduler leave it"
     return ""
 

@@ -104,7 +104,7 @@ class Recording:
     def pictures(self, numbers: Iterable[int]) -> Iterator[tuple[int, np.ndarray, bool]]:
         """Yield number, picture and whether it is damaged, for ascending numbers of frames, until the footage ends.
 
-        A picture is the whole frame, upright and with square pixels, uint8 [h, w, 3]. Large ones shrink until they cover `size`.
+        A picture is the whole frame, upright and with square pixels, uint8 [h, w, 3]. Large ones shrink to cover `size`.
 
         Raises:
             ClipError: the source is gone, has changed, or cannot be decoded.
@@ -174,7 +174,7 @@ class Recording:
         kept = min(self.crop[2:]) if self.crop else 1.0
         scale = 1.0 if any(video.margins) else min(1.0, max(self.size) / (kept * min(frame.height, frame.width)))
         height, width = max(1, round(frame.height * scale)), max(1, round(frame.width * scale))
-        pixels = reformatter.reformat(frame, width, height, "rgb24", interpolation="AREA", threads=1).to_ndarray()
+        pixels = reformatter.reformat(frame, width, height, "rgb24", interpolation="BILINEAR", threads=1).to_ndarray()
         visible = upright(pixels[top : height - bottom, left : width - right], frame)
         return self._shaped(visible, pixel_aspect(video.stream, frame))
 

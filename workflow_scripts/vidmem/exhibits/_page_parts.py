@@ -27,8 +27,8 @@ VIDEOS, SEGMENTS = 50, 200
 
 def add_places(rows: Sequence[Mapping[str, Any]], matches: pd.DataFrame) -> None:
     """Give the matches of sample_rows the key 'where', a sentence with files and times. `matches` is tables/matches.csv."""
-    best = matches[matches["training"] != ""].drop_duplicates(["model", "kind", "generated"]).to_dict("records")
-    told = {(one["model"], one["kind"], one["generated"], one["training"]): match_sentence(one) for one in best}
+    best = matches[matches["training_id"] != ""].drop_duplicates(["model", "kind", "generated_id"]).to_dict("records")
+    told = {(one["model"], one["kind"], one["generated_id"], one["training_id"]): match_sentence(one) for one in best}
     for row in rows:
         for kind in (kind for kind in KINDS if row[kind]):
             row[kind]["where"] = told.get((row["model"], kind, row["id"], row[kind]["match"]), "")
@@ -38,7 +38,7 @@ def timelines(run: Run, matches: pd.DataFrame) -> list[dict[str, Any]]:
     """The whole training videos that have flagged segments, those with most first. Places are percents of a video."""
     flagged = matches[matches["flagged"] & matches["training_s"].notna()]
     flagged, found = flagged.assign(corpus=[run.models[name]["corpus"] for name in flagged["model"].astype(str)]), []
-    for (corpus, clip_id), own in sorted(flagged.groupby(["corpus", "training"]), key=lambda group: -len(group[1]))[:VIDEOS]:
+    for (corpus, clip_id), own in sorted(flagged.groupby(["corpus", "training_id"]), key=lambda group: -len(group[1]))[:VIDEOS]:
         if video := run.frames._recording(f"corpus-{corpus}", clip_id):
             end = video.start_s + video.frames / video.fps
             segments = [

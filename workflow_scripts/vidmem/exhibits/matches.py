@@ -17,7 +17,7 @@ from ..features.flow import colour_flow
 from ..features.metrics import metric_of
 from ..features.motion import CROPPED, VIEWS
 from ..features.motion_rule import MotionRule
-from .best_matches import Pair, best_of_models, match_row, words_of
+from .best_matches import Pair, best_of_models, best_pairs, match_row, words_of
 from .figures import STYLE, above_each_other, empty_figure, first_line, pair_words, picture_grid, plain_text, strip
 from .regions import panel_rows, region_panel
 from .run import Run
@@ -73,10 +73,17 @@ def motion_rows(run: Run) -> list[dict]:
     """Rows of the motion panel: the best matches of the models by motion."""
     compared = {corpus: run.comparison(corpus) for corpus in run.corpora}
     metric = next(iter(compared.values())).configured
-    pairs = [pair for own in best_of_models(run, metric.name, MOVING).values() for pair in own][:ROWS]
+    scores = {name: run.scores(f"generated-{name}") for name in run.models}
+    best = [
+        best_pairs(name, scores[name], run.frames, about["corpus"], metric.name, MOVING) for name, about in run.models.items()
+    ]
+    pairs = [pair for own in best for pair in own][:ROWS]
     shown = {clip_id for pair in pairs for clip_id in (pair.training, pair.generated)}
     flows = {name: run.features(name, "motion", shown) for name in run.lists("motion")}
     label, rows = metric.label.format(k=run.settings["motion"]["k"]), []
+    for corpus in run.corpora:
+        own = [(pair.training, pair.training_frame) for pair in pairs if run.models[pair.model]["corpus"] == corpus]
+        run.frames._read_around(f"corpus-{corpus}", own, 2 * run.settings["motion"]["k"] + 2, fitted=True)
     for pair in pairs:
         about = run.models[pair.model]
         rows.append(motion_row(pair, run.frames, flows, about, label, compared[about["corpus"]].rule_of(metric)))

@@ -111,7 +111,8 @@ def _strongest(model: Model) -> Iterator[str]:
     if best is not None:
         scored = f"{at_least(best['score'])} of 1"
         ids = f"generated clip {plain(best['generated'])}, training clip {plain(best['training'])}"
-        yield f"Strongest match, {scored}: {plain(match_sentence(best)) if {'generated_file', 'duration_s'} <= best.keys() else ids}."
+        placed = {"generated_file", "duration_s"} <= best.keys()
+        yield f"Strongest match, {scored}: {plain(match_sentence(best)) if placed else ids}."
 
 
 def _ends(found: Mapping[str, Any]) -> str:

@@ -11,14 +11,16 @@ from typing import Any
 
 from ..base.clip_table import REFERENCE_SPLITS
 from ..base.devices import visible_gpus
-from ..config import BACKGROUND_GRID, Config, hub_repository, model_places, named_models
+from ..config import BACKGROUND_GRID, Config, _is_whole, hub_repository, model_places, named_models
 from ..corpus.hub_datasets import located
 from ..errors import VidmemError
+from ..features._keyframes import FEWEST
 from ..features.descriptors import DIMENSION, PRESETS
 from ..features.metrics import metric_of, searched_metrics
 from ..generation.detector_records import of_every_step
 from ..models.kept_conversions import kept_record
 from ..models.weights import WEIGHTS, _cached
+from ._whole_videos import Footage, footage_of
 from .rates import MODEL_RULES, Rate, evaluation_rate, find_rate, known_rate, rates_by_class
 from .workload import (
     Span,
@@ -114,6 +116,8 @@ def gpu_rules(config: Config) -> set[str]:
     described = PRESETS[config["descriptors"]["preset"]].backend != "onnx"
     flow = config["flow"]["estimator"] != "dis"
     asked = {"describe_frames": described, "compute_flow": flow, "read_features": described or flow,
+             "flow_videos": flow, "search_videos": described or config["search"]["gpu"],
+             **dict.fromkeys(("read_videos", "read_samples", "search_negatives", "calibrate_videos"), described),
              "describe_regions": described, "sharpen_regions": described,
              **dict.fromkeys(("search_content", "search_regions"), config["search"]["gpu"])}  # fmt: skip
     return {*MODEL_RULES, *(rule for rule, wanted in asked.items() if wanted)}
@@ -152,6 +156,8 @@ def feature_work(config: Config, work: Workload) -> list[Work]:
     For a corpus that stores no frames, the single rule read_features does all three.
     """
     preset, estimator = config["descriptors"]["preset"], config["flow"]["estimator"]
+    if _is_whole(config):
+        return _whole_work(config, work)
     streamed = {f"corpus-{name}" for name, corpus in config["corpora"].items() if not corpus["keep_frames"]}
     stored, read = ([one for one in work.sets if (one.name in streamed) == apart] for apart in (False, True))
     clips = {apart: total([c.clips() for name, c in work.corpora.items() if (f"corpus-{name}" in streamed) == apart])
@@ -168,18 +174,81 @@ def feature_work(config: Config, work: Workload) -> list[Work]:
     ]
 
 
+def _whole_footage(config: Config, work: Workload) -> dict[str, Footage]:
+    """Keyframes and frame pairs by the name of a set, for the sets whose files are read whole."""
+    read = {f"generated-{name}" for name, model in config["models"].items() if model["kind"] == "files"}
+    return {one.name: footage_of(config, one) for one in work.sets if one.name in read or one.name.startswith("corpus-")}
+
+
+def _whole_work(config: Config, work: Workload) -> list[Work]:
+    """What feature_work counts, for whole videos. Refining a sample describes about as many frames as a short one has."""
+    preset, whole = config["descriptors"]["preset"], _whole_footage(config, work)
+    stored = [one for one in work.sets if one.name not in whole]
+    clips = {role: total([one.clips for one in work.sets if one.name.startswith(role)]) for role in ("controls", "generated")}
+    negatives = total(
+        [one.clips(["heldout"]) + one.clips().at_most(config["calibration"]["negatives"]) for one in work.corpora.values()]
+    )
+    described = {
+        "read_videos": total([own.keyframes for name, own in whole.items() if name.startswith("corpus-")]),
+        "read_samples": total([own.keyframes for name, own in whole.items() if not name.startswith("corpus-")]),
+        "describe_frames": total([one.frames for one in stored]),
+        "search_videos": clips["generated"] * FEWEST,
+        "search_negatives": negatives * (2 * FEWEST),
+        "calibrate_videos": clips["controls"] * FEWEST,
+    }
+    pairs = total([own.pairs for own in whole.values()]) + total([one.pairs for one in stored])
+    return [
+        Work("read_videos", "clip", total([one.clips for one in work.sets if one.name.startswith("corpus-")]), "read_corpus"),
+        Work("make_controls", "clip", clips["controls"]),
+        *(Work(rule, "frame", frames, "describe_frames", preset) for rule, frames in described.items()),
+        Work("flow_videos", "pair", pairs, "compute_flow", config["flow"]["estimator"]),
+    ]
+
+
+def _whole_storage(config: Config, work: Workload, windows: Mapping[str, Span]) -> dict[str, Span]:
+    """The rows of storage_rows in which whole videos differ from windows."""
+    whole, k = _whole_footage(config, work), config["motion"]["k"]
+    stored, factory = [one for one in work.sets if one.name not in whole], config["search"]["index"]
+    keyframes, pairs = (total([own[part] for own in whole.values()]) for part in (0, 1))
+    made = [one.frames * _pixel_bytes(one.size) for one in stored if not one.name.startswith("controls-")]
+    indexed = pairs * index_bytes(factory, 2 * k * indexed_grid(config) ** 2) * (config["search"]["method"] == "index")
+    return dict(windows) | {
+        "generated clips": total(made),
+        "descriptors": (keyframes + total([one.frames for one in stored])) * (2 * DIMENSION),
+        "flows": (pairs + total([one.pairs for one in stored])) * (2 * 2 * BACKGROUND_GRID**2),
+        "content index": keyframes * index_bytes(factory, DIMENSION),
+        "motion index": Span(0, indexed.high),
+    }
+
+
 def search_work(config: Config, work: Workload) -> list[Work]:
     """Work of the rules that compare frames or windows."""
     method, audited = config["search"]["method"], sorted({one.corpus for one in work.sets})
     metrics = searched_metrics("motion", config["motion"]["metric"])
     queries = config["search"]["certificate"]["queries"] if method == "index" else 0
     certified = certificate_products(work, audited, queries, compared_numbers(config, metrics[-1:])).items()
+    motion = motion_products(work, compared_numbers(config, metrics), method)
+    if _is_whole(config):  # more frame pairs than windows have, on a coarser grid
+        whole, width = (
+            _whole_footage(config, work),
+            2 * BACKGROUND_GRID**2 * len(metrics) * (1 + len(config["motion"]["views"])),
+        )
+        asked = [one for one in work.sets if one.looked_up and not one.name.startswith("corpus-")]
+        motion = (
+            total(
+                [
+                    (whole[one.name].pairs if one.name in whole else one.pairs) * whole[f"corpus-{one.corpus}"].pairs
+                    for one in asked
+                ]
+            )
+            * width
+        )
     return [
         *(Work("certify_index", "multiply-add", amount, of) for of, amount in certified),
         Work("search_content", "multiply-add", content_products(work, method)),
         Work("sharpen_regions", "clip", total([one.clips for one in work.sets if not one.name.startswith("corpus-")])),
         Work("search_regions", "multiply-add", region_products(config, work), "search_content"),
-        Work("search_motion", "multiply-add", motion_products(work, compared_numbers(config, metrics), method)),
+        Work("search_motion", "multiply-add", motion),
         Work("cluster_corpus", "multiply-add", cluster_products(work, audited)),
     ]
 
@@ -466,7 +535,8 @@ def estimate_audit(config: Config, jobs: Mapping[str, int], to_do: Mapping[str, 
     counted = [*feature_work(config, work), *search_work(config, work), *calls]
     costs = cost_rows(jobs, to_do, counted, rates, gpus, hints["seconds"])
     unknown, downloads = unknown_counts(config, work, costs), download_rows(config, results)
-    return Estimate(config["run"], device, costs, storage_rows(config, work), calls, downloads, unknown)
+    storage = _whole_storage(config, work, storage_rows(config, work)) if _is_whole(config) else storage_rows(config, work)
+    return Estimate(config["run"], device, costs, storage, calls, downloads, unknown)
 
 
 def planned_device(config: Config) -> str:
@@ -482,6 +552,11 @@ def unknown_counts(config: Config, work: Workload, costs: Sequence[Cost]) -> lis
         if corpus.items is None:
             told = "" if corpus.expected is not None else f"; say how many clips there will be: estimate.clips.{name}"
             lines.append(corpus.reason + told)
+    for name, own in _whole_footage(config, work).items() if _is_whole(config) else ():
+        if own.pairs.high == math.inf:
+            lines.append(
+                f"{name}: lengths are not known; say how many seconds a video has: estimate.video_s.{name.partition('-')[2]}"
+            )
     for name, prompts in work.prompts.items():
         if prompts.high == math.inf:
             lines.append(f"model {name}: prompts cannot be counted yet; say how many: estimate.prompts.{name}")

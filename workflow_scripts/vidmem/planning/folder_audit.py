@@ -17,7 +17,7 @@ from ..errors import VidmemError
 
 FEW_FILES = 200
 """Training clips up to which one job of each kind reads and describes them all: more would cost more than they save."""
-PAIRS = 24
+PAIRS = 20
 """Pairs that the page plays. Those of whole videos are decoded again, which takes up to a second each."""
 
 

@@ -27,7 +27,7 @@ from ..search.references import OpenReferences
 from .calibration import NEGATIVES, background_level, best_elsewhere, choose_background, is_alike, same_scene
 
 TYPES = {"clip_id": "str", "kind": "str", "group": "str", "first": "float64", "count": "int64", "seconds": "float64"}
-"""Columns of a table of excerpts. Kind is one of NEGATIVES, or 'background'. The group is the id of a negative's first video."""
+"""Columns of a table of excerpts. Kind is one of NEGATIVES, or 'background'. A group has the id of its first video."""
 ENOUGH = 0.75
 """A negative has at least this share of the length of its sample."""
 DEPTH = 64

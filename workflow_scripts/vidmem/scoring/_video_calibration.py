@@ -39,6 +39,14 @@ ORIGIN = "origin"
 """Control of the excerpts themselves. They lie among the controls under the ids of their videos, with every frame described."""
 
 
+def control_length(frames: int, k: int) -> int:
+    """Frames of a control: room for a window of k frame pairs at double speed, and at most those of a clip of the corpus.
+
+    Every frame of a control is described, which would else cost as much as the keyframes of a small corpus.
+    """
+    return min(frames, max(8, 2 * k + 2))
+
+
 def video_controls(
     listed: str, name: str, frames: int, controls: Mapping, grid: int, seed: int, part: tuple[int, int]
 ) -> Iterator[tuple[dict, np.ndarray]]:
@@ -46,7 +54,7 @@ def video_controls(
 
     Args:
         listed: list of the flows of the corpus `name`.
-        frames: length of a control.
+        frames: length of a control; see control_length.
         controls: section `controls` of the configuration.
         grid: flow.grid, the unit of the stored flows.
         part: number of the shard, and number of shards.

@@ -14,8 +14,8 @@ import numpy as np
 from ..features._keyframes import aspect_of, centred, without_bars
 from ..features.regions import FRAME, Box, cut_region
 
-SIDE, WORK = 24, 96
-"""Pixels along a side of a thumbnail, and the height of the grey pictures that it is cut from."""
+SIDE, WORK = 24, 80
+"""Pixels along a side of a thumbnail, and about as many along the shorter side of the grey picture that it is cut from."""
 SPEEDS = (1.0, 0.5, 2.0, 2 / 3, 1.5, 0.8, 1.25, 1 / 3, 3.0)
 """Seconds of the training video that pass in a second of the sample."""
 ALIKE, SURE = 0.5, 0.85
@@ -67,10 +67,11 @@ class Run(NamedTuple):
 
 
 def grey(picture: np.ndarray) -> np.ndarray:
-    """A picture uint8 [h, w, 3] in grey levels, at most WORK pixels along its shorter side."""
-    scale = min(1.0, WORK / min(picture.shape[:2]))
+    """A picture uint8 [h, w, 3] in grey levels, halved until it is about WORK pixels along its shorter side."""
     levels = cv2.cvtColor(np.ascontiguousarray(picture), cv2.COLOR_RGB2GRAY)
-    return cv2.resize(levels, None, fx=scale, fy=scale, interpolation=cv2.INTER_AREA)
+    while min(levels.shape) > 1.5 * WORK:
+        levels = cv2.resize(levels, None, fx=0.5, fy=0.5, interpolation=cv2.INTER_AREA)
+    return levels
 
 
 def geometries(sample: np.ndarray, training: np.ndarray) -> list[Geometry]:
@@ -109,7 +110,7 @@ def _thumbnails(pictures: Sequence[np.ndarray], box: Box) -> np.ndarray:
 def correlations(
     sample: Sequence[np.ndarray], training: Sequence[np.ndarray], ways: Sequence[Geometry]
 ) -> tuple[Geometry, np.ndarray]:
-    """The geometry that fits best, and by it the correlations of all pairs of grey pictures, float [len(sample), len(training)]."""
+    """The geometry that fits best, and its correlations of all pairs of grey pictures, float [len(sample), len(training)]."""
     own = {box: _thumbnails(sample, box) for box in {way.sample for way in ways}}
     theirs = {box: _thumbnails(training, box).reshape(len(training), -1) for box in {way.training for way in ways}}
 

@@ -23,8 +23,8 @@ REACH_S, SPAN_S = 2.0, 16.0
 """Seconds that are decoded on either side of a keyframe, and the longest stretch of keyframes that is aligned at once."""
 PLACES = 4
 """Places in the training data that are refined for each SPAN_S of a sample."""
-PAIRS = 2
-"""Pairs of aligned frames that are described for a segment."""
+PAIRS, CLEAR = 4, 0.85
+"""Most pairs of aligned frames that are described for a segment, and the score after which no further one is."""
 AROUND_S = (0.0, -0.25, 0.25, -0.5, 0.5)
 
 
@@ -195,7 +195,10 @@ class _Pair:
         own, theirs = run.own + self.place.own.start, run.theirs + self.place.theirs.start
         indexed = np.isin(own, self.sample.frames)  # their descriptors are known
         chosen = np.lexsort((-run.correlations, ~indexed))[: max(1, min(PAIRS, int(indexed.sum())))]
-        seeds = self._described([(int(own[place]), int(theirs[place])) for place in chosen], way)
+        seeds: list[Seed] = []
+        for place in chosen:
+            if not seeds or CLOSE <= max(seeds).score < CLEAR:
+                seeds += self._described([(int(own[place]), int(theirs[place]))], way)
         shown = dict(zip(own.tolist(), theirs.tolist()))
         near = [
             seed for seed in self.place.seeds if abs(shown.get(seed.own, math.inf) - seed.theirs) <= self.video.recording.fps
