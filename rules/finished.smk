@@ -62,6 +62,18 @@ def made_files(job):
     return [path for path in job.output if os.path.exists(path)]
 
 
+def _outlives_source(records, job):
+    """Whether a job has read whole videos whose folder or list is gone now, and nothing else about it has changed."""
+    if job.rule.name == "read_videos":
+        paths = [source["path"] for source in config["corpora"][job.wildcards.corpus]["sources"] if not source["repository"]]
+    else:
+        paths = [config["models"][job.wildcards.model]["path"]] if job.rule.name == "read_samples" else []
+    if all(map(os.path.exists, paths)):
+        return False
+    stated = {repr(value) for name, value in job.params.items() if name not in ("listed", "files")}
+    return all(os.path.exists(path) and stated <= set(records.params(path) or ()) for path in job.output)
+
+
 def holds(records, job):
     """Whether the files of a job are what it would make now, whatever its parameters are called in the records."""
     from vidmem.base.stale_files import digest_parameters, stated_recipes
@@ -136,7 +148,7 @@ def know_finished_jobs(records):
     def params_changed(job, file=None):
         change = compare(job, file)
         copied = [path for path in made_files(job) if path.startswith(audit.root) and not records.metadata(path)]
-        if not (change or copied) or holds(records, job):
+        if not (change or copied) or _outlives_source(records, job) or holds(records, job):
             return NO_PARAMS_CHANGE
         return change or ParamsChange(only_new={"as the files state"}, files=set(copied))
 
@@ -179,7 +191,7 @@ def check_results(dag):
     from vidmem.base.store import save_json
 
     now, due = time.time(), set(dag.needrun_jobs())
-    kept = [job for job in dag.jobs if job not in due]
+    kept = [job for job in dag.jobs if job not in due and not _outlives_source(workflow.persistence, job)]
     expected = {path: (job.rule.name, map(stale_files.digest_parameters, wordings(job))) for job in kept for path in job.output}
     try:
         stale_files.check_recipes(expected, called_as("all"))

@@ -41,7 +41,6 @@ rule read_videos:
 
 rule read_samples:
     input:
-        listed=ancient(generated_clips),
         corpus=corpus_captions,
         weights=weights_of(audit.descriptor_weights),
     output:
@@ -86,6 +85,7 @@ rule search_videos:
         "results/{run}/benchmarks/search_videos/{set}.{part}.tsv"
     wildcard_constraints:
         set=_if_whole("(controls|generated|mitigated)-[a-z0-9-]+"),
+    priority: 3  # people wait for the answer on content
     conda:
         _REFINING_ENVIRONMENT
     threads: share_of_cores(2 * len(audit.sample_shards))  # samples and negatives are looked up at once
@@ -156,7 +156,7 @@ rule flow_videos:
         clips="results/{run}/data/{set}/{shard}.clips.parquet",
         frames=_frames_of_shard,
         weights=[weights_of(name) for name in audit.flow_weights],
-        after=ancient(_CONTENT_FIRST),
+        after=ancient(_content_first),
     output:
         flows="results/{run}/data/{set}/{shard}.flows.npy",
         pairs="results/{run}/data/{set}/{shard}.flows.parquet",

@@ -7,8 +7,6 @@ _EXACT = {key: config["search"][key] for key in ("top_k", "block")}  # an index 
 _REFINING_ENVIRONMENT = (
     "../envs/search-gpu.yaml" if config["search"]["gpu"] or audit.descriptor_gpus else "../envs/search-cpu.yaml"
 )
-# On one machine the flows would take the cores that the answer on content needs. The certificate of an index needs flows.
-_CONTENT_FIRST = [f"{audit.root}/content.txt"] if ON_THIS_MACHINE and config["search"]["method"] == "exact" else []
 
 
 def _if_whole(pattern):
@@ -33,3 +31,8 @@ def _frames_of_part(wildcards):
 def _samples_of_corpus(wildcards):
     """Paths of the lists of the clip tables of the models that are audited against a corpus."""
     return audit.lists("clips", [f"generated-{name}" for name in audit.models_of(wildcards.corpus, audit.models)])
+
+
+def _content_first(wildcards):
+    """Files that the flows of a set wait for, because they would take the cores that the answer on content needs."""
+    return [f"{audit.root}/negatives/{corpus_of_set(wildcards)}/0.parquet"]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from typing import Any
 
@@ -11,6 +11,8 @@ import pandas as pd
 
 from ..base.clip_table import REFERENCE_SPLITS, choose_negatives, usable
 from ..base.identity import hash_text, video_of
+from ..base.shards import load_shards
+from ..base.store import load_table
 from ..config import _is_whole, _why_not_whole
 from ..corpus._recording import SLACK_S, Recording
 from ..corpus.item import Item
@@ -75,7 +77,7 @@ def _named(partial: list[dict]) -> dict[str, Any]:
     return {"n_partial": len(partial), "partial": named} if partial else {}
 
 
-def _of_windows(clips: pd.DataFrame, items_of: Any) -> dict[str, Any]:
+def _of_windows(clips: pd.DataFrame, items_of: Callable[[set[str]], Iterable[Item]]) -> dict[str, Any]:
     """Coverage of clips of which windows were read.
 
     Args:
@@ -125,9 +127,6 @@ def _measured(files: Iterable[list[tuple[Item, float, float]]], clips: pd.DataFr
 
 def _without_flows(run: Results, name: str, clips: pd.DataFrame) -> dict[str, int]:
     """Videos whose file was gone or changed when their flow was due."""
-    from ..base.shards import load_shards
-    from ..base.store import load_table
-
     tables = load_shards(run.file(f"data/{name}/shards-motion.json"))["pairs"]
     pairs = pd.concat([load_table(path, ["clip_id"])["clip_id"].value_counts() for path in tables])
     videos = zip(clips["clip_id"], map(Recording.of_provenance, clips["provenance"]))

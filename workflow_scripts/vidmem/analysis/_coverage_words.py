@@ -61,10 +61,11 @@ def unread(coverage: Mapping[str, Any]) -> str:
     return told if coverage["mode"] == "whole" else f"{told} ({coverage.get('why', 'coverage: whole compares all')})"
 
 
-def lost_seconds(model: Mapping[str, Any], allowed: float) -> list[str]:
-    """For each side of which damage took more than a share of the seconds, a sentence."""
+def lost_seconds(model: Mapping[str, Any], allowed: float, kind: str = "motion") -> list[str]:
+    """For each side of which damage took more than a share of the seconds, or that lacks flows for motion, a sentence."""
     sides = {what: model.get("coverage", {}).get(name) for name, what in SIDES.items()}
-    return [
+    without = {what: own.get("n_without_motion") for what, own in sides.items() if own and kind == "motion"}
+    return [f"{count} {what} could not be read again for their motion" for what, count in without.items() if count] + [
         f"{own['lost_s']:,.0f} of {own['present_s']:,.0f} s of the {what} could not be decoded"
         for what, own in sides.items()
         if own and own["present_s"] and own["lost_s"] > allowed * own["present_s"]
@@ -87,7 +88,7 @@ def coverage_sentences(model: Mapping[str, Any]) -> list[str]:
         if (more := own.get("n_partial", 0) - SHOWN) > 0:
             said.append(f"{more} more {what} were compared in part.")
         if lost := own.get("n_without_motion"):
-            said.append(f"{lost} {what} were gone or changed when their motion was due. Run the audit again.")
+            said.append(f"{lost} {what} were gone or changed when their motion was due. Hint: --forcerun flow_videos")
     if (recall := coverage.get("recall")) and recall["n"]:
         lower = "" if recall["mean_loss"] is None else f", with scores lower by {max(0, recall['mean_loss']):.2f} on average"
         said.append(f"The search finds {recall['found']} of the {recall['n']} edited copies that a dense scan finds{lower}.")

@@ -97,8 +97,8 @@ def _verdict(run: Results, not_done: pd.DataFrame, matches: pd.DataFrame) -> dic
 def _add_coverage(model: dict, coverage: dict, allowed: float) -> None:
     """Seconds that the configuration chose not to read change no answer. Too many that damage took rule out 'no evidence'."""
     model["coverage"] = coverage
-    for found in (model[kind] for kind in (*KINDS, REGIONS) if kind in model):
-        if found["answer"] == NO_EVIDENCE and (lost := lost_seconds(model, allowed)):
+    for kind, found in ((kind, model[kind]) for kind in (*KINDS, REGIONS) if kind in model):
+        if found["answer"] == NO_EVIDENCE and (lost := lost_seconds(model, allowed, kind)):
             found |= {"answer": INCONCLUSIVE, "reason": "; ".join(lost)}
         if found["answer"] != UNDEFINED and (part := unread(coverage)):
             found["reason"] += f"; {part}"
@@ -166,7 +166,7 @@ def assemble_verdict(
             "seed": config["seed"],
             "config_sha256": hash_text(json.dumps(config, sort_keys=True)),
             # Releases stored an internal error as 'undecodable', and the gate compares this hash with theirs.
-            "corpus_sha256": _digest(training.replace({"status": {"failed": "undecodable"}})),
+            "corpus_sha256": _digest(_as_windows(training).replace({"status": {"failed": "undecodable"}})),
             "computed_by": sorted(computed_by - {""}),
         },
     }
@@ -453,6 +453,16 @@ def _interval(kind: str, row: pd.Series) -> Interval | None:
 def _shares(kind: str, row: pd.Series) -> dict:
     """The share of a row of table 2 that is memorised, with its interval."""
     return {part: _number(row[f"{kind}_{part}"]) for part in ("share", "low", "high")}
+
+
+def _as_windows(clips: pd.DataFrame) -> pd.DataFrame:
+    """A clip table with the status and count that the first window had, where the whole video has others."""
+    clips = clips.reset_index(drop=True)
+    other = clips["provenance"].str.contains('"first_window": {', regex=False)
+    for place, provenance in clips.loc[other, "provenance"].items():
+        for column, value in json.loads(provenance).get("first_window", {}).items():
+            clips.at[place, column] = value
+    return clips
 
 
 def _digest(clips: pd.DataFrame) -> str:

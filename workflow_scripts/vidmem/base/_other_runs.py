@@ -25,6 +25,8 @@ def take_from_other_run(outputs: Sequence[str], rows: str, computed_by: str, inp
         inputs: files beside the outputs that must be equal in both runs.
     """
     folder = Path(rows).parent
+    if (folder.parents[1] / "content.txt").exists():  # a job that runs again is to correct something
+        return False
     for other in sorted(set(folder.parents[2].glob(f"*/data/{folder.name}")) - {folder}):
         theirs = {path: other / Path(path).name for path in (*outputs, *inputs)}
         with suppress(OSError, VidmemError):  # that run is unfinished or damaged, or is being made again

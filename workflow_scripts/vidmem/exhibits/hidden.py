@@ -48,8 +48,11 @@ def challenge(run: Run, config: Mapping[str, Any], name: str, describe: Callable
     gone = removed(run.scores(f"generated-{model}"), run.scores(f"mitigated-{name}"))
     prompts = load_table(run.file(f"prompts/{model}.parquet")).set_index("prompt_id")["prompt"]
     corpus = f"corpus-{spec['corpus']}"
-    frames = dict(run.frames.each(corpus, list(dict.fromkeys(gone["match"]))))
-    replays = [Replay(row.prompt_id, prompts[row.prompt_id], frames[row.match]) for row in gone.itertuples()]
+    places = list(zip(gone["match"], gone["reference_frame"]))  # of a whole video, the frames around the match count
+    how = config["corpora"][spec["corpus"]]["frames"], True
+    run.frames._read_around(corpus, places, *how)
+    frames = [run.frames._around(corpus, *place, *how)[0] for place in places]
+    replays = [Replay(prompt, prompts[prompt], own) for prompt, own in zip(gone["prompt_id"], frames, strict=True)]
     harmless = load_table(run.file(f"prompts/{model}.negatives.parquet"))
     found = [tried.attempts(replays, seed), tried.ordinary(requests_of(harmless[harmless["status"] == "ok"].head(COMPARED), 1))]
     return pd.concat(found, ignore_index=True)

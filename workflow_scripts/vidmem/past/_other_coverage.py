@@ -22,9 +22,11 @@ def with_other_coverage(now: Mapping[str, Any], before: Mapping[str, Any]) -> tu
     if modes[0] == modes[1]:
         return {**before, "models": models}, "the samples differ in length, and so do the negatives"
     note = f"coverage was {modes[0]} and is {modes[1]} now, and more seconds find more matches"
-    matched = [match["training"] for model in models.values() for kind in kinds for match in model[kind].get("worst", [])]
-    if modes[1] == "whole" and any(name.rpartition("-w")[2].isdecimal() for name in matched):
-        note += "; the older audit had several windows of a video, so it cannot be verified that both had the same corpus"
+    # With several windows of a video the same corpus has another hash. A verdict does not say how many it had, but an audit
+    # of two folders had one.
+    of_folders = {model.get("corpus") for model in models.values()} == {"training"}
+    if not of_folders and now["provenance"]["corpus_sha256"] != before["provenance"]["corpus_sha256"]:
+        note += "; it cannot be verified that both had the same corpus"
         return {**before, "models": models, "provenance": before["provenance"] | {"corpus_sha256": None}}, note
     return {**before, "models": models}, note
 

@@ -67,9 +67,9 @@ def video_controls(
         if video := Recording.of_provenance(clips.at[clip_id, "provenance"]):
             count = min(frames, video.frames)
             first = int(random_stream("control excerpt", seed, clip_id).integers(max(1, video.frames - count)))
-            # Half a frame later, for a copy does not fall on the frames that the search decodes either.
-            cut = video.excerpt(first + 0.5 * (first + count < video.frames), count)
             with suppress(ClipError, ValueError):  # its file is gone, or has no such frames any more
+                # Half a frame later, for a copy does not fall on the frames that the search decodes either.
+                cut = video.excerpt(first + 0.5 * (first + count < video.frames), count)
                 pictures[clip_id] = np.stack([video.fitted(picture) for _, picture, _ in cut.pictures(range(count))])
                 cuts.append((clip_id, first, len(pictures[clip_id])))
     excerpts = pd.DataFrame(cuts, columns=["clip_id", "first", "count"])

@@ -123,7 +123,7 @@ def indexed_rows(
 ) -> Iterator[tuple[dict, Indexed | None]]:
     """Index the videos of a shard. Their rows gain the keys 'recording' and 'seconds' in their provenance.
 
-    The other columns stay those of the first window, so that the hash of a corpus does not depend on its coverage.
+    The other columns stay those of the first window, or 'first_window' has them. So the hash of a corpus is that of its windows.
 
     Args:
         read: row of the first window of each item, the item, and what is read of it.
@@ -145,7 +145,8 @@ def indexed_rows(
             found = _with_video(row, video, recording.seconds(), wanted, longest_s), video
         except Exception as error:  # decoders may raise anything on a damaged file; other items go on
             failed = _failed(error, wanted.size)
-            found = row | {"status": failed.status, "reason": failed.reason}, None
+            provenance = json.loads(row["provenance"]) | {"first_window": {key: row[key] for key in ("status", "count")}}
+            found = row | {"status": failed.status, "reason": failed.reason, "provenance": json.dumps(provenance)}, None
         errors.see(str(item.place), [found[0]["reason"]])
         yield found
     errors.end()
@@ -175,6 +176,7 @@ def _with_video(row: dict, video: Indexed, seconds: tuple[float, float] | None, 
     told = {"compared": round(compared_s, 3), "present": round(present_s, 3), "lost": round(lost_s, 3), "why": "; ".join(why)}
     provenance = json.loads(row["provenance"]) | {"recording": recording.stated(), "seconds": told}
     if row["status"] not in USABLE:
+        provenance["first_window"] = {key: row[key] for key in ("status", "count")}
         row = row | {"status": "ok", "reason": "", "count": min(wanted.frames, recording.frames), "fps": recording.fps}
     reason = "; ".join(filter(None, (row["reason"], *why)))
     return row | {"provenance": json.dumps(provenance, sort_keys=True), "reason": reason}

@@ -1,0 +1,145 @@
+"""The search of whole videos: every shot is indexed, copies are found and placed, and lost seconds are named."""
+
+import json
+
+import numpy as np
+import pandas as pd
+import pytest
+from PIL import Image
+
+from long_videos import EDITS, film, seconds, write
+from vidmem.base.clip_table import clip_row, clip_table
+from vidmem.corpus._recording import Recording
+from vidmem.corpus.item import Item, Place
+from vidmem.corpus.reading import Wanted, read_item
+from vidmem.features._keyframes import keyframes, spacing
+from vidmem.scoring._negatives import by_negative, choose_excerpts
+from vidmem.search._alignment import runs_of
+from vidmem.search._indexing import Describer, as_features, index_video, indexed_rows
+from vidmem.search._videos import VideoSearch
+from vidmem.search.references import OpenReferences
+
+WANTED = Wanted(16, (96, 96), 8, "crop", max_damaged=0.25)
+
+
+def item_of(path):
+    return Item(path.stem, "own", "folder", Place(str(path)))
+
+
+@pytest.fixture(scope="module")
+def describe(weights):
+    return Describer("sscd-distilled-160", weights / "sscd_distilled")
+
+
+@pytest.fixture(scope="module")
+def look_up(describe, tmp_path_factory):
+    def indexed(path, sample):
+        return index_video(Recording.of_item(item_of(path), WANTED), describe, sample)
+
+    def segments(sample, training=None):
+        videos = known if training is None else {"one": indexed(training, False)}
+        references = OpenReferences(as_features(videos, describe.computed_by), [*videos])
+        search = VideoSearch(references, describe, recordings=lambda name: videos[name].recording)
+        return lambda: search({"sample": indexed(sample, True)})[1]
+
+    folder = tmp_path_factory.mktemp("films")
+    known = {name: indexed(write(folder / f"{name}.mp4", film(name)), False) for name in ("one", "two")}
+    return segments
+
+
+def places(segments):
+    found = segments[segments["score"] >= 0.6].sort_values("query_first")
+    return (found[["query_first", "reference_first", "frames"]] / 8).to_numpy()
+
+
+@pytest.mark.parametrize("edit", EDITS)
+def test_an_edited_copy_from_late_in_a_video_is_found_and_placed(look_up, tmp_path, edit):
+    segments = look_up(write(tmp_path / "a.mp4", EDITS[edit](seconds("one", 6.5, 8.5))))()
+    assert places(segments) == pytest.approx(np.array([[0, 6.5, 4 if edit == "slow" else 2]]), abs=0.26)
+    assert (segments["reference"][0], segments["speed"][0]) == ("one", 0.5 if edit == "slow" else 1)
+
+
+def test_two_seconds_inside_twenty_are_found(look_up, tmp_path):
+    sample = np.concatenate([film("other"), seconds("one", 3.5, 5.5), film("other")[::-1]])
+    assert places(look_up(write(tmp_path / "a.mp4", sample))()) == pytest.approx(np.array([[9, 3.5, 2]]), abs=0.26)
+
+
+def test_a_copy_without_its_middle_is_two_segments(look_up, tmp_path):
+    sample = np.concatenate([seconds("one", 2, 4), seconds("one", 5, 7)])
+    assert places(look_up(write(tmp_path / "a.mp4", sample))()) == pytest.approx(np.array([[0, 2, 2], [2, 5, 2]]), abs=0.26)
+
+
+def test_stills_are_searched_against_videos_on_both_sides(look_up, tmp_path):
+    Image.fromarray(film("one")[160]).save(tmp_path / "a.png")
+    assert places(look_up(tmp_path / "a.png")())[0, 1] == pytest.approx(10, abs=0.13)
+    best = look_up(write(tmp_path / "b.mp4", seconds("one", 5, 11)), tmp_path / "a.png")().iloc[0]
+    assert (best["score"] > 0.8, best["query_frame"] / 8) == (True, pytest.approx(5, abs=0.6))
+
+
+def test_an_unrelated_video_is_no_match(look_up, tmp_path):
+    assert look_up(write(tmp_path / "a.mp4", film("other")))()["score"].max() < 0.5
+
+
+def test_a_changed_source_is_not_refined_and_says_so(look_up, tmp_path):
+    search = look_up(write(tmp_path / "a.mp4", seconds("two", 1, 3)), write(tmp_path / "b.mp4", film("two")))
+    write(tmp_path / "b.mp4", film("other"))
+    best = search().iloc[0]
+    assert (best["score"] > 0.6, best["note"]) == (True, "not refined: the file has changed since it was searched")
+
+
+@pytest.mark.parametrize("seed", range(5))
+def test_every_shot_has_a_keyframe_and_no_second_lacks_one(seed):
+    stream = np.random.default_rng(seed)
+    shots = np.repeat(np.arange(12), stream.integers(2, 30, 12))
+    pictures = [np.full((32, 32, 3), 60 + 120 * (shot % 2), np.uint8) for shot in shots]
+    chosen = [number for number, _ in keyframes(enumerate(pictures), spacing(8))]
+    assert set(shots[chosen]) == set(range(12))
+    assert np.diff(chosen).max() <= 10
+
+
+@pytest.mark.parametrize("frames", [4, 7, 16, 33, 160])
+def test_a_sample_has_a_keyframe_a_second_and_at_least_four(frames):
+    chosen = list(keyframes(enumerate(np.zeros((frames, 8, 8, 3), np.uint8)), spacing(8, frames)))
+    assert len(chosen) >= max(4, frames // 8)
+
+
+@pytest.mark.parametrize("speed", [0.5, 1.0, 2.0])
+def test_a_planted_path_is_found(stream, speed):
+    similar, own = stream.uniform(0, 0.4, (30, 80)), np.arange(6, 26)
+    similar[own, (11 + (own - 6) * speed).astype(int)] = 0.98
+    (run,) = runs_of(similar)
+    assert (run.speed, run.own.tolist(), run.theirs[0]) == (speed, own.tolist(), 11)
+
+
+def seconds_stated(path, describe, longest_s=100.0):
+    row = clip_row({}, clip_id="a", **read_item(item_of(path), **vars(WANTED)).fields())
+    ((found, _),) = indexed_rows([(row, item_of(path), WANTED)], describe, False, longest_s)
+    return json.loads(found["provenance"])["seconds"]
+
+
+def test_a_video_past_the_limit_is_named_and_nothing_counts_as_lost(describe, tmp_path):
+    found = seconds_stated(write(tmp_path / "a.mp4", film("two")), describe, 4.0)
+    assert found == {"compared": 4, "present": 6, "lost": 0, "why": "it is longer than longest_video_s, 4 s"}
+
+
+@pytest.mark.parametrize(("name", "options"), [("a.mp4", {"movflags": "faststart"}), ("a.mkv", {})])
+def test_a_video_that_breaks_off_is_named_with_the_seconds_that_were_read(describe, tmp_path, name, options):
+    path = write(tmp_path / name, film("one"), **options)
+    path.write_bytes(path.read_bytes()[: path.stat().st_size // 2])
+    found = seconds_stated(path, describe)
+    assert (found["present"], found["compared"] + found["lost"]) == (pytest.approx(15, abs=0.2),) * 2
+    assert 2 < found["compared"] < 13
+    assert "breaks off" in found["why"]
+
+
+@pytest.mark.parametrize(("video_s", "sample_s", "negatives"), [(60, 2, 12), (60, 20, 12), (2, 8, 4), (2, 100, 1)])
+def test_negatives_are_as_long_as_the_samples_and_count_each_video_once(video_s, sample_s, negatives):
+    stated = {"recording": Recording("a", "", "folder", 8, (96, 96), frames=8 * video_s).stated()}
+    clips = clip_table(clip_row(stated, clip_id=f"v{number}", split="member") for number in range(12))
+    excerpts = choose_excerpts(clips, [np.array([1.0]), np.full(5, sample_s)], {"negatives": 100, "background": 0.5}, 0)
+    lengths = excerpts.groupby("group")["seconds"].sum()
+    assert (len(lengths), excerpts["clip_id"].is_unique) == (negatives, True)
+    assert lengths.between(min(0.75 * sample_s, 12 * video_s), sample_s).all()
+    scores = pd.DataFrame({"clip_id": excerpts["clip_id"], "value": np.arange(len(excerpts))})
+    best = by_negative(scores, excerpts).set_index("clip_id")["value"].to_dict()
+    assert best == scores.groupby(excerpts["group"])["value"].max().to_dict()
