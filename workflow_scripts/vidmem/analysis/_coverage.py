@@ -24,7 +24,7 @@ from ..generation.supplied_clips import list_made
 from .results import Results
 
 ASKED = 1000
-"""Most videos of a side whose files are asked for their length, where windows were read. Of more, a sample is."""
+"""Most videos of a side whose files are asked for their length, where windows were read. Larger sides give a sample."""
 NAMED = 20
 """Most videos of a side that a verdict names as compared in part."""
 

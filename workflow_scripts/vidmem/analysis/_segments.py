@@ -24,7 +24,7 @@ TEXTS = tuple(name for name in COLUMNS if name not in (*NUMBERS, "flagged"))
 APART_S = 1.0
 """A match whose ends are not known stands for so many seconds on either side of it."""
 RIVAL = 0.8
-"""Beside the best match, such a match is listed from this share of its score on: each part of a sample is a try for chance."""
+"""A further such match needs this share of the best score. Each part of a sample is one more try for chance."""
 NO_SCORE = {
     "short": "a still, or too short", "static": "nothing moves by itself", "affine": "only the camera moves",
     "entropy": "it moves as one whole",

@@ -174,7 +174,7 @@ class Frames:
     ) -> tuple[np.ndarray, int]:
         """Frames of a clip to show around one of them, uint8 [T, H, W, 3], and the place of that one among them.
 
-        Of a whole video they are `length` frames: padded, or `fitted` as they are compared. They are grey if its file is lost.
+        A whole video gives `length` frames: padded, or `fitted` as they are compared. They are grey if its file is lost.
         """
         if (video := self._recording(name, clip_id)) is None:
             return self.of(name, clip_id), frame

@@ -15,7 +15,7 @@ from .report_page import chosen_pairs, playing_pairs
 from .run import Run
 
 ROOM = 9_500_000
-"""Bytes of a page with its pairs. Of a page that is larger without them, LEAST bytes of pairs are kept."""
+"""Bytes of a page with its pairs. A page that is larger without them keeps LEAST bytes of pairs."""
 LEAST = 1_000_000
 CARDS = {"content": 4, "motion": 2}
 """Pairs of each model and kind that page.js shows unasked, each with another training clip."""
@@ -67,7 +67,7 @@ def pairs_within(
     run: Run, pairs: Sequence[tuple[Match, str]], address: Callable[[str, bytes], str], threads: int, taken: int
 ) -> dict[str, dict[str, Any]]:
     """The first playing pairs, as many as fit into a page that has `taken` bytes without them; see playing_pairs."""
-    room, found = max(LEAST, ROOM - taken), {}
+    room, found = max(LEAST, ROOM - taken), dict[str, dict[str, Any]]()
     for first in range(0, len(pairs), AT_ONCE):
         named = lambda name, content, first=first: address(name.replace("pair-", f"pair-{first // AT_ONCE}-"), content)  # noqa: E731
         for key, pair in playing_pairs(run, pairs[first : first + AT_ONCE], named if first else address, threads).items():

@@ -142,7 +142,7 @@ def matched_frames(pair: Match, frames: Frames, corpus: str) -> tuple[np.ndarray
 
 
 def _shown(match: Match, frames: Frames, corpus: str) -> tuple[np.ndarray, np.ndarray, int, int]:
-    """What matched_frames returns, and the place of the matching frame in each. Of a whole video only a part is shown."""
+    """What matched_frames returns, and the place of the matching frame in each. A whole video is shown in part."""
     training, first = frames._around(f"corpus-{corpus}", match.training, match.training_frame)
     generated, second = frames._around(f"generated-{match.model}", match.generated, match.generated_frame)
     return training, fit_frames(generated, training.shape[1:3], "stretch"), first, second

@@ -15,7 +15,7 @@ from ..base.store import load_table, save_csv, save_text
 from ..detection.adjustment import AdjustmentPlan
 from ..detection.mitigation import harmless_magnitude
 from ..detection.returns import INVERSION, NOISE, ORDINARY, PROMPT, Challenge, Replay, removed
-from ..features.metrics import GSSCD
+from ..features.metrics import GSSCD, OWN
 from ..features.statistics import IntervalRule
 from ..generation.adapter import adapter_of
 from ..generation.shard import requests_of
@@ -48,11 +48,13 @@ def challenge(run: Run, config: Mapping[str, Any], name: str, describe: Callable
     gone = removed(run.scores(f"generated-{model}"), run.scores(f"mitigated-{name}"))
     prompts = load_table(run.file(f"prompts/{model}.parquet")).set_index("prompt_id")["prompt"]
     corpus = f"corpus-{spec['corpus']}"
-    places = list(zip(gone["match"], gone["reference_frame"]))  # of a whole video, the frames around the match count
+    own = run.scores(f"generated-{model}").query(f"metric == '{GSSCD}{OWN}' and verdict").drop_duplicates("prompt_id")
+    matched = gone["prompt_id"].map(own.set_index("prompt_id")["reference_frame"])
+    places = list(zip(gone["match"], matched))  # in a whole video, the frames around the match count
     how = config["corpora"][spec["corpus"]]["frames"], True
     run.frames._read_around(corpus, places, *how)
     frames = [run.frames._around(corpus, *place, *how)[0] for place in places]
-    replays = [Replay(prompt, prompts[prompt], own) for prompt, own in zip(gone["prompt_id"], frames, strict=True)]
+    replays = [Replay(prompt, prompts[prompt], clip) for prompt, clip in zip(gone["prompt_id"], frames, strict=True)]
     harmless = load_table(run.file(f"prompts/{model}.negatives.parquet"))
     found = [tried.attempts(replays, seed), tried.ordinary(requests_of(harmless[harmless["status"] == "ok"].head(COMPARED), 1))]
     return pd.concat(found, ignore_index=True)

@@ -46,7 +46,7 @@ def footage_of(config: Config, clips: ClipSet) -> Footage:
 
 
 def _mean_seconds(items: Iterable[Item]) -> float | None:
-    found = []
+    found: list[float] = []
     for item in islice((item for item in items if not item.problem), ASKED):
         with suppress(Exception):  # decoders may raise anything on a damaged file
             found += (Recording.of_item(item, Wanted(16, (1, 1), 8, "crop")).seconds() or ())[:1]

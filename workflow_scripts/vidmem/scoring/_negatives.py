@@ -54,7 +54,7 @@ def choose_excerpts(clips: pd.DataFrame, lengths: Sequence[np.ndarray], calibrat
     held = set(usable(clips, ["heldout"])["clip_id"])
     background = choose_background({name: name for name in held}, calibration["background"], seed)
     kinds = {"held-out": held - {*background}, "background": background, "leave-one-out": training}
-    provenance, rows = clips.set_index("clip_id")["provenance"], []
+    provenance, rows = clips.set_index("clip_id")["provenance"], list[tuple]()
     for kind, names in kinds.items():
         group: list[tuple] = []
         closed = False
@@ -121,7 +121,7 @@ def negative_rows(matches: pd.DataFrame, excerpts: pd.DataFrame, scenes: Mapping
 
 
 def by_negative(scores: pd.DataFrame, excerpts: pd.DataFrame) -> pd.DataFrame:
-    """Of the scores of videos (clip_id, value, perhaps metric), the best of each negative, under the id of that negative."""
+    """The best score of each negative under its id, from scores of videos: clip_id, value, and perhaps metric."""
     named = scores.assign(clip_id=scores["clip_id"].map(excerpts.set_index("clip_id")["group"])).dropna(subset="clip_id")
     keys = [key for key in ("metric", "clip_id") if key in named]
     return named.sort_values("value", ascending=False, kind="stable").drop_duplicates(keys).sort_index()

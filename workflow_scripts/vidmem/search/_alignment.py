@@ -132,7 +132,7 @@ def runs_of(similar: np.ndarray, step: float = 1.0) -> list[Run]:
     """
     closeness = -np.log(1 - np.minimum(similar, 1) + NOISE)
     gains = closeness - np.maximum(closeness.max(axis=1, keepdims=True) - MARGIN, -np.log(1 - ALIKE))
-    found, barred = [], -1e6
+    found, barred = list[Run](), -1e6
     while True:
         gain, speed, own, theirs = max((_best_path(gains, speed, step, barred) for speed in SPEEDS), key=lambda path: path[0])
         if gain <= 0:

@@ -123,7 +123,7 @@ def indexed_rows(
 ) -> Iterator[tuple[dict, Indexed | None]]:
     """Index the videos of a shard. Their rows gain the keys 'recording' and 'seconds' in their provenance.
 
-    The other columns stay those of the first window, or 'first_window' has them. So the hash of a corpus is that of its windows.
+    The other columns stay those of the first window, or 'first_window' has them. So the hash of a corpus stays.
 
     Args:
         read: row of the first window of each item, the item, and what is read of it.
@@ -137,6 +137,7 @@ def indexed_rows(
         if doubted and (item.problem or not any(part in row["reason"] for part in OF_THE_BEGINNING)):
             yield row, None
             continue
+        found: tuple[dict, Indexed | None]
         try:
             recording = Recording.of_item(item, wanted)
             video = index_video(recording, describe, sample, longest_s)

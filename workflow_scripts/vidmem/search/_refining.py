@@ -84,9 +84,9 @@ def places_of(query: str, sample: Indexed, candidates: Mapping[str, Indexed], ta
         name: sample.vectors.astype(np.float32) @ video.vectors.astype(np.float32).T for name, video in candidates.items()
     }
     best = np.max([scores.max(axis=1) for scores in similar.values()], axis=0)
-    spans, found = sample.frames // max(1, round(SPAN_S * sample.recording.fps)), []
+    spans, found = sample.frames // max(1, round(SPAN_S * sample.recording.fps)), list[Place]()
     for span in np.unique(spans):
-        places = []
+        places: list[Place] = []
         for name, scores in similar.items():
             least = np.maximum(FLOOR, (scores.max(axis=1) if name == target else best) - NEAR)
             seeds = [

@@ -58,19 +58,42 @@ class VideoSearch:
             duplicate: for samples that are cut out of the references and have their ids. Their own video is no match, and
                 videos that reach this score are not refined.
         """
-        most = max([self.search["top_k"], *(_candidates(one.recording) for one in samples.values())])
-        depth = dict(self.search) | {"top_k": most}
-        queries, how = as_features(samples, self.describe.computed_by), (self.index, self.state, self.device)
-        coarse = (
-            search_content([metric_of(GSSCD)], queries, self.references, depth, *how)
-            if samples
-            else pd.DataFrame(columns=COLUMNS)
-        )
+        coarse = self._coarse(samples)
         coarse = coarse[coarse["query"] != coarse["reference"]] if duplicate else coarse
         ranked = (coarse[coarse["score"] < duplicate] if duplicate else coarse).groupby("query")["reference"].agg(list)
         wanted = {name: ranked.get(name, [])[: _candidates(one.recording)] for name, one in samples.items()}
         videos = self._videos({*(name for names in wanted.values() for name in names), *(targets or {}).values()})
         targets = {name: target for name, target in (targets or {}).items() if target in videos and name in samples}
+        refined = self._refined(samples, videos, wanted, targets)
+        # Further rows are there only because another sample of the shard is longer.
+        kept = coarse.groupby("query").cumcount() < self.search["top_k"]
+        seeds = {
+            (row.query, row.reference): Seed(row.score, row.query_frame, row.reference_frame)
+            for row, keep in zip(coarse.itertuples(), kept)
+            if keep or row.reference in wanted[row.query]
+        }
+        seeds |= {(name, target): _best_keyframes(samples[name], videos[target]) for name, target in targets.items()}
+        segments: list[Segment] = []
+        for pair, seed in seeds.items():
+            own = refined.get(pair, [])
+            segments += own if any(one.score >= seed.score - 1e-4 for one in own) else [*own, coarse_segment(*pair, seed)]
+        table = pd.DataFrame(map(asdict, segments), columns=[*SEGMENT_TYPES]).astype(SEGMENT_TYPES)
+        table = table.sort_values(["query", "score", "reference", "query_first"], ascending=[True, False, True, True])
+        return self._matches(table, targets), table.reset_index(drop=True)
+
+    def _coarse(self, samples: Mapping[str, Indexed]) -> pd.DataFrame:
+        """Matches by keyframes alone."""
+        if not samples:
+            return pd.DataFrame(columns=COLUMNS)
+        most = max(self.search["top_k"], *(_candidates(one.recording) for one in samples.values()))
+        queries, search = as_features(samples, self.describe.computed_by), dict(self.search) | {"top_k": most}
+        return search_content([metric_of(GSSCD)], queries, self.references, search, self.index, self.state, self.device)
+
+    def _refined(
+        self, samples: Mapping[str, Indexed], videos: Mapping[str, Indexed], wanted: Mapping[str, Sequence[str]],
+        targets: Mapping[str, str],
+    ) -> dict[tuple[str, str], list[Segment]]:  # fmt: skip
+        """Segments of each sample and each of its candidates. Every training video is read once."""
         places: dict[str, list[Place]] = defaultdict(list)
         for name, sample in samples.items():
             candidates = {one: videos[one] for one in [*wanted[name], targets.get(name)] if one}
@@ -80,27 +103,14 @@ class VideoSearch:
         for name, own in progress(sorted(places.items()), "refine", unit="video"):
             for segment in refine(own, samples, videos[name], self.describe):
                 found[segment.query, name].append(segment)
-        seeds = {
-            (row.query, row.reference): Seed(row.score, row.query_frame, row.reference_frame) for row in coarse.itertuples()
+        return {
+            (query, name): joined_segments(segments, samples[query].recording.fps, videos[name].recording.fps)
+            for (query, name), segments in found.items()
         }
-        seeds |= {(name, target): _best_keyframes(samples[name], videos[target]) for name, target in targets.items()}
-        listed, segments = coarse.groupby("query")["reference"].agg(list), []
-        kept = {name: {*wanted[name], *listed.get(name, [])[: self.search["top_k"]]} for name in samples}
-        for (query, name), seed in seeds.items():
-            # Only what does not depend on the other samples of the shard.
-            if name not in kept.get(query, ()) and targets.get(query) != name:
-                continue
-            own = found.get((query, name), [])
-            own = joined_segments(own, samples[query].recording.fps, videos[name].recording.fps) if own else []
-            better = all(one.score < seed.score - 1e-4 for one in own)
-            segments += [*own, *([coarse_segment(query, name, seed)] if better else [])]
-        table = pd.DataFrame(map(asdict, segments), columns=[*SEGMENT_TYPES]).astype(SEGMENT_TYPES)
-        table = table.sort_values(["query", "score", "reference", "query_first"], ascending=[True, False, True, True])
-        return self._matches(table, targets), table.reset_index(drop=True)
 
     def _videos(self, names: set[str]) -> dict[str, Indexed]:
         """The videos of some clip ids, shard by shard. Their descriptors stay mapped."""
-        videos = {}
+        videos: dict[str, Indexed] = {}
         for number in sorted({self.references.number_of(name) for name in names}):
             features = self.references.shard(number)
             clips = features.clips.set_index("clip_id")
