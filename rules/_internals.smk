@@ -32,14 +32,15 @@ _SNAKEMAKE = {
     "snakemake.settings.types:ResourceSettings": "cores nodes overwrite_resources overwrite_threads",
     "snakemake.settings.types:SchedulingSettings": "prioritytargets",
     "snakemake.workflow:Workflow": """_prepare_dag async_run basedir config_settings configfiles current_basedir dag dag_settings
-        deployment_settings dryrun executor_plugin group_settings is_main_process local_exec main_snakefile output_settings
-        overwrite_configfiles overwrite_workdir persistence remote_exec resource_settings rules rundir scheduler
-        scheduling_settings touch""",
+        deployment_settings dryrun executor_plugin executor_settings group_settings is_main_process local_exec main_snakefile
+        output_settings overwrite_configfiles overwrite_workdir persistence remote_exec resource_settings rules rundir
+        scheduler scheduling_settings touch""",
     "snakemake_interface_executor_plugins.settings:CommonSettings": "non_local_exec",
 }
 """Module, or module:class -> names in it."""
 _SLURM = {
     "snakemake_executor_plugin_slurm": "pending_jobs_for_rule",
+    "snakemake_executor_plugin_slurm:ExecutorSettings": "array_jobs",
     "snakemake_executor_plugin_slurm:Executor": "format_job_exec max_array_size run_jobs",
 }
 _TESTED = {"snakemake": "9.27", "snakemake-executor-plugin-slurm": "2.8"}

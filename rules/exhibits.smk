@@ -49,7 +49,7 @@ for subject, files in FILES.items():
             mem_mb=growing(3000),
         params:
             subject=subject,
-            settings={section: config[section] for section in SECTIONS.get(subject, JUDGED)},
+            settings={section: config[section] for section in SECTIONS.get(subject, JUDGED)} | {"_judged": True},
             listed=digest_files(*audit.label_files) if "labels" in SECTIONS.get(subject, []) else "",
             code=digest_of("make_exhibits", f"exhibits/{subject}"),
         script:

@@ -14,7 +14,7 @@ from snakemake.resources import Resources
 from snakemake.settings.types import RerunTrigger
 
 from vidmem.base.scheduling import single_timer
-from vidmem.base.slurm import submit_parts, watch_controller
+from vidmem.base.slurm import _with_whole_videos, submit_parts, watch_controller
 from vidmem.past.commands import present_names, present_settings
 from vidmem.past.conversions import to_correct
 from vidmem.past.profiles import lacking_line
@@ -70,6 +70,7 @@ def settle_and_plan(plan, **options):
     if workflow.executor_plugin and workflow.executor_plugin.name == "slurm":
         _check_internals("snakemake-executor-plugin-slurm", _SLURM)
         submit_parts()
+        workflow.executor_settings.array_jobs = _with_whole_videos(workflow.executor_settings.array_jobs)
     plan(**options)
     lock_runs(workflow.persistence)
     know_finished_jobs(workflow.persistence)

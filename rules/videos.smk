@@ -93,6 +93,7 @@ rule search_videos:
         gpu=max(audit.descriptor_gpus, int(config["search"]["gpu"])),
         mem_mb=growing(3000),
     params:
+        parts=len(audit.sample_shards),
         search=config["search"],
         corpus=lambda wildcards: audit.footage(corpus_of_set(wildcards)),
         preset=lambda wildcards: audit.preset_of(wildcards.set),

@@ -15,7 +15,6 @@ from vidmem.scoring.region_controls import REGION_CONTROLS, plan_part_copies
 
 
 def window_controls(inputs, corpus: dict, name: str, controls: dict, parts: int, seed: int, shard: int, shards: int):
-    """`parts` is the number of training clips of which parts are copied."""
     clips = usable(listed_clips(inputs.motion, ["clip_id", "source", "split", "status", "count", "fps", "information"]))
     clips = clips[clips["source"].isin(controls.get("sources") or clips["source"])]
     plan = plan_controls(clips, mean_magnitudes(inputs.motion), controls, controls["moving"], seed)
@@ -28,13 +27,14 @@ def window_controls(inputs, corpus: dict, name: str, controls: dict, parts: int,
     return control_clips(plan, name, lambda picture: frames.of(f"corpus-{name}", picture), flows.of, corpus["frames"], seed)
 
 
-def make_controls(inputs, params, name: str, shard: int, output) -> None:
-    corpus, controls, part, rows = params.corpus, params.controls, (shard, params.shards), []
-    if params.whole:
-        frames = control_length(corpus["frames"], params.whole["k"])
-        made = video_controls(inputs.motion, name, frames, controls, params.whole["grid"], params.seed, part)
+def make_controls(inputs, corpus, name, controls, parts: int, seed: int, shard: int, shards: int, output, whole=None) -> None:
+    """`parts` training clips have parts copied. `whole` has flow.grid and motion.k for a corpus of whole videos."""
+    if whole:
+        frames = control_length(corpus["frames"], whole["k"])
+        made = video_controls(inputs.motion, name, frames, controls, whole["grid"], seed, (shard, shards))
     else:
-        made = window_controls(inputs, corpus, name, controls, params.parts, params.seed, *part)
+        made = window_controls(inputs, corpus, name, controls, parts, seed, shard, shards)
+    rows = []
     with ArrayWriter(output.frames, (*corpus["size"], 3), "uint8") as writer:
         for row, clip in progress(made, "controls", unit="clip"):
             writer.append(clip)
@@ -44,5 +44,6 @@ def make_controls(inputs, params, name: str, shard: int, output) -> None:
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
-    wildcards = snakemake.wildcards
-    make_controls(snakemake.input, snakemake.params, wildcards.corpus, int(wildcards.shard), snakemake.output)
+    params, wildcards = snakemake.params, snakemake.wildcards
+    about = params.corpus, wildcards.corpus, params.controls, params.parts, params.seed, int(wildcards.shard), params.shards
+    make_controls(snakemake.input, *about, snakemake.output, params.whole)

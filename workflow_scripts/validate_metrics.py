@@ -10,7 +10,9 @@ from vidmem.scoring._video_calibration import apart
 from vidmem.scoring.validation import RegionPairs, pair_scores, sample_clips
 
 
-def validate_metrics(inputs, motion: dict, both: bool, moving: float, seed: int, whole: bool, destination: Path) -> None:
+def validate_metrics(
+    inputs, motion: dict, both: bool, moving: float, seed: int, destination: Path, whole: bool = False
+) -> None:
     """`both` says whether regions are compared with regions, not with whole frames."""
     sampled = sample_clips(listed_clips(inputs.corpus_content, ["clip_id", "status"]), seed)
     controls = listed_features(inputs.controls_content, "content")
@@ -32,4 +34,4 @@ if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     params = snakemake.params
     both = params.regions == "both"
-    validate_metrics(snakemake.input, params.motion, both, params.moving, params.seed, params.whole, Path(snakemake.output[0]))
+    validate_metrics(snakemake.input, params.motion, both, params.moving, params.seed, Path(snakemake.output[0]), params.whole)

@@ -4,9 +4,11 @@ executor: slurm
 # Jobs that wait or run at once.
 jobs: 10000
 # The shards of a rule are job arrays. The rules that have shards:
+# Snakemake also tries this value as the name of a file, so it may have 255 letters at most.
+# The rules of whole videos are arrays wherever the rules that they replace are.
 slurm-array-jobs: "read_corpus,read_features,fill_index,make_controls,generate_clips,read_generated,probe_guidance,describe_frames,compute_flow,\
   describe_regions,measure_flow,search_content,search_regions,search_motion,sharpen_regions,\
-  mitigate_clips,invert_images,read_videos,read_samples,flow_videos,search_videos,search_negatives"
+  mitigate_clips,invert_images"
 # A job that failed, was cancelled, preempted or ran out of memory or time is tried again, each time with more of both.
 retries: 2
 rerun-incomplete: true

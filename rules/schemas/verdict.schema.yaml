@@ -108,8 +108,8 @@ properties:
             sha256: {type: string, description: Hash of the fingerprints of the corpus's files.}
             recall:
               description: >-
-                Of n controls that reach the threshold by a dense scan of their source, how many the search found, and how
-                much lower their score is on average.
+                n controls reach the threshold by a dense scan of their source. The search found so many of them, with scores
+                that are lower by mean_loss.
               type: object
               additionalProperties: false
               required: [n, found, mean_loss]

@@ -26,17 +26,16 @@ ONLY_FULL = {"obtain", "estimate"}
 """Keys that no job reads."""
 
 
-# Videos have 1.25 s, clips of six frames at 8 Hz 0.75 s: two windows cover a video, others that a source asks for are skipped.
 WEBVID = {("webvid", "member", "ok"): 5, ("webvid", "member", "gone"): 1, ("webvid-val", "heldout", "ok"): 4}
 LAION = {("laion", "image", "ok"): 3, ("laion", "image", "gone"): 1}
 LISTED = {
     "webvid-laion": WEBVID | LAION,
-    "ucf101": {("ucf101", "member", "ok"): 4 * 2, ("ucf101", "member", "skipped"): 4 * 10, ("ucf101", "heldout", "ok"): 2},
+    "ucf101": {("ucf101", "member", "ok"): 4, ("ucf101", "heldout", "ok"): 2},
     "cifar10": {("cifar10", "member", "ok"): 4, ("cifar10", "heldout", "ok"): 3, ("cifar10", "member", "missing"): 4},
     "celeba-hq": {("celeba-hq", "member", "ok"): 4},
     "ffhq": {("ffhq", "member", "ok"): 4},
     "laion": LAION,
-    "openvid": {("openvid", "member", "ok"): 6 * 2, ("openvid", "member", "skipped"): 6 * 2},
+    "openvid": {("openvid", "member", "ok"): 6},
     "mine": {("clips", "member", "ok"): 3, ("clips", "heldout", "ok"): 2},
 }
 """Of every corpus of the small configurations what tests/small_data.py made, by source, split and status."""
@@ -113,7 +112,8 @@ def test_a_dry_run_plans_everything_without_the_data(bare, run, name):
         {model["checkpoint"]["file"] for model in loaded(config).values() if "checkpoint" in model}
     )
     kept = {key for key, corpus in config["corpora"].items() if corpus.get("keep_frames", True)}
-    assert (jobs.get("read_corpus", 0) > 0) == bool(kept)
+    assert (jobs.get("read_corpus", 0) > 0) == (bool(kept) and "coverage" not in config)
+    assert ("read_videos" in jobs) == (name in ("paper-video", "video-dit", "your-model"))
     root = f"results/{config['run']}"
     tables = ["table1_metric_validation", "table2_memorization", "table3_content_detection", "table4_motion_detection"]
     frames = [(model.get("frames", 16), config["corpora"][model["corpus"]].get("frames", 16)) for model in models.values()]

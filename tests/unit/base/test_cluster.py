@@ -5,7 +5,7 @@ import re
 import pytest
 import yaml
 
-from vidmem.base.slurm import held_jobs, ping_controller, watch_controller
+from vidmem.base.slurm import _with_whole_videos, held_jobs, ping_controller, watch_controller
 
 
 @pytest.fixture
@@ -29,14 +29,15 @@ def outputs(text):
 
 
 def test_every_sharded_rule_is_an_array(rules, profile):
-    arrays = set(profile["slurm-array-jobs"].replace(" ", "").split(","))
+    arrays = set(_with_whole_videos(profile["slurm-array-jobs"]).split(","))
     assert arrays == {name for name, text in rules.items() if "{shard}" in outputs(text) or "{part}" in outputs(text)}
 
 
 def test_jobs_of_a_part_state_how_many_there_are(rules):
     """Which shards are a part's depends on it: files of another number must not pass for theirs."""
     parted = {name: text for name, text in rules.items() if "{part}" in outputs(text)}
-    assert set(parted) == {"fill_index", "search_content", "search_regions", "search_motion", "sharpen_regions"}
+    searches = {f"search_{what}" for what in ("content", "regions", "motion", "videos", "negatives")}
+    assert set(parted) == {"fill_index", "sharpen_regions", *searches}
     assert [name for name, text in parted.items() if "parts=len(audit.sample_shards)" not in text] == []
 
 

@@ -162,3 +162,20 @@ def watch_controller(
             hint = "when it is back, cancel what still runs (squeue --me, scancel), then give the same command again"
             give_up(VidmemError("an answer of the Slurm controller", f"{heard!r} for {away:.0f} s", " ".join(PING), hint))
             return
+
+
+_REPLACED = {
+    "read_videos": "read_features", "read_samples": "read_generated", "flow_videos": "compute_flow",
+    "search_videos": "search_content", "search_negatives": "search_content",
+}  # fmt: skip
+"""Rule of whole videos -> the rule of windows that it replaces."""
+
+
+def _with_whole_videos(arrays: str | None) -> str | None:
+    """The rules that are submitted as job arrays, with those of whole videos. Profiles of releases do not name them.
+
+    >>> _with_whole_videos("fill_index, compute_flow"), _with_whole_videos(None)
+    ('fill_index,compute_flow,flow_videos', None)
+    """
+    named = (arrays or "").replace(" ", "").split(",")
+    return arrays and ",".join([*named, *(rule for rule, replaced in _REPLACED.items() if replaced in named)])

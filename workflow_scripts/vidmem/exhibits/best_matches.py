@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from typing import Any
 
 import numpy as np
 import pandas as pd
@@ -141,10 +142,15 @@ def matched_frames(pair: Match, frames: Frames, corpus: str) -> tuple[np.ndarray
     return _shown(pair, frames, corpus)[:2]
 
 
+def _around(frames: Frames, name: str, clip_id: str, frame: int, **how: Any) -> tuple[np.ndarray, int]:
+    """See Frames._around. Programs for releases may give any object that has the method `of`."""
+    return frames._around(name, clip_id, frame, **how) if isinstance(frames, Frames) else (frames.of(name, clip_id), frame)
+
+
 def _shown(match: Match, frames: Frames, corpus: str) -> tuple[np.ndarray, np.ndarray, int, int]:
     """What matched_frames returns, and the place of the matching frame in each. A whole video is shown in part."""
-    training, first = frames._around(f"corpus-{corpus}", match.training, match.training_frame)
-    generated, second = frames._around(f"generated-{match.model}", match.generated, match.generated_frame)
+    training, first = _around(frames, f"corpus-{corpus}", match.training, match.training_frame)
+    generated, second = _around(frames, f"generated-{match.model}", match.generated, match.generated_frame)
     return training, fit_frames(generated, training.shape[1:3], "stretch"), first, second
 
 

@@ -10,7 +10,6 @@ import numpy as np
 import pandas as pd
 from matplotlib.ticker import MaxNLocator
 
-from ..base.store import load_table
 from ..detection._tables import (
     FEWEST_MOVING,
     JUDGED,
@@ -37,8 +36,10 @@ CURVES = 4
 def make(run: Run) -> None:
     """Make the tables and figures of a run."""
     probed = probed_models(run)
-    stored = {name: load_table(path) for name in JUDGED for path in run.files(f"detection/tables/{name}.parquet")}
-    tables = stored or judged_tables(run, probed)  # programs for releases give results that have none
+    if run.settings.get("_judged"):  # the workflow has made them with these settings; a program has not
+        tables = {name: run.parts(f"detection/tables/{name}.parquet") for name in JUDGED}
+    else:
+        tables = judged_tables(run, probed)
     for kind, name in (("content", "table3_content_detection"), ("motion", "table4_motion_detection")):
         run.save_table(name, tables[kind], detection_exhibit(tables[kind], kind, run.interval.level))
     run.save_table("not_done", tables["not_done"])

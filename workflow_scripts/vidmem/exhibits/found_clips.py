@@ -18,6 +18,7 @@ from ..corpus.frames import fit_frames
 from ..corpus.whole_file import file_items, read_file
 from ..features.metrics import KINDS
 from ..generation.supplied_clips import file_of
+from .best_matches import _around
 from .playable_clips import side_by_side, write_mp4
 from .report_page import HEIGHT, data_address, render_page
 from .run import Run
@@ -194,7 +195,7 @@ def _shown(found: pd.DataFrame, window_of: Callable[[str], tuple[np.ndarray, flo
     chosen = scored.drop_duplicates(["role", "where", "kind"]).to_dict("records")
     for row in chosen:
         window, fps = window_of(row["window"])
-        clip, first = frames._around(row["set"], row["clip_id"], row["clip_frame"], fitted=True)
+        clip, first = _around(frames, row["set"], row["clip_id"], row["clip_frame"], fitted=True)
         row["words"] = ROLES[row["role"]].format(row["where"])
         row["video"] = pair_video(window, fit_frames(clip, window.shape[1:3], "stretch"), row | {"clip_frame": first}, fps)
     return chosen

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ..base.clip_table import REFERENCE_SPLITS
-from ..config import Config
+from ..config import Config, _is_whole
 from ..corpus.hub_datasets import FETCHED
 from ..corpus.layouts import is_still
 from ..corpus.listing import each_item, find_items
@@ -105,6 +105,9 @@ def _strange_labels(config: Config, path: str) -> Iterator[Need]:
 
 def _wanting(config: Config, corpus: str) -> Iterator[Need]:
     """Needs of the stages that get too few clips of a corpus. The list is read until all have enough."""
+    # The length of a whole video is not known before it is read.
+    most = config["corpora"][corpus]["frames"]
+    most = 2**20 if most > 1 and _is_whole(config) and _of_corpus(config["models"], corpus) else most
     spec, counts = config["corpora"][corpus], Counter[Kind]()
     wants = [*_split_wants(config, corpus), *_calibration_wants(config, corpus), *_index_wants(config, corpus),
              *_background_wants(config, corpus)]  # fmt: skip
@@ -112,7 +115,7 @@ def _wanting(config: Config, corpus: str) -> Iterator[Need]:
         if number % COUNTED_AT_ONCE == 0 and all(want.have(counts) >= want.least for want in wants):
             return
         if not item.problem:
-            counts[Kind(item.split, bool(item.caption.strip()), 1 if is_still(item) else spec["frames"])] += 1
+            counts[Kind(item.split, bool(item.caption.strip()), 1 if is_still(item) else most)] += 1
     for want in wants if counts else []:
         if (have := want.have(counts)) < want.least:
             found = f"at least {want.least:,} {want.what} expected, the corpus {corpus} lists {have:,}"
