@@ -38,7 +38,7 @@ def match_sentence(match: Mapping[str, Any]) -> str:
         else:
             first, last = clock(start + 0.25), clock(start + 0.25 + match["duration_s"] * speed)
             sides.append(f"{name} {first}" + f"-{last}" * (last != first))
-    return " matches ".join(sides)
+    return (" matches " if match.get("flagged", match.get("memorised", True)) else " is closest to ").join(sides)
 
 
 def _seconds(side: Mapping[str, Any], what: str) -> str:

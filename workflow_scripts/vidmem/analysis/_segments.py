@@ -49,7 +49,7 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
     made, training = run.clips(sets[0]), run.clips(sets[1]).set_index("clip_id")
     matches = run.parts(f"matches/{sets[0]}/*.{kind}.parquet")
     matches = matches[matches["metric"] == metric]
-    why = dict(zip(matches["query"], matches["natural"]))
+    why = dict(zip(matches["query"], matches["natural"])) if (training["count"] > 1).any() else {}
     if aligned := kind == "content" and run.files(f"segments/{sets[0]}/*.parquet"):
         segments = run.parts(f"segments/{sets[0]}/*.parquet")
     else:

@@ -115,6 +115,8 @@ def _places(models: Sequence[Model], best: Mapping[str, Any]) -> list[str]:
     lines = [
         textwrap.wrap(f"{match['score']:.2f}  {match_sentence(match)}", WIDTH - 8, break_on_hyphens=False) for match in shown
     ]
+    total = sum(len(model["replayed"]["content"]) for model in models)
+    lines += [["and more: the CSV of the matches has all"]] * (max(total, len(flagged)) > len(shown))
     return ["", f"{head}:", *(f"{'  ' if not place else '        '}{line}" for own in lines for place, line in enumerate(own))]
 
 

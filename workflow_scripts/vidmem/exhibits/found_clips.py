@@ -157,7 +157,8 @@ def set_lines(words: str, kind: str, rows: pd.DataFrame) -> list[str]:
     """What was found in one set by one kind: a sentence, and a line for each of the best clips that count."""
     scored, hits = rows[rows["score"].notna()], rows[rows["verdict"].astype(bool)]
     if not len(scored):
-        why = "the file shows no movement of its own" if kind == "motion" else "nothing to compare"
+        still = kind == "motion" and not (rows["reason"] == "no reference window").any()
+        why = "the file shows no movement of its own" if still else "nothing to compare"
         return [f"{words}, {kind}: not compared, {why}."]
     best = scored.sort_values(["score", "clip_id"], ascending=[False, True]).iloc[0]
     if not len(hits):
