@@ -57,6 +57,8 @@ def check_folders() -> None:
     (model,) = checked_verdict("generated", {"corpus-training": 3, "generated-generated": 3}).values()
     found = {(one["generated_file"], one["training_file"]) for one in model["content"]["worst"] if one["memorised"]}
     expect("the copies", found, {(name, name) for name in FILMS})
+    seconds = model["coverage"]["training"]
+    expect("all seconds of the films", (model["coverage"]["mode"], seconds["compared_s"]), ("whole", seconds["present_s"]))
 
 
 if __name__ == "__main__":

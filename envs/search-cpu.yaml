@@ -4,9 +4,11 @@ dependencies:
   - python=3.12
   - pip
   - pip:
+      - ale-py==0.12.1
       - av==18.1.0
       - faiss-cpu==1.15.1
       - numpy==2.4.6
+      - onnxruntime==1.31.1
       - opencv-python-headless==5.0.0.93
       - pandas==3.1.1
       - pillow==13.0.0

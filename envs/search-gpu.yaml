@@ -4,9 +4,12 @@ dependencies:
   - python=3.12
   - pip
   - pip:
+      - ale-py==0.12.1
       - av==18.1.0
       - faiss-gpu==1.15.1
       - numpy==2.4.6
+      - onnx==1.23.2
+      - onnxruntime==1.31.1
       - opencv-python-headless==5.0.0.93
       - pandas==3.1.1
       - pillow==13.0.0
