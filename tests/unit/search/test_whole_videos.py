@@ -13,7 +13,11 @@ from vidmem.corpus._recording import Recording
 from vidmem.corpus.item import Item, Place
 from vidmem.corpus.reading import Wanted, read_item
 from vidmem.features._keyframes import keyframes, spacing
+from vidmem.features.clip_features import ClipFeatures
+from vidmem.features.flow_measures import flow_features
+from vidmem.features.motion_rule import MotionRule
 from vidmem.scoring._negatives import by_negative, choose_excerpts
+from vidmem.search import matches
 from vidmem.search._alignment import runs_of
 from vidmem.search._indexing import Describer, as_features, index_video, indexed_rows
 from vidmem.search._videos import VideoSearch
@@ -143,3 +147,23 @@ def test_negatives_are_as_long_as_the_samples_and_count_each_video_once(video_s,
     scores = pd.DataFrame({"clip_id": excerpts["clip_id"], "value": np.arange(len(excerpts))})
     best = by_negative(scores, excerpts).set_index("clip_id")["value"].to_dict()
     assert best == scores.groupby(excerpts["group"])["value"].max().to_dict()
+
+
+@pytest.mark.parametrize("piece", [5, 16, 37])
+def test_motion_matches_do_not_depend_on_the_pieces_of_a_long_video(stream, monkeypatch, piece):
+    counts, rule = {"long": 90, "other": 40, "short": 4, "sample": 7}, MotionRule(3, views=("mirrored",))
+    flows = stream.normal(size=(sum(counts.values()), 2, 16, 16)).astype(np.float16)
+    flows[-6:-2] = flows[72:76]
+    ends = np.cumsum([0, *counts.values()]).tolist()
+    spans = {name: (0, first, last) for name, first, last in zip(counts, ends, ends[1:])}
+    features = ClipFeatures(pd.DataFrame(), spans, [flows], pd.DataFrame(vars(flow_features(flows))), "")
+    queries, references = matches.block_of(features, ["sample"], rule, query=True), OpenReferences(features, [*counts][:3])
+
+    def found():
+        (candidates,) = matches.nearest_motion(queries, references, rule, [None], 3)
+        return matches.rescored_motion(queries, references, candidates, rule, None, 3)[0]
+
+    whole = found()
+    monkeypatch.setattr(matches, "_PIECE", piece)
+    assert [(one.reference, one.score) for one in found()] == [(one.reference, pytest.approx(one.score)) for one in whole]
+    assert (found()[0].reference, found()[0].reference_pair - found()[0].query_pair) == ("long", 71)

@@ -79,7 +79,7 @@ def coverage_sentences(model: Mapping[str, Any]) -> list[str]:
     sides = [_seconds(coverage[name], what) for name, what in SIDES.items() if coverage[name]["present_s"] != 0]
     said = [f"Compared: {' and '.join(sides) or 'stills only'}."]
     if coverage["mode"] != "whole" and unread(coverage):
-        said[0] += f" The {coverage['why']}." if "why" in coverage else " The key coverage: whole compares all of them."
+        said.append(f"The {coverage['why']}." if "why" in coverage else "To compare all seconds, set coverage: whole.")
     for name, what in SIDES.items():
         own = coverage[name]
         for one in own.get("partial", [])[:SHOWN]:

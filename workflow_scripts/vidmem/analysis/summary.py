@@ -121,11 +121,11 @@ def _places(models: Sequence[Model], best: Mapping[str, Any]) -> list[str]:
 
 
 def _covered(models: Sequence[Model]) -> list[str]:
-    """Seconds compared of seconds present, in wrapped lines. What holds for all models is said once."""
+    """Seconds compared of seconds present, in wrapped lines. What holds for all models is said once, at the end."""
     each = [coverage_sentences(model) for model in models]
-    said = [text if all(text in other for other in each) else f"{on_one_line(model['label'])}: {text}"
-            for model, own in zip(models, each, strict=True) for text in own]  # fmt: skip
-    return [*[""] * bool(said), *(line for text in dict.fromkeys(said) for line in _wrapped(text))]
+    common = [text for own in each[:1] for text in own if all(text in other for other in each)]
+    said = [f"{on_one_line(model['label'])}. {text}" for model, own in zip(models, each) for text in own if text not in common]
+    return [*[""] * any(each), *(line for text in (*said, *common) for line in _wrapped(text))]
 
 
 def _strongest_parts(models: Sequence[Model]) -> list[str]:

@@ -204,13 +204,13 @@ def fit_background(clips: str, computed_by: str, sampled: Iterable[tuple[str, np
     Args:
         clips: name of the set of the clips.
         computed_by: estimator of the flows.
-        sampled: clip id and flows of every sampled clip, pooled or not; see pooled_fields. Memory holds one clip at a time.
+        sampled: clip id and flows of every sampled clip, pooled or not; see pooled_fields. Memory holds a part of one clip.
 
     Raises:
         VidmemError: flows that are not finite, or that are not pooled and of a grid that GRID does not divide.
     """
     background = Background(clips, computed_by, np.zeros((FOLDS, 2, GRID, GRID), np.int64), np.zeros(FOLDS, np.int64))
-    for clip_id, flows in sampled:
+    for clip_id, flows in ((clip_id, own[first:][:2048]) for clip_id, own in sampled for first in range(0, len(own), 2048)):
         if any(side % GRID for side in np.shape(flows)[2:]):  # its finest frequencies would be weaker than those of others
             raise VidmemError(f"flows on a grid that {GRID} divides", flows.shape[2:], "flow.grid", "give pooled fields")
         pooled = pooled_fields(flows)

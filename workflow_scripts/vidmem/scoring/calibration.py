@@ -20,9 +20,9 @@ from ..features.motion_comparison import MotionComparison
 from ..features.motion_rule import MotionRule
 from ..features.statistics import negatives_needed, threshold_at
 from ..search.content_search import exact_matches
-from ..search.exact_motion import MotionBlock, search_motion
+from ..search.exact_motion import MotionBlock
 from ..search.matches import COLUMNS as MATCH_COLUMNS
-from ..search.matches import SPARE, block_of, motion_blocks, motion_matches, rescored_motion
+from ..search.matches import SPARE, _scan_shard, block_of, motion_matches, rescored_motion
 from ..search.references import Candidates, OpenReferences, ReferenceShards, no_candidates, scan
 from .control_plan import STAGED
 from .scores import UNDEFINED
@@ -133,9 +133,7 @@ def _candidates(
 
     def look(number: int) -> list[Candidates]:
         theirs = references.shard(number), references.names(number)
-        streams = (motion_blocks(*theirs, rule) for _ in blocks)
-        return [search_motion(block, stream, rule, [rule.filter.sides], most)[0]
-                for block, stream in zip(blocks, streams)]  # fmt: skip
+        return [_scan_shard(block, *theirs, rule, [rule.filter.sides], most)[0] for block in blocks]
 
     by_block = scan(references, [no_candidates(len(block.clip_ids), most) for block in blocks], look)
     return list(zip(blocks, by_block, strict=True))

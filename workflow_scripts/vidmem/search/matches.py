@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import replace
+from itertools import groupby
 
 import numpy as np
 import pandas as pd
@@ -14,7 +16,7 @@ from ..features.motion import pool_flows
 from ..features.motion_rule import MotionRule
 from .exact import TopK, search_aligned, search_clips
 from .exact_motion import MotionBlock, MotionMatch, motion_block, pair_match, search_motion, why_natural
-from .references import Candidates, ReferenceShards, ScanState, in_order_of_shards, named, no_candidates, scan
+from .references import Candidates, ReferenceShards, ScanState, in_order_of_shards, merge_candidates, named, no_candidates, scan
 from .rescoring import scored_candidates
 
 SPARE = 5
@@ -122,6 +124,35 @@ def block_of(
     return motion_block(clip_ids, counts, flows, measured, rule, query)
 
 
+_PIECE = 4096
+"""Frame pairs of one clip in memory at once. Only a whole video has more."""
+
+
+def _pieces(features: ClipFeatures, clip_id: str, rule: MotionRule) -> Iterator[tuple[int, ClipFeatures]]:
+    """First frame pair and features of each piece of a clip. Every window lies in one piece."""
+    shard, begin, end = features.spans.get(clip_id, (0, 0, 0))
+    if end - begin <= _PIECE or rule.pairing == "aligned":  # which counts from the first frame pair
+        yield 0, features
+        return
+    for first in range(0, end - begin - rule.k + 1, _PIECE):
+        span = shard, begin + first, min(end, begin + first + _PIECE + rule.k - 1)
+        yield first, replace(features, spans={clip_id: span}, places={clip_id: features._first_row(clip_id) + first})
+
+
+def _scan_shard(
+    queries: MotionBlock, features: ClipFeatures, names: Sequence[str], rule: MotionRule, sides: Sequence[str | None], top: int
+) -> list[Candidates]:
+    """What search_motion finds among some clips of a shard. A long video counts once, with the score of its best piece."""
+    long = {name for name in names if features.spans[name][2] - features.spans[name][1] > _PIECE}
+    found = search_motion(
+        queries, motion_blocks(features, [name for name in names if name not in long], rule), rule, sides, top
+    )
+    for name in sorted(long):
+        blocks = (block_of(piece, [name], rule) for _, piece in _pieces(features, name, rule))
+        found = [*map(merge_candidates, found, search_motion(queries, blocks, rule, sides, 1))]
+    return found
+
+
 def motion_blocks(
     features: ClipFeatures, clip_ids: Sequence[str], rule: MotionRule, grid: int = 0, pairs: int = 2048
 ) -> Iterator[MotionBlock]:
@@ -158,8 +189,7 @@ def nearest_motion(
     """
 
     def look(number: int) -> list[Candidates]:
-        stream = motion_blocks(references.shard(number), references.names(number), rule)
-        return search_motion(queries, stream, rule, sides, top + SPARE)
+        return _scan_shard(queries, references.shard(number), references.names(number), rule, sides, top + SPARE)
 
     return scan(references, [no_candidates(len(queries.clip_ids), top + SPARE) for _ in sides], look, state)
 
@@ -179,13 +209,15 @@ def rescored_motion(
         Matches of each query clip, in the order of the block. A reference has one match, by the best view.
     """
     rows: dict[str, list[tuple[float, str, str, MotionMatch]]] = {name: [] for name in queries.clip_ids}
-    block = None
-    for query, clip, features in in_order_of_shards(references, found):
-        if block is None or block.clip_ids != [clip]:
-            block = block_of(features, [clip], rule)
-        match = pair_match(queries, query, block, rule, sides)
-        if match.score is not None:
-            rows[queries.clip_ids[query]].append((-match.score, clip, match.view, match))
+    for clip, group in groupby(in_order_of_shards(references, found), lambda one: one[1]):
+        asked = list(group)
+        for first, piece in _pieces(asked[0][2], clip, rule):
+            block = block_of(piece, [clip], rule)
+            for query, _, _ in asked:
+                match = pair_match(queries, query, block, rule, sides)
+                if match.score is not None:
+                    match = replace(match, reference_pair=match.reference_pair + first)
+                    rows[queries.clip_ids[query]].append((-match.score, clip, match.view, match))
     return [_best_views(sorted(ranked, key=lambda row: row[:3]))[:top] for ranked in rows.values()]
 
 
