@@ -46,7 +46,9 @@
     video.addEventListener("pause", says("Play"));
     const step = (frames) => () => { video.pause(); video.currentTime = Math.max(0, Math.min(video.duration, video.currentTime + frames / about.fps)); };
     const hold = () => { video.pause(); video.currentTime = (about.first + 0.5) / about.fps; };
-    video.addEventListener("loadeddata", () => { video.currentTime = (about.first + 0.5) / about.fps; }, {once: true});
+    // A pair opens on its matching frame. A seek while the page loads would hold the loading up.
+    const begin = () => { if (about.first) video.currentTime = (about.first + 0.5) / about.fps; };
+    video.addEventListener("loadeddata", () => (document.readyState === "complete" ? begin() : addEventListener("load", begin)), {once: true});
     buttons.append(play, named("Hold the match", "Hold the match of", hold), named("\u25C0", "One frame back in", step(-1)), named("\u25B6", "One frame on in", step(1)));
     box.append(video, buttons);
     if (about.flickers) box.append(make("p", "It flickers, so it does not play by itself.", "quiet"));
