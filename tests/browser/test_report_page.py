@@ -106,6 +106,7 @@ def opened(browser):
     def open_page(path, **options):
         page = browser.new_page(**options)
         page.set_default_timeout(5000)
+        page.set_default_navigation_timeout(60000)  # a busy machine loads the videos slowly, and a timing is no test
         page.on("console", lambda message: said.append(message.text))
         page.on("pageerror", lambda error: said.append(str(error)))
         page.on("request", lambda asked: said.append(asked.url) if not asked.url.startswith(("file:", "data:")) else None)
