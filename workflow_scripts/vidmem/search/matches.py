@@ -216,8 +216,8 @@ def rescored_motion(
             for query, _, _ in asked:
                 match = pair_match(queries, query, block, rule, sides)
                 if match.score is not None:
-                    match = replace(match, reference_pair=match.reference_pair + first)
-                    rows[queries.clip_ids[query]].append((-match.score, clip, match.view, match))
+                    placed = replace(match, reference_pair=match.reference_pair + first)
+                    rows[queries.clip_ids[query]].append((-match.score, clip, match.view, placed))
     return [_best_views(sorted(ranked, key=lambda row: row[:3]))[:top] for ranked in rows.values()]
 
 
