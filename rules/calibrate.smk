@@ -13,6 +13,7 @@ rule calibrate:
         controls_motion="results/{run}/data/controls-{corpus}/shards-motion.json",
         corpus_regions=region_lists("corpus"),
         controls_regions=region_lists("controls"),
+        findings=collect("results/{{run}}/verified/corpus-{{corpus}}/{part}.parquet", part=audit.sample_shards),
         background="results/{run}/background/{corpus}.parquet",
     output:
         scores="results/{run}/scores/calibration-{corpus}.parquet",

@@ -129,6 +129,7 @@ rule search_negatives:
         weights=weights_of(audit.descriptor_weights),
     output:
         negatives="results/{run}/negatives/{corpus}/{part}.parquet",
+        findings="results/{run}/verified/corpus-{corpus}/{part}.parquet",
         held_out="results/{run}/matches/corpus-{corpus}/{part}.content.parquet",
     log:
         "results/{run}/logs/search_negatives/{corpus}.{part}.log",
@@ -190,6 +191,7 @@ rule calibrate_videos:
         controls_frames="results/{run}/data/controls-{corpus}/shards-frames.json",
         excerpts="results/{run}/data/corpus-{corpus}/excerpts.parquet",
         negatives=collect("results/{{run}}/negatives/{{corpus}}/{part}.parquet", part=audit.sample_shards),
+        findings=collect("results/{{run}}/verified/corpus-{{corpus}}/{part}.parquet", part=audit.sample_shards),
         background="results/{run}/background/{corpus}.parquet",
         weights=weights_of(audit.descriptor_weights),
     output:

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from vidmem.base.logs import LOGGER, start_logging
-from vidmem.base.store import save_json, save_table
+from vidmem.base.store import load_tables, save_json, save_table
 from vidmem.features.clip_features import listed_clips, listed_features
 from vidmem.features.motion_comparison import MotionComparison
 from vidmem.scoring.calibration import Footage, References, calibration_scores, choose_thresholds
@@ -25,7 +25,8 @@ def calibrate(
         if own is not None:
             references.check_preset(own)
     comparison = MotionComparison.of(motion, inputs.background)
-    table = calibration_scores(clips, corpus, controls, calibration, block, comparison, seed)
+    findings = load_tables(inputs.findings) if hasattr(inputs, "findings") else None  # programs for releases give none
+    table = calibration_scores(clips, corpus, controls, calibration, block, comparison, seed, findings)
     chosen = choose_thresholds(table, calibration["false_positive_rate"])
     for metric, choice in chosen.items():
         LOGGER.info("%s: %s negatives of %s, threshold %s", metric, choice["n_negative"], choice["needs"], choice["threshold"])

@@ -27,7 +27,7 @@ def calibrate_videos(inputs: Any, params: Any, describe: Describer, output: Any)
     samples = samples_of(copies, Frames.listed([inputs.controls_frames]), params.corpus, describe)
     found = load_tables(inputs.negatives), VideoSearch(corpus.descriptors, describe, params.search)(samples)[0]
     how = params.calibration, MotionComparison.of(params.motion, inputs.background), params.search["block"]
-    table = video_calibration(corpus, controls, found, load_table(inputs.excerpts), *how)
+    table = video_calibration(corpus, controls, found, load_table(inputs.excerpts), *how, load_tables(inputs.findings))
     save_table(output.scores, table)
     save_json(output.thresholds, choose_thresholds(table, params.calibration["false_positive_rate"]))
 

@@ -33,6 +33,7 @@ MITIGATED = [f"generated-{mitigation['model']}" for mitigation in audit.mitigati
 MITIGATED += [f"mitigated-{name}" for name in audit.mitigations]
 _EXCERPTS = below(*(f"data/corpus-{name}/excerpts.parquet" for name in audit._whole))
 _SEGMENTS = parts_of("segments", GENERATED if audit._whole else [], "parquet")
+_FINDINGS = {role: parts_of("verified", sets, "parquet") for role, sets in (("generated", GENERATED), ("real", REAL))}
 PROBED = [
     *below(*(f"prompts/{name}{ending}.parquet" for name in audit.guided for ending in ("", ".negatives"))),
     *parts_of("data", GUIDED, "probe.parquet", "guidance.parquet", "clips.parquet"),
@@ -42,7 +43,15 @@ JUDGED_TABLES = {name: f"{audit.root}/detection/tables/{name}.parquet" for name 
 FILES = {
     "corpus": audit.lists("clips", [f"corpus-{name}" for name in audit.read]) + audit.lists("motion", REAL),
     "prompts": below(*(f"prompts/curated-{corpus}.parquet" for corpus in audit.audited)),
-    "validation": [*VALIDATED, *CALIBRATED, *scores_of(*REAL), *audit.lists("clips", REAL), *THRESHOLDS, *_EXCERPTS],
+    "validation": [
+        *VALIDATED,
+        *CALIBRATED,
+        *scores_of(*REAL),
+        *audit.lists("clips", REAL),
+        *THRESHOLDS,
+        *_EXCERPTS,
+        *_FINDINGS["real"],
+    ],
     "labels": audit.lists("content", LABELLED)
     + audit.lists("motion", LABELLED)
     + (BACKGROUNDS if LABELLED else [])
@@ -54,7 +63,7 @@ FILES = {
         *audit.lists("motion", REAL),
         *below(*(f"prompts/curated-{corpus}.parquet" for corpus in audit.audited)),
         *parts_of("matches", GENERATED, *(f"{kind}.parquet" for kind in KINDS)),
-        *(CALIBRATED + VALIDATED + THRESHOLDS + _EXCERPTS + _SEGMENTS),
+        *(CALIBRATED + VALIDATED + THRESHOLDS + _EXCERPTS + _SEGMENTS + _FINDINGS["generated"] + _FINDINGS["real"]),
     ],
     "matches": [
         *scores_of(*GENERATED),
@@ -144,7 +153,7 @@ def _files_of_content():
         *audit.lists("frames", GENERATED + shown),
         *audit.lists("content", GENERATED + REAL),
         *parts_of("matches", GENERATED, "content.parquet"),
-        *(_EXCERPTS + _SEGMENTS),
+        *(_EXCERPTS + _SEGMENTS + _FINDINGS["generated"] + _FINDINGS["real"]),
     ]
 
 
@@ -175,6 +184,7 @@ def page_files():
     return [
         *scores_of(*GENERATED),
         *audit.lists("frames", GENERATED + REAL),
+        *(THRESHOLDS + _FINDINGS["generated"]),
         *below(
             "verdict.json",
             *(f"tables/{name}.csv" for name in [*tables, "clips", "matches", "corpus_status", "training_to_fix"]),

@@ -57,7 +57,7 @@ properties:
           required: [n, of]
           properties: {n: {type: integer, minimum: 1}, of: {type: integer, minimum: 1}}
         leaks:
-          description: Held-out clips that show the scene of a training clip. They are left out of held_out, below.
+          description: Held-out clips that are verified copies of a training clip, or of its video. They are left out of held_out, below.
           type: array
           items:
             type: object
@@ -174,6 +174,14 @@ $defs:
           required: [file, compared_s, present_s, reason]
           properties: {file: {type: string}, compared_s: {type: number}, present_s: {type: number}, reason: {type: string}}
   share: {type: [number, "null"], minimum: 0, maximum: 1}
+  rate:
+    type: [object, "null"]
+    required: [n, rate, low, high]
+    properties:
+      n: {type: integer, minimum: 1, description: Clips that have a score.}
+      rate: {$ref: "#/$defs/share"}
+      low: {$ref: "#/$defs/share"}
+      high: {$ref: "#/$defs/share"}
   floor:
     description: >-
       Share of held-out clips that the threshold calls memorised. They are real, and no model has seen them. A model has
@@ -217,6 +225,55 @@ $defs:
       high: {$ref: "#/$defs/share"}
       held_out:
         $ref: "#/$defs/floor"
+      verified:
+        description: n of so many samples are copies by the test of their pixels. Only content has this key.
+        type: object
+        additionalProperties: false
+        required: [n, of, high, training, stills, n_worth_a_look, held_out]
+        properties:
+          n: {type: integer, minimum: 0}
+          of: {type: integer, minimum: 0}
+          high: {$ref: "#/$defs/share", description: Upper end of the one-sided exact interval of their rate.}
+          training:
+            description: The training items that they copy, each as the ids of the clips that are duplicates of each other.
+            type: array
+            items: {type: array, minItems: 1, items: {type: string}}
+          stills: {type: boolean, description: Whether the corpus has images only.}
+          n_worth_a_look: {type: integer, minimum: 0, description: Samples below the threshold that score as some real copies do.}
+          held_out:
+            description: n of so many held-out clips verify, too. The ten closest pairs are named.
+            type: object
+            additionalProperties: false
+            required: [n, of, pairs]
+            properties:
+              n: {type: integer, minimum: 0}
+              of: {type: integer, minimum: 0}
+              pairs: {type: array, items: {type: object, required: [held_out, training, score]}}
+          p: {type: number, description: "One-sided exact test of both counts, where held-out clips verify."}
+          untested:
+            description: Samples with a pair whose frames could not be read again, and one reason. It is untrusted.
+            type: object
+            additionalProperties: false
+            required: [n, reason]
+            properties: {n: {type: integer, minimum: 1}, reason: {type: string}}
+      templates:
+        description: >-
+          n samples show what many training items share. The most common template is in `shared` items or more, `training` among
+          them. `replayed` has the prompts with a sample that is flagged without templates.
+        type: object
+        additionalProperties: false
+        required: [n, replayed]
+        properties:
+          n: {type: integer, minimum: 0}
+          shared: {type: integer, minimum: 3}
+          training: {type: string}
+          replayed: {type: array, items: {type: string}}
+      per_sample:
+        description: >-
+          Rate of the samples that are flagged, without templates, with an interval that is clustered by prompt. `baseline` is
+          that of real clips. It is null without a score.
+        $ref: "#/$defs/rate"
+        properties: {baseline: {$ref: "#/$defs/rate"}}
       calibrated:
         description: >-
           The same answer at a threshold that at most a share `rate` of `n` training clips reaches against all other scenes. It
@@ -274,6 +331,8 @@ $defs:
             caption: {type: string}
             copies: {type: integer}
             memorised: {type: boolean}
+            verified: {type: boolean, description: Whether its pixels show it to be a copy. Such pairs come first.}
+            shared: {type: integer, description: Training items with the template that explains the match.}
             preset: {type: string}
             search: {type: string}
             view:

@@ -11,6 +11,12 @@ properties:
     minimum: 0
     maximum: 1
     default: 0
+  new_copies:
+    description: >-
+      A model fails if its samples are verified copies of more than so many training items that the older model did not copy.
+      Without this key one is too many.
+    type: integer
+    minimum: 0
   too_few:
     expert: true
     description: >-

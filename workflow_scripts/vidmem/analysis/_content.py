@@ -48,7 +48,8 @@ class ContentResults(Results):
 
     def _negatives(self, corpus: str) -> pd.DataFrame:
         excerpts = self.parts(f"data/corpus-{corpus}/excerpts.parquet")
-        return content_negatives(self.parts(f"negatives/{corpus}/*.parquet"), excerpts, self.settings["calibration"])
+        matches, findings = self.parts(f"negatives/{corpus}/*.parquet"), self._findings(f"corpus-{corpus}")
+        return content_negatives(matches, excerpts, self.settings["calibration"], findings)
 
 
 def content_answer(run: ContentResults) -> tuple[list[str], pd.DataFrame]:

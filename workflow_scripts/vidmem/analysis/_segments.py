@@ -11,16 +11,18 @@ import pandas as pd
 from ..base.clip_table import is_usable
 from ..features.metrics import KINDS
 from ..generation.supplied_clips import file_of
+from ._grades import FLAGGED, LOOK, VERIFIED, grade, template_words
+from ._samples import findings_of
 from .clip_rows import training_file
 from .dismissed import dismissed_pairs, is_dismissed
 from .results import Results
 
 COLUMNS = [
     "model", "kind", "generated_file", "generated_s", "training_file", "training_s", "duration_s", "score", "flagged",
-    "threshold", "speed", "view", "generated_id", "training_id", "reason",
+    "threshold", "speed", "view", "generated_id", "training_id", "reason", "verified", "grade",
 ]  # fmt: skip
 NUMBERS = ("generated_s", "training_s", "duration_s", "score", "threshold", "speed")
-TEXTS = tuple(name for name in COLUMNS if name not in (*NUMBERS, "flagged"))
+TEXTS = tuple(name for name in COLUMNS if name not in (*NUMBERS, "flagged", "verified"))
 APART_S = 1.0
 """A match whose ends are not known stands for so many seconds on either side of it."""
 RIVAL = 0.8
@@ -37,10 +39,10 @@ def matches_table(run: Results, kinds: Sequence[str] = KINDS) -> pd.DataFrame:
     A sample without a match has a row that says why. Files are untrusted; a clip without a file is named by its id.
     """
     rows = [row for model in run.models for kind in kinds for row in _rows(run, model, kind)]
-    table = pd.DataFrame(rows, columns=COLUMNS).astype(dict.fromkeys(NUMBERS, float) | {"flagged": bool})
-    table = table.fillna(dict.fromkeys(("training_file", "view", "training_id", "reason"), ""))
-    order = ["model", "kind", "generated_file", "generated_id", "score"]
-    return table.sort_values(order, ascending=[True] * 4 + [False], kind="stable", ignore_index=True)
+    table = pd.DataFrame(rows, columns=COLUMNS).astype(dict.fromkeys(NUMBERS, float) | {"flagged": bool, "verified": bool})
+    table = table.fillna(dict.fromkeys(("training_file", "view", "training_id", "reason", "grade"), ""))
+    order = ["model", "kind", "generated_file", "generated_id", "flagged", "score"]
+    return table.sort_values(order, ascending=[True] * 4 + [False] * 2, kind="stable", ignore_index=True)
 
 
 def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
@@ -59,9 +61,12 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
     found: dict[str, list[dict]] = {}
     for segment in segments.sort_values(["score", "reference"], ascending=[False, True], kind="stable").to_dict("records"):
         found.setdefault(segment["query"], []).append(segment)
+    for query, findings in findings_of(run, model).groupby("query") if kind == "content" else ():
+        found[query] = _with_findings(found.get(query, []), findings.to_dict("records"), bool(aligned))
     gone = dismissed_pairs(run.settings["labels"]["file"])
     for clip, is_read in zip(made.itertuples(), is_usable(made)):
-        about = {"model": model, "kind": kind, "generated_id": clip.clip_id, "threshold": threshold, "flagged": False}
+        about = {"model": model, "kind": kind, "generated_id": clip.clip_id, "threshold": threshold}
+        about |= {"flagged": False, "verified": False}
         about["generated_file"] = file_of(clip.provenance) or clip.clip_id
         if clip.clip_id not in found:
             reason = (
@@ -72,13 +77,17 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
             source = training.loc[segment["reference"]]
             file, start = training_file(source["provenance"])
             dismissed = is_dismissed((clip.clip_id, segment["reference"]), sets, kind, gone)
+            verified, shared = segment.get("verified", False), segment.get("shared", 0)
+            rank = grade(segment["score"], threshold, verified, shared) if not dismissed else ""
+            rank = "" if kind != "content" and rank == LOOK else rank
+            note = template_words(shared) if shared else segment["note"]
             yield about | {
                 "training_id": segment["reference"], "training_file": file or segment["reference"], "score": segment["score"],
                 "generated_s": _time(segment["query_first"], clip.fps), "speed": segment["speed"], "view": segment["view"],
                 "training_s": start + _time(segment["reference_first"], source["fps"]),
                 "duration_s": segment["frames"] / clip.fps if clip.fps else 0.0,
-                "flagged": segment["score"] >= threshold and not dismissed,
-                "reason": "dismissed by a person" if dismissed else segment["note"],
+                "flagged": rank in (VERIFIED, FLAGGED), "verified": verified, "grade": rank,
+                "reason": "dismissed by a person" if dismissed else note,
             }  # fmt: skip
 
 
@@ -86,13 +95,54 @@ def _time(frame: int, fps: float) -> float:
     return frame / fps if fps else np.nan
 
 
+def _with_findings(segments: Sequence[dict], findings: Sequence[dict], aligned: bool) -> list[dict]:
+    """The segments of a sample with the keys `verified`, `shared` and `counted`, those that count first.
+
+    A pair of verification that lies in no segment becomes one: the search may have ranked only templates, or nothing.
+    """
+    marked, blank = (
+        [{"verified": False, "shared": 0, "counted": False} | segment for segment in segments],
+        {"view": "", "speed": 1.0},
+    )
+    templates = [finding for finding in findings if finding["shared"]]
+
+    def holds(segment: Mapping, finding: Mapping) -> bool:
+        return segment["query_first"] <= finding["query_frame"] < segment["query_first"] + segment["frames"]
+
+    for segment in marked:
+        segment["shared"] = max((one["shared"] for one in templates if holds(segment, one)), default=0)
+    for finding in (one for one in findings if not one["shared"]):
+        own = [
+            one
+            for one in marked
+            if one["reference"] == finding["reference"] and (holds(one, finding) or not (aligned or templates))
+        ]
+        if not own and (finding["verified"] or templates):
+            first = {"query_first": finding["query_frame"], "reference_first": finding["reference_frame"], "frames": 1}
+            marked.append(finding | blank | first | {"note": ""})
+        elif own:
+            own[0] |= {"shared": 0, **{key: own[0][key] or finding[key] for key in ("verified", "counted")}}
+            own[0]["note"] = own[0]["note"] or (finding["reason"] and f"not verified: {finding['reason']}")
+    return sorted(marked, key=lambda one: (not one["verified"], not (one["counted"] and templates), -one["score"]))
+
+
 def _distinct(segments: Sequence[Mapping], threshold: float, margin: float) -> Iterator[Mapping]:
-    """The best segment, and those that reach the threshold and lie mostly outside the better ones; `margin` is in frames."""
+    """The first segment, and those that are verified or reach the threshold, and lie mostly outside the earlier ones.
+
+    Args:
+        margin: frames that a match stands for on either side, where its ends are not known.
+    """
     taken: set[int] = set()
+    template_listed = False
     for segment in segments:
         first, frames = segment["query_first"], segment["frames"]
         own = set(range(first, first + frames))
         least = max(threshold, RIVAL * segments[0]["score"] if margin else threshold)
-        if not taken or (segment["score"] >= least and 2 * len(own & taken) < len(own) and (margin or frames > 1)):
+        counts = segment.get("verified") or (segment["score"] >= least and (margin or frames > 1))
+        if segment.get("shared") and taken:  # one row names the template, whatever part of the sample shows it
+            yield from [] if template_listed else [segment]
+            template_listed = True
+        elif not taken or (counts and 2 * len(own & taken) < len(own)):
+            template_listed |= bool(segment.get("shared"))
             taken |= set(range(first - round(margin), first + frames + round(margin)))
             yield segment

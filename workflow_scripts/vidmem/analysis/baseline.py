@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import NamedTuple
 
+import numpy as np
 import pandas as pd
 
 from ..base.clip_table import usable
@@ -12,7 +13,8 @@ from ..base.identity import video_of
 from ..features.metrics import GSSCD
 from ..features.statistics import IntervalRule, threshold_at
 from ..scoring._negatives import by_negative
-from ..scoring.calibration import negatives_of
+from ..scoring.calibration import _why_blind, negatives_of
+from ._grades import graded
 from .answers import AnswerRule, Floor, is_clear
 from .results import Results
 
@@ -53,7 +55,11 @@ def unseen_clips(run: Results, corpus: str) -> Unseen:
     clips, scores = run.clips(f"corpus-{corpus}"), run.scores(f"corpus-{corpus}")
     calibration, same = run.scores(f"calibration-{corpus}"), run.settings["calibration"]["duplicate"]
     held = clips[clips["split"] == "heldout"]
-    leaks = leaked(scores[scores["clip_id"].isin(held["clip_id"])], limit_of_leaks(calibration, same))
+    own, findings = scores[scores["clip_id"].isin(held["clip_id"])], run._findings(f"corpus-{corpus}")
+    if verifies := bool(run.files(f"verified/corpus-{corpus}/*.parquet")):
+        leaks = _verified_leaks(own, findings)
+    else:
+        leaks = leaked(own, limit_of_leaks(calibration, same))
     left = held[~held["clip_id"].isin(leaks["held_out"])]
     scores = scores[~scores["clip_id"].isin(leaks["held_out"])]
     if run.files(f"data/corpus-{corpus}/excerpts.parquet"):  # several short videos may be one negative
@@ -61,8 +67,15 @@ def unseen_clips(run: Results, corpus: str) -> Unseen:
         left = held[held["clip_id"].isin(scores["clip_id"])]
     if len(usable(left)):
         return Unseen("heldout", left, scores, leaks)
-    others = left_out_scores(calibration, run.thresholds(corpus), same)
+    others = left_out_scores(calibration, run.thresholds(corpus), np.inf if verifies else same)
     return Unseen("training", clips[clips["clip_id"].isin(others["clip_id"])], others, leaks)
+
+
+def _verified_leaks(scores: pd.DataFrame, findings: pd.DataFrame) -> pd.DataFrame:
+    """What `leaked` gives, by verification. No sample is dropped for its score, so no real clip may be."""
+    best = graded(scores[scores["metric"] == GSSCD], findings[findings["verified"]], np.inf)
+    own_video = best["clip_id"].map(video_of) == best["match"].map(video_of)
+    return leaked(best[best["verified"] | own_video], -np.inf)
 
 
 def limit_of_leaks(calibration: pd.DataFrame, duplicate: float) -> float:
@@ -110,7 +123,7 @@ def left_out_scores(scores: pd.DataFrame, thresholds: Mapping[str, float], dupli
 
 
 def calibrated_thresholds(run: Results, corpus: str, metrics: Collection[str]) -> dict[str, Calibrated]:
-    """Metric -> its calibrated threshold; none if there are fewer than FEWEST negatives.
+    """Metric -> its calibrated threshold; none if there are fewer than FEWEST negatives, or if it would miss copies.
 
     With fewer negatives than the rate of the configuration needs, one of them may reach it.
     """
@@ -120,7 +133,8 @@ def calibrated_thresholds(run: Results, corpus: str, metrics: Collection[str]) -
         values = negatives_of(scores, metric)
         if len(values) >= FEWEST:
             own = max(rate, 1 / len(values))
-            found[metric] = Calibrated(round(threshold_at(values, own), 4), own, len(values))
+            if not _why_blind(scores, metric, threshold := threshold_at(values, own)):
+                found[metric] = Calibrated(round(threshold, 4), own, len(values))
     return found
 
 

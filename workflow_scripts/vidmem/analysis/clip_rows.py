@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 import numpy as np
 import pandas as pd
 
 from ..base.clip_table import REFERENCE_SPLITS
+from ..base.store import stacked
 from ..features.clip_features import ClipFeatures, motion_features
 from ..features.metrics import KINDS, OWN, REGIONS
 from ..features.motion_rule import MotionRule
 from ..features.natural_motion import natural_windows
 from ..generation.supplied_clips import file_of
 from ._clip_counts import is_clip
+from ._samples import findings_of
 from .dismissed import Dismissed, dismissed_pairs, dismissed_rows
 from .results import Results
 
@@ -55,10 +57,14 @@ def _clips_of(run: Results, corpus: str) -> pd.DataFrame:
     metrics, limits = {kind: run.settings[kind]["metric"] for kind in run.kinds}, run.thresholds(corpus)
     gone = dismissed_pairs(run.settings["labels"]["file"])
     pairs = {kind: _looked_at(pair_scores(matches, scores, metrics[kind]), corpus, kind, gone) for kind in KINDS}
+    pairs["content"] = _with_findings(run, models, pairs["content"], limits[metrics["content"]])
     unscored = training[~training["clip_id"].isin(pairs["motion"]["clip_id"])]
     flows = run.features(f"corpus-{corpus}", "motion", unscored.loc[unscored["count"] != 1, "clip_id"])
     motionless = without_motion(unscored, flows, MotionRule.of(run.settings["motion"]))
     rows = training_rows(training, made, pairs, {kind: limits[metrics[kind]] for kind in KINDS}, motionless)
+    if run.files("verified/*"):  # programs for releases declare none
+        copies = pairs["content"].loc[pairs["content"]["verified"], "clip_id"].value_counts()
+        rows["content_verified"] = rows["clip_id"].map(copies).fillna(0).astype(int)
     return with_parts(rows, scores, metrics[REGIONS]) if REGIONS in metrics else rows
 
 
@@ -95,6 +101,22 @@ def _looked_at(pairs: pd.DataFrame, corpus: str, kind: str, gone: Dismissed) -> 
     return pairs[~pd.concat(looked).reindex(pairs.index)]
 
 
+def _with_findings(run: Results, models: Sequence[str], pairs: pd.DataFrame, threshold: float) -> pd.DataFrame:
+    """Pairs of pair_scores by content with `verified` and `flagged`, those that count first.
+
+    A sample that shows a template counts only by the pair that verification found beside it.
+    """
+    keys, names = ["clip_id", "model", "generated"], {"reference": "clip_id", "query": "generated"}
+    findings = stacked([findings_of(run, name).assign(model=name) for name in models]).rename(columns=names)
+    templated = findings.groupby(keys[1:])["shared"].transform("max") > 0
+    own = findings[findings["verified"] | (templated & findings["counted"] & (findings["shared"] == 0))]
+    own = own.assign(view="", flagged=own["verified"] | (own["score"] >= threshold))[[*pairs, "verified", "flagged"]]
+    gone = pd.MultiIndex.from_frame(pairs[keys[1:]]).isin(pd.MultiIndex.from_frame(findings.loc[templated, keys[1:]]))
+    both = stacked([own, pairs.assign(verified=False, flagged=(pairs["score"] >= threshold) & ~gone)])
+    order = ["verified", "flagged", "score", "model", "generated"]
+    return both.sort_values(order, ascending=[False] * 3 + [True] * 2).drop_duplicates(keys)
+
+
 def nearest_generated(pairs: pd.DataFrame) -> pd.DataFrame:
     """The best generated clip of every training clip, one row a clip; `pairs` is a table of pair_scores."""
     return pairs.drop_duplicates("clip_id")
@@ -102,7 +124,11 @@ def nearest_generated(pairs: pd.DataFrame) -> pd.DataFrame:
 
 def times_replayed(pairs: pd.DataFrame, threshold: float) -> pd.Series:
     """Number of generated clips that replay a training clip, by its id: all that reach the threshold, best match or not."""
-    return pairs.loc[pairs["score"] >= threshold, "clip_id"].value_counts()
+    return pairs.loc[_flagged(pairs, threshold), "clip_id"].value_counts()
+
+
+def _flagged(pairs: pd.DataFrame, threshold: float) -> pd.Series:
+    return pairs["flagged"].eq(True) if "flagged" in pairs else pairs["score"] >= threshold
 
 
 def without_motion(training: pd.DataFrame, flows: ClipFeatures, rule: MotionRule) -> dict[str, str]:
@@ -150,7 +176,7 @@ def training_rows(
         keys = pd.MultiIndex.from_frame(found[["model", "generated"]])
         clip = about.reindex(keys).reset_index(drop=True)
         rows[f"{kind}_score"], rows[f"{kind}_threshold"] = found["score"], thresholds[kind]
-        rows[f"{kind}_verdict"] = found["score"] >= thresholds[kind]
+        rows[f"{kind}_verdict"] = _flagged(found, thresholds[kind])
         rows[f"{kind}_times"] = rows["clip_id"].map(times_replayed(pairs[kind], thresholds[kind])).fillna(0).astype(int)
         for name in ("model", "generated", "view"):
             rows[f"{kind}_{name}"] = found[name].fillna("")

@@ -45,7 +45,8 @@ def answer(
         Keys of a model in collection.json; docs/reference/files.md explains them.
     """
     both, twice = near_duplicates(own, unseen), repeated(own)
-    kept, fresh = own.chosen(~both & ~twice), unseen.chosen(~near_duplicates(unseen, own))
+    kept, fresh = own.chosen(~both & ~twice), unseen.chosen(~near_duplicates(unseen, own) & ~repeated(unseen))
+    members = members.chosen(~repeated(members))
     reasons = dict(left_out or {}) | {SHARED: int(both.sum()), REPEATED: int((twice & ~both).sum())}
     told: dict[str, Any] = {"clips": len(kept), "unseen": len(fresh), "left_out": {why: n for why, n in reasons.items() if n}}
     told |= dict.fromkeys(("p", "blind_p", "found")) | {"differs": [], "reason": "", "hint": ""}

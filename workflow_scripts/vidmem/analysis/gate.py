@@ -16,9 +16,11 @@ from ..features.metrics import KINDS, REGIONS
 from ..features.statistics import Interval, mcnemar, share_interval
 from ..past._lost_clips import with_lost_clips
 from ..past._other_coverage import with_other_coverage
+from ..past._unverified import why_unverified, without_verification
 from ..past.formats import KNOWN, check_format
 from ..past.verdicts import current_verdict
 from ._coverage_words import lost_seconds
+from ._gate_copies import new_copies, why_blind, without_templates
 from ._text import on_one_line
 from .answers import REPLAYS, AnswerRule, difference_interval, lacking_parts, percent
 from .summary import things
@@ -178,7 +180,7 @@ def check_comparable(now: Mapping[str, Any], before: Mapping[str, Any], share: f
     Raises:
         VidmemError: another corpus, other thresholds, metrics or prompts, or an older audit that saw too little.
     """
-    before = with_other_coverage(now, with_lost_clips(now, before)[0])[0]
+    before = _as_compared(now, before)[0]
     hashes = [verdict["provenance"]["corpus_sha256"] for verdict in (now, before)]
     if hashes[0] == hashes[1]:  # that hash has the first window of each video
         hashes = [_digest_of_videos(verdict, other) for verdict, other in ((now, before), (before, now))]
@@ -195,6 +197,13 @@ def check_comparable(now: Mapping[str, Any], before: Mapping[str, Any], share: f
         if lacking := _lacking(before, other):
             where = f"against: model {on_one_line(theirs)}"
             raise VidmemError("an older verdict of a whole audit", "; ".join(lacking), where, "audit the older model again")
+
+
+def _as_compared(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], list[str]]:
+    """The older verdict with leave to differ where vidmem has changed since, and notes on that."""
+    before, lost = with_lost_clips(now, before)
+    before, covered = with_other_coverage(now, before)
+    return without_verification(now, before), [lost, covered]
 
 
 def _digest_of_videos(verdict: Mapping[str, Any], other: Mapping[str, Any]) -> str | None:
@@ -284,16 +293,18 @@ def compare_verdicts(
         gets one row, which fails if the new verdict lacks it.
     """
     check_comparable(now, before, section["common"])
-    before, lost = with_lost_clips(now, before)
-    before, covered = with_other_coverage(now, before)
+    before, differences = _as_compared(now, before)
     pairs = paired_models(now, before)
     for mine, theirs in pairs.items():
         one, other = now["models"][mine], before["models"][theirs]
         named = "" if mine == theirs else f"compared with model {on_one_line(theirs)}"
         for kind in _kinds(one, other):
             cells = _compared(one, other, kind, section, level, now["answer"]["margin"])
-            note = "; ".join(filter(None, (cells["note"], named, lost, covered)))
+            unverified = why_unverified(one, other) if kind == "content" else ""
+            note = "; ".join(filter(None, (cells["note"], named, *differences, unverified)))
             yield _row(mine, one, kind=kind, rule="against", **cells | {"note": note})
+        if cells := new_copies(one, other, section.get("new_copies", 0)):
+            yield _row(mine, one, kind="content", rule="new_copies", **cells)
         if (REGIONS in one) != (REGIONS in other):
             yield _row(mine, one, kind=REGIONS, rule="against", passes=True, note=f"{NOT_DEFINED} in one of the verdicts")
     for name in [name for name in now["models"] if name not in pairs]:
@@ -315,12 +326,16 @@ def _compared(
         return {"passes": True, "note": f"{NOT_DEFINED} in either verdict"}
     if missing[kind]:
         return {"passes": False, "note": NOT_DEFINED}
+    if kind == "content":
+        one, other = without_templates(one, other)
     cells = (_paired if _names_prompts(one, other) else _unpaired)(one, other, kind, level)
     rises, clear = cells["difference"] > section["margin"], cells["p"] < 1 - level
     unsure = rises and not clear and cells["high"] > notable
     limited = kind in {LIMITS[limit][0] for limit in section.get("limits", ())}  # then the limit decides
     holds = rises and (clear or (unsure and not limited and section.get("too_few") != "pass"))
     told = _too_few(one, cells, bool(holds)) if unsure else ""
+    if blind := why_blind(one, other, kind, notable):
+        holds, told = True, blind
     note = "; ".join(filter(None, (told, cells["note"], _unlike(one, other, kind))))
     return cells | {"allowed": section["margin"], "passes": not holds, "note": note}
 
@@ -400,6 +415,9 @@ def _lines(row: Mapping[str, Any]) -> list[str]:
     head = f"{'pass' if row['passes'] else 'FAIL'}  {on_one_line(row['model'])}, {what}: "
     if pd.isna(row["now"]):
         return [head + row["note"]]
+    if row["rule"] == "new_copies":
+        new = [f"      new: {on_one_line(name)}" for name in row["new"].split()]
+        return [f"{head}{row['note']}, allowed {row['allowed']:.0f}", *new]
     if row["rule"] != "against":
         return [f"{head}{percent(row['now'])}, allowed {percent(row['allowed'])}"]
     change = f"{percent(row['before'])} -> {percent(row['now'])} of {row['n']} {row['counted']}"

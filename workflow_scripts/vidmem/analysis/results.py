@@ -21,6 +21,7 @@ from ..features.metrics import KINDS, REGIONS
 from ..features.motion_comparison import MotionComparison
 from ..features.statistics import IntervalRule
 from ..scoring.thresholds import Threshold, load_in_force
+from ._grades import findings_table
 
 
 class Results:
@@ -95,6 +96,11 @@ class Results:
     def parts(self, pattern: str) -> pd.DataFrame:
         """Tables whose files fit a pattern, as one."""
         return load_tables(self.files(pattern))
+
+    def _findings(self, clips: str) -> pd.DataFrame:
+        """What verification found in a set; see _grades.TYPES. Programs for releases declare no such files, and get no row."""
+        pattern = f"verified/{clips}/*.parquet"
+        return self._once(self.parts, pattern) if self.files(pattern) else findings_table()
 
     def thresholds(self, corpus: str) -> dict[str, float]:
         """Metric -> threshold in force on a corpus; NaN if the calibration had too few negatives."""

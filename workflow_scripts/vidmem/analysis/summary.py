@@ -10,6 +10,7 @@ from typing import Any
 
 from ..features.metrics import KINDS, REGIONS
 from ..features.statistics import Interval
+from ._copy_words import copy_notes, headline
 from ._coverage_words import coverage_sentences, match_sentence, unread
 from ._text import on_one_line
 from ._unusable import unusable_sentences
@@ -41,7 +42,7 @@ def summary_lines(models: Sequence[Model], level: float) -> list[str]:
 
 def _summary(models: Sequence[Model], level: float, kinds: Sequence[str]) -> list[str]:
     counted = " or ".join(dict.fromkeys(things(model) for model in sorted(models, key=lambda model: not model["prompted"])))
-    told = [f"Share of {counted} that replay training clips, with its {percent(level)} interval:"]
+    told = [*_headlines(models), f"Share of {counted} that replay training clips, with its {percent(level)} interval:"]
     told += ["", _line("", *(SHOWN[kind].capitalize() for kind in kinds))]
     for model in models:
         told += _row(on_one_line(model["label"]), [_cell(model[kind], WORDS[model[kind]["answer"]]) for kind in kinds])
@@ -52,12 +53,32 @@ def _summary(models: Sequence[Model], level: float, kinds: Sequence[str]) -> lis
     ]
     return [
         *told,
-        *_strongest(models),
+        *([] if _verified_pairs(models) else _strongest(models)),
         *_strongest_parts(models),
         *_explained(models, kinds),
         *_covered(models),
         *_unusable(models),
     ]
+
+
+def _verified_pairs(models: Sequence[Model]) -> list[Mapping[str, Any]]:
+    return [match for model in models for match in model["content"]["worst"] if match.get("verified")]
+
+
+def _headlines(models: Sequence[Model]) -> list[str]:
+    """The verified copies of each model, with its strongest pairs, in wrapped lines."""
+    told = []
+    for model in (model for model in models if headline(model)):
+        pairs = _verified_pairs([model])[: max(2, _PLACES // len(models))]
+        told += _wrapped(f"{on_one_line(model['label'])}: {headline(model)}")
+        told += _pair_lines(pairs, model["content"]["verified"]["n"] > len(pairs))
+    return [*told, ""] if told else []
+
+
+def _pair_lines(matches: Sequence[Mapping[str, Any]], more: bool) -> list[str]:
+    lines = [textwrap.wrap(f"{one['score']:.2f}  {match_sentence(one)}", WIDTH - 8, break_on_hyphens=False) for one in matches]
+    lines += [["and more: the CSV of the matches has all"]] * more
+    return [f"{'  ' if not place else '        '}{line}" for own in lines for place, line in enumerate(own)]
 
 
 def _line(label: str, first: str, second: str = "") -> str:
@@ -112,12 +133,9 @@ def _places(models: Sequence[Model], best: Mapping[str, Any]) -> list[str]:
     flagged = [match for model in models for match in model["content"]["worst"] if match["memorised"]]
     shown = sorted(flagged, key=lambda match: -match["score"])[:_PLACES] or [best]
     head = "Strongest matches" if len(shown) > 1 else "Strongest match" + ("" if best["memorised"] else ", below the threshold")
-    lines = [
-        textwrap.wrap(f"{match['score']:.2f}  {match_sentence(match)}", WIDTH - 8, break_on_hyphens=False) for match in shown
-    ]
-    total = sum(len(model["replayed"]["content"]) for model in models)
-    lines += [["and more: the CSV of the matches has all"]] * (max(total, len(flagged)) > len(shown))
-    return ["", f"{head}:", *(f"{'  ' if not place else '        '}{line}" for own in lines for place, line in enumerate(own))]
+    head = "Strongest match, a template" if len(shown) == 1 and shown[0].get("shared") else head
+    total = sum(len(model["content"].get("templates", {}).get("replayed", model["replayed"]["content"])) for model in models)
+    return ["", f"{head}:", *_pair_lines(shown, max(total, len(flagged)) > len(shown))]
 
 
 def _covered(models: Sequence[Model]) -> list[str]:
@@ -177,7 +195,7 @@ def _explained(models: Sequence[Model], kinds: Sequence[str] = KINDS) -> list[st
             if model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"]:
                 said.append(f"{label}, {SHOWN[kind]}: {WORDS[model[kind]['answer']]}. {sentence(reasons[kind])}")
             said += [f"{label}, {SHOWN[kind]}: {text}" for text in [*calibrated_words(model, kind), *_dismissed(model, kind)]]
-        said += [f"{label}: {text}" for text in _shared(model)]
+        said += [f"{label}: {text}" for text in [*_shared(model), *copy_notes(model)]]
     return [line for text in said for line in ["", *_wrapped(text)]]
 
 
@@ -195,7 +213,7 @@ def _unusable(models: Sequence[Model]) -> list[str]:
 def _shared(model: Model) -> list[str]:
     """A caution where clips match by what many training clips have in common."""
     shared = model.get("shared")
-    if not shared:
+    if not shared or "templates" in model["content"]:
         return []
     count = f"{shared['n']} of {shared['of']} matching clips match several training clips at once"
     return [f"{count}, perhaps by a logo or a layout that these share: look at them."]
@@ -214,7 +232,12 @@ def calibrated_words(model: Model, kind: str) -> list[str]:
     """The answer at a threshold that hardly any real clip reaches, where many reach the one in force, or where it accuses."""
     found, there = model[kind], model[kind].get("calibrated")
     floor = (found["held_out"] or {}).get("share") or 0
-    if not there or found["share"] is None:
+    if (
+        not there
+        or found["share"] is None
+        or "templates" in found
+        or (found.get("verified", {}).get("n") and there["answer"] != REPLAYS)
+    ):
         return []
     threshold = found["definition"]["threshold"]
     often = [f"{percent(floor)} of real clips reach the threshold {threshold:g} by chance."] if floor > FEW else []
@@ -243,7 +266,13 @@ def notes_of(model: Model) -> list[str]:
         said.append(f"{absent} of {training['n_clips']} training clips could not be compared.")
     if model["n_failed"] and (model["prompted"] or "generated" not in unusable):
         said.append(f"{model['n_failed']} of {model['n_prompts']} {counted} gave no clip.")
-    return [*said, *_shared(model), *_leaks(model)]
+    return [*said, *_shared(model), *copy_notes(model), *_looks(model), *_leaks(model)]
+
+
+def _looks(model: Model) -> list[str]:
+    count = model["content"].get("verified", {}).get("n_worth_a_look")
+    near = f"{count} sample{'s lie' if count != 1 else ' lies'} below the threshold, at scores that some real copies have"
+    return [f"{near}: worth a look."] if count else []
 
 
 def _scored(model: Model, kind: str, counted: str) -> list[str]:
@@ -255,6 +284,7 @@ def _scored(model: Model, kind: str, counted: str) -> list[str]:
 def _matches(model: Model, kind: str) -> list[str]:
     """Strong matches that chance explains are worth a look."""
     count = len(model["replayed"][kind])
+    count = len(model[kind]["templates"]["replayed"]) if "templates" in model[kind] else count
     if model[kind]["answer"] != NO_EVIDENCE or not count:
         return []
     matches, whose = ("1 strong match", "its") if count == 1 else (f"{count} strong matches", "their")
@@ -271,7 +301,7 @@ def _dismissed(model: Model, kind: str) -> list[str]:
 
 def _uncalibrated(model: Model, kind: str) -> list[str]:
     few = model[kind]["definition"].get("uncalibrated")
-    if not few:
+    if not few or "reason" in few:
         return []
     counts = f"{few['n']} real clips are too few to calibrate the threshold of {SHOWN[kind]}, which takes {few['needs']}"
     return [f"{counts}: {model[kind]['definition']['threshold']:g} counts."]

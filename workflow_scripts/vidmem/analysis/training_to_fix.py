@@ -38,10 +38,13 @@ def clips_to_fix(
     for row in training.assign(near_duplicates=alike, captions=captions).to_dict("records"):
         found = [kind for kind in KINDS if row[f"{kind}_verdict"] and row[f"{kind}_times"]
                  and not row[f"{kind}_score"] <= chance.get((row["corpus"], kind), 0.0)]  # fmt: skip
+        found = sorted({*found, "content"}) if row.get("content_verified") else found
         if found:
             kind = max(found, key=lambda kind: row[f"{kind}_score"])
             best = {name: row[f"{kind}_{name}"] for name in ("score", "model", "generated", "generated_file")}
             action, reason = advice(row | {"caption": ""} if best["model"] in unprompted else row)
+            if row.get("content_verified") == 0 and action in ("drop it", "caption it anew"):
+                action, reason = "look at it", "a sample is flagged, but is no verified copy"
             times = max(row[f"{kind}_times"] for kind in found)
             rows.append(row | best | {"kind": " and ".join(found), "times": times, "action": action, "reason": reason})
     table = pd.DataFrame(rows, columns=COLUMNS)
@@ -63,4 +66,4 @@ def advice(row: Mapping[str, Any]) -> tuple[str, str]:
         return "merge it with them", f"{count} other clip{'s' * (count > 1)} show nearly the same"
     if row["caption"] and row["captions"] <= 1:
         return "caption it anew", "only this clip has its caption"
-    return "drop it", "it is replayed though training saw it once"
+    return "drop it", "it is replayed, though the corpus lists it once"

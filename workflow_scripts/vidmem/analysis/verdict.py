@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import math
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
 from types import MappingProxyType
@@ -30,6 +30,7 @@ from ._clip_counts import clips_to_compare, is_clip
 from ._coverage import coverage_of
 from ._coverage_words import lost_seconds, unread
 from ._region_places import region_place
+from ._samples import Samples, clustered_rate, copies_part, rates_part, samples_of, with_copies
 from ._segments import matches_table
 from ._unusable import count_unusable
 from .answers import INCONCLUSIVE, NO_EVIDENCE, UNDEFINED, Answer, AnswerRule, Floor, answer_of, lacking_parts
@@ -86,7 +87,9 @@ def _verdict(run: Results, not_done: pd.DataFrame, matches: pd.DataFrame) -> dic
     training = stacked([run.clips(f"corpus-{corpus}") for corpus in run.corpora])
     dismissed = dismissed_pairs(run.settings["labels"]["file"])
     about = training, dict(run.settings), not_done, regions, doubts_of(run), chance_of(run), dismissed, shared_matches(run)
-    verdict = assemble_verdict(shares(run), files, scores, clips, *about)
+    verified = [name for name in run.models if run.files(f"verified/generated-{name}/*.parquet")]
+    samples = {name: {kind: samples_of(run, name, kind) for kind in KINDS} for name in verified}
+    verdict = assemble_verdict(shares(run), files, scores, clips, *about, samples)
     for name, model in verdict["models"].items():
         _add_coverage(model, coverage_of(run, name), run.settings["answer"]["missing"])
         _add_places(model, matches[matches["model"] == name])
@@ -106,7 +109,11 @@ def _add_coverage(model: dict, coverage: dict, allowed: float) -> None:
 
 def _add_places(model: dict, matches: pd.DataFrame) -> None:
     """Give the worst matches the seconds of their best segments."""
-    best = matches.drop_duplicates(["kind", "generated_id", "training_id"]).set_index(["kind", "generated_id", "training_id"])
+    best = (
+        matches.sort_values("verified", ascending=False, kind="stable")
+        .drop_duplicates(["kind", "generated_id", "training_id"])
+        .set_index(["kind", "generated_id", "training_id"])
+    )
     for kind in KINDS:
         for match in model[kind]["worst"]:
             if (key := (kind, match["generated"], match["training"])) in best.index:
@@ -126,6 +133,7 @@ def assemble_verdict(
     chance: Chance | None = None,
     dismissed: Dismissed = frozenset(),
     shared: Mapping[str, tuple[int, int]] = MappingProxyType({}),
+    samples: Mapping[str, Mapping[str, Samples]] = MappingProxyType({}),
 ) -> dict:
     """Assemble the verdict.
 
@@ -142,13 +150,16 @@ def assemble_verdict(
         chance: what chance does; None if it was not calibrated.
         dismissed: matches that a person has dismissed.
         shared: see shared_matches.
+        samples: model -> kind -> its samples after verification. Without them the rates of prompts decide alone.
     """
     models = {}
     computed_by: set[str] = set()
     level = config["interval"]["level"]
     for name, table, own in zip(config["models"], scores, clips, strict=True):
         evidence = _evidence(name, shares, table, regions.get(name), own, training, config)
-        evidence = replace(evidence, doubt=doubts.get(name, ""), chance=chance, dismissed=dismissed)
+        evidence = replace(
+            evidence, doubt=doubts.get(name, ""), chance=chance, dismissed=dismissed, samples=samples.get(name, {})
+        )
         found = _model_verdict(name, evidence, fingerprints.get(name)) | _shared(*shared.get(name, (0, 0)))
         models[name] = found | {"notes": notes_of(found)}
         computed_by |= set(evidence.scores["preset"])
@@ -187,6 +198,7 @@ class _Evidence:
         doubt: why its clips may show nothing; '' for no doubt.
         chance: what chance does; None if it was not calibrated.
         dismissed: matches that a person has dismissed.
+        samples: kind -> its samples after verification.
     """
 
     row: pd.Series
@@ -199,6 +211,7 @@ class _Evidence:
     doubt: str = ""
     chance: Chance | None = None
     dismissed: Dismissed = frozenset()
+    samples: Mapping[str, Samples] = field(default_factory=dict)
 
     @property
     def sets(self) -> tuple[str, str]:
@@ -297,10 +310,20 @@ def _kind_verdict(kind: str, own: _Evidence) -> dict:
         "n_scored": int(own.row[f"{kind}_scored"]),
         **_shares(kind, own.row),
         "held_out": _floor(kind, own),
+        **_per_sample(kind, own),
         **_calibrated(kind, own),
         **_without_dismissed(kind, own),
         "worst": _worst(own.config[kind]["metric"], own) if kind != REGIONS else _worst_regions(own),
     }  # fmt: skip
+
+
+def _per_sample(kind: str, own: _Evidence) -> dict:
+    """Rates per sample and, by content, the verified copies and the templates."""
+    if kind not in own.samples:
+        return {}
+    rule, samples = IntervalRule(**own.config["interval"]), own.samples[kind]
+    copies = copies_part(samples, own.training, _definition(kind, own)["threshold"], rule.level) if kind == "content" else {}
+    return copies | rates_part(samples, rule)
 
 
 def _floor(kind: str, own: _Evidence) -> dict | None:
@@ -317,7 +340,7 @@ def _calibrated(kind: str, own: _Evidence) -> dict:
     if not own.chance or not threshold or own.floor is None or own.floor["kind"] == "training":
         return {}  # nothing is left that did not choose the threshold
     row, floor = _rows_of(own.row["model"], own.chance.shares)
-    there = replace(own, row=row, floor=floor, chance=None)
+    there = replace(own, row=row, floor=floor, chance=None, samples={})
     answer = _answer(kind, there, advised=False)
     found = {"answer": answer.answer, "reason": answer.reason, **_shares(kind, row), "held_out": _floor(kind, there)}
     return {"calibrated": {"threshold": threshold.threshold, "rate": round(threshold.rate, 6), "n": threshold.n, **found}}
@@ -342,15 +365,19 @@ def _definition(kind: str, own: _Evidence) -> dict:
     found = {**definition, "threshold": stated.value if stated else in_force[0] if in_force else None}
     if stated and stated.n_negative < stated.needs:
         return found | {"uncalibrated": {"n": stated.n_negative, "needs": stated.needs}}
+    if stated and stated.unused:
+        return found | {"uncalibrated": {"n": stated.n_negative, "needs": stated.needs, "reason": stated.unused}}
     return found | {"false_positive_rate": own.config["calibration"]["false_positive_rate"]}
 
 
 def _worst(metric: str, own: _Evidence) -> list[dict]:
     """The best matches of the model by a metric, strongest first, without those that a person has dismissed."""
-    worst = own.scores[(own.scores["metric"] == metric) & own.scores["value"].notna()]
+    worst = own.scores[(own.scores["metric"] == metric) & own.scores["value"].notna()].assign(verified=False, shared=0)
+    if is_graded := metric == own.config["content"]["metric"] and "content" in own.samples:
+        worst = own.samples["content"].made
     if own.dismissed:
         worst = worst[~dismissed_rows(worst, own.sets, metric_of(metric).kind, own.dismissed)]
-    worst = worst.sort_values(["verdict", "value", "clip_id"], ascending=[False, False, True]).head(WORST)
+    worst = worst.sort_values(["verified", "verdict", "value", "clip_id"], ascending=[False, False, False, True]).head(WORST)
     made, training = own.clips.set_index("clip_id"), own.training
     files = made["provenance"].map(file_of)
     return [
@@ -360,6 +387,8 @@ def _worst(metric: str, own: _Evidence) -> list[dict]:
             "prompt": made.loc[match.clip_id, "caption"], "caption": training.loc[match.match, "caption"],
             "copies": int(training.loc[match.match, "copies"]), "memorised": bool(match.verdict),
             "preset": match.preset, "search": match.search, "view": match.view,
+            **({"verified": bool(match.verified)} if is_graded else {}),
+            **({"shared": int(match.shared)} if match.shared else {}),
             **({"generated_file": files[match.clip_id]} if files[match.clip_id] else {}),
             **({"training_file": file} if (file := training_file(training.loc[match.match, "provenance"])[0]) else {}),
         }
@@ -393,6 +422,13 @@ def _answer(kind: str, own: _Evidence, advised: bool = True) -> Answer:
     rule, share = AnswerRule(**own.config["answer"]), _among_scored(kind, own.row, own)
     lacking = own.lacking()
     found = answer_of(share, floor, lacking, rule)
+    samples = own.samples.get(kind)
+    # With one sample of a prompt, and nothing left out, the rates per sample are the shares of table 2.
+    if samples and share and (own.tries(kind) > 1 or samples.has_templates or len(samples.held_out)):
+        # Held-out clips that verify have left the baseline, so the samples that verify leave this comparison, too.
+        made, real = samples.rates(IntervalRule(**own.config["interval"]), verified=samples.held_out.empty)
+        found = replace(answer_of(made or Interval(0, 0, 1), real and Floor(real), lacking, rule), difference=found.difference)
+        advised = advised and own.tries(kind) == 1 and not samples.has_templates
     if found.answer == UNDEFINED and not own.row["n_ok"]:
         found = replace(found, reason=f"none of its clips can be compared: {own.clips['reason'].mode().iloc[0]}")
     if advised and share and floor and not lacking and found.answer == INCONCLUSIVE:
@@ -402,7 +438,8 @@ def _answer(kind: str, own: _Evidence, advised: bool = True) -> Answer:
         found = replace(found, answer=INCONCLUSIVE, reason=reason)
     # Clips that replay training clips show something, however alike they are.
     doubted = own.doubt and found.answer in (NO_EVIDENCE, INCONCLUSIVE)
-    return replace(found, answer=INCONCLUSIVE, reason=own.doubt) if doubted else found
+    found = replace(found, answer=INCONCLUSIVE, reason=own.doubt) if doubted else found
+    return with_copies(found, samples.counts) if samples else found
 
 
 def _among_scored(kind: str, row: pd.Series, own: _Evidence) -> Interval | None:
@@ -425,7 +462,12 @@ def _above_all_real(kind: str, own: _Evidence, rule: AnswerRule) -> int:
     if highest is None or own.floor is None:
         return 0
     interval = IntervalRule(**own.config["interval"])
-    closer = own.scores.assign(verdict=own.scores["verdict"] & (own.scores["value"] > highest))
+    scores = own.samples[kind].made if kind in own.samples else own.scores
+    closer = scores.assign(verdict=scores["verdict"] & (scores["value"] > highest))
+    if kind in own.samples and own.tries(kind) > 1:
+        made = clustered_rate(closer["verdict"], closer["prompt_id"], interval)
+        clear = answer_of(made, Floor(interval.share(0, int(own.floor[f"{kind}_scored"]))), [], rule).answer == NO_EVIDENCE
+        return 0 if clear else closer.loc[closer["verdict"], "prompt_id"].nunique()
     above = len(_replayed(own.config[kind], own.clips, closer))
     share = interval.share(above, int(own.row[f"{kind}_scored"]))
     floor = Floor(interval.share(0, int(own.floor[f"{kind}_scored"])), own.tries(kind))

@@ -166,9 +166,9 @@ def watch_controller(
 
 _REPLACED = {
     "read_videos": "read_features", "read_samples": "read_generated", "flow_videos": "compute_flow",
-    "search_videos": "search_content", "search_negatives": "search_content",
+    "search_videos": "search_content", "search_negatives": "search_content", "verify_matches": "search_content",
 }  # fmt: skip
-"""Rule of whole videos -> the rule of windows that it replaces."""
+"""Rule that releases did not have -> the rule that it replaces or follows."""
 
 
 def _with_whole_videos(arrays: str | None) -> str | None:

@@ -150,6 +150,18 @@ class Frames:
             return None
         return Recording.of_provenance(self._rows.at[(name, clip_id), "provenance"])
 
+    def _recordings(self, name: str, clip_ids: Iterable[str]) -> dict[str, Recording]:
+        """The footage of clips of a set: the source of a whole video, or the frames of a window. Errors: see `read`."""
+        videos = {clip_id: self._recording(name, clip_id) for clip_id in clip_ids}
+        self.read(name, [clip_id for clip_id, video in videos.items() if not video])
+        found = {clip_id: video or self._held(name, clip_id) for clip_id, video in videos.items()}
+        self.frames.clear()
+        return found
+
+    def _held(self, name: str, clip_id: str) -> Recording:
+        frames = self.of(name, clip_id)
+        return Recording.of_frames(frames, self.fps(name, clip_id) if len(frames) > 1 else 0.0, frames.shape[1:3])
+
     def _read_around(self, name: str, places: Iterable[tuple[str, int]], length: int = _SHOWN, fitted: bool = False) -> None:
         """Load what _around gives for some clip ids and frames of a set. Each video is read once."""
         wanted: dict[str, set[int]] = {}

@@ -16,6 +16,9 @@ import pandas as pd
 import torch
 from platformdirs import user_cache_path
 
+from ..analysis._grades import LEFT_OUT, graded
+from ..analysis._verification import verify_videos
+from ..audit import CALIBRATED
 from ..base.clip_table import choose_negatives
 from ..base.seeding import seed_of, torch_stream
 from ..base.store import load_csv, save_csv
@@ -25,11 +28,14 @@ from ..corpus.listing import mark_repeats
 from ..corpus.own_clips import listed_clips
 from ..corpus.reading import read_clips, wanted_of
 from ..errors import ClipError, VidmemError
+from ..features.metrics import GSSCD
 from ..generation.output import as_frames
 from ..models.loading import frozen
 from ..models.weights import fetch_weights
 from ..scoring._negatives import DEPTH
-from ..search._indexing import Describer, as_features, index_video, indexed_rows
+from ..scoring.calibration import choose_thresholds
+from ..scoring.thresholds import choose_in_force
+from ..search._indexing import Describer, Indexed, as_features, index_video, indexed_rows
 from ..search._videos import VideoSearch
 from ..search.references import OpenReferences
 
@@ -38,7 +44,7 @@ if TYPE_CHECKING:
 
 PRESET, WEIGHTS = "sscd-288", "sscd_int8"
 ALIKE = 0.75
-"""Similarity from which two training clips count as one, so that they do not tell what chance does."""
+"""Similarity from which two training clips are not refined. They count as one if they verify."""
 CHANCE = 0.95
 """Share of the training clips whose most similar other clip stays below the threshold."""
 _FPS, _NEGATIVES = 8, 100
@@ -58,6 +64,7 @@ class Look:
         clip: id of that training clip.
         caption: prompt of the generated clip.
         seconds: time that the look took.
+        verified: generated clips that are verified copies. They count as replays whatever their scores are.
     """
 
     step: int
@@ -66,6 +73,7 @@ class Look:
     clip: str
     caption: str
     seconds: float
+    verified: int = 0
 
 
 class Watch:
@@ -139,11 +147,11 @@ class Watch:
             clips = self._generate()
         if self._known is None:
             self._known = TrainingClips(self._path, clips.shape[1:4], self._weights)
-        scores, ids = self._known.nearest(clips)
-        best, limit = int(np.argmax(scores)), self._known.chance if self.threshold is None else self.threshold
-        caption = self._captions[best] if self._prompted else ""
-        share = float((scores >= limit).mean())
-        self.last = Look(step, share, float(scores[best]), ids[best], caption, time.monotonic() - began)
+        found = self._known._graded(clips, self._known.chance if self.threshold is None else self.threshold)
+        best = found.sort_values(["verified", "verdict", "value"], ascending=False, kind="stable").iloc[0]
+        caption, share = self._captions[int(best["clip_id"])] if self._prompted else "", float(found["verdict"].mean())
+        closest = float(best["value"]), best["match"], caption
+        self.last = Look(step, share, *closest, time.monotonic() - began, int(found["verified"].sum()))
         self._spent += self.last.seconds
         self.stop = self._stop_at is not None and share >= self._stop_at
         self._looks.append(asdict(self.last))
@@ -188,7 +196,7 @@ class TrainingClips:
         weights: file of the SSCD weights, fetched if it is not there.
 
     Attributes:
-        chance: similarity that few excerpts of a sample's length have to another training clip, and at least LOWEST.
+        chance: threshold that an audit would calibrate on excerpts of a sample's length, and at least LOWEST.
     """
 
     def __init__(self, path: Path, shape: tuple[int, ...], weights: Path):
@@ -212,13 +220,26 @@ class TrainingClips:
                 excerpts[name] = index_video(whole.excerpt((whole.frames - count) // 2, count), describe, sample=True)
         deeper = replace(self._search, search={**self._search.search, "top_k": DEPTH})
         matches = deeper(excerpts, duplicate=ALIKE)[0]
-        others = matches[matches["score"] < ALIKE].groupby("query")["score"].max().reindex([*excerpts]).fillna(0)
-        self.chance = max(LOWEST, float(others.quantile(CHANCE)))
+        findings = verify_videos(excerpts, matches, deeper, dict.fromkeys(excerpts, LEFT_OUT))
+        others = findings[findings["counted"] & (findings["shared"] == 0)].set_index("query")["score"]
+        negatives = pd.DataFrame({"value": others, "metric": GSSCD, "normalisation": "raw", "kind": LEFT_OUT})
+        chosen = choose_thresholds(negatives, max(1 - CHANCE, 1 / max(2, len(negatives))))
+        self.chance = max(LOWEST, choose_in_force({"content": CALIBRATED}, chosen, LOWEST)[GSSCD].required("vidmem.watch"))
 
     def nearest(self, clips: np.ndarray) -> tuple[np.ndarray, list[str]]:
         """For each of some clips, uint8 [N, T, H, W, 3]: the score of its most similar training clip, and the id of that."""
+        best = self._searched(clips)[2]
+        return best["value"].to_numpy(), list(best["match"])
+
+    def _searched(self, clips: np.ndarray) -> tuple[dict[str, Indexed], pd.DataFrame, pd.DataFrame]:
+        """Clips as samples under their places, their matches, and the best one of each: clip_id, match and value."""
         held = (Recording.of_frames(clip, _FPS * (len(clip) > 1), self._size) for clip in clips)
         samples = {str(place): index_video(one, self._search.describe, sample=True) for place, one in enumerate(held)}
         matches = self._search(samples)[0]
         best = matches[matches["rank"] == 1].set_index("query").loc[[*samples]]
-        return best["score"].to_numpy(), list(best["reference"])
+        return samples, matches, pd.DataFrame({"clip_id": [*samples], "match": [*best["reference"]], "value": [*best["score"]]})
+
+    def _graded(self, clips: np.ndarray, threshold: float) -> pd.DataFrame:
+        """A row for each clip, by the rule of an audit; see graded."""
+        samples, matches, best = self._searched(clips)
+        return graded(best.assign(verdict=best["value"] >= threshold), verify_videos(samples, matches, self._search), threshold)

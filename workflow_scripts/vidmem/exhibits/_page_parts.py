@@ -56,7 +56,7 @@ def page_pairs(rows: Sequence[Mapping[str, Any]], training: pd.DataFrame, most: 
     for kind, count in CARDS.items():
         shown: dict[str, set[str]] = {}
         scored = (row for row in rows if row[kind] and not row[kind].get("dismissed"))
-        for row in sorted(scored, key=lambda row: -row[kind]["score"]):
+        for row in sorted(scored, key=lambda row: (-row[kind].get("verified", 0), "shared" in row[kind], -row[kind]["score"])):
             if len(own := shown.setdefault(row["model"], set())) < count and row[kind]["match"] not in own:
                 own.add(row[kind]["match"])
                 cards.add((row["model"], row["id"], row[kind]["match"], kind))

@@ -9,10 +9,11 @@ from pathlib import Path
 
 import yaml
 
+from ..analysis._samples import graded_scores
 from ..analysis._segments import NUMBERS, TEXTS
 from ..analysis.dismissed import dismissed_pairs
 from ..analysis.summary import chance_of
-from ..base.store import save_text, write_atomic
+from ..base.store import save_text, stacked, write_atomic
 from ..features.metrics import KINDS
 from . import report_page
 from ._page_parts import add_places, lost_files, page_pairs, pairs_within, timelines
@@ -33,7 +34,8 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     config = run.settings
     address: Callable[[str, bytes], str] = partial(beside, folder) if folder else report_page.data_address
     metrics, made = {kind: config[kind]["metric"] for kind in KINDS}, [f"generated-{name}" for name in run.models]
-    rows = report_page.sample_rows(list(run.models), [*map(run.clips, made)], [*map(run.scores, made)], metrics)
+    scores = [stacked([graded_scores(run, name, kind) for kind in KINDS]) for name in run.models]
+    rows = report_page.sample_rows(list(run.models), [*map(run.clips, made)], scores, metrics)
     corpora = {name: about["corpus"] for name, about in run.models.items()}
     report_page.mark_dismissed(rows, corpora, dismissed_pairs(config["labels"]["file"]))
     training = run.table("clips", na_values={f"{kind}_score": "" for kind in KINDS})
@@ -51,6 +53,7 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
         "counts": report_page.clips_of_models(rows, verdict), "training": report_page.clip_records(training),
         "to_fix": run.table("training_to_fix").to_dict("records"), "chance": list(chance_of(list(verdict["models"].values()))),
         "findings": findings(tables, training, run.models, metrics, inverted), "corpora": config["corpora"],
+        "supplied": [name for name, model in config["models"].items() if model["kind"] == "files"],
         "status": run.table("corpus_status").to_dict("records"), "level": config["interval"]["level"],
         "configuration": yaml.safe_dump(dict(config), sort_keys=False, allow_unicode=True),
         "sheets": {name: sheet and address(f"sheet-{name}.jpg", sheet) for name, sheet in sheets.items()},

@@ -116,13 +116,14 @@ def copied_most(training: pd.DataFrame) -> list[str]:
         ["content_score", "clip_id"], ascending=[False, True]
     )
     if close.empty:
-        return ["No training clip was copied: no generated clip reaches the threshold of content."]
+        return ["No generated clip is flagged by content."]
     most, first = often.iloc[0], close.iloc[0]
     generated = named(first["content_generated"], first["content_generated_file"])
     score = f"generated clip {generated} reaches {first['content_score']:.2f} of 1"
+    verb = "Copied" if training.get("content_verified", pd.Series([1])).any() else "Matched"
     return [
-        f"Copied most closely: training clip {named(first['clip_id'], place_of(first), first['caption'])}; {score}.",
-        f"Copied most often: training clip {named(most['clip_id'], place_of(most), most['caption'])}; {most['content_times']} "
+        f"{verb} most closely: training clip {named(first['clip_id'], place_of(first), first['caption'])}; {score}.",
+        f"{verb} most often: training clip {named(most['clip_id'], place_of(most), most['caption'])}; {most['content_times']} "
         f"generated clip{'s replay' if most['content_times'] != 1 else ' replays'} its content.",
     ]
 

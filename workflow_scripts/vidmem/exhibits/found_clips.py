@@ -11,6 +11,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from ..analysis._grades import TEMPLATE
 from ..analysis._text import on_one_line
 from ..analysis.clip_rows import training_file
 from ..corpus.clip_frames import Frames
@@ -138,6 +139,8 @@ def headline(name: str, found: pd.DataFrame) -> str:
     """Whether the file, or a part of it, is in the training data, and whether models generated something like it."""
     hits = set(found.loc[found["verdict"].astype(bool), "role"])
     verb = "looks or moves like a training clip" if "training" in hits else "matches no training clip"
+    if "verified" in found and found.loc[found["role"] == "training", "verified"].any():
+        verb = "is a verified copy of a training clip"
     made = "models generated clips like it" if "generated" in hits else "no generated clip is like it"
     apart = " It matches a clip that was held out." if "held out" in hits else ""
     yes = "Found" if "training" in hits else "Not found in the training data"
@@ -161,6 +164,8 @@ def set_lines(words: str, kind: str, rows: pd.DataFrame) -> list[str]:
         why = "the file shows no movement of its own" if still else "nothing to compare"
         return [f"{words}, {kind}: not compared, {why}."]
     best = scored.sort_values(["score", "clip_id"], ascending=[False, True]).iloc[0]
+    if not len(hits) and best.get("grade") == TEMPLATE:
+        return [f"{words}, {kind}: not found. The closest is {best['clip_id']} at {best['score']:.3f}, by {best['reason']}."]
     if not len(hits):
         near = f"The closest is {best['clip_id']} at {best['score']:.3f}, below the threshold {best['threshold']:.3f}."
         return [f"{words}, {kind}: not found. {near}"]
@@ -175,7 +180,7 @@ def _clip_line(row: Mapping) -> str:
     named = f" ({on_one_line(row['file'], 80)})" if row["file"] else ""
     seen = f", {row['view']}" if row["view"] else ""
     times = f"second {row['file_s']:.2f} of the file is second {row['clip_s']:.2f}"
-    return f"  {row['clip_id']}{named}: {times}, score {row['score']:.3f}{seen}"
+    return f"  {row['clip_id']}{named}: {times}, score {row['score']:.3f}{seen}{', verified' * bool(row.get('verified'))}"
 
 
 def shown_rows(found: pd.DataFrame, path: Path, corpus: Mapping, frames: Frames) -> list[dict[str, Any]]:

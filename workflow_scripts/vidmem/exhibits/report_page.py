@@ -12,7 +12,8 @@ from typing import Any
 import jinja2
 import pandas as pd
 
-from ..analysis._coverage_words import clock, coverage_sentences
+from ..analysis._copy_words import copy_notes, headline
+from ..analysis._coverage_words import clock, coverage_sentences, match_sentence
 from ..analysis.answers import percent
 from ..analysis.dismissed import Dismissed, is_dismissed
 from ..analysis.summary import region_sentence, sentence
@@ -113,6 +114,7 @@ def _matches(scores: pd.DataFrame) -> dict[str, dict[str, Any]]:
     return {
         row.clip_id: {"score": round(float(row.value), 3), "match": row.match, "verdict": bool(row.verdict), "view": row.view,
                       "frames": [int(row.reference_frame), int(row.query_frame)]}
+        | {key: int(value) for key in ("verified", "shared") if (value := getattr(row, key, 0)) > 0}
         for row in scores[scores["value"].notna() & (scores["match"] != "")].itertuples()
     }  # fmt: skip
 
@@ -192,7 +194,8 @@ def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> s
         loader=loader, autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
     )
     environment.filters |= {"percent": percent, "region_sentence": region_sentence, "sentence": sentence}
-    environment.filters |= {"coverage": coverage_sentences, "clock": clock}
+    environment.filters |= {"coverage": coverage_sentences, "clock": clock, "headline": headline, "place": match_sentence}
+    environment.filters["copy_notes"] = copy_notes
     environment.filters["counted"] = lambda prompted: "prompts" if prompted else "clips"
     environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))
     return environment.get_template(template).render(parts) + "\n"

@@ -10,6 +10,7 @@ from typing import Any
 import pandas as pd
 
 from ..analysis._conditions import prompts_asked, repeated
+from ..analysis._copy_words import headline
 from ..analysis._coverage_words import coverage_sentences, match_sentence
 from ..analysis._text import on_one_line
 from ..analysis.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, percent
@@ -65,9 +66,15 @@ def statement_of(
     for name, model in verdict["models"].items():
         parts += [
             f"## {plain(model['label'])}",
-            " ".join([*_about(model), *asked.get(name, ()), *map(plain, coverage_sentences(model))]),
+            " ".join(
+                [
+                    *_about(model, config.get("models", {}).get(name, {}).get("kind") == "files"),
+                    *asked.get(name, ()),
+                    *map(plain, coverage_sentences(model)),
+                ]
+            ),
         ]
-        parts += [*_results(model, verdict, level), *_strongest(model), *_limits(model)]
+        parts += [*_verified(model), *_results(model, verdict, level), *_strongest(model), *_limits(model)]
     parts += ["## How it was measured", *_method(verdict, copies), "## Safeguards", *_safeguards(config), "## Versions"]
     return "\n\n".join([*parts, _versions(verdict)]) + "\n"
 
@@ -81,14 +88,23 @@ def plain(text: str) -> str:
     return re.sub(r"([\\`*_{}\[\]<>#|~!&])", r"\\\1", on_one_line(text))
 
 
-def _about(model: Model) -> Iterator[str]:
+def _about(model: Model, supplied: bool) -> Iterator[str]:
     """What was audited against what."""
     made, training, files = model["n_prompts"], model["training"], model["model"]
     revision = f", revision {plain(files['revision'])}" if files["revision"] else ""
-    asked = f"{made} {things(model, made)}" if model["prompted"] else f"{made} clips that it made without a prompt"
+    unprompted = "supplied clips, whose prompts are not known" if supplied else "clips that it made without a prompt"
+    asked = f"{made} {things(model, made) if model['prompted'] else unprompted}"
     parts = "".join(f", with {plain(name)} of {plain(one['path'])}" for name, one in files.get("components", {}).items())
     yield (f"The model ({plain(files['path'])}{revision}{parts}) was audited with {asked}, against {training['n_compared']} of "
            f"{training['n_clips']} training clips of the corpus {plain(model['corpus'])}.")  # fmt: skip
+
+
+def _verified(model: Model) -> Iterator[str]:
+    """The verified copies, with their strongest pairs."""
+    if told := headline(model):
+        yield f"**{told}**"
+    if pairs := [match for match in model["content"]["worst"] if match.get("verified")]:
+        yield "\n".join(f"* {plain(match_sentence(match))}" for match in pairs)
 
 
 def _results(model: Model, verdict: Mapping[str, Any], level: float) -> Iterator[str]:
@@ -132,6 +148,8 @@ def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -
     how = "Keyframes of all samples and training videos were compared, and the closest ones refined frame by frame."
     how = how if whole else "The frames that were read of each generated clip were compared with those of every training clip."
     yield f"{how} A score of 1 is a copy; a match is {limits}."
+    if any(map(headline, verdict["models"].values())):
+        yield "A copy is verified if its pixels agree with those of the training clip, in the frame and over time."
     floors = [model[kind]["held_out"] for model in verdict["models"].values() for kind in KINDS]
     trained = any(floor and floor.get("source") == "training" for floor in floors)
     others = "Training clips were compared with all other scenes" if trained else "Real clips that no model saw were compared"

@@ -6,25 +6,33 @@ The best score of a longer clip is higher by chance. Where a video is too short,
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from dataclasses import replace
 
 import numpy as np
 import pandas as pd
 
 from ..base.clip_table import REFERENCE_SPLITS, choose_negatives, usable
-from ..base.logs import progress
+from ..base.logs import LOGGER, progress
 from ..base.seeding import random_stream, seed_of
 from ..corpus._recording import Recording
 from ..errors import ClipError
 from ..features._keyframes import EVERY_S
 from ..features.clip_features import ClipFeatures
 from ..features.metrics import GSSCD, metric_of
-from ..search._indexing import as_features, index_video
+from ..search._indexing import Indexed, as_features, index_video
 from ..search._videos import VideoSearch
 from ..search.content_search import exact_matches
 from ..search.references import OpenReferences
-from .calibration import NEGATIVES, background_level, best_elsewhere, choose_background, is_alike, same_scene
+from .calibration import (
+    NEGATIVES,
+    _as_verified,
+    _with_duplicates,
+    background_level,
+    best_elsewhere,
+    choose_background,
+    is_alike,
+    same_scene,
+)
 
 TYPES = {"clip_id": "str", "kind": "str", "group": "str", "first": "float64", "count": "int64", "seconds": "float64"}
 """Columns of a table of excerpts. Kind is one of NEGATIVES, or 'background'. A group has the id of its first video."""
@@ -85,18 +93,22 @@ def narrowed(flows: ClipFeatures, excerpts: pd.DataFrame) -> ClipFeatures:
     return replace(own, spans=spans, places=places)
 
 
-def search_excerpts(
-    excerpts: pd.DataFrame, background: Sequence[str], search: VideoSearch, calibration: Mapping
-) -> pd.DataFrame:
-    """Content matches of excerpts outside their own video, with the column `level`; see background_level.
-
-    An excerpt whose file cannot be read again has no row.
-    """
+def excerpt_samples(excerpts: pd.DataFrame, search: VideoSearch) -> dict[str, Indexed]:
+    """Excerpts as samples, under the ids of their videos. One whose file cannot be read again is left out, with a warning."""
     clips, samples = search.references.features_of(set(excerpts["clip_id"])).clips.set_index("clip_id"), {}
     for name, first, count in progress(list(zip(excerpts["clip_id"], excerpts["first"], excerpts["count"])), "excerpts"):
         if video := Recording.of_provenance(clips.at[name, "provenance"]):
-            with suppress(ClipError):
+            try:
                 samples[name] = index_video(video.excerpt(first, int(count)), search.describe, sample=True)
+            except ClipError as error:
+                LOGGER.warning("%s is no negative: %s", name, error.reason)
+    return samples
+
+
+def search_excerpts(
+    samples: Mapping[str, Indexed], background: Sequence[str], search: VideoSearch, calibration: Mapping
+) -> pd.DataFrame:
+    """Content matches of excerpts outside their own video, with the column `level`; see background_level."""
     deeper = replace(search, search={**search.search, "top_k": DEPTH})
     matches = deeper(samples, duplicate=calibration["duplicate"])[0]
     among = OpenReferences(search.references.features_of(set(background)), background)
@@ -105,19 +117,21 @@ def search_excerpts(
     return matches.assign(level=matches["query"].map(background_level(near, calibration["top"])).astype(float))
 
 
-def scenes_of(matches: pd.DataFrame, excerpts: pd.DataFrame, duplicate: float) -> dict[str, set[str]]:
+def scenes_of(matches: pd.DataFrame, excerpts: pd.DataFrame, duplicate: float, findings: pd.DataFrame) -> dict[str, set[str]]:
     """Video -> the videos that show the scene of its excerpt; see same_scene."""
     names, training = list(excerpts["clip_id"]), excerpts.loc[excerpts["kind"] == "leave-one-out", "clip_id"]
     scenes = same_scene(matches, names, duplicate)
-    return same_scene(matches[:0], names, 1.0) if is_alike(scenes, list(training)) else scenes
+    return _with_duplicates(same_scene(matches[:0], names, 1.0) if is_alike(scenes, list(training)) else scenes, findings)
 
 
-def negative_rows(matches: pd.DataFrame, excerpts: pd.DataFrame, scenes: Mapping[str, set[str]]) -> pd.DataFrame:
+def negative_rows(
+    matches: pd.DataFrame, excerpts: pd.DataFrame, scenes: Mapping[str, set[str]], findings: pd.DataFrame | None
+) -> pd.DataFrame:
     """Best match outside its scene of every negative by one metric: the columns of best_elsewhere, kind and control."""
     asked = excerpts[excerpts["kind"].isin(NEGATIVES)]
     rows = best_elsewhere(matches[matches["query"].isin(asked["clip_id"])], list(asked["clip_id"]), scenes)
     rows = rows.assign(kind=asked["kind"].to_numpy(), control="").astype({"clip_id": "str", "value": float})
-    return by_negative(rows, excerpts)
+    return by_negative(_as_verified(rows, findings), excerpts)
 
 
 def by_negative(scores: pd.DataFrame, excerpts: pd.DataFrame) -> pd.DataFrame:

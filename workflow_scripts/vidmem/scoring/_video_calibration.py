@@ -97,26 +97,29 @@ def apart(controls: ClipFeatures) -> tuple[ClipFeatures, ClipFeatures]:
     return controls.only(list(ids[origin])), controls.only(list(ids[~origin]))
 
 
-def content_negatives(matches: pd.DataFrame, excerpts: pd.DataFrame, calibration: Mapping) -> pd.DataFrame:
+def content_negatives(
+    matches: pd.DataFrame, excerpts: pd.DataFrame, calibration: Mapping, findings: pd.DataFrame
+) -> pd.DataFrame:
     """Raw scores of the negatives by GSSCD, from the table of search_excerpts: all that the content threshold needs."""
-    rows = negative_rows(matches, excerpts, scenes_of(matches, excerpts, calibration["duplicate"]))
+    rows = negative_rows(matches, excerpts, scenes_of(matches, excerpts, calibration["duplicate"], findings), findings)
     return rows.assign(metric=GSSCD, normalisation="raw")
 
 
 def video_calibration(
     corpus: References, controls: Footage, found: tuple[pd.DataFrame, pd.DataFrame], excerpts: pd.DataFrame,
-    calibration: Mapping, comparison: MotionComparison, block: int,
+    calibration: Mapping, comparison: MotionComparison, block: int, findings: pd.DataFrame,
 ) -> pd.DataFrame:  # fmt: skip
     """The table of calibration_scores. Its further column `dense` has the GSSCD of all frames of a control and its origin.
 
     Args:
         controls: features of the controls, with their origins.
         found: content matches of the excerpts (see search_excerpts), and of the controls.
+        findings: what verification found among the excerpts.
     """
     origins, made = apart(controls.descriptors)
     plan, background = usable(made.clips), list(excerpts.loc[excerpts["kind"] == "background", "clip_id"])
     known = corpus.features_of({*excerpts["clip_id"], *origins.spans})
-    scenes, names = scenes_of(found[0], excerpts, calibration["duplicate"]), sorted(plan["clip_id"])
+    scenes, names = scenes_of(found[0], excerpts, calibration["duplicate"], findings), sorted(plan["clip_id"])
     # A control is found in every video that shows its scene as well as its own video does.
     close = found[1][found[1]["score"] >= calibration["duplicate"]].groupby("query")["reference"].agg(set)
     targets = {name: {name} for name in usable(known.descriptors.clips, REFERENCE_SPLITS)["clip_id"] if name in origins.spans}
@@ -138,7 +141,7 @@ def video_calibration(
         positives = right_answers(copies, answers, targets).assign(kind="positive")
         pairs = zip(positives["clip_id"], positives["target"])
         positives["dense"] = [gsscd(made.of(one), origins.of(other)).score if name == GSSCD else np.nan for one, other in pairs]
-        negatives = negative_rows(real, excerpts, scenes)
+        negatives = negative_rows(real, excerpts, scenes, findings if name == GSSCD else None)
         rows = pd.concat([negatives.assign(target=negatives["clip_id"]), positives], ignore_index=True)
         rows = rows.assign(source=rows["target"].map(source), cluster=rows["target"], metric=name, preset=preset)
         tables.append(normalise(rows, level, calibration["beta"]))

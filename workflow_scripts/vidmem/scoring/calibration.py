@@ -15,7 +15,7 @@ from ..base.clip_table import choose_negatives, query_clips, usable
 from ..base.identity import video_of
 from ..base.seeding import seed_of
 from ..features.clip_features import ClipFeatures
-from ..features.metrics import REGIONS, SCENES, Metric, metric_names, metric_of, metrics_of
+from ..features.metrics import GSSCD, REGIONS, SCENES, Metric, metric_names, metric_of, metrics_of
 from ..features.motion_comparison import MotionComparison
 from ..features.motion_rule import MotionRule
 from ..features.statistics import negatives_needed, threshold_at
@@ -26,6 +26,7 @@ from ..search.matches import SPARE, _scan_shard, block_of, motion_matches, resco
 from ..search.references import Candidates, OpenReferences, ReferenceShards, no_candidates, scan
 from .control_plan import STAGED
 from .scores import UNDEFINED
+from .thresholds import _PAPERS
 from .validation import expected_answers
 
 COLUMNS = [
@@ -35,6 +36,8 @@ NORMALISATIONS = ("raw", "normalised")
 NEGATIVES = ("held-out", "leave-one-out")
 FLOOR = -1.0  # a score that never fires, as in the pairs of the validation
 DEPTH = 256  # best references kept for each query clip; a query clip with more near-duplicates than that gets no score
+_CEILING = 0.95  # resizing and compression alone leave a copy about this GSSCD
+_FEWEST_COPIES = 8
 QUERY_CLIPS = 128  # query clips in a block, which bounds its memory
 
 
@@ -174,6 +177,29 @@ def is_alike(scenes: Mapping[str, set[str]], names: Collection[str]) -> bool:
     return 2 * sum(shared) > len(shared)
 
 
+def _with_duplicates(scenes: Mapping[str, set[str]], findings: pd.DataFrame | None) -> dict[str, set[str]]:
+    """The scenes of same_scene with each clip's verified duplicates, which are one item however alike the corpus is."""
+    joined = dict(scenes)
+    for row in () if findings is None else findings[findings["verified"] & findings["query"].isin(scenes.keys())].itertuples():
+        joined[row.query] = joined[row.query] | {row.reference, *row.duplicates.split()}
+    return joined
+
+
+def _as_verified(rows: pd.DataFrame, findings: pd.DataFrame | None) -> pd.DataFrame:
+    """Rows of best_elsewhere by GSSCD, with the pair that verification counts where it could test the clip.
+
+    Verified duplicates and template frames are then left out, and near-duplicates that do not verify stay: they are chance.
+
+    Args:
+        findings: table with query, reference, score, counted and reason.
+    """
+    if findings is None:
+        return rows
+    counted = findings[findings["counted"] & (findings["reason"] == "")].set_index("query")
+    match, value = (rows["clip_id"].map(counted[name]) for name in ("reference", "score"))
+    return rows.assign(match=match.where(match.notna(), rows["match"]), value=value.astype(float).fillna(rows["value"]))
+
+
 def scene_names(scenes: Mapping[str, set[str]]) -> dict[str, str]:
     """Clip id -> name of its scene. Clips with overlapping scenes share a name: the first clip id of all clips so joined."""
     name = {clip_id: clip_id for clips in scenes.values() for clip_id in clips}
@@ -298,7 +324,7 @@ def normalise(scores: pd.DataFrame, level: pd.Series, beta: float) -> pd.DataFra
 
 def calibration_scores(
     clips: pd.DataFrame, corpus: References, controls: Footage, calibration: dict, block: int, comparison: MotionComparison,
-    seed: int,
+    seed: int, findings: pd.DataFrame | None = None,
 ) -> pd.DataFrame:  # fmt: skip
     """Scores of the negatives and the positives of one corpus, raw and normalised.
 
@@ -308,6 +334,7 @@ def calibration_scores(
         controls: features of the controls of the corpus.
         calibration: section `calibration` of the configuration.
         block: reference rows in memory at once.
+        findings: what verification found among the negatives; see _as_verified.
 
     Returns:
         Table of COLUMNS. Its column `kind` is 'held-out', 'leave-one-out' or 'positive'. Clips of the background have no row.
@@ -328,6 +355,7 @@ def calibration_scores(
     scenes = same_scene(found[SCENES], looked_up, calibration["duplicate"], references)
     if is_alike(scenes, negatives):  # digits or icons: likeness is chance there, and no sign of one scene
         scenes = same_scene(found[SCENES][:0], looked_up, 1.0, references)
+    scenes = _with_duplicates(scenes, findings)
     named = held_scenes | scene_names({name: scenes[name] for name in looked_up if name not in held_scenes})
     copies = nearest(controls, sorted(plan["clip_id"]), corpus, block, comparison)
     ours = nearest(known, looked_up, known.references(background, corpus.both), block, comparison)
@@ -337,6 +365,7 @@ def calibration_scores(
         copied = {name: scenes[name] for name in targets}
         parts = [best_elsewhere(found[metric][found[metric]["query"].isin(names)], names, scenes).assign(kind=kind, control="")
                  for kind, names in asked.items()]  # fmt: skip
+        parts = [_as_verified(part, findings) for part in parts] if metric == GSSCD else parts
         parts += [right_answers(copies[metric], known_answers(plan, metric, copied), copied).assign(kind="positive")]
         rows = pd.concat([part.assign(target=part.get("target", part["clip_id"])) for part in parts], ignore_index=True)
         rows = rows.assign(source=rows["target"].map(source), cluster=rows["target"].map(named), metric=metric)
@@ -356,9 +385,9 @@ def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
 
     Returns:
         Metric -> threshold (None if there are too few negatives for the rate), rate, n_negative (negatives there are), needs
-        (negatives that the rate needs).
+        (negatives that the rate needs), and `unused` (why) for a threshold that would miss copies.
     """
-    chosen = {}
+    chosen: dict[str, dict] = {}
     for metric in metric_names():
         values = negatives_of(scores, metric)
         enough = len(values) >= negatives_needed(rate)
@@ -366,7 +395,23 @@ def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
         chosen[metric] = {
             "threshold": threshold, "rate": rate, "n_negative": len(values), "needs": negatives_needed(rate),
         }  # fmt: skip
+        if threshold is not None and (why := _why_blind(scores, metric, threshold)):
+            chosen[metric]["unused"] = why
     return chosen
+
+
+def _why_blind(scores: pd.DataFrame, metric: str, threshold: float) -> str:
+    """Why a calibrated threshold of content must not be used; '' if copies reach it. `scores`: see calibration_scores."""
+    if metric_of(metric).kind != "content":
+        return ""
+    copies = negatives_of(scores, metric, kinds=["positive"])
+    copies, told = (
+        copies[copies >= _PAPERS],
+        f"real clips resemble each other so much that the threshold would be {threshold:.2f}",
+    )
+    if len(copies) >= _FEWEST_COPIES and 2 * (reach := int((copies >= threshold).sum())) < len(copies):
+        return f"{told}, which only {reach} of {len(copies)} edited copies reach"
+    return f"{told}, which edited copies do not reach" if threshold > _CEILING else ""
 
 
 def negatives_of(scores: pd.DataFrame, metric: str, normalisation: str = "raw", kinds: Sequence[str] = NEGATIVES) -> np.ndarray:

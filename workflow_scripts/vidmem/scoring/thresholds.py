@@ -14,6 +14,9 @@ from ..errors import VidmemError
 from ..features.metrics import METRICS
 from ..past.records import current_thresholds
 
+_PAPERS = 0.5
+"""The threshold of the papers. It counts where a calibrated one would miss copies, and the configuration states no other."""
+
 
 @dataclass(frozen=True)
 class Threshold:
@@ -25,12 +28,14 @@ class Threshold:
         rate: false-positive rate of the calibration; None if the configuration states a number.
         n_negative: negatives that the calibration had; 0 if the configuration states a number.
         needs: negatives that the rate needs; 0 if the configuration states a number.
+        unused: why the calibrated threshold is not the value; '' if it is, or there is none.
     """
 
     value: float | None
     rate: float | None = None
     n_negative: int = 0
     needs: int = 0
+    unused: str = ""
 
     def required(self, where: str) -> float:
         """The value of the threshold.
@@ -71,12 +76,18 @@ def _in_force(stated: float | str, chosen: Mapping, otherwise: float | None) -> 
     if not isinstance(stated, str):
         return Threshold(stated)
     value = otherwise if chosen["threshold"] is None else float(chosen["threshold"])
-    return Threshold(value, chosen["rate"], chosen["n_negative"], chosen["needs"])
+    if unused := chosen.get("unused", ""):
+        value = _PAPERS if otherwise is None else otherwise
+    return Threshold(value, chosen["rate"], chosen["n_negative"], chosen["needs"], unused)
 
 
 def save_in_force(path: Path | str, thresholds: Mapping[str, Mapping[str, Threshold]]) -> None:
     """Save thresholds as JSON: corpus -> metric -> threshold."""
-    save_json(path, {name: {metric: asdict(one) for metric, one in own.items()} for name, own in thresholds.items()})
+    save_json(path, {name: {metric: _stated(one) for metric, one in own.items()} for name, own in thresholds.items()})
+
+
+def _stated(threshold: Threshold) -> dict:
+    return {key: value for key, value in asdict(threshold).items() if value != ""}
 
 
 def load_in_force(path: Path | str) -> dict[str, dict[str, Threshold]]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, fields
 
 import numpy as np
@@ -118,6 +118,10 @@ class VideoSearch:
                 recording = self.recordings(name) if self.recordings else Recording.of_provenance(clips.at[name, "provenance"])
                 videos |= {name: stored_video(features, name, recording)} if recording else {}
         return videos
+
+    def footage(self, names: Collection[str]) -> dict[str, Recording]:
+        """The recordings of some references."""
+        return {name: video.recording for name, video in self._videos({*names}).items()}
 
     def _matches(self, segments: pd.DataFrame, targets: Mapping[str, str]) -> pd.DataFrame:
         best = segments.drop_duplicates(["query", "reference"])

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import tempfile
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 from pathlib import Path
 
@@ -19,8 +19,8 @@ from ..corpus.item import Item, Place
 from ..corpus.reading import wanted_of
 from ..corpus.whole_file import FILE_SET
 from ..errors import ClipError, VidmemError
-from ..features.clip_features import open_features
-from ._indexing import Describer, Indexed, index_video
+from ..features.clip_features import ClipFeatures, open_features
+from ._indexing import Describer, Indexed, as_features, index_video
 from ._video_flows import chunks_of, save_flows
 from ._videos import VideoSearch, held_recording
 from .file_search import FileSearch, SearchedSet
@@ -67,6 +67,11 @@ class WholeFile:
         """Frames of a window at the size of the corpus, uint8 [T, H, W, 3]."""
         video = self._samples[window].recording
         return np.stack([video.fitted(picture) for _, picture, _ in video.pictures(range(video.frames))])
+
+    def verified_by(self) -> tuple[ClipFeatures, Callable[[Collection[str]], dict[str, Recording]]]:
+        """The descriptors of the windows, and what gives their footage."""
+        features = as_features(self._samples, self._describe.computed_by)
+        return features, lambda names: {name: self._samples[name].recording for name in names}
 
     def matches(self, lookup: FileSearch, searched: SearchedSet, frames: Frames) -> pd.DataFrame:
         """What FileSearch.matches gives. `frames` knows the clips of the searched set."""

@@ -69,7 +69,8 @@
     const against = match.match === training ? "" : ` against ${named(match.match, fileOf(match.match))}`;
     const place = row.file && match.where ? match.where : `training frame ${match.frames[0]}, generated frame ${match.frames[1]}`;
     const frames = `${place}${match.view ? `, seen ${match.view}` : ""}`;
-    const reached = match.dismissed ? "dismissed by a person" : match.verdict ? "replayed" : "not replayed";
+    const reached = match.dismissed ? "dismissed by a person" : match.verified ? "replayed, a verified copy"
+      : match.shared ? `a template shared by ${match.shared} training items or more` : match.verdict ? "replayed" : "not replayed";
     return `Score by ${kind}: ${score(match)}${against} (threshold ${limit === null ? "none" : limit}): ${reached}; ${frames}.`;
   };
   // A match that a person has looked at can be dismissed: the line goes into the file of labels.
@@ -92,7 +93,7 @@
     const box = make(style ? "article" : "div", undefined, style), clip = clipOf.get(training) || {file: "", caption: "", copies: "unknown"};
     box.append(player(row, training, kind), ...kinds.map((name) => make("p", words(row, name, training))));
     box.append(make("p", `Training clip: ${named(training, placeOf(clip))}, copies ${clip.copies}. ${clip.caption ? `Caption: ${clip.caption}` : "No caption."}`));
-    box.append(make("p", `Generated clip: ${named(row.id, row.file)}, ${label(row.model)}. ${row.prompt ? `Prompt: ${row.prompt}` : "No prompt."}`));
+    box.append(make("p", `Generated clip: ${named(row.id, row.file)}, ${label(row.model)}. ${row.prompt ? `Prompt: ${row.prompt}` : "No prompt is known."}`));
     if (row[kind] && row[kind].verdict && row[kind].match === training) box.append(dismiss(row, training, kind));
     return box;
   };
@@ -111,7 +112,8 @@
   };
 
   const counts = (row, kind) => row[kind] && !row[kind].dismissed;
-  const best = KINDS.map((kind) => [data.rows.filter((row) => counts(row, kind)).sort((a, b) => b[kind].score - a[kind].score)[0], kind]).find(([row]) => row);
+  const standing = (match) => (match.verified ? 4 : match.shared ? -4 : 0) + match.score;
+  const best = KINDS.map((kind) => [data.rows.filter((row) => counts(row, kind)).sort((a, b) => standing(b[kind]) - standing(a[kind]))[0], kind]).find(([row]) => row);
   if (best) {
     const [row, kind] = best, box = make("figure");
     box.append(player(row, row[kind].match, kind), make("figcaption", `Strongest match, ${row[kind].score.toFixed(2)} of 1. ${row.file && row[kind].where ? `${row[kind].where}. ` : ""}Left: training clip ${named(row[kind].match, fileOf(row[kind].match))}. Right: generated clip ${named(row.id, row.file)} of ${label(row.model)}.`));
@@ -123,7 +125,7 @@
   for (const model of Object.keys(data.models)) {
     for (const kind of KINDS) {
       const shown = new Set();
-      const best = data.rows.filter((row) => row.model === model && counts(row, kind)).sort((a, b) => b[kind].score - a[kind].score)
+      const best = data.rows.filter((row) => row.model === model && counts(row, kind)).sort((a, b) => standing(b[kind]) - standing(a[kind]))
         .filter((row) => !shown.has(row[kind].match) && shown.add(row[kind].match)).slice(0, kind === "content" ? 4 : 2);
       for (const row of best) {
         const card = describe(row, row[kind].match, [kind], kind, "pair");

@@ -1,0 +1,36 @@
+"""Verification: the best pairs are tested by their pixels, so that a single copy can carry a verdict.
+
+Takes: content matches, descriptors and frames of the samples and of their corpus.
+Makes: findings by set: verified copies, templates, and the duplicates of real clips. search_negatives makes those of whole corpora.
+"""
+
+
+include: "inputs/verify.smk"
+
+
+rule verify_matches:
+    input:
+        unpack(_verified_files),
+    output:
+        "results/{run}/verified/{set}/{part}.parquet",
+    log:
+        "results/{run}/logs/verify_matches/{set}.{part}.log",
+    benchmark:
+        "results/{run}/benchmarks/verify_matches/{set}.{part}.tsv"
+    wildcard_constraints:
+        set="generated-[a-z0-9-]+" if audit._whole else "(corpus|generated)-[a-z0-9-]+",
+    priority: 3  # people wait for the answer on content
+    conda:
+        "../envs/search-cpu.yaml"
+    resources:
+        mem_mb=growing(3000),
+    params:
+        parts=len(audit.sample_shards),
+        corpus=corpus_of_set,
+        corpora={name: config["corpora"][name] for name in audit.audited},
+        top=config["search"]["top_k"],
+        negatives=config["calibration"]["negatives"],
+        seed=config["seed"],
+        code=digest_of("verify_matches"),
+    script:
+        "../workflow_scripts/verify_matches.py"

@@ -1,0 +1,201 @@
+"""Verified copies and rates per sample of a model, against those of real clips, and the answer that they give."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import Any, NamedTuple
+
+import numpy as np
+import pandas as pd
+import scipy
+
+from ..base.clip_table import is_usable, usable
+from ..base.identity import video_of
+from ..features.statistics import Interval, IntervalRule
+from ._grades import HELD_OUT, LEFT_OUT, LOOK, grade, graded, item_groups
+from .answers import INCONCLUSIVE, REPLAYS, Answer
+from .baseline import unseen_clips
+from .dismissed import dismissed_pairs, dismissed_rows
+from .results import Results
+
+LEVEL = 0.01
+"""Where held-out clips verify, too, the samples must do so more often at this level of a one-sided exact test."""
+NAMED = 10
+
+
+def clustered_rate(flags: pd.Series, clusters: pd.Series, rule: IntervalRule) -> Interval | None:
+    """Rate of samples, with an interval that allows for the samples of a prompt being alike; None without samples.
+
+    The interval is that of an effective number of samples, between that of the prompts and that of the samples (Korn and
+    Graubard, Survey Methodology 24, 1998).
+
+    >>> flags, prompts = pd.Series([True] * 4 + [False] * 36), pd.Series(np.arange(40) // 4)
+    >>> [round(end, 2) for end in clustered_rate(flags, prompts, IntervalRule())]
+    [0.1, 0.02, 0.4]
+    """
+    sums = flags.astype(int).groupby(clusters.to_numpy()).agg(["sum", "size"])
+    if len(sums) == len(flags):
+        return rule.share(int(flags.sum()), len(flags)) if len(flags) else None
+    rate, count = float(flags.mean()), len(sums)
+    variance = ((sums["sum"] - rate * sums["size"]) ** 2).sum() / len(flags) ** 2 * count / max(1, count - 1)
+    size = float(np.clip(rate * (1 - rate) / variance, count, len(flags))) if variance > 1e-12 else count
+    tail, found = (1 - rule.level) / 2, rate * size
+    if rule.method == "exact":
+        low, high = scipy.stats.beta.ppf([tail, 1 - tail], [found, found + 1], [size - found + 1, size - found])
+        return Interval(rate, float(np.nan_to_num(low)), float(np.nan_to_num(high, nan=1.0)))
+    square = float(scipy.stats.norm.isf(tail)) ** 2
+    middle, half = found + square / 2, float(np.sqrt(square * (found * (1 - rate) + square / 4)))
+    return Interval(rate, max(0.0, (middle - half) / (size + square)), min(1.0, (middle + half) / (size + square)))
+
+
+@dataclass(frozen=True)
+class Samples:
+    """The samples of a model and the real clips of its corpus by one kind, after verification.
+
+    Attributes:
+        made, real: a row for each clip with a score, see graded; `made` has prompt_id, too.
+        findings, held_out: verification of the samples, and the verified pairs of the held-out clips; see _grades.TYPES.
+        n, n_held_out: samples and held-out clips that could be compared.
+    """
+
+    made: pd.DataFrame
+    real: pd.DataFrame
+    findings: pd.DataFrame
+    held_out: pd.DataFrame
+    n: int
+    n_held_out: int
+
+    @property
+    def has_templates(self) -> bool:
+        """Whether a template changed what counts on either side."""
+        return bool(self.findings["shared"].any() or self.real["templated"].any())
+
+    def rates(self, rule: IntervalRule, verified: bool = True) -> tuple[Interval | None, Interval | None]:
+        """Rates of the samples, with or without the verified ones, and of the real clips, which are without."""
+        made = self.made if verified else self.made[~self.made["verified"]]
+        real = clustered_rate(self.real["verdict"], self.real["clip_id"], rule)
+        return clustered_rate(made["verdict"], made["prompt_id"], rule), real
+
+    @property
+    def counts(self) -> Counts:
+        """Verified copies on both sides."""
+        return Counts(int(self.made["verified"].sum()), self.n, self.held_out["query"].nunique(), self.n_held_out)
+
+
+class Counts(NamedTuple):
+    """So many of so many samples are verified copies, and so many of so many held-out clips."""
+
+    copies: int
+    samples: int
+    held_out_copies: int = 0
+    held_out: int = 0
+
+    @property
+    def p(self) -> float:
+        """How often chance gives the samples so many of all verified copies, or more (Fisher's exact test, one-sided)."""
+        table = [[self.copies, self.samples - self.copies], [self.held_out_copies, self.held_out - self.held_out_copies]]
+        return float(scipy.stats.fisher_exact(table, alternative="greater").pvalue)
+
+    def bound(self, level: float) -> float:
+        """Upper end of the one-sided exact interval of the rate of verified copies, 0 to 1."""
+        return (
+            1.0
+            if self.copies >= self.samples
+            else float(scipy.stats.beta.ppf(level, self.copies + 1, self.samples - self.copies))
+        )
+
+
+def with_copies(by_rates: Answer, counts: Counts) -> Answer:
+    """The answer once verified copies are heard. One decides, unless real clips that no model saw verify, too.
+
+    >>> with_copies(Answer("no evidence", "", None), Counts(1, 200, 0, 40)).answer
+    'replays'
+    >>> with_copies(Answer("no evidence", "", None), Counts(1, 200, 1, 40)).answer
+    'inconclusive'
+    """
+    if not counts.copies:
+        return by_rates
+    verb = "is a verified copy" if counts.copies == 1 else "are verified copies"
+    told = f"{counts.copies:,} of {counts.samples:,} samples {verb}"
+    if not counts.held_out_copies:
+        return replace(by_rates, answer=REPLAYS, reason=told)
+    held = f"{counts.held_out_copies:,} of {counts.held_out:,} held-out clips (p = {counts.p:.2g})"
+    if counts.p < LEVEL:
+        return replace(by_rates, answer=REPLAYS, reason=f"{told}, more often than {held}")
+    if by_rates.answer == REPLAYS:
+        return by_rates
+    return replace(by_rates, answer=INCONCLUSIVE, reason=f"the data repeats itself: {told}, and so are {held}")
+
+
+def findings_of(run: Results, model: str) -> pd.DataFrame:
+    """The findings on the samples of a model. A pair that a person has dismissed is not verified."""
+    sets = f"generated-{model}", f"corpus-{run.models[model]['corpus']}"
+    findings = run._findings(sets[0])
+    if gone := dismissed_pairs(run.settings.get("labels", {}).get("file")):
+        pairs = findings.rename(columns={"query": "clip_id", "reference": "match"})
+        findings = findings.assign(verified=findings["verified"] & ~dismissed_rows(pairs, sets, "content", gone))
+    return findings
+
+
+def graded_scores(run: Results, model: str, kind: str = "content") -> pd.DataFrame:
+    """The scores of a model by the metric of a kind; see graded. Only content is verified."""
+    scores, metric = run.scores(f"generated-{model}"), run.settings[kind]["metric"]
+    findings = findings_of(run, model)[: None if kind == "content" else 0]
+    threshold = run.thresholds(run.models[model]["corpus"])[metric] if len(findings) else np.nan
+    return graded(scores[scores["metric"] == metric], findings, threshold, metric)
+
+
+def samples_of(run: Results, model: str, kind: str) -> Samples:
+    """What the answer on a model by one kind is made of."""
+    corpus, metric, verifies = run.models[model]["corpus"], run.settings[kind]["metric"], None if kind == "content" else 0
+    made, real, findings = (
+        graded_scores(run, model, kind),
+        unseen_clips(run, corpus),
+        run._findings(f"corpus-{corpus}")[:verifies],
+    )
+    held = findings[findings["role"] == HELD_OUT]
+    own_video = held.loc[held["query"].map(video_of) == held["reference"].map(video_of), "query"]
+    held = held[~held["query"].isin(own_video)]  # a fault of the split, which fresh data does not share
+    others = findings[(findings["role"] == (HELD_OUT if real.kind == "heldout" else LEFT_OUT)) & ~findings["verified"]]
+    others = others[~others["query"].isin(real.leaks["held_out"])]
+    if run.files(excerpts := f"data/corpus-{corpus}/excerpts.parquet"):
+        others = others.assign(query=others["query"].map(run.parts(excerpts).set_index("clip_id")["group"]))
+    scores = graded(real.scores[real.scores["metric"] == metric], others, run.thresholds(corpus)[metric], metric)
+    scores = scores.assign(templated=scores["clip_id"].isin(others.loc[others["shared"] > 0, "query"]))
+    sizes = int(is_usable(run.clips(f"generated-{model}")).sum()), held["query"].nunique()
+    made, scores = (table[table["value"].notna()] for table in (made, scores))
+    return Samples(made, scores, findings_of(run, model)[:verifies], held[held["verified"]], *sizes)
+
+
+def rates_part(samples: Samples, rule: IntervalRule) -> dict[str, Any]:
+    """The key `per_sample` of a verdict."""
+    own, real = (_rate(rate, len(table)) for rate, table in zip(samples.rates(rule), (samples.made, samples.real)))
+    return {"per_sample": own and own | {"baseline": real}}
+
+
+def _rate(rate: Interval | None, count: int) -> dict[str, Any] | None:
+    return rate and {"n": count, **{key: round(end, 6) for key, end in zip(("rate", "low", "high"), rate)}}
+
+
+def copies_part(samples: Samples, training: pd.DataFrame, threshold: float, level: float) -> dict[str, Any]:
+    """The keys `verified` and `templates` of a verdict on content. `training` is the clip table of the corpus."""
+    counts, findings, made = samples.counts, samples.findings, samples.made
+    held = samples.held_out.sort_values(["score", "query"], ascending=[False, True]).head(NAMED)
+    pairs = [{"held_out": one.query, "training": one.reference, "score": round(one.score, 6)} for one in held.itertuples()]
+    grades = [grade(score, threshold, *rest) for score, *rest in zip(made["value"], made["verified"], made["shared"])]
+    untested = findings[findings["reason"] != ""]
+    found: dict[str, Any] = {
+        "verified": {
+            "n": counts.copies, "of": counts.samples, "high": round(counts.bound(level), 6), "training": item_groups(findings),
+            "stills": bool((usable(training)["count"] == 1).all()), "n_worth_a_look": grades.count(LOOK),
+            "held_out": {"n": counts.held_out_copies, "of": counts.held_out, "pairs": pairs},
+            **({"p": counts.p} if counts.held_out_copies else {}),
+            **({"untested": {"n": untested["query"].nunique(), "reason": untested["reason"].iloc[0]}} if len(untested) else {}),
+        }
+    }  # fmt: skip
+    if samples.has_templates:
+        shown = findings[findings["shared"] > 0].sort_values(["shared", "reference"], ascending=[False, True])
+        most = {"shared": int(shown["shared"].iloc[0]), "training": shown["reference"].iloc[0]} if len(shown) else {}
+        replayed = sorted(set(made.loc[made["verdict"], "prompt_id"]))
+        found["templates"] = {"n": shown["query"].nunique(), **most, "replayed": replayed}
+    return found

@@ -1,0 +1,139 @@
+"""Frames that many training videos share, such as an intro. A sample is searched again without its frames that show them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cache
+
+import numpy as np
+import pandas as pd
+
+from ..base.identity import video_of
+from ..features.clip_features import ClipFeatures
+from ..features.metrics import GSSCD, metric_of
+from ._copies import MANY
+from .content_search import exact_matches
+from .references import ReferenceShards
+
+PAIR = ["query", "reference", "query_frame", "reference_frame", "score"]
+RIVALS, DEPTH, BLOCK = 5, 256, 16384
+"""Training clips that are compared for a sample, those that are looked up to count a group, and rows in memory at once."""
+LOOK, SHARED, OWN = 0.3, 0.9, 0.5
+"""Cosines: from LOOK on a pair is tested, from SHARED on two frames are one, and below OWN a frame is a video's own."""
+OWN_SHARE, IN_PLACE = 0.2, 4
+"""Two videos are two items if each has this share of frames of its own. A template keeps its place to so many frames."""
+ROUNDS = 3
+
+Keyframes = tuple[np.ndarray, np.ndarray]
+"""Numbers of frames int [n], and their descriptors float32 [n, d]."""
+
+
+def keyframes_of(features: ClipFeatures, name: str) -> Keyframes:
+    """The described frames of a clip."""
+    vectors = features.of(name).astype(np.float32)
+    numbers = features.table_of([name])["frame"].to_numpy(int) if "box" in features.rows else np.arange(len(vectors))
+    return numbers, vectors
+
+
+def look_up(queries: Mapping[str, Keyframes], references: ReferenceShards, top: int, block: int = BLOCK) -> pd.DataFrame:
+    """The best training clips of each query by an exact scan, outside the query's own video; a table of PAIR."""
+    if not queries:
+        return pd.DataFrame(columns=PAIR)
+    ends = np.cumsum([0, *(len(numbers) for numbers, _ in queries.values())]).tolist()
+    spans = {name: (0, first, last) for name, first, last in zip(queries, ends, ends[1:])}
+    numbers, vectors = (np.concatenate(side) for side in zip(*queries.values()))
+    rows = pd.DataFrame({"frame": numbers, "box": ""})
+    features = ClipFeatures(pd.DataFrame({"clip_id": [*queries]}), spans, [vectors.astype(np.float16)], rows, "")
+    return exact_matches(metric_of(GSSCD), features, [*queries], references, top, block, "")[PAIR]
+
+
+def outside_own_video(pairs: pd.DataFrame) -> pd.DataFrame:
+    """The pairs of training clips that are not of one video."""
+    return pairs[pairs["query"].map(video_of) != pairs["reference"].map(video_of)]
+
+
+def without_templates(
+    queries: ClipFeatures, pairs: pd.DataFrame, references: ReferenceShards, depth: Mapping[str, int]
+) -> tuple[pd.DataFrame, pd.DataFrame]:
+    """The pairs of each query by its frames that show no template, and a pair for each frame that shows one.
+
+    Args:
+        pairs: table with the columns PAIR, the best of each query first.
+        depth: pairs that a query needs, if more than RIVALS. Such a query is a real clip, and no match of its own video.
+
+    Returns:
+        Two tables like `pairs`. The second has the column `shared`: the training videos with that frame, DEPTH at most.
+    """
+    left: dict[str, Keyframes] = {}
+    found, asked = list[tuple](), pairs
+    for _ in range(ROUNDS):
+        ranked = asked[asked["score"] >= LOOK].groupby("query")["reference"].unique()
+        ranked = {name: tuple(names[:RIVALS]) for name, names in ranked.items() if len(names) >= MANY}
+        videos, again = _Videos(references.features_of({one for names in ranked.values() for one in names})), {}
+        for name, names in ranked.items():
+            if any(videos.templates(names)[one].any() for one in names):
+                numbers, vectors = left[name] if name in left else keyframes_of(queries, name)
+                if shown := [(name, *row) for row in videos.shown((numbers, vectors), names)]:
+                    kept = ~np.isin(numbers, [row[2] for row in shown])
+                    found, again[name] = found + shown, (numbers[kept], vectors[kept])
+        if not again:
+            break
+        left |= again
+        top = max(depth.get(name, RIVALS) for name in again)
+        asked = look_up({name: own for name, own in again.items() if len(own[0])}, references, top)
+        real = asked["query"].isin(depth.keys())
+        asked = pd.concat([asked[~real].groupby("query").head(RIVALS), outside_own_video(asked[real])])
+        pairs = pd.concat([pairs[~pairs["query"].isin(again.keys())], *[asked] * bool(len(asked))], ignore_index=True)
+    templates = pd.DataFrame([row[:-1] for row in found], columns=PAIR)
+    keys = [f"{row[1]} {row[3]}" for row in found]
+    sharing = look_up({key: (np.zeros(1, int), row[-1][None]) for key, row in zip(keys, found)}, references, DEPTH)
+    sharing = sharing[sharing["score"] >= SHARED]
+    counts = sharing["reference"].map(video_of).groupby(sharing["query"]).nunique()
+    return pairs, templates.assign(shared=[max(MANY, int(counts.get(key, 0))) for key in keys])
+
+
+class _Videos:
+    """Keyframes of some training videos, and which of them are templates among a few of these videos."""
+
+    def __init__(self, features: ClipFeatures):
+        self._features = features
+        self._of, self._common, self.templates = cache(self._read), cache(self._compared), cache(self._templates)
+
+    def _read(self, name: str) -> Keyframes:
+        return keyframes_of(self._features, name)
+
+    def _compared(self, one: str, other: str) -> tuple[np.ndarray, np.ndarray] | None:
+        """Which keyframes of a video another one has, anywhere and in their place; None if the two are one item."""
+        if video_of(one) == video_of(other) or min(len(self._features.of(name)) for name in (one, other)) < 2:
+            return None
+        (mine, vectors), (theirs, others) = self._of(one), self._of(other)
+        similar = vectors @ others.T
+        for best, side in ((similar.max(axis=1), vectors), (similar.max(axis=0), others)):
+            if ((best < OWN) & side.any(axis=1)).mean() < OWN_SHARE:
+                return None
+        # Overlapping excerpts of one film share frames, too, but each at another time.
+        late = mine[:, None] - theirs
+        placed = np.minimum(np.abs(late), np.abs(late - late[-1, -1])) <= IN_PLACE
+        return similar.max(axis=1) >= SHARED, ((similar >= SHARED) & placed).any(axis=1)
+
+    def _templates(self, names: tuple[str, ...]) -> dict[str, np.ndarray]:
+        items: list[str] = []
+        for name in names:
+            if len(self._features.of(name)) > 1 and all(self._common(name, other) for other in items):
+                items.append(name)
+        found = {}
+        for name in names:
+            common = [both for other in items if (both := self._common(name, other))]
+            anywhere, placed = np.sum(common, axis=0) if common else np.zeros((2, len(self._features.of(name))))
+            found[name] = (anywhere >= RIVALS - 1) | (placed >= MANY - 1)
+        return found
+
+    def shown(self, query: Keyframes, names: Sequence[str]) -> Iterator[tuple[str, int, int, float, np.ndarray]]:
+        """Reference, both frames, score and descriptor for each keyframe of a query whose closest frame is a template."""
+        owners = [(name, place) for name in names for place in range(len(self._of(name)[0]))]
+        similar = query[1] @ np.concatenate([self._of(name)[1] for name in names]).T
+        for frame, scores in zip(query[0], similar):
+            name, place = owners[int(scores.argmax())]
+            if scores.max() >= LOOK and self.templates(tuple(names))[name][place]:
+                numbers, vectors = self._of(name)
+                yield name, int(frame), int(numbers[place]), min(1.0, float(scores.max())), vectors[place]
