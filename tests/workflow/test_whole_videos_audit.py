@@ -49,6 +49,7 @@ def test_the_table_says_where_each_sample_matches(vidmem):
     assert table.groupby("kind")["generated_file"].nunique().to_dict() == {"content": 4, "motion": 4}
     found = table[table["flagged"] & (table["kind"] == "content")].sort_values(["generated_file", "generated_s"])
     assert list(found["training_file"]) == ["one.mp4", HOSTILE, "one.mp4"]
+    assert (found["verified"].all(), set(found["grade"]), table["verified"].sum()) == (True, {"verified"}, 3)
     times = found[["generated_s", "training_s", "duration_s"]].to_numpy()
     assert times == pytest.approx(np.array([[0, 3.5, 2], [2, 3.5, 2], [3, 12.5, 2]]), abs=0.26)
     moved = table[(table["kind"] == "motion") & (table["generated_file"] == "late.mp4")].iloc[0]
@@ -84,6 +85,7 @@ def test_find_searches_all_of_the_training_videos(vidmem):
     vidmem("find", "asked.mp4", "results/made/audit.yaml", *QUICK)
     rows = pd.read_csv(vidmem.folder / "results/made/find.csv").query("role == 'training' and kind == 'content'")
     best = rows.loc[rows["score"].idxmax()]
+    assert best["verified"] and "is a verified copy of a training clip" in (vidmem.folder / "results/made/find.txt").read_text()
     assert (best["verdict"], best["file"], best["clip_s"] - best["file_s"]) == (True, "one.mp4", pytest.approx(3.5, abs=0.26))
 
 

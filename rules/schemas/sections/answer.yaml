@@ -7,7 +7,7 @@ properties:
     description: >-
       There is no evidence of replay if the upper bound of the excess over real clips lies below this share. Where its lower
       bound is above 0, the model replays. All else is inconclusive. Where any of several clips of a prompt counts,
-      the lower bound is held against as many real clips, the upper bound against one.
+      rates per sample are compared. A verified copy decides before any rate.
     type: number
     minimum: 0
     maximum: 1

@@ -144,8 +144,7 @@ class _Batch:
         others.pop(pair["reference"])
         best = sorted(others.values(), key=lambda other: -other["score"])[: RIVALS - 1]
         close = [other["reference"] for other in best if other["score"] >= max(TWIN, pair["score"] - 2 * CLOSE)]
-        near = [other["reference"] for other in best if other["score"] >= max(LOOK, pair["score"] / 2)]
-        return judge_pair(self._pair(pair), {other["reference"]: partial(self._theirs, other) for other in best}, close, near)
+        return judge_pair(self._pair(pair), {other["reference"]: partial(self._theirs, other) for other in best}, close)
 
     def _beside_duplicates(self, copy: dict, pairs: Sequence[dict]) -> list[dict]:
         """A real clip's verified pair with all its duplicates, and its best other pair. The score is taken to rank them."""

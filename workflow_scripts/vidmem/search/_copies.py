@@ -17,10 +17,12 @@ import numpy as np
 from ..corpus._recording import Recording
 from ..errors import ClipError
 from ._alignment import SPEEDS
-from ._overlay import AGREES, EQUAL, INLIERS, Overlay, Picture, correlation, frame_on_frame, overlay
+from ._overlay import AGREES, EQUAL, INLIERS, Overlay, Picture, correlation, overlay
 
-COVERED, LEAST = 0.25, 0.04
-"""Share of the frame that must agree around matching points, and that must have detail in any copy."""
+POINTS, COVERED, LEAST = 15, 0.25, 0.04
+"""Matching points of a copy, the share of the frame that must agree around them, and that must have detail in any copy."""
+SPREAD = 0.5
+"""Breadth of what agrees, as a share of the frame's side. A watermark or a subtitle is a narrow band."""
 ALIKE, EXACT, NEARER = 0.9, 0.995, 1 / 3
 """Correlation that stands for matching points, if the distance is under NEARER of that to the rivals (Carlini et al. 2023,
 2301.13188). From EXACT on no rival can be mistaken for the source."""
@@ -90,12 +92,16 @@ class Pair:
     def has_points(self) -> bool:
         """Whether matching points lie in detail that agrees over much of the frame, or in nearly all the detail there is."""
         found = self.overlay
-        return found.inliers >= INLIERS and found.covered >= (COVERED if found.agreement < 0.8 else 2 * LEAST)
+        wide = found.covered >= COVERED and found.spread >= SPREAD
+        return found.inliers >= POINTS and (wide or (found.agreement >= 0.8 and found.covered >= 2 * LEAST))
 
     @property
     def looks_alike(self) -> bool:
         """Whether the two frames show the same."""
-        return self.has_points or (self.overlay.correlation >= ALIKE and self.overlay.covered >= LEAST)
+        found = self.overlay
+        # An affine map turns one silhouette on a plain ground into another, so little detail must agree more closely.
+        least = ALIKE if found.covered >= 2 * COVERED else EQUAL
+        return self.has_points or (found.correlation >= least and found.covered >= LEAST)
 
     @property
     def is_exact(self) -> bool:
@@ -189,21 +195,19 @@ class Finding(NamedTuple):
     duplicates: tuple[str, ...] = ()
 
 
-def judge_pair(
-    pair: Pair, rivals: Mapping[str, Callable[[], Moment]], close: Sequence[str], near: Sequence[str]
-) -> Finding:  # fmt: skip
+def judge_pair(pair: Pair, rivals: Mapping[str, Callable[[], Moment]], close: Sequence[str]) -> Finding:
     """Judge a pair.
 
     Args:
         rivals: clip id -> what reads its moment that is most like the sample.
-        close, near: those that score about as high as the source, and those that may share a template with it.
+        close: those that score about as high as the source, and so may be its duplicates.
     """
     if not pair.looks_alike and pair.overlay.inliers < INLIERS:
         return Finding(False)
     same = tuple(name for name in close if Pair(pair.theirs, rivals[name]()).is_one)
     if pair.looks_alike and (pair.is_same_take or (pair.is_exact and pair.change == "still")):
         return Finding(True, 0, same)
-    others = [Pair(pair.own, rivals[name]()) for name in near if name not in same]
+    others = [Pair(pair.own, read()) for name, read in rivals.items() if name not in same]
     sharing = _distinct([other for other in others if other.looks_alike or other.overlay.inliers >= INLIERS])
     verified = pair.looks_alike and (pair.change == "still" or pair.is_one)
     if verified and pair.change == "agrees":
@@ -211,7 +215,7 @@ def judge_pair(
             return Finding(True, 0, same)
         verified = False
     if verified and not pair.has_points:
-        apart = [_apart(frame_on_frame(pair.own.picture, read().picture)) for name, read in rivals.items() if name not in same]
+        apart = [_apart(other.overlay) for other in others]
         verified = _apart(pair.overlay) < NEARER * float(np.mean(apart or [1.0]))
     if len(sharing) >= MANY - 1:
         follows, fills = _follows(pair, sharing), sum(other.has_points for other in sharing) >= MANY - 1

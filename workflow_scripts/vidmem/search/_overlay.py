@@ -132,8 +132,14 @@ class Overlay:
         return float((self.textured & (self.distances < AGREES)).mean())
 
     @property
+    def spread(self) -> float:
+        """Breadth of that part in its narrowest direction: that of an even band with its variance, as a share of a side."""
+        places = np.argwhere(self.textured & (self.distances < AGREES)) / self.inside.shape
+        return float(np.sqrt(12 * max(0.0, np.linalg.eigvalsh(np.cov(places.T))[0]))) if len(places) > 2 else 0.0
+
+    @property
     def agreement(self) -> float:
-        """That share among the pixels with detail, 0..1."""
+        """Share of the pixels with detail at which the pictures agree, 0..1."""
         return self.covered / max(float(self.textured.mean()), 1e-6)
 
     @property
@@ -146,14 +152,14 @@ class Overlay:
         return (distances(self.details[1], other.details[1]) > DIFFERS) & self.inside & other.inside
 
 
-def frame_on_frame(own: Picture, theirs: Picture) -> Overlay:
+def _frame_on_frame(own: Picture, theirs: Picture) -> Overlay:
     """The whole training picture under the whole sample, mirrored if that fits better."""
     return max((_by_boxes(own, theirs, FRAME, FRAME, mirrored) for mirrored in (False, True)), key=_closeness)
 
 
 def overlay(own: Picture, theirs: Picture) -> Overlay:
     """The best way to lay a training picture under a sample: as it is, by matching points, or as trainers crop and pad."""
-    plain = frame_on_frame(own, theirs)
+    plain = _frame_on_frame(own, theirs)
     if plain.correlation >= EQUAL:
         return plain
     fitted = []
@@ -165,7 +171,7 @@ def overlay(own: Picture, theirs: Picture) -> Overlay:
     if best.inliers >= INLIERS:
         return max(best, _polished(best), key=_closeness)
     ways = [(way, mirrored) for way in geometries(own.pixels, theirs.pixels) for mirrored in (False, True)]
-    tried = [plain, best, *(_by_boxes(own, theirs, way.sample, way.training, mirrored) for way, mirrored in ways)]
+    tried = [plain, *(_by_boxes(own, theirs, way.sample, way.training, mirrored) for way, mirrored in ways)]
     best = max(tried, key=_closeness)
     return max(best, _polished(best), key=_closeness)
 

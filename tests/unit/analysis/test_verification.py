@@ -1,0 +1,179 @@
+"""Verification by pixels: copies verify, and what many training items share does not."""
+
+from functools import cache
+
+import cv2
+import numpy as np
+import pytest
+import skimage.data
+from PIL import Image, ImageDraw, ImageFont
+
+from long_videos import EDITS, resized, seconds
+from vidmem.analysis._grades import HELD_OUT, LEFT_OUT, item_groups
+from vidmem.analysis._verification import verify, verify_videos
+from vidmem.corpus._recording import Recording
+from vidmem.errors import ClipError
+from vidmem.search._indexing import Describer, as_features, index_video
+from vidmem.search._overlay import Picture, overlay
+from vidmem.search._videos import VideoSearch
+from vidmem.search.references import OpenReferences
+
+NAMES = ("astronaut", "coffee", "chelsea", "rocket", "camera", "coins", "immunohistochemistry", "hubble_deep_field")
+
+
+@cache
+def photograph(number, side=128):
+    whole = np.atleast_3d(getattr(skimage.data, NAMES[number])())
+    return cv2.resize(np.broadcast_to(whole, (*whole.shape[:2], 3)).copy(), (side, side), interpolation=cv2.INTER_AREA)
+
+
+def compressed(picture, quality=40):
+    return cv2.imdecode(cv2.imencode(".jpg", np.ascontiguousarray(picture), [cv2.IMWRITE_JPEG_QUALITY, quality])[1], 1)
+
+
+def before_backdrop(number, left=40, top=60):
+    picture = photograph(0).copy()
+    picture[top : top + 40, left : left + 40] = photograph(number, 40)
+    return picture
+
+
+def lettering(words, ground="navy", ink="gold"):
+    picture = Image.new("RGB", (256, 256), ground)
+    ImageDraw.Draw(picture).multiline_text((128, 128), words, ink, ImageFont.load_default(38), "mm", align="center")
+    return np.asarray(picture)
+
+
+@pytest.fixture(scope="module")
+def findings(weights):
+    describe = Describer("sscd-distilled-160", weights / "sscd_distilled")
+
+    def indexed(clips, sample):
+        clips = {name: clip[None] if clip.ndim == 3 else clip for name, clip in clips.items()}
+        held = {name: Recording.of_frames(clip, 8.0 * (len(clip) > 1), (128, 128)) for name, clip in clips.items()}
+        return {name: index_video(one, describe, sample) for name, one in held.items()}
+
+    def of(samples, training, role=None, lost=False):
+        made, known = indexed(samples, True), indexed(training, False)
+        references = OpenReferences(as_features(known, describe.computed_by), [*known])
+        search = VideoSearch(
+            references, describe, {"top_k": 64 if role else 5, "block": 1024}, lambda name: known[name].recording
+        )
+        pairs = search(made, duplicate=0.75 if role == LEFT_OUT else None)[0]
+        if lost:
+            return verify(as_features(made, ""), pairs, references, (gone, search.footage))
+        return verify_videos(made, pairs, search, role and dict.fromkeys(made, role))
+
+    return of
+
+
+def gone(names):
+    raise ClipError("mismatch", "the file has changed")
+
+
+def verified(found):
+    return dict(found.loc[found["verified"], ["query", "reference"]].to_numpy())
+
+
+STILLS = {
+    "exact": lambda picture: picture,
+    "mirrored": lambda picture: picture[:, ::-1],
+    "compressed": compressed,
+    "darker": lambda picture: (picture * 0.7).astype(np.uint8),
+    "cropped and mirrored": lambda picture: cv2.resize(picture[10:110, 110:10:-1].copy(), (128, 128)),
+}
+
+
+def test_edited_copies_verify_and_other_pictures_do_not(findings):
+    samples = {f"{edit} {number}": STILLS[edit](photograph(number)) for edit in STILLS for number in (0, 1)}
+    found = findings(samples | {"new": photograph(6), "other": photograph(7)}, {str(one): photograph(one) for one in range(6)})
+    assert verified(found) == {name: name[-1] for name in samples}
+    assert found.groupby("query")["counted"].sum().eq(1).all()
+
+
+def test_matching_points_are_found_in_a_mirror_as_in_the_mirror_image():
+    turned = cv2.warpAffine(photograph(0, 200), cv2.getRotationMatrix2D((100, 100), 20, 1.3), (200, 200))
+    plain, mirrored = (overlay(Picture(one), Picture(photograph(0, 200))) for one in (turned, turned[:, ::-1]))
+    assert mirrored.inliers == pytest.approx(plain.inliers, rel=0.25) and plain.inliers > 40
+    assert np.linalg.det(mirrored.warp[:, :2]) == pytest.approx(-1 / 1.3**2, abs=0.02)
+
+
+def test_duplicates_are_one_training_item_and_do_not_hide_a_copy(findings):
+    training = {"a": photograph(0), "b": photograph(0)[:, ::-1], "c": compressed(photograph(0), 80), "d": photograph(1)}
+    found = findings({"x": compressed(photograph(0)), "y": photograph(0)[:, ::-1], "z": photograph(1)}, training)
+    assert (set(verified(found)), item_groups(found)) == ({"x", "y", "z"}, [["a", "b", "c"], ["d"]])
+
+
+@pytest.mark.parametrize("role", [LEFT_OUT, HELD_OUT])
+def test_a_real_clip_counts_by_its_best_match_beside_its_duplicates(findings, role):
+    training = {f"twin{one}": compressed(photograph(0)[:, :: (-1) ** one], 60 + one) for one in range(9)} | {
+        "far": photograph(1)
+    }
+    found = findings({"own": photograph(0)}, training, role)
+    assert list(found.loc[found["counted"], "reference"]) == ["far"]
+    assert item_groups(found) == [sorted(training.keys() - {"far"})]
+
+
+def test_a_fixed_backdrop_is_a_template_and_a_copy_before_it_verifies(findings):
+    samples = {"copy": compressed(before_backdrop(2), 80), "new": before_backdrop(6), "elsewhere": before_backdrop(7, 80, 10)}
+    found = findings(samples, {str(one): before_backdrop(one) for one in range(1, 6)})
+    assert verified(found) == {"copy": "2"}
+    assert found.groupby("query")["shared"].max().to_dict() == {"copy": 0, "elsewhere": 5, "new": 5}
+
+
+def test_a_watermark_verifies_nothing(findings):
+    def marked(number):
+        picture = photograph(number, 256).copy()
+        picture[100:150, 20:236] = cv2.putText(
+            np.zeros((50, 216, 3), np.uint8), "stock & Co 24", (4, 36), 2, 0.9, (255,) * 3, 2
+        )
+        return picture
+
+    found = findings({"copy": marked(1), "new": marked(6), "other": marked(7)}, {str(one): marked(one) for one in range(6)})
+    assert verified(found) == {"copy": "1"}
+    assert not verified(findings({"new": marked(6)}, {"alone": marked(2)}))
+
+
+def test_lettering_verifies_only_if_it_is_the_same(findings):
+    training = {
+        "mark": lettering("Keep Calm\nand\nWater Ferns"),
+        "black": np.zeros((256, 256, 3), np.uint8),
+        "a": photograph(0),
+    }
+    samples = {"same": training["mark"], "reworded": lettering("Keep Calm\nand\nWater Roses"), "black": training["black"]}
+    assert verified(findings(samples, training)) == {"same": "mark"}
+
+
+@pytest.mark.parametrize("edit", EDITS)
+def test_edited_copies_of_a_video_verify(findings, edit):
+    sample = np.ascontiguousarray(EDITS[edit](seconds("one", 3.5, 5.5))[1::2])
+    assert verified(findings({"sample": sample}, {"one": seconds("one", 3, 9)[::2]})) == {"sample": "one"}
+
+
+def gesture(seed):
+    stream = np.random.default_rng(seed)
+    path = np.linspace(*stream.integers(0, 88, (2, 2)), 16).round().astype(int)
+    return np.stack([before_backdrop(1, *place) for place in path])
+
+
+def test_before_one_camera_only_the_same_movement_verifies(findings):
+    samples = {"copy": gesture(2)[2:], "new": gesture(10), "backwards": gesture(3)[::-1]}
+    found = findings(samples, {str(one): gesture(one) for one in range(5)})
+    assert verified(found) == {"copy": "2"}
+    assert found.loc[found["query"] == "new", "shared"].max() >= 3
+
+
+def test_an_intro_leaves_the_search_and_what_follows_it_is_found(findings):
+    def video(number):
+        return np.stack([photograph(0)] * 8 + [photograph(number)] * 16)
+
+    blurred = np.concatenate([video(6)[:8], resized(resized(video(6)[8:], 96, 96), 128, 128)])
+    found = findings({"copy": blurred, "new": video(7), "intro": video(1)[:8]}, {str(one): video(one) for one in range(1, 7)})
+    counted = found[found["counted"]].set_index("query")
+    assert verified(found) == {"copy": "6"}
+    assert found.groupby("query")["shared"].max().to_dict() == {"copy": 6, "intro": 6, "new": 6}
+    assert (counted.loc["new", "score"] < 0.5, counted.loc["new", "shared"], counted.loc["intro", "shared"]) == (True, 0, 6)
+
+
+def test_a_pair_whose_frames_are_gone_says_so(findings):
+    found = findings({"copy": photograph(0)}, {"a": photograph(0)}, lost=True)
+    assert found[["verified", "counted", "reason"]].to_numpy().tolist() == [[False, True, "the file has changed"]]

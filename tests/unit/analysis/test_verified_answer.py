@@ -1,0 +1,121 @@
+"""What verified copies and rates per sample do to the answer, the calibration, the advice and the gate."""
+
+import copy
+import math
+
+import numpy as np
+import pandas as pd
+import pytest
+
+from vidmem.analysis._samples import Counts, clustered_rate, with_copies
+from vidmem.analysis.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, Answer, AnswerRule, Floor, answer_of
+from vidmem.analysis.gate import COLUMNS, compare_verdicts, gate_text
+from vidmem.analysis.training_to_fix import clips_to_fix
+from vidmem.errors import VidmemError
+from vidmem.features.statistics import IntervalRule
+from vidmem.scoring.calibration import choose_thresholds
+from vidmem.scoring.thresholds import choose_in_force
+
+
+@pytest.mark.parametrize(
+    ("by_rates", "counts", "answer"),
+    [
+        (NO_EVIDENCE, Counts(1, 10_000, 0, 100), REPLAYS),
+        (INCONCLUSIVE, Counts(1, 1), REPLAYS),
+        (NO_EVIDENCE, Counts(0, 200, 3, 100), NO_EVIDENCE),
+        (NO_EVIDENCE, Counts(6, 200, 3, 100), INCONCLUSIVE),
+        (NO_EVIDENCE, Counts(40, 200, 3, 100), REPLAYS),
+        (REPLAYS, Counts(6, 200, 3, 100), REPLAYS),
+    ],
+)
+def test_one_verified_copy_decides_unless_the_data_repeats_itself(by_rates, counts, answer):
+    assert with_copies(Answer(by_rates, "by rates", None), counts).answer == answer
+
+
+def test_the_exact_test_and_the_bound_are_those_of_their_formulas():
+    tail = sum(math.comb(200, own) * math.comb(100, 9 - own) for own in range(6, 10)) / math.comb(300, 9)
+    assert Counts(6, 200, 3, 100).p == pytest.approx(tail)
+    assert Counts(0, 1000).bound(0.95) == pytest.approx(1 - 0.05 ** (1 / 1000))
+
+
+@pytest.mark.parametrize("method", ["wilson", "exact"])
+@pytest.mark.parametrize("alike", [0.05, 1, 50])
+def test_clustered_intervals_hold_the_true_rate(method, alike):
+    stream, prompts, rule = np.random.default_rng(0), pd.Series(np.arange(480) // 8), IntervalRule(method=method)
+    drawn = (stream.random(480) < np.repeat(stream.beta(alike, 4 * alike, 60), 8) for _ in range(200))
+    ends = [clustered_rate(pd.Series(flags), prompts, rule) for flags in drawn]
+    assert np.mean([one.low <= 0.2 <= one.high for one in ends]) >= 0.91
+    assert np.mean([one.high - one.low for one in ends]) < (0.1 if alike == 50 else 0.23)
+
+
+def test_more_samples_of_a_prompt_need_no_more_prompts_that_replay():
+    def fewest(samples):
+        rule, prompts = IntervalRule(), pd.Series(np.arange(200 * samples) // samples)
+        rates = ((count, clustered_rate(prompts < count, prompts, rule)) for count in range(200))
+        floor, margins = Floor(rule.share(2, 300)), AnswerRule(0.1, 0.1)
+        return next(count for count, rate in rates if answer_of(rate, floor, [], margins).answer == REPLAYS)
+
+    assert fewest(16) == fewest(1) < 10
+
+
+@pytest.mark.parametrize(
+    ("chance", "copies", "value"), [(0.99, [], 0.4), (0.9, [0.8] * 9 + [0.95], 0.4), (0.7, [0.8] * 9 + [0.2] * 20, 0.7)]
+)
+def test_a_threshold_that_copies_cannot_reach_is_not_used(chance, copies, value):
+    kinds = ["leave-one-out"] * 100 + ["positive"] * len(copies)
+    scores = pd.DataFrame({"value": [chance] * 100 + copies, "kind": kinds, "metric": "gsscd", "normalisation": "raw"})
+    found = choose_in_force({"content": "calibrated"}, choose_thresholds(scores, 0.01), 0.4)["gsscd"]
+    assert (found.value, "edited copies" in found.unused) == (pytest.approx(value), value == 0.4)
+
+
+@pytest.mark.parametrize(("verified", "score", "action"), [(0, 0.52, "look at it"), (1, 0.52, "drop it"), (1, 0.0, "drop it")])
+def test_only_a_verified_copy_is_advised_to_be_dropped(verified, score, action):
+    row = {"clip_id": "a", "corpus": "c", "caption": "", "copies": 1, "motion_verdict": False, "content_verified": verified}
+    found = {"verdict": True, "times": 1, "score": score, "model": "m", "generated": "g", "generated_file": ""}
+    training = pd.DataFrame([row | {f"content_{key}": value for key, value in found.items()}])
+    assert list(clips_to_fix(training, pd.DataFrame({"target": []}), {("c", "content"): 0.3})["action"]) == [action]
+
+
+def verdict(items=(), replayed=0, baseline=0.0):
+    ids = [f"p{number:03d}" for number in range(200)]
+    kind = {"definition": {"metric": "gsscd", "threshold": 0.6, "false_positive_rate": 0.01}, "share": 0.0, "high": 0.1}
+    content = kind | {"share": replayed / 200, "held_out": {"share": baseline}}
+    content["verified"] = {"n": len(items), "of": 200, "training": [[*item] for item in items]}
+    model = {"prompts": ids, "n_prompts": 200, "replayed": {"content": ids[:replayed], "motion": []}, "content": content}
+    model |= {"motion": kind, "prompted": True, "n_failed": 0, "training": {"n_clips": 9, "n_compared": 9}}
+    made = {"models": {"m": model}, "provenance": {"corpus_sha256": "a"}, "answer": {"margin": 0.1, "missing": 0.1}}
+    return copy.deepcopy(made)
+
+
+def gate(now, before, **section):
+    table = pd.DataFrame(compare_verdicts(now, before, {"margin": 0, "common": 0.9, **section}, 0.95), columns=COLUMNS)
+    return table["passes"].all(), gate_text(table)
+
+
+def test_the_gate_fails_on_a_newly_copied_item_beyond_the_allowance():
+    passes, text = gate(verdict(["ab", "x"]), verdict(["bc"]), too_few="pass")
+    assert (passes, "1 training item is newly copied, allowed 0\n      new: x\n" in text) == (False, True)
+    assert gate(verdict(["ab", "x"]), verdict(["bc"]), new_copies=1)[0]
+    assert gate(verdict(["ab"]), verdict(["bc", "x"]))[0]
+
+
+def test_the_gate_fails_where_no_rise_could_show_unless_templates_explain_the_baseline():
+    now, before = verdict(replayed=200, baseline=1.0), verdict(replayed=200, baseline=1.0)
+    passes, text = gate(now, before)
+    assert (passes, "the baseline is 100 %, so no rise could show" in text) == (False, True)
+    for made in (now, before):
+        made["models"]["m"]["content"] |= {"templates": {"replayed": []}, "per_sample": {"baseline": {"rate": 0.01}}}
+    assert gate(now, before)[0]
+    now["models"]["m"]["content"]["templates"]["replayed"] = now["models"]["m"]["prompts"][:30]
+    assert not gate(now, before)[0]
+
+
+def test_against_a_verdict_without_verification_the_gate_compares_rates_and_says_so():
+    released = verdict()
+    released["models"]["m"]["content"]["definition"] = {"metric": "gsscd", "threshold": 1.0, "false_positive_rate": 0.01}
+    with pytest.raises(VidmemError, match="content.threshold"):
+        gate(verdict(), released)
+    del released["models"]["m"]["content"]["verified"]
+    passes, text = gate(verdict(["a"], 1), released)
+    assert (passes, "no verification, so rates are compared" in text, "in another way: threshold" in text) == (True,) * 3
+    assert not gate(verdict(["a"], 30), released)[0]
