@@ -23,8 +23,9 @@ from vidmem.analysis.answers import NO_EVIDENCE, REPLAYS, Answer
 from vidmem.corpus._recording import Recording
 from vidmem.features.descriptors import PRESETS
 from vidmem.models.weights import fetch_weights
+from vidmem.search._copies import RIVALS
 from vidmem.search._indexing import Describer, Indexed, as_features
-from vidmem.search._templates import RIVALS, look_up
+from vidmem.search._templates import look_up
 from vidmem.search.references import OpenReferences
 
 PRESET, SIZE, AUDITS, COPIES = "sscd-distilled-160", (32, 32), 10_000, 1000

@@ -28,7 +28,6 @@ rule verify_matches:
         parts=len(audit.sample_shards),
         corpus=corpus_of_set,
         corpora={name: config["corpora"][name] for name in audit.audited},
-        top=config["search"]["top_k"],
         negatives=config["calibration"]["negatives"],
         seed=config["seed"],
         code=digest_of("verify_matches"),

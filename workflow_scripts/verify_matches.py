@@ -18,7 +18,7 @@ def verify_matches(inputs: Any, params: Any, name: str, part: int, destination: 
     if name.startswith("corpus-"):
         findings = verify_negatives(queries, *corpus, name, (params.negatives, params.seed), (part, params.parts))
     else:
-        findings = verify_samples(queries, *corpus, (name, f"corpus-{params.corpus}"), load_table(inputs.pairs), params.top)
+        findings = verify_samples(queries, *corpus, (name, f"corpus-{params.corpus}"), load_table(inputs.pairs))
     LOGGER.info("%d verified pairs of %d clips", findings["verified"].sum(), findings["query"].nunique())
     save_table(destination, findings)
 

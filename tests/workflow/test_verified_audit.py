@@ -10,6 +10,8 @@ import skimage.data
 import yaml
 from PIL import Image
 
+from workflow_helpers import ROOT
+
 
 def tiles():
     """Distinct images of 64 pixels."""
@@ -28,7 +30,19 @@ def audit(run, weights, tmp_path_factory):
             (folder / name).mkdir(exist_ok=True)
             for number, image in enumerate(images):
                 Image.fromarray(image).save(folder / name / f"{number:02d}.png")
-        said = run(folder, "--cores", "2", "--configfile", "own.yaml", *settings, "--", target, check=target != "gate")
+        said = run(
+            folder,
+            "--snakefile",
+            str(ROOT / "Snakefile"),
+            "--cores",
+            "2",
+            "--configfile",
+            "own.yaml",
+            *settings,
+            "--",
+            target,
+            check=target != "gate",
+        )
         return json.loads((folder / "results/own/verdict.json").read_text()), said
 
     folder = call.folder = tmp_path_factory.mktemp("verified")
@@ -57,7 +71,8 @@ def content_of(verdict):
 
 def test_mirrored_duplicates_do_not_raise_the_threshold_and_a_no_states_its_bound(audit):
     content = content_of(audit.fresh)
-    assert content["definition"]["threshold"] < 0.75 and "uncalibrated" not in content["definition"]
+    assert content["definition"]["threshold"] < 0.75
+    assert "uncalibrated" not in content["definition"]
     assert content["answer"] != "replays"
     assert audit.fresh["summary"][0] == "made: 0 verified copies in 30 samples: under 9.6 %."
 
@@ -67,7 +82,8 @@ def test_a_few_copies_lead_the_verdict_and_the_statement(audit):
     assert (content["answer"], audit.copied["summary"][0]) == ("replays", f"made: {told}")
     assert [(one["verified"], one["memorised"]) for one in content["worst"][:3]] == [(True, True)] * 3
     statement = (audit.folder / "results/own/statement.md").read_text()
-    assert told in statement and "without a prompt" not in statement
+    assert told in statement
+    assert "without a prompt" not in statement
 
 
 def test_the_gate_names_the_newly_copied_items(audit):
@@ -80,4 +96,5 @@ def test_held_out_images_as_samples_are_not_accused_although_they_verify(audit):
     verdict = audit(b=held_out, made=held_out)[0]
     content = content_of(verdict)
     assert (content["answer"], content["verified"]["n"], content["verified"]["held_out"]["n"]) == ("inconclusive", 6, 6)
-    assert "the data repeats itself" in content["reason"] and len(verdict["models"]["made"]["leaks"]) == 6
+    assert "the data repeats itself" in content["reason"]
+    assert len(verdict["models"]["made"]["leaks"]) == 6

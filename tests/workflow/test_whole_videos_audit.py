@@ -85,7 +85,8 @@ def test_find_searches_all_of_the_training_videos(vidmem):
     vidmem("find", "asked.mp4", "results/made/audit.yaml", *QUICK)
     rows = pd.read_csv(vidmem.folder / "results/made/find.csv").query("role == 'training' and kind == 'content'")
     best = rows.loc[rows["score"].idxmax()]
-    assert best["verified"] and "is a verified copy of a training clip" in (vidmem.folder / "results/made/find.txt").read_text()
+    assert best["verified"]
+    assert "and is a verified copy" in (vidmem.folder / "results/made/find.txt").read_text()
     assert (best["verdict"], best["file"], best["clip_s"] - best["file_s"]) == (True, "one.mp4", pytest.approx(3.5, abs=0.26))
 
 

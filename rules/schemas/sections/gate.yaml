@@ -12,6 +12,7 @@ properties:
     maximum: 1
     default: 0
   new_copies:
+    expert: true
     description: >-
       A model fails if its samples are verified copies of more than so many training items that the older model did not copy.
       Without this key one is too many.

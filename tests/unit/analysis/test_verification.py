@@ -52,7 +52,7 @@ def findings(weights):
         held = {name: Recording.of_frames(clip, 8.0 * (len(clip) > 1), (128, 128)) for name, clip in clips.items()}
         return {name: index_video(one, describe, sample) for name, one in held.items()}
 
-    def of(samples, training, role=None, lost=False):
+    def of(samples, training, role=None, lost=""):
         made, known = indexed(samples, True), indexed(training, False)
         references = OpenReferences(as_features(known, describe.computed_by), [*known])
         search = VideoSearch(
@@ -60,7 +60,13 @@ def findings(weights):
         )
         pairs = search(made, duplicate=0.75 if role == LEFT_OUT else None)[0]
         if lost:
-            return verify(as_features(made, ""), pairs, references, (gone, search.footage))
+            own = gone if lost == "sample" else lambda names: {name: made[name].recording for name in names}
+            return verify(
+                as_features(made, ""),
+                pairs,
+                references,
+                (own, lambda names: (gone if lost in names else search.footage)(names)),
+            )
         return verify_videos(made, pairs, search, role and dict.fromkeys(made, role))
 
     return of
@@ -93,7 +99,8 @@ def test_edited_copies_verify_and_other_pictures_do_not(findings):
 def test_matching_points_are_found_in_a_mirror_as_in_the_mirror_image():
     turned = cv2.warpAffine(photograph(0, 200), cv2.getRotationMatrix2D((100, 100), 20, 1.3), (200, 200))
     plain, mirrored = (overlay(Picture(one), Picture(photograph(0, 200))) for one in (turned, turned[:, ::-1]))
-    assert mirrored.inliers == pytest.approx(plain.inliers, rel=0.25) and plain.inliers > 40
+    assert mirrored.inliers == pytest.approx(plain.inliers, rel=0.25)
+    assert plain.inliers > 40
     assert np.linalg.det(mirrored.warp[:, :2]) == pytest.approx(-1 / 1.3**2, abs=0.02)
 
 
@@ -174,6 +181,36 @@ def test_an_intro_leaves_the_search_and_what_follows_it_is_found(findings):
     assert (counted.loc["new", "score"] < 0.5, counted.loc["new", "shared"], counted.loc["intro", "shared"]) == (True, 0, 6)
 
 
+@pytest.mark.parametrize("name", ["{}-{}", "video{}-0a1b2c3d-w{}"])
+def test_duplicates_and_windows_do_not_take_the_places_of_rivals(findings, name):
+    videos = {
+        name.format(one, more): np.stack([photograph(0)] * 8 + [photograph(one)] * 16)
+        for one in (1, 2, 3, 4)
+        for more in (2, 3, 4)
+    }
+    stills = {name.format(one, more): before_backdrop(one) for one in range(1, 6) for more in (2, 3, 4)}
+    for sample, training in ((np.stack([photograph(0)] * 8 + [photograph(7)] * 8), videos), (before_backdrop(6), stills)):
+        found = findings({"new": sample}, training)
+        assert (verified(found), found["shared"].max() >= 4) == ({}, True)
+
+
+def test_a_cropped_frame_of_a_video_that_is_held_as_images_is_no_template(findings):
+    frames = {str(one): before_backdrop(1, 30 + 2 * one) for one in range(8)}
+    assert not findings({"crop": cv2.resize(frames["3"][14:114, 14:114], (128, 128))}, frames)["shared"].any()
+
+
+def test_a_card_that_many_videos_of_lettering_share_is_a_template(findings):
+    card = [lettering("The End\nof it all")] * 8
+    videos = {words: np.stack([lettering(f"{words}\n{words[::-1]}")] * 8 + card) for words in ("Harbour", "Quiet one", "Ferns")}
+    found = findings({"card": np.stack(card), "copy": videos["Ferns"]}, videos)
+    assert (verified(found), found.groupby("query")["shared"].max()["card"]) == ({"copy": "Ferns"}, 3)
+
+
 def test_a_pair_whose_frames_are_gone_says_so(findings):
-    found = findings({"copy": photograph(0)}, {"a": photograph(0)}, lost=True)
+    found = findings({"copy": photograph(0)}, {"a": photograph(0)}, lost="sample")
     assert found[["verified", "counted", "reason"]].to_numpy().tolist() == [[False, True, "the file has changed"]]
+
+
+def test_a_rival_whose_frames_are_gone_does_not_cancel_a_copy(findings):
+    training = {"a": photograph(0), "twin": compressed(photograph(0), 80)}
+    assert verified(findings({"copy": photograph(0)}, training, lost="twin")) == {"copy": "a"}

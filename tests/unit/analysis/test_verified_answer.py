@@ -110,6 +110,13 @@ def test_the_gate_fails_where_no_rise_could_show_unless_templates_explain_the_ba
     assert not gate(now, before)[0]
 
 
+def test_many_samples_of_a_prompt_blind_the_gate_only_if_the_older_rate_is_high():
+    for replayed, passes in ((40, True), (195, False)):
+        made = verdict(replayed=replayed, baseline=0.14)
+        made["models"]["m"]["content"]["tries"] = 16
+        assert gate(made, made)[0] == passes
+
+
 def test_against_a_verdict_without_verification_the_gate_compares_rates_and_says_so():
     released = verdict()
     released["models"]["m"]["content"]["definition"] = {"metric": "gsscd", "threshold": 1.0, "false_positive_rate": 0.01}

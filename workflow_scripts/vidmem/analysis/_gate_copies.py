@@ -54,9 +54,9 @@ def _without_templates(model: Model) -> Model:
 
 def why_blind(now: Model, before: Model, kind: str, notable: float) -> str:
     """Why no rise of a rate by `notable` could show, because chance reaches the threshold so often; '' if one could."""
-    rates = [
-        1 - (1 - ((one[kind].get("held_out") or {}).get("share") or 0)) ** one[kind].get("tries", 1) for one in (now, before)
-    ]
+    rates = [(one[kind].get("held_out") or {}).get("share") or 0 for one in (now, before)]
+    # With several samples of a prompt chance reaches more, but no more than the older model showed.
+    rates.append(min(1 - (1 - rates[1]) ** before[kind].get("tries", 1), before[kind]["share"]))
     if max(rates) <= 1 - notable and max(rates) < 1:
         return ""
     return f"the baseline is {percent(max(rates))}, so no rise could show; raise {kind}.threshold in both audits"

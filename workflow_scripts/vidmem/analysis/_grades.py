@@ -66,8 +66,9 @@ def graded(scores: pd.DataFrame, findings: pd.DataFrame, threshold: float, metri
         for column, name in _AS_SCORES.items()
         if name in scores and (metric == GSSCD or name != "value")
     }
-    reached = (own["score"] >= threshold) & (metric == GSSCD) & (shared == 0)
-    verdict = np.where(known, verified | reached, scores["verdict"]).astype(bool)
+    # Another metric has no score for a pair but its own best one.
+    reached = own["score"] >= threshold if metric == GSSCD else scores["verdict"] & (own["reference"] == scores["match"])
+    verdict = np.where(known, verified | (reached & (shared == 0)), scores["verdict"]).astype(bool)
     return scores.assign(**changed, verdict=verdict, verified=verified, shared=shared)
 
 

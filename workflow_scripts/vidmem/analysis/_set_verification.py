@@ -10,26 +10,22 @@ from ..base.clip_table import REFERENCE_SPLITS, choose_negatives, query_clips, u
 from ..corpus.clip_frames import Frames
 from ..features.clip_features import ClipFeatures
 from ..features.metrics import GSSCD
-from ..search._templates import DEPTH, RIVALS, keyframes_of, look_up
+from ..search._templates import DEPTH, keyframes_of, look_up
 from ..search.references import ReferenceShards
 from ._grades import HELD_OUT, LEFT_OUT
 from ._verification import verify
 
 
 def verify_samples(
-    queries: ClipFeatures, references: ReferenceShards, frames: Frames, sets: tuple[str, str], pairs: pd.DataFrame, top: int
+    queries: ClipFeatures, references: ReferenceShards, frames: Frames, sets: tuple[str, str], pairs: pd.DataFrame
 ) -> pd.DataFrame:
     """The findings on some samples; see verify.
 
     Args:
         sets: names of the set of the samples, and of the corpus.
-        pairs: their matches by content, or their segments. `top` training clips of a sample are in there.
+        pairs: their matches by content, or their segments.
     """
     pairs = pairs[pairs["metric"] == GSSCD] if "metric" in pairs else pairs
-    if top < RIVALS:  # without rivals nothing would tell a template from a copy
-        more = look_up({name: keyframes_of(queries, name) for name in query_clips(queries.clips)}, references, RIVALS)
-        known = pd.MultiIndex.from_frame(more[["query", "reference"]]).isin(list(zip(pairs["query"], pairs["reference"])))
-        pairs = pd.concat([pairs, more[~known]], ignore_index=True) if (~known).any() else pairs
     return verify(queries, pairs, references, (partial(frames._recordings, sets[0]), partial(frames._recordings, sets[1])))
 
 

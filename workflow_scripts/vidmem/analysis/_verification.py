@@ -3,24 +3,23 @@
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import lru_cache, partial
 from typing import Any
 
-import cv2
 import numpy as np
 import pandas as pd
 
 from ..base.logs import progress
-from ..corpus._recording import Recording
+from ..corpus._recording import Recording, Recordings
 from ..errors import ClipError, VidmemError
 from ..features.clip_features import ClipFeatures
-from ..search._copies import OWN_S, Finding, Moment, Pair, judge_pair
+from ..search._copies import MANY, OWN_S, RIVALS, Finding, Moment, Pair, Rival, judge_pair
 from ..search._indexing import Indexed, as_features
-from ..search._overlay import Picture
-from ..search._templates import DEPTH, LOOK, PAIR, RIVALS, keyframes_of, outside_own_video, without_templates
+from ..search._lettering import plain_pairs
+from ..search._templates import CROWD, DEPTH, LOOK, outside_own_video, with_rivals, without_templates
 from ..search._videos import VideoSearch
 from ..search.references import ReferenceShards
 from ._grades import LEFT_OUT, SAMPLE, findings_table
@@ -30,9 +29,6 @@ TWIN = 0.5
 TRIES, CLOSE = 2, 0.15
 """Pairs that may fail for one part of a sample, and how far the score of a further one may lie below the best."""
 AT_ONCE = 32
-
-Recordings = Callable[[Collection[str]], Mapping[str, Recording]]
-"""Gives the footage of some clip ids. It may raise VidmemError or ClipError."""
 
 
 def verify(
@@ -48,7 +44,7 @@ def verify(
         roles: HELD_OUT or LEFT_OUT for each query that is a real clip of the corpus.
     """
     roles = roles or {}
-    pairs = pairs[pairs["score"].notna() & (pairs["reference"] != "")]
+    pairs = with_rivals(queries, pairs[pairs["score"].notna() & (pairs["reference"] != "")], references)
     left_out = pairs["query"].map(dict(roles)).eq(LEFT_OUT)
     pairs = pd.concat([pairs[~left_out], outside_own_video(pairs[left_out])])
     pairs = pairs.sort_values(["query", "score", "reference"], ascending=[True, False, True], kind="stable")
@@ -57,7 +53,7 @@ def verify(
     for pair in pairs.to_dict("records"):
         ranked.setdefault(pair["query"], []).append(pair)
     plain = [name for name in ranked if roles.get(name) != LEFT_OUT and not queries.of(name).any()]
-    ranked |= _plain_pairs(plain, queries, references, footage)
+    ranked |= plain_pairs(plain, queries, references, footage)
     rows, names = list[dict](), sorted(ranked)
     for first in progress(range(0, len(names), AT_ONCE), "verify", unit=f"x {AT_ONCE} clips"):
         batch = _Batch({name: ranked[name] for name in names[first : first + AT_ONCE]}, footage, roles, {*plain})
@@ -139,12 +135,13 @@ class _Batch:
     def _judged(self, pair: Mapping[str, Any]) -> Finding:
         if pair["query"] in self.plain:  # lettering in one font has matching points whatever it says
             found = self._pair(pair)
-            return Finding(found.is_equal and found.change != "differs")
+            same = found.is_equal and found.change != "differs"
+            return Finding(False, pair["among"]) if same and pair.get("among", 0) >= MANY else Finding(same)
         others = {other["reference"]: other for other in reversed(self.ranked[pair["query"]])}
         others.pop(pair["reference"])
-        best = sorted(others.values(), key=lambda other: -other["score"])[: RIVALS - 1]
-        close = [other["reference"] for other in best if other["score"] >= max(TWIN, pair["score"] - 2 * CLOSE)]
-        return judge_pair(self._pair(pair), {other["reference"]: partial(self._theirs, other) for other in best}, close)
+        best = sorted(others.values(), key=lambda other: -other["score"])[:CROWD]
+        rivals = [Rival(other["reference"], other["score"], partial(self._theirs, other)) for other in best]
+        return judge_pair(self._pair(pair), rivals, max(TWIN, pair["score"] - 2 * CLOSE))
 
     def _beside_duplicates(self, copy: dict, pairs: Sequence[dict]) -> list[dict]:
         """A real clip's verified pair with all its duplicates, and its best other pair. The score is taken to rank them."""
@@ -160,31 +157,3 @@ class _Batch:
         known |= {pair["reference"] for pair in close[: bisect_left(close, True, key=differs)]}
         rest = [pair | {"counted": True} for pair in pairs if pair["reference"] not in known]
         return [copy | {"duplicates": " ".join(sorted(known - {copy["reference"]}))}, *rest[:1]]
-
-
-def _plain_pairs(
-    names: Sequence[str], queries: ClipFeatures, references: ReferenceShards, footage: tuple[Recordings, Recordings]
-) -> dict[str, list[dict]]:
-    """The closest plain training clips of plain samples, by thumbnails. Plain frames have no descriptor; see plain_pictures."""
-    own = list(_thumbnails(names, queries, footage[0]))
-    theirs: list[tuple[str, int, np.ndarray]] = []
-    for number in range(len(references) if own else 0):
-        shard = references.shard(number)
-        theirs += _thumbnails([name for name in references.names(number) if not shard.of(name).any()], shard, footage[1])
-    known, found = np.array([picture.ravel() for *_, picture in theirs]), dict[str, list[tuple[float, dict]]]()
-    for name, frame, picture in own if theirs else ():
-        fits = np.maximum(known @ picture.ravel(), known @ picture[:, ::-1].ravel())
-        for place in np.argsort(-fits, kind="stable")[:TRIES]:
-            pair = dict(zip(PAIR, (name, theirs[place][0], frame, theirs[place][1], 0.0)))
-            found.setdefault(name, []).append((float(fits[place]), pair))
-    return {name: [pair for _, pair in sorted(pairs, key=lambda one: -one[0])] for name, pairs in found.items()}
-
-
-def _thumbnails(names: Sequence[str], features: ClipFeatures, footage: Recordings) -> Iterator[tuple[str, int, np.ndarray]]:
-    """Clip id, frame and unit detail float32 [32, 32] of the keyframes that are not blank."""
-    for name in names:
-        with suppress(VidmemError, ClipError):
-            for frame, picture, _ in footage([name])[name].pictures(keyframes_of(features, name)[0].tolist()):
-                detail = cv2.resize(Picture(picture).detail, (32, 32), interpolation=cv2.INTER_AREA)
-                if np.abs(detail).max() > 4:
-                    yield name, frame, detail / np.linalg.norm(detail)

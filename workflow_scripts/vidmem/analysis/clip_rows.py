@@ -11,7 +11,7 @@ import pandas as pd
 from ..base.clip_table import REFERENCE_SPLITS
 from ..base.store import stacked
 from ..features.clip_features import ClipFeatures, motion_features
-from ..features.metrics import KINDS, OWN, REGIONS
+from ..features.metrics import GSSCD, KINDS, OWN, REGIONS
 from ..features.motion_rule import MotionRule
 from ..features.natural_motion import natural_windows
 from ..generation.supplied_clips import file_of
@@ -110,6 +110,8 @@ def _with_findings(run: Results, models: Sequence[str], pairs: pd.DataFrame, thr
     findings = stacked([findings_of(run, name).assign(model=name) for name in models]).rename(columns=names)
     templated = findings.groupby(keys[1:])["shared"].transform("max") > 0
     own = findings[findings["verified"] | (templated & findings["counted"] & (findings["shared"] == 0))]
+    if run.settings["content"]["metric"] != GSSCD:  # verification knows GSSCD only
+        own = own.drop(columns="score").merge(pairs[[*keys, "score"]], on=keys, how="left").fillna({"score": 0.0})
     own = own.assign(view="", flagged=own["verified"] | (own["score"] >= threshold))[[*pairs, "verified", "flagged"]]
     gone = pd.MultiIndex.from_frame(pairs[keys[1:]]).isin(pd.MultiIndex.from_frame(findings.loc[templated, keys[1:]]))
     both = stacked([own, pairs.assign(verified=False, flagged=(pairs["score"] >= threshold) & ~gone)])

@@ -223,7 +223,7 @@ def _settings(definition: Mapping[str, Any], start: str = "") -> dict[str, Any]:
     found: dict[str, Any] = {}
     for key, value in definition.items():
         found |= _settings(value, f"{start}{key}.") if isinstance(value, dict) else {start + key: value}
-    return found
+    return {name: value for name, value in found.items() if name != "uncalibrated.reason"}  # words, and no setting
 
 
 def _unlike(one: Mapping[str, Any], other: Mapping[str, Any], kind: str) -> str:

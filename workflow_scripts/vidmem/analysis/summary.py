@@ -232,13 +232,10 @@ def calibrated_words(model: Model, kind: str) -> list[str]:
     """The answer at a threshold that hardly any real clip reaches, where many reach the one in force, or where it accuses."""
     found, there = model[kind], model[kind].get("calibrated")
     floor = (found["held_out"] or {}).get("share") or 0
-    if (
-        not there
-        or found["share"] is None
-        or "templates" in found
-        or (found.get("verified", {}).get("n") and there["answer"] != REPLAYS)
-    ):
+    if not there or found["share"] is None or "templates" in found:
         return []
+    if found.get("verified", {}).get("n") and (there["low"] or 0) <= ((there["held_out"] or {}).get("high") or 0):
+        return []  # the copies decide there, too, and its rate adds nothing
     threshold = found["definition"]["threshold"]
     often = [f"{percent(floor)} of real clips reach the threshold {threshold:g} by chance."] if floor > FEW else []
     if not (often and there["threshold"] > threshold) and (there["answer"] != REPLAYS or found["answer"] == REPLAYS):

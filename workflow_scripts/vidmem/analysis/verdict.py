@@ -342,6 +342,7 @@ def _calibrated(kind: str, own: _Evidence) -> dict:
     row, floor = _rows_of(own.row["model"], own.chance.shares)
     there = replace(own, row=row, floor=floor, chance=None, samples={})
     answer = _answer(kind, there, advised=False)
+    answer = with_copies(answer, own.samples[kind].counts) if kind in own.samples else answer
     found = {"answer": answer.answer, "reason": answer.reason, **_shares(kind, row), "held_out": _floor(kind, there)}
     return {"calibrated": {"threshold": threshold.threshold, "rate": round(threshold.rate, 6), "n": threshold.n, **found}}
 
@@ -373,7 +374,7 @@ def _definition(kind: str, own: _Evidence) -> dict:
 def _worst(metric: str, own: _Evidence) -> list[dict]:
     """The best matches of the model by a metric, strongest first, without those that a person has dismissed."""
     worst = own.scores[(own.scores["metric"] == metric) & own.scores["value"].notna()].assign(verified=False, shared=0)
-    if is_graded := metric == own.config["content"]["metric"] and "content" in own.samples:
+    if is_graded := "content" in own.samples and metric == own.config["content"]["metric"]:
         worst = own.samples["content"].made
     if own.dismissed:
         worst = worst[~dismissed_rows(worst, own.sets, metric_of(metric).kind, own.dismissed)]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 import math
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from itertools import takewhile
@@ -184,6 +184,10 @@ class Recording:
         scale = min(1.0, max(self.size) / min(height, width))
         shape = max(1, round(width * scale)), max(1, round(height * scale))
         return picture if shape == picture.shape[1::-1] else cv2.resize(picture, shape, interpolation=cv2.INTER_AREA)
+
+
+Recordings = Callable[[Collection[str]], Mapping[str, Recording]]
+"""Gives the footage of some clip ids. It may raise VidmemError or ClipError."""
 
 
 def _stated_seconds(video: Video) -> float:

@@ -221,7 +221,7 @@ class TrainingClips:
         deeper = replace(self._search, search={**self._search.search, "top_k": DEPTH})
         matches = deeper(excerpts, duplicate=ALIKE)[0]
         findings = verify_videos(excerpts, matches, deeper, dict.fromkeys(excerpts, LEFT_OUT))
-        others = findings[findings["counted"] & (findings["shared"] == 0)].set_index("query")["score"]
+        others = findings[findings["counted"]].set_index("query")["score"]
         negatives = pd.DataFrame({"value": others, "metric": GSSCD, "normalisation": "raw", "kind": LEFT_OUT})
         chosen = choose_thresholds(negatives, max(1 - CHANCE, 1 / max(2, len(negatives))))
         self.chance = max(LOWEST, choose_in_force({"content": CALIBRATED}, chosen, LOWEST)[GSSCD].required("vidmem.watch"))

@@ -116,7 +116,7 @@ def copied_most(training: pd.DataFrame) -> list[str]:
         ["content_score", "clip_id"], ascending=[False, True]
     )
     if close.empty:
-        return ["No generated clip is flagged by content."]
+        return ["No training clip was copied closely enough to be flagged by content."]
     most, first = often.iloc[0], close.iloc[0]
     generated = named(first["content_generated"], first["content_generated_file"])
     score = f"generated clip {generated} reaches {first['content_score']:.2f} of 1"

@@ -139,12 +139,11 @@ def headline(name: str, found: pd.DataFrame) -> str:
     """Whether the file, or a part of it, is in the training data, and whether models generated something like it."""
     hits = set(found.loc[found["verdict"].astype(bool), "role"])
     verb = "looks or moves like a training clip" if "training" in hits else "matches no training clip"
-    if "verified" in found and found.loc[found["role"] == "training", "verified"].any():
-        verb = "is a verified copy of a training clip"
+    verified = "verified" in found and found.loc[found["role"] == "training", "verified"].any()
     made = "models generated clips like it" if "generated" in hits else "no generated clip is like it"
     apart = " It matches a clip that was held out." if "held out" in hits else ""
     yes = "Found" if "training" in hits else "Not found in the training data"
-    return f"{yes}: {name}, or a part of it, {verb}; {made}.{apart}"
+    return f"{yes}: {name}, or a part of it, {verb}{', and is a verified copy' * bool(verified)}; {made}.{apart}"
 
 
 def counted(number: int, word: str) -> str:

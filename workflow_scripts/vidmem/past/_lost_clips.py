@@ -41,9 +41,15 @@ def _gained(now: Mapping[str, Any], before: Mapping[str, Any]) -> int:
     training = mine["n_compared"] - theirs["n_compared"]
     if not 0 <= training <= theirs.get("absent", {}).get(status, 0):
         return -1
-    held_now, held = (model["content"].get("held_out") or {"n": 0, "n_scored": 0} for model in (now, before))
+    held_now, held = (_held_out(model, "verified" in now["content"]) for model in (now, before))
     ours = before.get("unusable", {}).get("held_out", {}).get("status", "undecodable") == status
     return training + (max(0, held_now["n_scored"] - held["n_scored"]) if ours and held_now["n"] <= held["n"] else 0)
+
+
+def _held_out(model: Mapping[str, Any], with_leaks: bool) -> dict[str, int]:
+    """Numbers of held-out clips. Verification finds other leaks than releases did, so these must then be counted in."""
+    held = model["content"].get("held_out") or {"n": 0, "n_scored": 0}
+    return {key: held[key] + with_leaks * len(model.get("leaks", ())) for key in ("n", "n_scored")}
 
 
 def _open(found: Mapping[str, Any]) -> Mapping[str, Any]:

@@ -195,7 +195,8 @@ def _as_verified(rows: pd.DataFrame, findings: pd.DataFrame | None) -> pd.DataFr
     """
     if findings is None:
         return rows
-    counted = findings[findings["counted"] & (findings["reason"] == "")].set_index("query")
+    elsewhere = findings["query"].map(video_of) != findings["reference"].map(video_of)
+    counted = findings[findings["counted"] & (findings["reason"] == "") & elsewhere].set_index("query")
     match, value = (rows["clip_id"].map(counted[name]) for name in ("reference", "score"))
     return rows.assign(match=match.where(match.notna(), rows["match"]), value=value.astype(float).fillna(rows["value"]))
 

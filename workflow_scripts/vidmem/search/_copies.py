@@ -7,7 +7,8 @@ docs/reference/methods/verification.md has the measurements behind the numbers.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
+from contextlib import suppress
 from functools import cached_property
 from typing import Literal, NamedTuple
 
@@ -15,7 +16,7 @@ import cv2
 import numpy as np
 
 from ..corpus._recording import Recording
-from ..errors import ClipError
+from ..errors import ClipError, VidmemError
 from ._alignment import SPEEDS
 from ._overlay import AGREES, EQUAL, INLIERS, Overlay, Picture, correlation, overlay
 
@@ -34,8 +35,8 @@ MOVES, IN_STEP = 2.5, 0.7
 """Standard deviation over time of a pixel that moves, in grey levels, and the correlation of changes that agree."""
 SAME_TAKE = 0.96
 """That correlation in the better frames, where other training videos show the same scene."""
-MANY = 3
-"""Training items that share a template."""
+MANY, RIVALS, TIE = 3, 5, 0.01
+"""Training items that share a template, those that are compared with a sample, and scores that duplicates may differ by."""
 FOLLOWS = (0.2, 0.35, 0.7)
 """Share of what the source alone shows, and the sample too: below the first the template explains the match. A copy needs
 the second, or the third if the template fills the frame."""
@@ -195,19 +196,42 @@ class Finding(NamedTuple):
     duplicates: tuple[str, ...] = ()
 
 
-def judge_pair(pair: Pair, rivals: Mapping[str, Callable[[], Moment]], close: Sequence[str]) -> Finding:
-    """Judge a pair.
+class Rival(NamedTuple):
+    """Another training clip that the search found: its id, its score, and what reads its matching moment."""
+
+    name: str
+    score: float
+    read: Callable[[], Moment]
+
+
+def _apart_from_duplicates(source: Moment, rivals: Sequence[Rival], least: float) -> tuple[tuple[str, ...], list[Rival]]:
+    """Ids of the duplicates of the source, and the first rivals that are items of their own. One that is lost is no rival.
 
     Args:
-        rivals: clip id -> what reads its moment that is most like the sample.
-        close: those that score about as high as the source, and so may be its duplicates.
+        least: score below which a rival is no duplicate of the source.
     """
+    same, others = list[str](), list[Rival]()
+    for rival in rivals:
+        with suppress(VidmemError, ClipError):
+            if rival.score >= least and Pair(source, rival.read()).is_one:
+                same.append(rival.name)
+            elif not any(one.score - rival.score < TIE and Pair(one.read(), rival.read()).is_one for one in others[-1:]):
+                others.append(rival)
+        if len(others) == RIVALS - 1:
+            break
+    return tuple(same), others
+
+
+def judge_pair(pair: Pair, rivals: Sequence[Rival], least: float) -> Finding:
+    """Judge a pair against its rivals, which are ordered by their scores. `least`: see _apart_from_duplicates."""
     if not pair.looks_alike and pair.overlay.inliers < INLIERS:
         return Finding(False)
-    same = tuple(name for name in close if Pair(pair.theirs, rivals[name]()).is_one)
     if pair.looks_alike and (pair.is_same_take or (pair.is_exact and pair.change == "still")):
-        return Finding(True, 0, same)
-    others = [Pair(pair.own, read()) for name, read in rivals.items() if name not in same]
+        return Finding(True, 0, _apart_from_duplicates(pair.theirs, [one for one in rivals if one.score >= least], least)[0])
+    (same, distinct), others = _apart_from_duplicates(pair.theirs, rivals, least), []
+    for rival in distinct:
+        with suppress(VidmemError, ClipError):
+            others.append(Pair(pair.own, rival.read()))
     sharing = _distinct([other for other in others if other.looks_alike or other.overlay.inliers >= INLIERS])
     verified = pair.looks_alike and (pair.change == "still" or pair.is_one)
     if verified and pair.change == "agrees":
@@ -220,7 +244,9 @@ def judge_pair(pair: Pair, rivals: Mapping[str, Callable[[], Moment]], close: Se
     if len(sharing) >= MANY - 1:
         follows, fills = _follows(pair, sharing), sum(other.has_points for other in sharing) >= MANY - 1
         verified = verified and follows >= FOLLOWS[2 if fills else 1]
-        if not verified and (fills or (follows < FOLLOWS[0] and pair.overlay.inliers >= INLIERS)):
+        # Frames of one video share nearly everything. A sample that differs from one of them nowhere adds nothing of its own.
+        adds = pair.change != "still" or min(one.overlay.differing for one in (pair, *sharing)) > SAME / 2
+        if not verified and adds and (fills or (follows < FOLLOWS[0] and pair.overlay.inliers >= INLIERS)):
             return Finding(False, 1 + len(sharing))
     return Finding(verified, 0, same if verified else ())
 

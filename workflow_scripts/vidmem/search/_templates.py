@@ -11,13 +11,13 @@ import pandas as pd
 from ..base.identity import video_of
 from ..features.clip_features import ClipFeatures
 from ..features.metrics import GSSCD, metric_of
-from ._copies import MANY
+from ._copies import MANY, RIVALS
 from .content_search import exact_matches
 from .references import ReferenceShards
 
 PAIR = ["query", "reference", "query_frame", "reference_frame", "score"]
-RIVALS, DEPTH, BLOCK = 5, 256, 16384
-"""Training clips that are compared for a sample, those that are looked up to count a group, and rows in memory at once."""
+CROWD, DEPTH, BLOCK = 32, 256, 16384
+"""Training clips among which rivals are sought, those that are looked up to count a group, and rows in memory at once."""
 LOOK, SHARED, OWN = 0.3, 0.9, 0.5
 """Cosines: from LOOK on a pair is tested, from SHARED on two frames are one, and below OWN a frame is a video's own."""
 OWN_SHARE, IN_PLACE = 0.2, 4
@@ -36,7 +36,7 @@ def keyframes_of(features: ClipFeatures, name: str) -> Keyframes:
 
 
 def look_up(queries: Mapping[str, Keyframes], references: ReferenceShards, top: int, block: int = BLOCK) -> pd.DataFrame:
-    """The best training clips of each query by an exact scan, outside the query's own video; a table of PAIR."""
+    """The best training clips of each query by an exact scan; a table of PAIR."""
     if not queries:
         return pd.DataFrame(columns=PAIR)
     ends = np.cumsum([0, *(len(numbers) for numbers, _ in queries.values())]).tolist()
@@ -45,6 +45,16 @@ def look_up(queries: Mapping[str, Keyframes], references: ReferenceShards, top: 
     rows = pd.DataFrame({"frame": numbers, "box": ""})
     features = ClipFeatures(pd.DataFrame({"clip_id": [*queries]}), spans, [vectors.astype(np.float16)], rows, "")
     return exact_matches(metric_of(GSSCD), features, [*queries], references, top, block, "")[PAIR]
+
+
+def with_rivals(queries: ClipFeatures, pairs: pd.DataFrame, references: ReferenceShards) -> pd.DataFrame:
+    """The pairs, with further ones where a search kept too few, or where duplicates may have taken the places of all rivals."""
+    best = pairs.groupby(["query", "reference"])["score"].max().groupby("query").agg(["size", "min", "max"])
+    short = best[(best["max"] >= LOOK) & (best["size"] < CROWD) & ((best["size"] < RIVALS) | (best["min"] >= OWN))]
+    more = look_up({name: keyframes_of(queries, name) for name in short.index}, references, CROWD)
+    known = {*zip(pairs["query"], pairs["reference"])}
+    new = np.array([pair not in known for pair in zip(more["query"], more["reference"])], bool)
+    return pd.concat([pairs, more[new]], ignore_index=True) if new.any() else pairs
 
 
 def outside_own_video(pairs: pd.DataFrame) -> pd.DataFrame:
@@ -59,7 +69,7 @@ def without_templates(
 
     Args:
         pairs: table with the columns PAIR, the best of each query first.
-        depth: pairs that a query needs, if more than RIVALS. Such a query is a real clip, and no match of its own video.
+        depth: pairs that a query needs, if more than CROWD. Such a query is a real clip, and no match of its own video.
 
     Returns:
         Two tables like `pairs`. The second has the column `shared`: the training videos with that frame, DEPTH at most.
@@ -68,9 +78,10 @@ def without_templates(
     found, asked = list[tuple](), pairs
     for _ in range(ROUNDS):
         ranked = asked[asked["score"] >= LOOK].groupby("query")["reference"].unique()
-        ranked = {name: tuple(names[:RIVALS]) for name, names in ranked.items() if len(names) >= MANY}
+        ranked = {name: tuple(names[:CROWD]) for name, names in ranked.items() if len(names) >= MANY}
         videos, again = _Videos(references.features_of({one for names in ranked.values() for one in names})), {}
-        for name, names in ranked.items():
+        for name, crowd in ranked.items():
+            names = tuple(dict.fromkeys([*crowd[:RIVALS], *videos.items(crowd)]))
             if any(videos.templates(names)[one].any() for one in names):
                 numbers, vectors = left[name] if name in left else keyframes_of(queries, name)
                 if shown := [(name, *row) for row in videos.shown((numbers, vectors), names)]:
@@ -79,10 +90,10 @@ def without_templates(
         if not again:
             break
         left |= again
-        top = max(depth.get(name, RIVALS) for name in again)
+        top = max(depth.get(name, CROWD) for name in again)
         asked = look_up({name: own for name, own in again.items() if len(own[0])}, references, top)
         real = asked["query"].isin(depth.keys())
-        asked = pd.concat([asked[~real].groupby("query").head(RIVALS), outside_own_video(asked[real])])
+        asked = pd.concat([asked[~real].groupby("query").head(CROWD), outside_own_video(asked[real])])
         pairs = pd.concat([pairs[~pairs["query"].isin(again.keys())], *[asked] * bool(len(asked))], ignore_index=True)
     templates = pd.DataFrame([row[:-1] for row in found], columns=PAIR)
     keys = [f"{row[1]} {row[3]}" for row in found]
@@ -116,12 +127,16 @@ class _Videos:
         placed = np.minimum(np.abs(late), np.abs(late - late[-1, -1])) <= IN_PLACE
         return similar.max(axis=1) >= SHARED, ((similar >= SHARED) & placed).any(axis=1)
 
-    def _templates(self, names: tuple[str, ...]) -> dict[str, np.ndarray]:
-        items: list[str] = []
+    def items(self, names: Sequence[str]) -> list[str]:
+        """The first RIVALS of some videos that are different items."""
+        found: list[str] = []
         for name in names:
-            if len(self._features.of(name)) > 1 and all(self._common(name, other) for other in items):
-                items.append(name)
-        found = {}
+            if len(found) < RIVALS and len(self._features.of(name)) > 1 and all(self._common(name, other) for other in found):
+                found.append(name)
+        return found
+
+    def _templates(self, names: tuple[str, ...]) -> dict[str, np.ndarray]:
+        items, found = self.items(names), {}
         for name in names:
             common = [both for other in items if (both := self._common(name, other))]
             anywhere, placed = np.sum(common, axis=0) if common else np.zeros((2, len(self._features.of(name))))
