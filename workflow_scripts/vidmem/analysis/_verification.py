@@ -85,7 +85,7 @@ class _Batch:
     known: tuple[dict[str, Recording], dict[str, Recording]] = field(default_factory=lambda: ({}, {}))
 
     def __post_init__(self) -> None:
-        self._moment = lru_cache(2 * RIVALS + 2)(self._read)
+        self._moment, self._decoded = lru_cache(2 * RIVALS)(self._read), dict[tuple, Moment]()
         tested = {name: [pair for pair in pairs[:RIVALS] if self._is_due(pair)] for name, pairs in self.ranked.items()}
         wanted = [name for name in tested if tested[name]], {pair["reference"] for own in tested.values() for pair in own}
         for known, read, names in zip(self.known, self.footage, wanted):
@@ -98,7 +98,12 @@ class _Batch:
     def _read(self, side: int, name: str, frame: int) -> Moment:
         if name not in self.known[side]:
             self.known[side].update(self.footage[side]([name]))
-        return Moment(self.known[side][name], frame) if side else Moment(self.known[side][name], frame, OWN_S)
+        moment = Moment(self.known[side][name], frame) if side else Moment(self.known[side][name], frame, OWN_S)
+        key = side, name, moment.span  # all moments of a short video have one span
+        self._decoded[key] = self._decoded.pop(key, moment)
+        if len(self._decoded) > 3 * RIVALS:
+            del self._decoded[next(iter(self._decoded))]
+        return self._decoded[key].at(frame)
 
     def _theirs(self, pair: Mapping[str, Any]) -> Moment:
         return self._moment(1, pair["reference"], int(pair["reference_frame"]))

@@ -70,6 +70,11 @@ def _headlines(models: Sequence[Model]) -> list[str]:
     told = []
     for model in (model for model in models if headline(model)):
         pairs = _verified_pairs([model])[: max(2, _PLACES // len(models))]
+        if model.get("coverage", {}).get("mode") != "whole":  # windows of models that ran here are known by their ids
+            pairs = [
+                one if "generated_file" in one else {key: one[key] for key in ("generated", "training", "score")}
+                for one in pairs
+            ]
         told += _wrapped(f"{on_one_line(model['label'])}: {headline(model)}")
         told += _pair_lines(pairs, model["content"]["verified"]["n"] > len(pairs))
     return [*told, ""] if told else []

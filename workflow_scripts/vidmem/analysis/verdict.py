@@ -33,7 +33,7 @@ from ._region_places import region_place
 from ._samples import Samples, clustered_rate, copies_part, rates_part, samples_of, with_copies
 from ._segments import matches_table
 from ._unusable import count_unusable
-from .answers import INCONCLUSIVE, NO_EVIDENCE, UNDEFINED, Answer, AnswerRule, Floor, answer_of, lacking_parts
+from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, Answer, AnswerRule, Floor, answer_of, lacking_parts
 from .baseline import Calibrated, calibrated_thresholds, enough_clips, unseen_clips
 from .clip_rows import training_file
 from .dismissed import Dismissed, dismissed_pairs, dismissed_rows, without_dismissed
@@ -428,7 +428,14 @@ def _answer(kind: str, own: _Evidence, advised: bool = True) -> Answer:
     if samples and share and (own.tries(kind) > 1 or samples.has_templates or len(samples.held_out)):
         # Held-out clips that verify have left the baseline, so the samples that verify leave this comparison, too.
         made, real = samples.rates(IntervalRule(**own.config["interval"]), verified=samples.held_out.empty)
-        found = replace(answer_of(made or Interval(0, 0, 1), real and Floor(real), lacking, rule), difference=found.difference)
+        by_samples = answer_of(made or Interval(0, 0, 1), real and Floor(real), lacking, rule)
+        # The share of prompts is the more careful test of the same clips. Where it is clear, more samples take nothing back.
+        kept = (
+            not samples.has_templates
+            and samples.held_out.empty
+            and (found.answer == REPLAYS or by_samples.answer == INCONCLUSIVE)
+        )
+        found = found if kept else replace(by_samples, difference=found.difference)
         advised = advised and own.tries(kind) == 1 and not samples.has_templates
     if found.answer == UNDEFINED and not own.row["n_ok"]:
         found = replace(found, reason=f"none of its clips can be compared: {own.clips['reason'].mode().iloc[0]}")
@@ -465,14 +472,17 @@ def _above_all_real(kind: str, own: _Evidence, rule: AnswerRule) -> int:
     interval = IntervalRule(**own.config["interval"])
     scores = own.samples[kind].made if kind in own.samples else own.scores
     closer = scores.assign(verdict=scores["verdict"] & (scores["value"] > highest))
-    if kind in own.samples and own.tries(kind) > 1:
-        made = clustered_rate(closer["verdict"], closer["prompt_id"], interval)
-        clear = answer_of(made, Floor(interval.share(0, int(own.floor[f"{kind}_scored"]))), [], rule).answer == NO_EVIDENCE
-        return 0 if clear else closer.loc[closer["verdict"], "prompt_id"].nunique()
     above = len(_replayed(own.config[kind], own.clips, closer))
     share = interval.share(above, int(own.row[f"{kind}_scored"]))
     floor = Floor(interval.share(0, int(own.floor[f"{kind}_scored"])), own.tries(kind))
-    return 0 if answer_of(share, floor, [], rule).answer == NO_EVIDENCE else above
+    rates = [(share, floor)]
+    if (
+        kind in own.samples
+        and own.tries(kind) > 1
+        and (made := clustered_rate(closer["verdict"], closer["prompt_id"], interval))
+    ):
+        rates.append((made, Floor(floor.one)))
+    return 0 if any(answer_of(*one, [], rule).answer == NO_EVIDENCE for one in rates) else above
 
 
 def _needed(kind: str, own: _Evidence, rule: AnswerRule) -> str:

@@ -247,6 +247,7 @@ def search_work(config: Config, work: Workload) -> list[Work]:
         *(Work("certify_index", "multiply-add", amount, of) for of, amount in certified),
         Work("search_content", "multiply-add", content_products(work, method)),
         Work("sharpen_regions", "clip", total([one.clips for one in work.sets if not one.name.startswith("corpus-")])),
+        Work("verify_matches", "clip", total([one.clips for one in work.sets if one.name.startswith("generated-")])),
         Work("search_regions", "multiply-add", region_products(config, work), "search_content"),
         Work("search_motion", "multiply-add", motion),
         Work("cluster_corpus", "multiply-add", cluster_products(work, audited)),

@@ -44,6 +44,11 @@ devices:
         seconds: 1.4
         start: 1.0
         source: "rates.yaml, cpu: configs/regions.yaml, 317 controls on a core beside other work, 2026-12-18"
+      - of: verify_matches
+        unit: clip
+        seconds: 0.12
+        start: 1.0
+        source: "rates.yaml, cpu: the default audit's 192 samples, a third of them copies, on a busy Xeon of 2.0 GHz, 2026-12-26"
       - {of: train_index, unit: job, seconds: 0.96}
       - {of: calibrate, unit: job, seconds: 5.1}
       - {of: score_clips, unit: job, seconds: 0.81}
