@@ -267,6 +267,7 @@ $defs:
           n: {type: integer, minimum: 0}
           shared: {type: integer, minimum: 3}
           training: {type: string}
+          training_file: {type: string, description: Its file. The text is untrusted.}
           replayed: {type: array, items: {type: string}}
       per_sample:
         description: >-

@@ -127,6 +127,22 @@ def test_a_fixed_backdrop_is_a_template_and_a_copy_before_it_verifies(findings):
     assert found.groupby("query")["shared"].max().to_dict() == {"copy": 0, "elsewhere": 5, "new": 5}
 
 
+def test_a_backdrop_of_two_training_images_verifies_only_their_copies(findings):
+    samples = {"copy": compressed(before_backdrop(2), 70), "new": before_backdrop(6)}
+    assert verified(findings(samples, {str(one): before_backdrop(one) for one in (1, 2)})) == {"copy": "2"}
+
+
+def test_products_of_one_outline_verify_only_with_their_label(findings):
+    def bottle(seed):
+        stream, picture = np.random.default_rng(seed), np.full((128, 128, 3), 238, np.uint8)
+        picture[38:116, 42:86] = picture[16:38, 56:72] = stream.integers(0, 200, 3)
+        picture[10:17, 54:74], picture[62:92, 49:79] = 0, cv2.resize(stream.integers(0, 256, (8, 8, 3), np.uint8), (30, 30))
+        return picture
+
+    samples = {f"new{one}": bottle(one) for one in range(20, 32)} | {"copy": compressed(bottle(3), 80)}
+    assert verified(findings(samples, {str(one): bottle(one) for one in range(12)})) == {"copy": "3"}
+
+
 def test_a_watermark_verifies_nothing(findings):
     def marked(number):
         picture = photograph(number, 256).copy()
@@ -147,7 +163,9 @@ def test_lettering_verifies_only_if_it_is_the_same(findings):
         "a": photograph(0),
     }
     samples = {"same": training["mark"], "reworded": lettering("Keep Calm\nand\nWater Roses"), "black": training["black"]}
-    assert verified(findings(samples, training)) == {"same": "mark"}
+    training["year"] = lettering("Report of\nthe Harbour\nBoard for\nyear 2018")
+    samples |= {"later": lettering("Report of\nthe Harbour\nBoard for\nyear 2013"), "compressed": compressed(training["year"])}
+    assert verified(findings(samples, training)) == {"same": "mark", "compressed": "year"}
 
 
 @pytest.mark.parametrize("edit", EDITS)

@@ -7,6 +7,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from vidmem.analysis._copy_words import as_shown
 from vidmem.analysis._samples import Counts, clustered_rate, with_copies
 from vidmem.analysis.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, Answer, AnswerRule, Floor, answer_of
 from vidmem.analysis.gate import COLUMNS, compare_verdicts, gate_text
@@ -74,6 +75,13 @@ def test_only_a_verified_copy_is_advised_to_be_dropped(verified, score, action):
     found = {"verdict": True, "times": 1, "score": score, "model": "m", "generated": "g", "generated_file": ""}
     training = pd.DataFrame([row | {f"content_{key}": value for key, value in found.items()}])
     assert list(clips_to_fix(training, pd.DataFrame({"target": []}), {("c", "content"): 0.3})["action"]) == [action]
+
+
+def test_the_rates_that_are_shown_leave_templates_out_and_count_verified_lettering():
+    rates = {"n": 10, "rate": 0.3, "low": 0.1, "high": 0.6, "baseline": {"rate": 0.0, "low": 0.0, "high": 0.2}}
+    found = {"share": 1.0, "tries": 1, "held_out": {"share": 0.9}, "verified": {"n": 3}, "per_sample": rates}
+    shown = [as_shown(one) for one in (found, found | {"templates": {}}, found | {"share": 0.0})]
+    assert [(one["share"], one["held_out"]["share"]) for one in shown] == [(1.0, 0.9), (0.3, 0.0), (0.3, 0.9)]
 
 
 def verdict(items=(), replayed=0, baseline=0.0):

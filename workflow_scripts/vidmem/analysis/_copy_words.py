@@ -33,24 +33,44 @@ def headline(model: Mapping[str, Any]) -> str:
     )
 
 
+def as_shown(found: Mapping[str, Any]) -> Mapping[str, Any]:
+    """The verdict of one kind with the rates that fit its answer: per sample, where the share of Table 2 would mislead.
+
+    That share counts templates, and does not count verified copies below the threshold.
+    """
+    rates, copies = found.get("per_sample"), found.get("verified", {}).get("n", 0)
+    if not rates or not ("templates" in found or (found["tries"] == 1 and copies > round(found["share"] * rates["n"]))):
+        return found
+    own, real = (one and {"share": one["rate"], "low": one["low"], "high": one["high"]} for one in (rates, rates["baseline"]))
+    return {
+        **found,
+        **own,
+        "held_out": found["held_out"] and found["held_out"] | (real if real and "templates" in found else {}),
+    }
+
+
+def _named(pair: Mapping[str, Any], side: str) -> str:
+    return on_one_line(pair.get(f"{side}_file") or pair[side], 80)
+
+
 def copy_notes(model: Mapping[str, Any]) -> list[str]:
     """What must be known beside the headline, in sentences. They hold untrusted text."""
     content, said = model["content"], []
     found, templates = content.get("verified", {}), content.get("templates")
     if (held := found.get("held_out")) and held["n"]:
-        pairs = ", ".join(f"{pair['held_out']} of {pair['training']}" for pair in held["pairs"][:2])
-        copies = f"{held['n']:,} of {held['of']:,} held-out clips are verified copies of training clips"
-        said.append(f"The data repeats itself: {copies}, such as {pairs}.")
+        pairs = ", ".join(f"{_named(pair, 'held_out')} of {_named(pair, 'training')}" for pair in held["pairs"][:2])
+        verb = "is a verified copy of a training clip:" if held["n"] == 1 else "are verified copies of training clips, such as"
+        said.append(f"The data repeats itself. {held['n']:,} of {held['of']:,} held-out clips {verb} {pairs}.")
+        said[-1] += " Remove any that were held out by mistake."
     if untested := found.get("untested"):
         said.append(
             f"{untested['n']:,} of {found['of']:,} samples could not be verified: {on_one_line(untested['reason'], 200)}."
         )
     if templates and templates["n"]:
-        where = f"{template_words(templates['shared'])}, such as {templates['training']}"
-        said.append(f"{templates['n']:,} of {found['of']:,} samples show {where}. That is no copy.")
-    if templates and (rates := content["per_sample"]) and rates["baseline"]:
-        both = f"{percent(rates['rate'])} of the samples and {percent(rates['baseline']['rate'])} of real clips"
-        said.append(f"Without templates, {both} are flagged.")
+        where = f"{template_words(templates['shared'])}, such as {_named(templates, 'training')}"
+        said.append(f"{templates['n']:,} of {found['of']:,} samples show {where}.")
+    if templates:
+        said.append("Matches by a template do not count in these rates, of samples or of real clips. Table 2 counts them.")
     if why := content["definition"].get("uncalibrated", {}).get("reason"):
         said.append(f"The calibration is not used: {why}. The threshold is {content['definition']['threshold']:g}.")
     return said

@@ -15,7 +15,8 @@ from ..features.statistics import Interval, IntervalRule
 from ._grades import HELD_OUT, LEFT_OUT, LOOK, grade, graded, item_groups
 from .answers import INCONCLUSIVE, REPLAYS, Answer
 from .baseline import unseen_clips
-from .dismissed import dismissed_pairs, dismissed_rows
+from .clip_rows import training_file
+from .dismissed import _findings_of
 from .results import Results
 
 LEVEL = 0.01
@@ -127,20 +128,10 @@ def with_copies(by_rates: Answer, counts: Counts) -> Answer:
     return replace(by_rates, answer=INCONCLUSIVE, reason=f"the data repeats itself: {told}, and so are {held}")
 
 
-def findings_of(run: Results, model: str) -> pd.DataFrame:
-    """The findings on the samples of a model. A pair that a person has dismissed is not verified."""
-    sets = f"generated-{model}", f"corpus-{run.models[model]['corpus']}"
-    findings = run._findings(sets[0])
-    if gone := dismissed_pairs(run.settings.get("labels", {}).get("file")):
-        pairs = findings.rename(columns={"query": "clip_id", "reference": "match"})
-        findings = findings.assign(verified=findings["verified"] & ~dismissed_rows(pairs, sets, "content", gone))
-    return findings
-
-
 def graded_scores(run: Results, model: str, kind: str = "content") -> pd.DataFrame:
     """The scores of a model by the metric of a kind; see graded. Only content is verified."""
     scores, metric = run.scores(f"generated-{model}"), run.settings[kind]["metric"]
-    findings = findings_of(run, model)[: None if kind == "content" else 0]
+    findings = _findings_of(run, model)[: None if kind == "content" else 0]
     threshold = run.thresholds(run.models[model]["corpus"])[metric] if len(findings) else np.nan
     return graded(scores[scores["metric"] == metric], findings, threshold, metric)
 
@@ -164,7 +155,7 @@ def samples_of(run: Results, model: str, kind: str) -> Samples:
     scores = scores.assign(templated=scores["clip_id"].isin(others.loc[others["shared"] > 0, "query"]))
     sizes = int(is_usable(run.clips(f"generated-{model}")).sum()), held["query"].nunique()
     made, scores = (table[table["value"].notna()] for table in (made, scores))
-    return Samples(made, scores, findings_of(run, model)[:verifies], held[held["verified"]], *sizes)
+    return Samples(made, scores, _findings_of(run, model)[:verifies], held[held["verified"]], *sizes)
 
 
 def rates_part(samples: Samples, rule: IntervalRule) -> dict[str, Any]:
@@ -178,10 +169,18 @@ def _rate(rate: Interval | None, count: int) -> dict[str, Any] | None:
 
 
 def copies_part(samples: Samples, training: pd.DataFrame, threshold: float, level: float) -> dict[str, Any]:
-    """The keys `verified` and `templates` of a verdict on content. `training` is the clip table of the corpus."""
+    """The keys `verified` and `templates` of a verdict on content. `training` is the clip table of the corpus, by id."""
     counts, findings, made = samples.counts, samples.findings, samples.made
     held = samples.held_out.sort_values(["score", "query"], ascending=[False, True]).head(NAMED)
-    pairs = [{"held_out": one.query, "training": one.reference, "score": round(one.score, 6)} for one in held.itertuples()]
+
+    def named(side: str, clip_id: str) -> dict[str, str]:
+        file = training_file(training.at[clip_id, "provenance"])[0]
+        return {side: clip_id, **({f"{side}_file": file} if file else {})}
+
+    pairs = [
+        named("held_out", one.query) | named("training", one.reference) | {"score": round(one.score, 6)}
+        for one in held.itertuples()
+    ]
     grades = [grade(score, threshold, *rest) for score, *rest in zip(made["value"], made["verified"], made["shared"])]
     untested = findings[findings["reason"] != ""]
     found: dict[str, Any] = {
@@ -195,7 +194,7 @@ def copies_part(samples: Samples, training: pd.DataFrame, threshold: float, leve
     }  # fmt: skip
     if samples.has_templates:
         shown = findings[findings["shared"] > 0].sort_values(["shared", "reference"], ascending=[False, True])
-        most = {"shared": int(shown["shared"].iloc[0]), "training": shown["reference"].iloc[0]} if len(shown) else {}
+        most = {"shared": int(shown["shared"].iloc[0]), **named("training", shown["reference"].iloc[0])} if len(shown) else {}
         replayed = sorted(set(made.loc[made["verdict"], "prompt_id"]))
         found["templates"] = {"n": shown["query"].nunique(), **most, "replayed": replayed}
     return found

@@ -12,9 +12,8 @@ from ..base.clip_table import is_usable
 from ..features.metrics import KINDS
 from ..generation.supplied_clips import file_of
 from ._grades import FLAGGED, LOOK, VERIFIED, grade, template_words
-from ._samples import findings_of
 from .clip_rows import training_file
-from .dismissed import dismissed_pairs, is_dismissed
+from .dismissed import _findings_of, dismissed_pairs, is_dismissed
 from .results import Results
 
 COLUMNS = [
@@ -61,7 +60,7 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
     found: dict[str, list[dict]] = {}
     for segment in segments.sort_values(["score", "reference"], ascending=[False, True], kind="stable").to_dict("records"):
         found.setdefault(segment["query"], []).append(segment)
-    for query, findings in findings_of(run, model).groupby("query") if kind == "content" else ():
+    for query, findings in _findings_of(run, model).groupby("query") if kind == "content" else ():
         found[query] = _with_findings(found.get(query, []), findings.to_dict("records"), bool(aligned))
     gone = dismissed_pairs(run.settings["labels"]["file"])
     for clip, is_read in zip(made.itertuples(), is_usable(made)):
@@ -81,6 +80,7 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
             rank = grade(segment["score"], threshold, verified, shared) if not dismissed else ""
             rank = "" if kind != "content" and rank == LOOK else rank
             note = template_words(shared) if shared else segment["note"]
+            note = note or "a plain picture has no score" * bool(verified and not segment["score"])
             yield about | {
                 "training_id": segment["reference"], "training_file": file or segment["reference"], "score": segment["score"],
                 "generated_s": _time(segment["query_first"], clip.fps), "speed": segment["speed"], "view": segment["view"],

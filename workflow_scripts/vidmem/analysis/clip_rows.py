@@ -16,8 +16,7 @@ from ..features.motion_rule import MotionRule
 from ..features.natural_motion import natural_windows
 from ..generation.supplied_clips import file_of
 from ._clip_counts import is_clip
-from ._samples import findings_of
-from .dismissed import Dismissed, dismissed_pairs, dismissed_rows
+from .dismissed import Dismissed, _findings_of, dismissed_pairs, dismissed_rows
 from .results import Results
 
 ABOUT = ["clip_id", "corpus", "source", "split", "file", "start_s", "caption", "copies", "status", "reason"]
@@ -107,7 +106,7 @@ def _with_findings(run: Results, models: Sequence[str], pairs: pd.DataFrame, thr
     A sample that shows a template counts only by the pair that verification found beside it.
     """
     keys, names = ["clip_id", "model", "generated"], {"reference": "clip_id", "query": "generated"}
-    findings = stacked([findings_of(run, name).assign(model=name) for name in models]).rename(columns=names)
+    findings = stacked([_findings_of(run, name).assign(model=name) for name in models]).rename(columns=names)
     templated = findings.groupby(keys[1:])["shared"].transform("max") > 0
     own = findings[findings["verified"] | (templated & findings["counted"] & (findings["shared"] == 0))]
     if run.settings["content"]["metric"] != GSSCD:  # verification knows GSSCD only

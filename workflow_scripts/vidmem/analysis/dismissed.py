@@ -8,6 +8,7 @@ from pathlib import Path
 import pandas as pd
 
 from ..scoring.labels import KINDS, LABELS, listed_labels
+from .results import Results
 
 Dismissed = frozenset[tuple[str, frozenset[str]]]
 """Kind and names of both clips of each dismissed match; a name is a clip id or set/id."""
@@ -46,3 +47,13 @@ def _names(sets: tuple[str, str], clip: str, match: str) -> Collection[tuple[str
     """All ways to name a match: each clip by its id, or by set/id."""
     generated, corpus = sets
     return [(one, other) for one in (clip, f"{generated}/{clip}") for other in (match, f"{corpus}/{match}")]
+
+
+def _findings_of(run: Results, model: str) -> pd.DataFrame:
+    """The findings on the samples of a model. A pair that a person has dismissed is not verified."""
+    sets = f"generated-{model}", f"corpus-{run.models[model]['corpus']}"
+    findings = run._findings(sets[0])
+    if gone := dismissed_pairs(run.settings.get("labels", {}).get("file")):
+        pairs = findings.rename(columns={"query": "clip_id", "reference": "match"})
+        findings = findings.assign(verified=findings["verified"] & ~dismissed_rows(pairs, sets, "content", gone))
+    return findings

@@ -10,7 +10,7 @@ from typing import Any
 
 from ..features.metrics import KINDS, REGIONS
 from ..features.statistics import Interval
-from ._copy_words import copy_notes, headline
+from ._copy_words import as_shown, copy_notes, headline
 from ._coverage_words import coverage_sentences, match_sentence, unread
 from ._text import on_one_line
 from ._unusable import unusable_sentences
@@ -45,7 +45,9 @@ def _summary(models: Sequence[Model], level: float, kinds: Sequence[str]) -> lis
     told = [*_headlines(models), f"Share of {counted} that replay training clips, with its {percent(level)} interval:"]
     told += ["", _line("", *(SHOWN[kind].capitalize() for kind in kinds))]
     for model in models:
-        told += _row(on_one_line(model["label"]), [_cell(model[kind], WORDS[model[kind]["answer"]]) for kind in kinds])
+        told += _row(
+            on_one_line(model["label"]), [_cell(as_shown(model[kind]), WORDS[model[kind]["answer"]]) for kind in kinds]
+        )
     told += [
         line
         for label, held_out in chance_of(models)
@@ -80,8 +82,13 @@ def _headlines(models: Sequence[Model]) -> list[str]:
     return [*told, ""] if told else []
 
 
+def _score(match: Mapping[str, Any]) -> str:
+    """Lettering verifies without a score."""
+    return f"{match['score']:.2f}" if match["score"] else " n/a"
+
+
 def _pair_lines(matches: Sequence[Mapping[str, Any]], more: bool) -> list[str]:
-    lines = [textwrap.wrap(f"{one['score']:.2f}  {match_sentence(one)}", WIDTH - 8, break_on_hyphens=False) for one in matches]
+    lines = [textwrap.wrap(f"{_score(one)}  {match_sentence(one)}", WIDTH - 8, break_on_hyphens=False) for one in matches]
     lines += [["and more: the CSV of the matches has all"]] * more
     return [f"{'  ' if not place else '        '}{line}" for own in lines for place, line in enumerate(own)]
 
@@ -117,7 +124,7 @@ def chance_of(models: Sequence[Model]) -> Iterator[tuple[str, list[Mapping[str, 
     corpora = {model["corpus"]: model for model in models if any(model[kind]["held_out"] for kind in KINDS)}
     for corpus, model in corpora.items():
         named = f" ({on_one_line(corpus)})" if len(corpora) > 1 else ""
-        yield f"Real clips, by chance{named}", [model[kind]["held_out"] for kind in KINDS]
+        yield f"Real clips, by chance{named}", [as_shown(model[kind])["held_out"] for kind in KINDS]
 
 
 def _strongest(models: Sequence[Model]) -> list[str]:
@@ -317,7 +324,7 @@ def _leaks(model: Model) -> list[str]:
     first = f"such as {leaks[0]['held_out']} (as {leaks[0]['training']}, {leaks[0]['score']:.2f})"
     verb = "shows a training scene and does" if len(leaks) == 1 else "show a training scene and do"
     instead = ["Training clips stand in for them, each against all other scenes."] if source else []
-    return [f"{len(leaks)} held-out clip{'s' * (len(leaks) > 1)} {verb} not count, {first}.", *instead]
+    return [f"{len(leaks)} held-out clip{'s' * (len(leaks) > 1)} {verb} not count as chance, {first}.", *instead]
 
 
 def things(model: Model, count: int = 2) -> str:

@@ -12,7 +12,7 @@ from typing import Any
 import jinja2
 import pandas as pd
 
-from ..analysis._copy_words import copy_notes, headline
+from ..analysis._copy_words import as_shown, copy_notes, headline
 from ..analysis._coverage_words import clock, coverage_sentences, match_sentence
 from ..analysis.answers import percent
 from ..analysis.dismissed import Dismissed, is_dismissed
@@ -195,7 +195,7 @@ def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> s
     )
     environment.filters |= {"percent": percent, "region_sentence": region_sentence, "sentence": sentence}
     environment.filters |= {"coverage": coverage_sentences, "clock": clock, "headline": headline, "place": match_sentence}
-    environment.filters["copy_notes"] = copy_notes
+    environment.filters |= {"copy_notes": copy_notes, "as_shown": as_shown}
     environment.filters["counted"] = lambda prompted: "prompts" if prompted else "clips"
     environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))
     return environment.get_template(template).render(parts) + "\n"

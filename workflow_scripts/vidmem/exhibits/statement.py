@@ -10,7 +10,7 @@ from typing import Any
 import pandas as pd
 
 from ..analysis._conditions import prompts_asked, repeated
-from ..analysis._copy_words import headline
+from ..analysis._copy_words import as_shown, headline
 from ..analysis._coverage_words import coverage_sentences, match_sentence
 from ..analysis._text import on_one_line
 from ..analysis.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, percent
@@ -111,7 +111,7 @@ def _results(model: Model, verdict: Mapping[str, Any], level: float) -> Iterator
     """What was found by each kind: the answer, and the share beside that of chance."""
     margin = percent(verdict["answer"]["margin"])
     for kind in (kind for kind in SHOWN if kind in model):
-        found, floor = model[kind], model[kind]["held_out"]
+        found, floor = as_shown(model[kind]), as_shown(model[kind])["held_out"]
         if found["share"] is None:
             continue
         told = SAYS[found["answer"]].format(what=f"the {SHOWN[kind]}", margin=margin, reason=sentence(found["reason"]))

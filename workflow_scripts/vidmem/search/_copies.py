@@ -27,8 +27,8 @@ SPREAD = 0.5
 ALIKE, EXACT, NEARER = 0.9, 0.995, 1 / 3
 """Correlation that stands for matching points, if the distance is under NEARER of that to the rivals (Carlini et al. 2023,
 2301.13188). From EXACT on no rival can be mistaken for the source."""
-SAME = 0.02
-"""Share of their detail in which two pictures may differ and be one."""
+SAME, STROKE = 0.02, 0.25
+"""Share of their detail in which two pictures may differ and be one, and share of their contrast that a letter makes."""
 OWN_S, THEIR_S = 1.0, 2.25
 """Seconds on either side of the matching frame that are compared in the sample, and searched in the training clip."""
 MOVES, IN_STEP = 2.5, 0.7
@@ -37,9 +37,9 @@ SAME_TAKE = 0.96
 """That correlation in the better frames, where other training videos show the same scene."""
 MANY, RIVALS, TIE = 3, 5, 0.01
 """Training items that share a template, those that are compared with a sample, and scores that duplicates may differ by."""
-FOLLOWS = (0.2, 0.35, 0.7)
+FILLS, FOLLOWS = 0.7, (0.2, 0.35, 0.7)
 """Share of what the source alone shows, and the sample too: below the first the template explains the match. A copy needs
-the second, or the third if the template fills the frame."""
+the second, or the third if a rival fills the match."""
 
 Change = Literal["agrees", "differs", "still", "frozen"]
 """What changes over time. 'still': nothing does, or one side is an image. 'frozen': only one of two videos moves."""
@@ -112,7 +112,8 @@ class Pair:
     @property
     def is_equal(self) -> bool:
         """Whether the frames have the same detail everywhere, however little they have."""
-        return self.overlay.correlation >= EQUAL and self.overlay.covered > 0 and not self.overlay.differing
+        found = self.overlay
+        return found.correlation >= EQUAL and found.covered > 0 and not found.differing and found.largest < STROKE
 
     @property
     def is_one(self) -> bool:
@@ -226,29 +227,31 @@ def judge_pair(pair: Pair, rivals: Sequence[Rival], least: float) -> Finding:
     """Judge a pair against its rivals, which are ordered by their scores. `least`: see _apart_from_duplicates."""
     if not pair.looks_alike and pair.overlay.inliers < INLIERS:
         return Finding(False)
-    if pair.looks_alike and (pair.is_same_take or (pair.is_exact and pair.change == "still")):
-        return Finding(True, 0, _apart_from_duplicates(pair.theirs, [one for one in rivals if one.score >= least], least)[0])
+    sure = pair.looks_alike and (pair.is_same_take or (pair.is_exact and pair.change == "still"))
+    if sure or pair.change in ("agrees", "differs"):  # only a rival with the same scene matters, and decoding is dear
+        rivals = [one for one in rivals if one.score >= least]
     (same, distinct), others = _apart_from_duplicates(pair.theirs, rivals, least), []
+    if sure:
+        return Finding(True, 0, same)
     for rival in distinct:
         with suppress(VidmemError, ClipError):
             others.append(Pair(pair.own, rival.read()))
-    sharing = _distinct([other for other in others if other.looks_alike or other.overlay.inliers >= INLIERS])
-    verified = pair.looks_alike and (pair.change == "still" or pair.is_one)
-    if verified and pair.change == "agrees":
-        if not any(other.has_points and other.change == "differs" for other in sharing):
-            return Finding(True, 0, same)
-        verified = False
-    if verified and not pair.has_points:
-        apart = [_apart(other.overlay) for other in others]
-        verified = _apart(pair.overlay) < NEARER * float(np.mean(apart or [1.0]))
-    if len(sharing) >= MANY - 1:
-        follows, fills = _follows(pair, sharing), sum(other.has_points for other in sharing) >= MANY - 1
-        verified = verified and follows >= FOLLOWS[2 if fills else 1]
-        # Frames of one video share nearly everything. A sample that differs from one of them nowhere adds nothing of its own.
-        adds = pair.change != "still" or min(one.overlay.differing for one in (pair, *sharing)) > SAME / 2
-        if not verified and adds and (fills or (follows < FOLLOWS[0] and pair.overlay.inliers >= INLIERS)):
-            return Finding(False, 1 + len(sharing))
-    return Finding(verified, 0, same if verified else ())
+    # A rival fills the match if it agrees with the sample over nearly as much of the frame as the source does.
+    fills = _distinct([one for one in others if one.overlay.covered >= max(LEAST, FILLS * pair.overlay.covered)])
+    sharing = _distinct([one for one in others if one in fills or one.overlay.inliers >= INLIERS])
+    follows = _follows(pair, fills or sharing) if sharing else 1.0
+    if pair.change == "agrees":
+        verified = pair.looks_alike and not any(one.has_points and one.change == "differs" for one in sharing)
+    else:
+        apart = float(np.mean([_apart(one.overlay) for one in others] or [1.0]))
+        verified = pair.looks_alike and (pair.change == "still" or pair.is_one) and follows >= FOLLOWS[2 if fills else 1]
+        verified = verified and (pair.has_points or _apart(pair.overlay) < NEARER * apart)
+    if verified:
+        return Finding(True, 0, same)
+    # Frames of one video share nearly everything. A sample that differs from one of them nowhere adds nothing of its own.
+    adds = pair.change != "still" or min(one.overlay.differing for one in (pair, *sharing)) > SAME / 2
+    explained = (len(fills) >= MANY - 1 and (pair.change != "still" or follows < FOLLOWS[2])) or follows < FOLLOWS[0]
+    return Finding(False, 1 + len(sharing) if adds and explained and len(sharing) >= MANY - 1 else 0)
 
 
 def _apart(found: Overlay) -> float:

@@ -147,6 +147,16 @@ class Overlay:
         """Share of the pixels with detail at which the pictures differ, 0..1."""
         return float((self.textured & (self.distances > DIFFERS)).sum() / max(1, self.textured.sum()))
 
+    @property
+    def largest(self) -> float:
+        """Largest difference of grey levels, as a share of the sample's range. The grid is too coarse for a letter."""
+        own, theirs = (
+            cv2.GaussianBlur(one.astype(np.float32), (0, 0), 1.2) for one in (self.own.grey, self.warped(self.theirs.grey))
+        )
+        inside = cv2.resize(self.inside.astype(np.uint8), self.own.size, interpolation=cv2.INTER_NEAREST) > 0
+        own, theirs = ((one[inside] - one[inside].mean()) / max(float(one[inside].std()), 1e-6) for one in (own, theirs))
+        return float(np.abs(own - theirs).max() / max(float(np.ptp(own)), 1e-6))
+
     def unlike(self, other: Overlay) -> np.ndarray:
         """Where its training picture differs from that of another overlay of the same sample, bool [h, w]."""
         return (distances(self.details[1], other.details[1]) > DIFFERS) & self.inside & other.inside
