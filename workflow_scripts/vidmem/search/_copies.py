@@ -22,6 +22,8 @@ from ._overlay import AGREES, EQUAL, INLIERS, Overlay, Picture, correlation, ove
 
 POINTS, COVERED, LEAST = 15, 0.25, 0.04
 """Matching points of a copy, the share of the frame that must agree around them, and that must have detail in any copy."""
+COARSE = 0.85
+"""Correlation that a coarse picture needs beside its points. At 32 pixels, two cars of one make have matching points."""
 SPREAD = 0.5
 """Breadth of what agrees, as a share of the frame's side. A watermark or a subtitle is a narrow band."""
 ALIKE, EXACT, NEARER = 0.9, 0.995, 1 / 3
@@ -93,6 +95,8 @@ class Pair:
     def has_points(self) -> bool:
         """Whether matching points lie in detail that agrees over much of the frame, or in nearly all the detail there is."""
         found = self.overlay
+        if self.own.picture.is_coarse and found.correlation < COARSE:
+            return False
         wide = found.covered >= COVERED and found.spread >= SPREAD
         return found.inliers >= POINTS and (wide or (found.agreement >= 0.8 and found.covered >= 2 * LEAST))
 

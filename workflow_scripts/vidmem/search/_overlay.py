@@ -32,7 +32,9 @@ class Picture:
 
     def __init__(self, pixels: np.ndarray):
         self.pixels, side = pixels, float(np.sqrt(pixels.shape[0] * pixels.shape[1]))
-        self.size, self.grid = (_scaled(pixels, wanted / side) for wanted in (float(np.clip(side, *WORK)), GRID))
+        self.is_coarse = _is_coarse(pixels)
+        work = WORK[0] if self.is_coarse else float(np.clip(side, *WORK))
+        self.size, self.grid = (_scaled(pixels, wanted / side) for wanted in (work, GRID))
         self.grey = self.greyed(pixels)
 
     def greyed(self, pixels: np.ndarray) -> np.ndarray:
@@ -59,6 +61,14 @@ class Picture:
         places = np.array([point.pt for point in found], np.float32).reshape(-1, 2)
         vectors = described if len(found) else np.zeros((0, 128), np.float32)
         return places, np.sqrt(vectors / np.maximum(vectors.sum(axis=1, keepdims=True), 1))
+
+
+def _is_coarse(pixels: np.ndarray) -> bool:
+    """Whether a picture has no more detail than one of some 40 pixels a side, at whatever size it is stored."""
+    grey = cv2.cvtColor(np.ascontiguousarray(pixels), cv2.COLOR_RGB2GRAY).astype(np.float32)
+    grey = cv2.resize(grey, (128, 128), interpolation=cv2.INTER_AREA if min(grey.shape) > 128 else cv2.INTER_CUBIC)
+    finest, fine, broad = (cv2.GaussianBlur(grey, (0, 0), sigma) for sigma in (0.6, 1.2, 4.0))
+    return bool((grey - finest).std() < 0.1 * (fine - broad).std())
 
 
 def _scaled(pixels: np.ndarray, scale: float) -> tuple[int, int]:
