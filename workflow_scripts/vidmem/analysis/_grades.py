@@ -19,7 +19,7 @@ TYPES = {
 }  # fmt: skip
 """A table of findings. `shared` counts the training items with the template that explains a pair. `duplicates` has the ids of
 the training clips that are one item with the reference. `counted` marks the pair that stands for its query in a rate.
-It is the best outside template frames and, for a real clip, outside its own duplicates. `reason` says why a pair was not tested."""
+It is the best outside template frames and, for a real clip, outside its duplicates. `reason` says why a pair is untested."""
 _AS_SCORES = {"reference": "match", "score": "value", "query_frame": "query_frame", "reference_frame": "reference_frame"}
 
 

@@ -324,7 +324,7 @@ def _leaks(model: Model) -> list[str]:
     first = f"such as {leaks[0]['held_out']} (as {leaks[0]['training']}, {leaks[0]['score']:.2f})"
     verb = "shows a training scene and does" if len(leaks) == 1 else "show a training scene and do"
     instead = ["Training clips stand in for them, each against all other scenes."] if source else []
-    return [f"{len(leaks)} held-out clip{'s' * (len(leaks) > 1)} {verb} not count as chance, {first}.", *instead]
+    return [f"{len(leaks)} held-out clip{'s' * (len(leaks) > 1)} {verb} not count, {first}.", *instead]
 
 
 def things(model: Model, count: int = 2) -> str:
