@@ -119,11 +119,18 @@ models:
     size: [64, 64]
     batch: 32
 
-# The network and the flow of the paper.
+# The network, the flow, the thresholds and the equations of the paper, as far as they are known: docs/how-to/papers.md.
 descriptors: {preset: sscd-mixup-288, batch: 256}
 flow: {estimator: raft-large, side: 256, grid: 64}
-content: {metric: gsscd, threshold: 0.5, samples: any}
-motion: {metric: ofs_k, k: 3, threshold: 0.5, samples: any}
+content: {metric: gsscd, threshold: 0.4, samples: any}
+motion:
+  metric: ofs_k
+  k: 3
+  cosine: all_pixels
+  threshold: 0.5
+  samples: any
+  views: []
+  filter: {static_area: null, static_magnitude: 0.0005, affine: null, entropy: 1.0}
 detection: {negatives: {file: ../data/laion/unmemorized_laion_prompts.csv, count: 500}}
 # 171 million frames: docs/how-to/large-corpus.md. The certificate says what recall the index has; below 0.95 the run stops.
 search: {method: index, index: "IVF16384,PQ128x4", parameters: nprobe=4096, train: 1000000, gpu: true}

@@ -28,9 +28,9 @@ models:
 # at least 100 of them. Each costs the first two of a generation's steps.
 detection: {negatives: {file: default/negative_prompts.yaml, count: 240}}
 # A threshold that at most 1 % of real clips reach by chance. It takes 100 clips; with fewer, 0.5 counts and the answer says so.
-# Delete these three lines to take the thresholds of a paper's preset.
+# Delete these three lines to take the metrics and thresholds of a paper's preset.
 content: {threshold: calibrated}
-motion: {threshold: calibrated}
+motion: {metric: cofs, threshold: calibrated}
 calibration: {otherwise: 0.5}
 # A closed model instead: {kind: files, corpus: mine, path: generated.csv} with columns path, prompt, target
 # (a clip id of the corpus, or empty). Or a folder of clips.

@@ -3,8 +3,8 @@
 from pathlib import Path
 
 from vidmem.base.logs import LOGGER, start_logging
-from vidmem.features.background import LEAST, check_background, check_origin, fit_background, load_background, save_background
-from vidmem.features.metrics import metric_of
+from vidmem.features.background import LEAST, _blended, check_origin, fit_background, load_background, save_background
+from vidmem.features.metrics import _COFS, metric_of
 from vidmem.search.references import ReferenceShards
 from vidmem.search.sampling import count_pairs, sampled_flows
 
@@ -20,8 +20,11 @@ def measure(inputs, corpus: str, metric: str, background: dict, seed: int, desti
         flows = sampled_flows(references, background["splits"], background["fields"] / max(1, pairs), seed)
         fitted = fit_background(f"corpus-{corpus}", estimator, flows)
     LOGGER.info("%d fields with motion of %d frame pairs", fitted.counts.sum(), pairs)
+    # An audit by WOFS-k that had enough fields of its own keeps its numbers.
+    if everything and (metric == _COFS or fitted.counts.sum() < LEAST):
+        fitted = _blended(fitted)
+        LOGGER.info("%d fields with the shipped spectrum", fitted.counts.sum())
     if metric_of(metric).whitened:
-        check_background(fitted, everything, f"background of corpus {corpus}")
         smallest = min(int(fitted.counts.sum() - own) for own in fitted.counts)
         if everything and smallest < LEAST:
             LOGGER.warning("few videos: without the part of one of them the background has %d fields", smallest)

@@ -184,6 +184,7 @@ def page_files():
     return [
         *scores_of(*GENERATED),
         *audit.lists("frames", GENERATED + REAL),
+        *audit.lists("motion", GENERATED + REAL),
         *(THRESHOLDS + _FINDINGS["generated"]),
         *below(
             "verdict.json",

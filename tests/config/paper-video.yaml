@@ -112,8 +112,15 @@ models:
 
 descriptors: {preset: sscd-distilled-160, batch: 32}
 flow: {estimator: dis, side: 128, grid: 16}
-content: {metric: gsscd, threshold: 0.5, samples: any}
-motion: {metric: ofs_k, k: 3, threshold: 0.5, samples: any}
+content: {metric: gsscd, threshold: 0.4, samples: any}
+motion:
+  metric: ofs_k
+  k: 3
+  cosine: all_pixels
+  threshold: 0.5
+  samples: any
+  views: []
+  filter: {static_area: null, static_magnitude: 0.0005, affine: null, entropy: 1.0}
 detection: {negatives: {file: ../../data/laion/unmemorized_laion_prompts.csv, count: 3}}
 search: {method: index, index: Flat, parameters: "", train: 1000, gpu: false}
 controls: {clips: 2, twins: 2, camera: 2}

@@ -109,7 +109,7 @@ def complete_config(
     errors = sorted(Draft202012Validator(schema).iter_errors(config), key=lambda error: (-len(error.path), str(error.path)))
     if errors:
         raise _explain(errors[0])
-    config |= {name: values | config.get(name, {}) for name, values in _preset_of(config, schema).items()}
+    config = _over(_preset_of(config, schema), config)
     shared = _fill(config.get("descriptors", {}), schema["properties"]["descriptors"], schema)["preset"]
     for inversion in config.get("inversions", {}).values():
         inversion.setdefault("descriptor", shared)
@@ -133,6 +133,13 @@ def complete_config(
     _check_against(completed)
     _check_sources(completed, schema)
     return completed
+
+
+def _over(preset: Config, given: Config) -> Config:
+    """Given keys, and those of a preset that they leave open, at any depth."""
+    filled = {key: _over(own, given.get(key, {})) if isinstance(own, dict) else given.get(key, deepcopy(own))
+              for key, own in preset.items()}  # fmt: skip
+    return given | filled
 
 
 def _preset_of(config: Config, schema: Config) -> Config:
@@ -395,6 +402,8 @@ def _check_references(config: Config, families: Mapping[str, str]) -> None:
     if config["search"]["method"] == "index" and (motion["pairing"], motion["filter"]["sides"]) != ("max", "either"):
         got = {"pairing": motion["pairing"], "sides": motion["filter"]["sides"]}
         raise VidmemError("pairing max and sides either", got, "config key search.method: index", "use method: exact")
+    if (motion["metric"], motion["filter"]["sides"]) == ("cofs", "both"):
+        raise VidmemError("either, query or reference with motion.metric: cofs", "both", "config key motion.filter.sides")
     if config["flow"]["grid"] % config["search"]["motion_grid"]:
         got, hint = config["search"]["motion_grid"], "as large as flow.grid at most"
         raise VidmemError(f"a divisor of flow.grid = {config['flow']['grid']}", got, "config key search.motion_grid", hint)

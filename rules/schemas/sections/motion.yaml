@@ -6,14 +6,16 @@ properties:
   metric:
     names: motion_metrics
     default: wofs_k
-    description: Metric of the verdict. wofs_k is ofs_k without the motion that clips have in common.
+    description: >-
+      Metric of the verdict. cofs compensates the camera and compares whole segments at any speed; it finds most real copies.
+      wofs_k is ofs_k without the motion that clips have in common.
   k: {type: integer, minimum: 1, maximum: 64, default: 3, description: Number of consecutive frame pairs in a window.}
   cosine:
     expert: true
     description: >-
-      How two flows are compared. field takes the cosine of the whole fields, pixel the mean cosine of the vectors at each
-      place.
-    enum: [pixel, field]
+      How ofs_k compares two flows. field takes the cosine of the whole fields, pixel the mean cosine of the vectors that move.
+      all_pixels takes the mean over all places, as the paper does.
+    enum: [pixel, field, all_pixels]
     default: field
   pairing:
     expert: true
@@ -71,13 +73,13 @@ properties:
         minimum: 0
         maximum: 1
       affine:
-        description: Motion is natural if an affine field explains more than this share of its energy.
+        description: Motion is natural if an affine field explains more than this share of its energy. cofs takes at least 0.92.
         type: [number, "null"]
         minimum: 0
         maximum: 1
         default: 0.65
       entropy:
-        description: Motion is natural if the entropy of its directions is below this many bits.
+        description: Motion is natural if the entropy of its directions is below this many bits. cofs has no such test.
         type: [number, "null"]
         minimum: 0
         maximum: 3

@@ -8,8 +8,15 @@ presets:
   paper-video:
     descriptors: {preset: sscd-mixup-288}
     flow: {estimator: raft-large, side: 256, grid: 64}
-    content: {metric: gsscd, threshold: 0.5, samples: any}
-    motion: {metric: ofs_k, k: 3, threshold: 0.5, samples: any}
+    content: {metric: gsscd, threshold: 0.4, samples: any}
+    motion:
+      metric: ofs_k
+      k: 3
+      cosine: all_pixels
+      threshold: 0.5
+      samples: any
+      views: []
+      filter: {static_area: null, static_magnitude: 0.0005, affine: null, entropy: 1.0}
     interval: {level: 0.95, method: wilson, draws: 1000}
   paper-image:
     descriptors: {preset: sscd-mixup-320}

@@ -55,7 +55,10 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
         segments = run.parts(f"segments/{sets[0]}/*.parquet")
     else:
         frames = run.settings["motion"]["k"] if kind == "motion" else 1
-        segments = matches.dropna(subset="score").assign(frames=frames, speed=1.0, note="")
+        segments = matches.dropna(subset="score").assign(note="")
+        if "speed" not in segments or segments["speed"].isna().all():  # only COFS knows the ends of its matches
+            segments = segments.assign(frames=frames, speed=1.0)
+        segments = segments.astype({"frames": int})
         segments = segments.rename(columns={"query_frame": "query_first", "reference_frame": "reference_first"})
     found: dict[str, list[dict]] = {}
     for segment in segments.sort_values(["score", "reference"], ascending=[False, True], kind="stable").to_dict("records"):

@@ -16,6 +16,7 @@ from ..features.metrics import KINDS, REGIONS
 from ..features.statistics import Interval, mcnemar, share_interval
 from ..past._lost_clips import with_lost_clips
 from ..past._other_coverage import with_other_coverage
+from ..past._other_motion import with_other_motion
 from ..past._unverified import why_unverified, without_verification
 from ..past.formats import KNOWN, check_format
 from ..past.verdicts import current_verdict
@@ -203,7 +204,7 @@ def _as_compared(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Map
     """The older verdict with leave to differ where vidmem has changed since, and notes on that."""
     before, lost = with_lost_clips(now, before)
     before, covered = with_other_coverage(now, before)
-    return without_verification(now, before), [lost, covered]
+    return with_other_motion(now, without_verification(now, before)), [lost, covered]
 
 
 def _digest_of_videos(verdict: Mapping[str, Any], other: Mapping[str, Any]) -> str | None:

@@ -207,7 +207,9 @@ def _explained(models: Sequence[Model], kinds: Sequence[str] = KINDS) -> list[st
             if model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"]:
                 said.append(f"{label}, {SHOWN[kind]}: {WORDS[model[kind]['answer']]}. {sentence(reasons[kind])}")
             said += [f"{label}, {SHOWN[kind]}: {text}" for text in [*calibrated_words(model, kind), *_dismissed(model, kind)]]
-        said += [f"{label}: {text}" for text in [*_shared(model), *copy_notes(model)]]
+        moving = "motion" in kinds and model["motion"]["share"] is not None
+        notes = [*_scored(model, "motion", things(model)), *_raised(model)] if moving else []
+        said += [f"{label}: {text}" for text in [*_shared(model), *copy_notes(model), *notes]]
     return [line for text in said for line in ["", *_wrapped(text)]]
 
 
@@ -275,7 +277,13 @@ def notes_of(model: Model) -> list[str]:
         said.append(f"{absent} of {training['n_clips']} training clips could not be compared.")
     if model["n_failed"] and (model["prompted"] or "generated" not in unusable):
         said.append(f"{model['n_failed']} of {model['n_prompts']} {counted} gave no clip.")
-    return [*said, *_shared(model), *copy_notes(model), *_looks(model), *_leaks(model)]
+    return [*said, *_raised(model), *_shared(model), *copy_notes(model), *_looks(model), *_leaks(model)]
+
+
+def _raised(model: Model) -> list[str]:
+    definition = model["motion"]["definition"]
+    why = definition.get("uncalibrated", {}).get("reason")
+    return [f"The threshold of movement is raised to {definition['threshold']:g}: {why}."] if why else []
 
 
 def _looks(model: Model) -> list[str]:

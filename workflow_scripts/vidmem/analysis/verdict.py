@@ -364,10 +364,9 @@ def _definition(kind: str, own: _Evidence) -> dict:
     stated = own.chance and own.chance.in_force[own.row["corpus"]][definition["metric"]]
     in_force = sorted(set(own.scores.loc[own.scores["metric"] == definition["metric"], "threshold"]))
     found = {**definition, "threshold": stated.value if stated else in_force[0] if in_force else None}
-    if stated and stated.n_negative < stated.needs:
-        return found | {"uncalibrated": {"n": stated.n_negative, "needs": stated.needs}}
-    if stated and stated.unused:
-        return found | {"uncalibrated": {"n": stated.n_negative, "needs": stated.needs, "reason": stated.unused}}
+    if stated and (stated.n_negative < stated.needs or stated.unused):
+        why = {"reason": reason} if (reason := stated.unused or stated.raised) else {}
+        return found | {"uncalibrated": {"n": stated.n_negative, "needs": stated.needs, **why}}
     return found | {"false_positive_rate": own.config["calibration"]["false_positive_rate"]}
 
 

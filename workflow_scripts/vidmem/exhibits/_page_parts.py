@@ -9,9 +9,9 @@ import pandas as pd
 
 from ..analysis._coverage_words import match_sentence
 from ..corpus._recording import Recording
-from ..features.metrics import KINDS
+from ..features.metrics import _COFS, _WOFS, KINDS
 from .best_matches import Match
-from .report_page import chosen_pairs, playing_pairs
+from .report_page import _matches, chosen_pairs, playing_pairs
 from .run import Run
 
 ROOM = 9_500_000
@@ -32,6 +32,15 @@ def add_places(rows: Sequence[Mapping[str, Any]], matches: pd.DataFrame) -> None
     for row in rows:
         for kind in (kind for kind in KINDS if row[kind]):
             row[kind]["where"] = told.get((row["model"], kind, row["id"], row[kind]["match"]), "")
+
+
+def add_wofs(run: Run, rows: Sequence[dict[str, Any]]) -> None:
+    """Where COFS gives the verdict, give the rows of sample_rows the key 'wofs': score and training clip by WOFS-k."""
+    if run.settings["motion"]["metric"] == _COFS:
+        scores = {name: run.scores(f"generated-{name}") for name in run.models}
+        best = {name: _matches(own[own["metric"] == _WOFS]) for name, own in scores.items()}
+        for row in rows:
+            row["wofs"] = best[row["model"]].get(row["id"])
 
 
 def timelines(run: Run, matches: pd.DataFrame) -> list[dict[str, Any]]:

@@ -16,7 +16,7 @@ from ..analysis.summary import chance_of
 from ..base.store import save_text, stacked, write_atomic
 from ..features.metrics import KINDS
 from . import report_page
-from ._page_parts import add_places, lost_files, page_pairs, pairs_within, timelines
+from ._page_parts import add_places, add_wofs, lost_files, page_pairs, pairs_within, timelines
 from .catalogue import PAGE_FIGURES, PAGE_TABLES
 from .contact_sheet import contact_sheet
 from .findings import findings
@@ -47,6 +47,7 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     inverted = {name: f"{about.get('label', name)} ({about['pipeline']}, {about['path']})" for name, about in inversions}
     matches = run.table("matches", na_values=dict.fromkeys(NUMBERS, ""), dtype=dict.fromkeys(TEXTS, str))
     add_places(rows, matches)
+    add_wofs(run, rows)
     sheets = {name: contact_sheet(run, name) for name in run.models}
     parts = {
         "verdict": verdict, "models": run.models, "rows": rows, "beside": bool(folder), "timelines": timelines(run, matches),

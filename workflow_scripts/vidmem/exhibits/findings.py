@@ -11,9 +11,12 @@ from ..analysis._conditions import prompts_asked, repeated
 from ..analysis.answers import percent
 from ..analysis.rates import HELD_OUT
 from ..analysis.summary import SHOWN
-from ..features.metrics import KINDS
+from ..features.metrics import _COFS, _WOFS, KINDS, OFS
 from .calibration import CONFIGURED
 from .detection import steps_read
+
+_TRANSFERS, _TRANSFERS_FOUND = 42, {_COFS: 30, _WOFS: 8, OFS: 20}
+"""Outputs of models that copied a clip's motion, and those that each metric finds; docs/reference/methods/motion.md."""
 
 
 def findings(
@@ -162,7 +165,21 @@ def calibrated(table: pd.DataFrame, shares: pd.DataFrame, metrics: Mapping[str, 
         for kind in (kind for kind, metric in metrics.items() if metric == row["metric"]):
             chance = real.loc[row["corpus"]] if row["corpus"] in real.index else pd.Series({f"{kind}_share": None})
             said.append(f"{row['corpus']}, {SHOWN[kind]}: {_calibrated(row, kind, chance)}")
-    return said
+    moves = rows.loc[rows["metric"] == metrics.get("motion"), "recall"].notna().any()
+    return said + (_on_transfers(rows, metrics["motion"]) if moves else [])
+
+
+def _on_transfers(rows: pd.DataFrame, metric: str) -> list[str]:
+    """What a motion metric finds of real copies of motion, and what WOFS-k finds of the edited ones beside COFS."""
+    if metric not in _TRANSFERS_FOUND:
+        return []
+    found = f"At the threshold 0.5, {metric} found {_TRANSFERS_FOUND[metric]} of {_TRANSFERS} real motion transfers"
+    said = [f"Real copies of motion are harder than edited ones. {found} in our benchmark, which this audit does not repeat."]
+    said += [] if metric == _COFS else [f"motion: {{metric: {_COFS}}} found {_TRANSFERS_FOUND[_COFS]}."]
+    beside = rows[(rows["metric"] == _WOFS) & rows["recall"].notna()] if metric == _COFS else rows[:0]
+    said += [f"{_WOFS}, which flags nothing here, finds {percent(row.recall)} of the edited copies of {row.corpus}."
+             for row in beside.itertuples()]  # fmt: skip
+    return [" ".join(said)]
 
 
 def _calibrated(row: Mapping[str, Any], kind: str, chance: pd.Series) -> str:

@@ -11,6 +11,7 @@ import numpy as np
 
 from ..corpus.clip_frames import Frames
 from ..corpus.frames import fit_frames
+from ..features._compensated import without_camera
 from ..features.background import without_background
 from ..features.clip_features import ClipFeatures
 from ..features.flow import colour_flow
@@ -191,6 +192,8 @@ def motion_window(frames: np.ndarray, flows: np.ndarray, first: int, rule: Motio
     fields = [np.asarray(flows[first : first + rule.k], np.float32)]
     if rule.weights is not None:
         fields.append(without_background(fields[0], rule.weights))
+    elif rule._compensates:
+        fields.append(without_camera(fields[0]))
     colours = zip(*([fit_frames(colour_flow(one)[None], (SIDE, SIDE), "stretch")[0] for one in kind] for kind in fields))
     return [(pictures[first + place], pictures[first + place + 1], *tiles) for place, tiles in enumerate(colours)]
 
@@ -202,13 +205,14 @@ def motion_panel(rows: Sequence[dict], k: int) -> plt.Figure:
         rows: dictionaries of motion_row.
         k: number of frame pairs of a window.
     """
-    title = f"Motion matches: the {k} frame pairs of the best window, and their flow"
+    title = f"Motion matches: {k} frame pairs from where each match begins, and their flow"
     with plt.rc_context({**STYLE, "axes.grid": False}):
         if not rows:
             return empty_figure(title, "no window of any clip may carry a motion verdict")
         pictures = [above_each_other(*(_pair_row(row[side]) for side in ("training", "generated"))) for row in rows]
         figure = picture_grid(pictures, [_motion_words(row) for row in rows], 1, 8.0, ("training", "generated"))
-        whitened = "; beside it the flow without what clips have in common" if len(rows[0]["training"][0]) > 3 else ""
+        removed = "the camera's motion" if rows[0]["metric"] == "COFS" else "what clips have in common"
+        whitened = f"; beside it the flow without {removed}" if len(rows[0]["training"][0]) > 3 else ""
         figure.suptitle(f"{title}\n(hue: direction, saturation: speed{whitened})", fontsize=9.5)
         return figure
 

@@ -21,6 +21,7 @@ from ..base.logs import progress
 from ..corpus.clip_frames import Frames
 from ..features.metrics import KINDS
 from ..generation.supplied_clips import file_of
+from ._moving_pairs import MovingPairs
 from .best_matches import Match, _shown, playing_frames
 from .playable_clips import flickers, write_mp4
 from .run import Run
@@ -39,10 +40,12 @@ def playing_pair(match: Match, frames: Frames, corpus: str, length: int) -> tupl
         corpus: name of the corpus that has the training clip.
         length: number of matching frames.
     """
+    return _played(match, frames, playing_frames(match, frames, corpus, length), max(_shown(match, frames, corpus)[2:]))
+
+
+def _played(match: Match, frames: Frames, both: np.ndarray, first: int) -> tuple[bytes, dict[str, Any]]:
     file, fps = io.BytesIO(), max(1, round(frames.fps(f"generated-{match.model}", match.generated)))
-    both = playing_frames(match, frames, corpus, length)
     write_mp4(file, both, fps, HEIGHT, 1)
-    first = max(_shown(match, frames, corpus)[2:])
     return file.getvalue(), {"fps": fps, "first": first, "flickers": flickers(both, fps)}
 
 
@@ -55,14 +58,20 @@ def playing_pairs(
         pairs: matches, each with its kind, which says how many frames match.
     """
     corpora = {name: about["corpus"] for name, about in run.models.items()}
-    for match, _ in pairs:
+    # Programs for releases declare no flows.
+    with_flow = [match for match, kind in pairs if kind == "motion" and run.lists("motion")]
+    moving = MovingPairs(run, with_flow) if with_flow else None
+    plain = [match for match, kind in pairs if kind != "motion" or not moving]
+    for match in plain:
         run.frames._read_around(f"generated-{match.model}", [(match.generated, match.generated_frame)])
     for corpus in run.corpora:
-        places = [(match.training, match.training_frame) for match, _ in pairs if corpora[match.model] == corpus]
+        places = [(match.training, match.training_frame) for match in plain if corpora[match.model] == corpus]
         run.frames._read_around(f"corpus-{corpus}", places)
 
     def film(pair: tuple[Match, str]) -> tuple[bytes, dict[str, Any]]:
         match, kind = pair
+        if kind == "motion" and moving:
+            return _played(match, run.frames, *moving.frames(match))
         length = run.settings["motion"]["k"] + 1 if kind == "motion" else 1
         return playing_pair(match, run.frames, corpora[match.model], length)
 

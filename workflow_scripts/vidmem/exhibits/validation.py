@@ -9,7 +9,8 @@ import numpy as np
 import pandas as pd
 
 from ..analysis.baseline import unseen_clips
-from ..features.metrics import METRICS
+from ..features._compensated import THRESHOLD
+from ..features.metrics import _COFS, METRICS
 from ..features.motion_comparison import variants_of
 from ..features.statistics import IntervalRule, precision_recall
 from ..scoring.control_plan import STAGED
@@ -32,9 +33,11 @@ WORDS = {True: "fires", False: "silent", None: "either"}
 def make(run: Run) -> None:
     """Make the tables of a run."""
     variants, tables, ablations = variants_of(run.settings["motion"]), [], []
+    # Where COFS gives no verdict, the threshold of the configuration is not meant for it.
+    beside = {} if _COFS in variants else {_COFS: THRESHOLD}
     for corpus in run.corpora:
         pairs = run.scores(f"validation-{corpus}").assign(corpus=corpus)
-        thresholds = thresholds_of(run.file("thresholds.json"), corpus, {*variants, *pairs["metric"]})
+        thresholds = thresholds_of(run.file("thresholds.json"), corpus, {*variants, *pairs["metric"]} - {*beside}) | beside
         tables.append(validation_table(pairs, thresholds, run.interval, run.settings["seed"]))
         ablations += [filter_table(pairs, name, thresholds[name], own, run.interval) for name, own in variants.items()]
     whole, chance = pd.concat(tables, ignore_index=True), {corpus: matched_by_chance(run, corpus) for corpus in run.corpora}

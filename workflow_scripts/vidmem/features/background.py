@@ -8,7 +8,7 @@ docs/reference/methods/motion.md derives the measure.
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
 
@@ -36,7 +36,9 @@ POWER = 0.21
 FLOOR = 3e-4
 """Energy that is added to every frequency, as a share of the largest: few fields say nothing of some frequencies."""
 LEAST = 16
-"""Fewest fields that make a background."""
+"""Fewest fields that make a background by themselves."""
+_ENOUGH = 250
+"""Fields to which the shipped spectrum fills a background up. More hardly lower the false positives."""
 UNIT = 2.0**-40
 """Energies are summed in whole multiples of this number. Such sums do not depend on the order, so not on the shards either."""
 
@@ -221,6 +223,14 @@ def fit_background(clips: str, computed_by: str, sampled: Iterable[tuple[str, np
         background.energies[fold] += np.rint(shares / UNIT).astype(np.int64).sum(axis=0)
         background.counts[fold] += len(fields)
     return background
+
+
+def _blended(background: Background) -> Background:
+    """A background that is filled up to _ENOUGH fields with the shipped spectrum, evenly in its parts."""
+    each = max(0, _ENOUGH - int(background.counts.sum())) // FOLDS
+    shipped = np.loadtxt(Path(__file__).with_name("_spectrum.txt")).reshape(2, GRID, GRID)
+    added = np.rint(each * shipped / shipped.sum() / UNIT).astype(np.int64)
+    return replace(background, energies=background.energies + added, counts=background.counts + each)
 
 
 def check_origin(background: Background, estimator: str, where: str) -> None:

@@ -19,6 +19,7 @@ REGIONS = "regions"
 """The verdict on parts of the picture, which an audit gives beside them if the configuration asks for it."""
 GSSCD, OFS = "gsscd", "ofs_k"
 """The metrics of content and of motion that every audit searches, whatever metric the verdicts are based on."""
+_COFS, _WOFS = "cofs", "wofs_k"
 SCENES = "vsscd"
 """The metric that decides whether two clips show one scene: it compares the clips over their whole length."""
 OWN, UNFILTERED = "_own", "_unfiltered"
@@ -103,7 +104,8 @@ def metrics_of(kind: str) -> list[Metric]:
 
 def searched_metrics(kind: str, configured: str) -> list[Metric]:
     """The metrics of one kind that the search uses: GSSCD or OFS-k, and the configured metric if it is another."""
-    always = {"content": [GSSCD], "motion": [OFS]}.get(kind, [])
+    # WOFS-k finds more of the short copies than COFS does, so it is shown beside it.
+    always = {"content": [GSSCD], "motion": [OFS, *[_WOFS] * (configured == _COFS)]}.get(kind, [])
     return [metric_of(name) for name in dict.fromkeys([*always, configured])]
 
 
@@ -127,5 +129,6 @@ def metric_labels(names: Sequence[str], k: int) -> dict[str, str]:
 register_metric(Metric(GSSCD, "content", gsscd, "frames", "GSSCD", pairs=gsscd_of_pairs, stacked=gsscd_stacked))
 register_metric(Metric("vsscd", "content", vsscd_match, "aligned", "VSSCD", shown=best_aligned, stacked=vsscd_stacked))
 register_metric(Metric(OFS, "motion", ofs_by_rule, "windows", "OFS-{k}"))
-register_metric(Metric("wofs_k", "motion", ofs_by_rule, "windows", "WOFS-{k}", whitened=True))
+register_metric(Metric(_WOFS, "motion", ofs_by_rule, "windows", "WOFS-{k}", whitened=True))
+register_metric(Metric(_COFS, "motion", ofs_by_rule, "windows", "COFS"))
 register_metric(Metric("gsscd_region", REGIONS, gsscd, "frames", "GSSCD of regions", stacked=gsscd_stacked))

@@ -13,6 +13,8 @@ import numpy as np
 from ..errors import VidmemError
 
 COSINES = ("pixel", "field")
+_ALL_PIXELS = "all_pixels"
+"""The cosine of the paper's equation 3. Table 1 has it only where it is configured."""
 PAIRINGS = ("max", "aligned")
 CROPPED = 0.9
 """How much a query clip is shrunk where it is looked up as a part of a reference. Parts of 80 to 95 % of a side are found."""
@@ -33,12 +35,12 @@ def normalise_flows(flows: np.ndarray, cosine: str = "pixel", epsilon: float = E
     'pixel' brings every flow vector of at least epsilon to unit length and sets the others to zero. It then divides the field
     by the square root of its number of moving pixels. A field therefore has cosine 1 with itself, however few pixels move.
     'field' divides the flattened field by its norm. A field without motion becomes the zero vector, whose cosine with any field
-    is 0.
+    is 0. 'all_pixels' gives the mean over all places of the cosine of their two vectors, where a zero vector counts 0.
 
     Args:
         flows: float [P, 2, h, w], grid pixels per frame step.
-        cosine: 'pixel' or 'field'.
-        epsilon: smallest length that counts as motion, grid pixels per frame step.
+        cosine: 'pixel', 'field' or 'all_pixels'.
+        epsilon: smallest length that counts as motion, grid pixels per frame step; 'all_pixels' has none.
 
     Returns:
         float32 [P, 2 * h * w].
@@ -46,13 +48,15 @@ def normalise_flows(flows: np.ndarray, cosine: str = "pixel", epsilon: float = E
     Raises:
         VidmemError: flows of another shape, an unknown cosine, or a value that is not finite.
     """
-    if cosine not in COSINES:
-        raise VidmemError(f"cosine one of {COSINES}", cosine, "normalise_flows")
+    if cosine not in (known := (*COSINES, _ALL_PIXELS)):
+        raise VidmemError(f"cosine one of {known}", cosine, "normalise_flows")
     flows = check_flows(flows)
     squares = np.einsum("pchw,pchw->phw", flows, flows)
     if cosine == "field":
         norms, still = np.sqrt(squares.sum(axis=(1, 2))), squares.max(axis=(1, 2), initial=0) < epsilon**2
         scale = np.where(still, 0, 1 / np.maximum(norms, 1e-12))[:, None, None]
+    elif cosine == _ALL_PIXELS:
+        scale = (squares > 0) / np.maximum(np.sqrt(squares * flows.shape[2] * flows.shape[3]), 1e-20)
     else:
         moving = squares >= epsilon**2
         counts = np.maximum(np.count_nonzero(moving, axis=(1, 2)), 1)[:, None, None]

@@ -8,8 +8,9 @@ from pathlib import Path
 
 import pandas as pd
 
+from ._compensated import CAMERA
 from .background import Background, load_background
-from .metrics import Metric, searched_metrics
+from .metrics import _COFS, _WOFS, Metric, metric_of, searched_metrics
 from .motion_rule import MotionRule
 
 
@@ -24,7 +25,18 @@ def variants_of(section: Mapping) -> dict[str, str]:
     """
     cosines = {metric.name: "whitened" if metric.whitened else section["cosine"]
                for metric in searched_metrics("motion", section["metric"])}  # fmt: skip
-    return {name: f"{cosine} {section['pairing']}" for name, cosine in cosines.items()}
+    return {name: f"{'compensated' if name == _COFS else cosine} {section['pairing']}" for name, cosine in cosines.items()}
+
+
+def _compensating(rule: MotionRule) -> MotionRule:
+    """The rule of COFS. It subtracts the camera's motion, so a window is natural only if hardly anything else is left."""
+    affine = None if rule.filter.affine is None else max(rule.filter.affine, CAMERA)
+    return replace(rule, cosine="compensated", filter=replace(rule.filter, affine=affine, entropy=None))
+
+
+def _verdict_rule(section: Mapping) -> MotionRule:
+    """A rule with the filter of the metric of the verdict, from a section `motion` of the configuration."""
+    return _compensating(MotionRule.of(section)) if section.get("metric") == _COFS else MotionRule.of(section)
 
 
 def configured_rule(section: Mapping, backgrounds: Sequence[Path | str]) -> MotionRule | None:
@@ -46,7 +58,7 @@ class MotionComparison:
 
     Attributes:
         rule: the section `motion` of the configuration, as OFS-k compares by it.
-        metrics: OFS-k, and the configured metric if it is another.
+        metrics: those of searched_metrics.
         background: background of the corpus.
     """
 
@@ -69,6 +81,10 @@ class MotionComparison:
         """The metric of the verdict."""
         return self.metrics[-1]
 
+    def _with_cofs(self) -> MotionComparison:
+        """The comparison of Table 1, which has COFS wherever it has WOFS-k."""
+        return replace(self, metrics=(*self.metrics, metric_of(_COFS))) if self.configured.name == _WOFS else self
+
     def rule_of(self, metric: Metric, fold: int | None = None) -> MotionRule:
         """The rule by which a metric compares.
 
@@ -76,7 +92,7 @@ class MotionComparison:
             fold: part of the background that is left out; None for the whole background.
         """
         if not metric.whitened:
-            return self.rule
+            return _compensating(self.rule) if metric.name == _COFS else self.rule
         return replace(self.rule, cosine="whitened", weights=self.background.weights[fold])
 
     def preset(self, metric: Metric, estimator: str) -> str:

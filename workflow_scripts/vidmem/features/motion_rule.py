@@ -8,8 +8,9 @@ from dataclasses import dataclass, field
 import numpy as np
 
 from ..errors import VidmemError
+from ._compensated import compensated_fields
 from .background import whitened_fields
-from .motion import COSINES, PAIRINGS, VIEWS, normalise_flows, window_scores
+from .motion import _ALL_PIXELS, COSINES, PAIRINGS, VIEWS, normalise_flows, window_scores
 from .natural_motion import NaturalMotionFilter
 
 
@@ -19,7 +20,8 @@ class MotionRule:
 
     Attributes:
         k: frame pairs in a window, at least 1.
-        cosine: cosine of two flow fields, 'pixel' or 'field', see normalise_flows; or 'whitened', see whitened_fields.
+        cosine: cosine of two flow fields, see normalise_flows; or 'whitened', see whitened_fields; or 'compensated', that
+            of COFS, whose windows only find the candidates.
         pairing: which pairs of windows count, 'max' or 'aligned'; see best_window.
         filter: which windows are natural and therefore cannot support a verdict.
         views: further ways in which a query clip is looked up, keys of VIEWS.
@@ -40,7 +42,7 @@ class MotionRule:
         if self.k < 1:
             raise VidmemError("k >= 1", self.k, "MotionRule")
         for name, given, known in (
-            ("cosine", self.cosine, (*COSINES, "whitened")),
+            ("cosine", self.cosine, (*COSINES, _ALL_PIXELS, "whitened", "compensated")),
             ("pairing", self.pairing, PAIRINGS),
             *(("view", view, tuple(VIEWS)) for view in self.views),
         ):
@@ -63,7 +65,16 @@ class MotionRule:
         """Flows as vectors whose inner product is their cosine by this rule: float [P, 2, h, w] to float32 [P, d]."""
         if self.weights is not None:
             return whitened_fields(flows, self.weights)
-        return normalise_flows(flows, self.cosine)
+        return compensated_fields(flows) if self._compensates else normalise_flows(flows, self.cosine)
+
+    @property
+    def _compensates(self) -> bool:
+        return self.cosine == "compensated"
+
+    @property
+    def _pools(self) -> bool:
+        """Whether `fields` brings flows to the grid of the background itself."""
+        return self._compensates or self.weights is not None
 
     def seen(self, flows: np.ndarray) -> dict[str, np.ndarray]:
         """The flows of a query clip as they are looked up, by view: as they are (''), and in the views of the rule."""

@@ -17,7 +17,6 @@ from ..corpus.hub_datasets import FETCHED
 from ..corpus.layouts import is_still
 from ..corpus.listing import each_item, find_items
 from ..errors import VidmemError
-from ..features.background import LEAST
 from ..features.descriptors import DIMENSION
 from ..features.metrics import metric_of
 from ..features.statistics import negatives_needed
@@ -188,7 +187,7 @@ def _calibration_wants(config: Config, corpus: str) -> Iterator[Want]:
 
 
 def _background_wants(config: Config, corpus: str) -> Iterator[Want]:
-    """As many frame pairs as the background of the motion needs. A corpus of still images needs none."""
+    """A frame pair in the splits that the background of the motion is sampled from. A corpus of still images needs none."""
     background = config["motion"]["background"]
     if background["file"] or not metric_of(config["motion"]["metric"]).whitened or not _of_corpus(config["models"], corpus):
         return
@@ -197,10 +196,10 @@ def _background_wants(config: Config, corpus: str) -> Iterator[Want]:
     )
 
     def have(counts: Counter[Kind]) -> int:
-        return LEAST if counts and not everything(counts) else sampled(counts)
+        return 1 if counts and not everything(counts) else sampled(counts)
 
     remedy = "other motion.background.splits, the motion.background.file of another audit, or motion.metric: ofs_k"
-    yield Want("motion.background", "frame pairs to measure the common motion on", LEAST, have, remedy)
+    yield Want("motion.background", "frame pairs to measure the common motion on", 1, have, remedy)
 
 
 def _index_wants(config: Config, corpus: str) -> Iterator[Want]:

@@ -48,6 +48,8 @@ def write_audit(words: Sequence[str]) -> tuple[Path, list[str]]:
     _check_same(file, settings)
     if coverage := _coverage(file, given, others):
         settings = {"run": settings["run"], "coverage": coverage} | settings | {"report": {"pairs": PAIRS}}
+    if metric := _motion_metric(file, given):
+        settings["motion"] = {"metric": metric} | settings["motion"]
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
     return file, others
@@ -97,8 +99,19 @@ def _coverage(file: Path, given: argparse.Namespace, others: Sequence[str]) -> s
         return asked[-1] if asked[-1] in ("whole", "windows") else ""
     if file.is_file():
         return yaml.safe_load(file.read_text(encoding="utf-8")).get("coverage", "")
+    return "whole" if _has_videos(given) else ""
+
+
+def _motion_metric(file: Path, given: argparse.Namespace) -> str:
+    """The key `motion.metric`; '' for none. A stored audit keeps what it has."""
+    if file.is_file():
+        return yaml.safe_load(file.read_text(encoding="utf-8")).get("motion", {}).get("metric", "")
+    return "cofs" if _has_videos(given) else ""
+
+
+def _has_videos(given: argparse.Namespace) -> bool:
     files = (entry.path for folder in (given.training, *given.generated) for entry in walk_folder(folder))
-    return "whole" if any(path.suffix.lower() in VIDEO_SUFFIXES for path in files) else ""
+    return any(path.suffix.lower() in VIDEO_SUFFIXES for path in files)
 
 
 def _check_same(file: Path, settings: dict[str, Any]) -> None:

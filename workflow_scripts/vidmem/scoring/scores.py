@@ -17,6 +17,9 @@ from ..features.motion import WindowMatch, best_window
 from ..features.motion_comparison import MotionComparison
 from ..features.motion_rule import MotionRule
 from ..features.natural_motion import allowed_pairs, natural_windows
+from ..search._motion_segments import Aligner
+from ..search.exact_motion import MotionBlock
+from ..search.matches import block_of
 
 COLUMNS = [
     "clip_id", "prompt_id", "metric", "value", "match", "query_frame", "reference_frame", "natural", "threshold",
@@ -148,9 +151,13 @@ def _motion_scores(
             yield PairScore(metric.name, None, natural="short")
             continue
         natural = [window_reasons(features, name, rule) for features, name in sides]
-        allowed = allowed_pairs(natural[0] != "", natural[1] != "", rule.filter.sides)
-        views = {view: metric.pair(flows, second, rule) for view, flows in rule.seen(first).items()}
-        filtered, plain = (_best_view(views, rule, chosen) for chosen in (allowed, None))
+        if rule._compensates:
+            blocks = block_of(own, [clip_id], rule, query=True), block_of(corpus, [target], rule)
+            filtered, plain = (_best_segment(*blocks, rule, side) for side in (rule.filter.sides, None))
+        else:
+            allowed = allowed_pairs(natural[0] != "", natural[1] != "", rule.filter.sides)
+            views = {view: metric.pair(flows, second, rule) for view, flows in rule.seen(first).items()}
+            filtered, plain = (_best_view(views, rule, chosen) for chosen in (allowed, None))
         reason = "" if filtered[0].score is not None else next((r for side in natural for r in side if r), "")
         yield PairScore(metric.name, *filtered[0], reason, filtered[1])
         yield PairScore(metric.name + UNFILTERED, *plain[0], "", plain[1])
@@ -161,6 +168,13 @@ def _best_view(views: dict[str, np.ndarray], rule: MotionRule, allowed: np.ndarr
     matches = {view: best_window(scores, rule.pairing, allowed) for view, scores in views.items()}
     view = max(matches, key=lambda view: (matches[view].score is not None, matches[view].score or 0))
     return matches[view], view
+
+
+def _best_segment(query: MotionBlock, reference: MotionBlock, rule: MotionRule, sides: str | None) -> tuple[WindowMatch, str]:
+    """What _best_view gives, by COFS. `query` has one clip in all its views."""
+    matches = Aligner(query, rule, sides).matches([*range(len(query.views))], reference)
+    best = max(matches, key=lambda match: (match.score is not None, match.score or 0))
+    return WindowMatch(best.score, best.query_pair, best.reference_pair), best.view
 
 
 def window_reasons(features: ClipFeatures, clip_id: str, rule: MotionRule) -> np.ndarray:

@@ -29,6 +29,7 @@ class Threshold:
         n_negative: negatives that the calibration had; 0 if the configuration states a number.
         needs: negatives that the rate needs; 0 if the configuration states a number.
         unused: why the calibrated threshold is not the value; '' if it is, or there is none.
+        raised: why the value is above the one that is stated for too few negatives; '' if it is not.
     """
 
     value: float | None
@@ -36,6 +37,7 @@ class Threshold:
     n_negative: int = 0
     needs: int = 0
     unused: str = ""
+    raised: str = ""
 
     def required(self, where: str) -> float:
         """The value of the threshold.
@@ -76,6 +78,8 @@ def _in_force(stated: float | str, chosen: Mapping, otherwise: float | None) -> 
     if not isinstance(stated, str):
         return Threshold(stated)
     value = otherwise if chosen["threshold"] is None else float(chosen["threshold"])
+    if otherwise is not None and chosen.get("least", otherwise) > otherwise:
+        return Threshold(chosen["least"], chosen["rate"], chosen["n_negative"], chosen["needs"], raised=chosen["raised"])
     if unused := chosen.get("unused", ""):
         value = _PAPERS if otherwise is None else otherwise
     return Threshold(value, chosen["rate"], chosen["n_negative"], chosen["needs"], unused)

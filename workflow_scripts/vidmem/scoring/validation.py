@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from typing import NamedTuple
 
 import numpy as np
@@ -11,7 +12,7 @@ import pandas as pd
 
 from ..base.clip_table import usable
 from ..base.logs import LOGGER
-from ..base.seeding import random_stream
+from ..base.seeding import random_stream, seed_of
 from ..features.clip_features import ClipFeatures, motion_features
 from ..features.flow_measures import FlowFeatures
 from ..features.metrics import REGIONS, Metric, metric_of, metrics_of
@@ -19,6 +20,7 @@ from ..features.motion import COSINES, PAIRINGS
 from ..features.motion_comparison import MotionComparison
 from ..features.motion_rule import MotionRule
 from ..features.natural_motion import NaturalMotionFilter
+from ..search._motion_segments import Aligner
 from ..search.exact_motion import MotionBlock, clip_scores, motion_block, why_left_out
 from .control_plan import STAGED, staged_pairs, unrelated_pairs
 from .controls import EXPECTED
@@ -28,6 +30,8 @@ FILTERS = ("none", "static", "static+affine", "static+affine+entropy")
 COLUMNS = ["metric", "variant", "filter", "control", "first", "second", "cluster", "value"]
 CLIPS = 200
 """Largest number of corpus clips that form unrelated pairs. From a larger corpus a seeded sample is drawn."""
+_ALIGNED = 64
+"""The same for COFS, which compares one pair at a time."""
 
 
 def sample_clips(clips: pd.DataFrame, seed: int) -> list[str]:
@@ -68,7 +72,7 @@ def pair_scores(
     vectors = _vectors(descriptors, names)
     seen_to_move = pairs[~pairs["control"].isin(["unrelated", "picture-of-motion-twin"])]
     preset = (corpus.provenance.split() or [""])[0]
-    tables = [content_values(pairs, vectors, preset), motion_values(seen_to_move, flows, comparison)]
+    tables = [content_values(pairs, vectors, preset), motion_values(seen_to_move, flows, comparison._with_cofs())]
     if regions:
         looked_up, compared = _vectors(regions.looked_up, names), _vectors(regions.compared, names)
         tables.append(region_values(pairs, looked_up, compared, preset))
@@ -206,8 +210,9 @@ def motion_values(pairs: pd.DataFrame, flows: Sequence[ClipFeatures], comparison
     for metric in comparison.metrics:
         for rule, names in comparison.by_rule(metric, clips, list(dict.fromkeys(chosen["first"]))):
             group = chosen[chosen["first"].isin(names)]
-            rules = [rule] if metric.whitened else [replace(rule, cosine=cosine) for cosine in COSINES]
-            tables += [_values_by_rule(group, owner, varied).assign(metric=metric.name) for varied in rules]
+            rules = [rule] if rule._pools else [replace(rule, cosine=own) for own in dict.fromkeys([*COSINES, rule.cosine])]
+            values = _segment_values if rule._compensates else _values_by_rule
+            tables += [values(group, owner, varied).assign(metric=metric.name) for varied in rules]
     result = pd.concat(tables[1:] or tables, ignore_index=True)[COLUMNS]
     return result.sort_values(["metric", "variant", "filter"], kind="stable", ignore_index=True)
 
@@ -230,6 +235,34 @@ def _values_by_rule(pairs: pd.DataFrame, owner: dict[str, ClipFeatures], rule: M
             defined.setdefault(pairing, np.isfinite(best))  # the first of FILTERS is no filter
             values = np.where(defined[pairing], np.where(np.isfinite(best), best, -1.0), np.nan)
             tables.append(pairs.assign(variant=used.variant, filter=parts, value=values))
+    return pd.concat(tables, ignore_index=True)
+
+
+def _segment_values(pairs: pd.DataFrame, owner: dict[str, ClipFeatures], rule: MotionRule) -> pd.DataFrame:
+    """What _values_by_rule gives, by COFS and for the configured pairing. Unrelated pairs are those of _ALIGNED clips."""
+    unrelated = pairs["control"] == "unrelated-moving"
+    few = sorted({*pairs.loc[unrelated, "first"], *pairs.loc[unrelated, "second"]}, key=partial(seed_of, "aligned"))[:_ALIGNED]
+    pairs = pairs[~unrelated | (pairs["first"].isin(few) & pairs["second"].isin(few))]
+    sides = [list(dict.fromkeys(pairs[side])) for side in ("first", "second")]
+    first, second = (pd.Index(names).get_indexer(pairs[side]) for side, names in zip(("first", "second"), sides))
+    seen = [_block(names, owner, rule, query) for names, query in zip(sides, (True, False))]
+    defined = (seen[0][0].counts[first] >= rule.k) & (seen[1][0].counts[second] >= rule.k)
+    values, tables, before = np.where(defined, -1.0, np.nan), [], None
+    for parts in FILTERS:
+        varied = replace(rule, filter=partial_filter(rule.filter, parts))
+        queries, block = (_filtered(block, measured, varied) for block, measured in seen)
+        natural = [np.split(own.natural != "", own.starts[1:]) for own in (queries, block)]
+        aligner, changed = Aligner(queries, varied, rule.filter.sides), defined
+        if before:  # a further test of the filter leaves most clips as they were
+            other = [np.array([*map(np.array_equal, *both)]) for both in zip(natural, before)]
+            changed = defined & ~(other[0][first] & other[1][second])
+        for place in np.unique(second[changed]):
+            rows = np.flatnonzero(changed & (second == place))
+            asked = first[rows, None] + np.arange(0, len(queries.views), len(sides[0]))
+            found = [-1.0 if one.score is None else one.score for one in aligner.matches(asked.ravel().tolist(), block, place)]
+            values[rows] = np.reshape(found, asked.shape).max(axis=1)
+        tables.append(pairs.assign(variant=rule.variant, filter=parts, value=values.copy()))
+        before = natural
     return pd.concat(tables, ignore_index=True)
 
 

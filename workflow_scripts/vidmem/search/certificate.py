@@ -15,7 +15,7 @@ from ..features.clip_features import ClipFeatures, load_queries
 from ..features.metrics import GSSCD, metric_of
 from ..features.motion_comparison import MotionComparison
 from ..features.motion_rule import MotionRule
-from .matches import block_of, content_matches, motion_matches, nearest_clips, nearest_motion, rescored_motion
+from .matches import _rescored_windows, block_of, content_matches, motion_matches, nearest_clips, nearest_motion
 from .references import ReferenceShards
 from .through_index import content_candidates, index_grid, motion_candidates
 
@@ -90,7 +90,8 @@ def _motion_scores(
         nearest_motion(block, references, rule, [sides], 1)[0],
         motion_candidates(index, coarse, references, rule, search),
     ]
-    matches = (rescored_motion(block, references, answer, rule, sides, 1) for answer in answers)
+    # An index finds windows, so these say how good it is, for COFS too.
+    matches = (_rescored_windows(block, references, answer, rule, sides, 1) for answer in answers)
     exact, found = (_best_of(motion_matches(block, rows, "", "", ""), names) for rows in matches)
     return exact, found
 

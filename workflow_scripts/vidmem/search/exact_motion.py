@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import NamedTuple
 
 import numpy as np
@@ -85,7 +85,8 @@ def why_left_out(counts: Sequence[int] | np.ndarray, features: FlowFeatures, rul
 class MotionMatch:
     """The best pair of windows of two clips, and its score. The score is None if no pair of windows can support a verdict.
 
-    `view` says how the query clip was seen, '' for as it is.
+    `view` says how the query clip was seen, '' for as it is. A match by COFS states the frame pairs of the query in its segment,
+    and their speed; see Alignment.
     """
 
     query: str
@@ -94,6 +95,8 @@ class MotionMatch:
     query_pair: int
     reference_pair: int
     view: str = ""
+    _frames: int = field(default=0, repr=False)
+    _speed: float = field(default=1.0, repr=False)
 
 
 def search_motion(

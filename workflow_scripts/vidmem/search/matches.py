@@ -4,16 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
-from itertools import groupby
+from itertools import chain, groupby
 
 import numpy as np
 import pandas as pd
 
+from ..features._compensated import REACH
 from ..features.clip_features import ClipFeatures, clip_blocks, motion_features
 from ..features.content import FrameMatch
-from ..features.metrics import Metric
+from ..features.metrics import _COFS, Metric
 from ..features.motion import pool_flows
 from ..features.motion_rule import MotionRule
+from ._motion_segments import CANDIDATES, Aligner, passes
 from .exact import TopK, search_aligned, search_clips
 from .exact_motion import MotionBlock, MotionMatch, motion_block, pair_match, search_motion, why_natural
 from .references import Candidates, ReferenceShards, ScanState, in_order_of_shards, merge_candidates, named, no_candidates, scan
@@ -119,7 +121,7 @@ def block_of(
         query: whether these are query clips, see motion_block.
     """
     flows, counts = features.select(clip_ids)
-    flows = pool_flows(flows, grid) if grid and rule.weights is None else flows
+    flows = pool_flows(flows, grid) if grid and not rule._pools else flows
     measured = motion_features(features.table_of(clip_ids))
     return motion_block(clip_ids, counts, flows, measured, rule, query)
 
@@ -129,13 +131,13 @@ _PIECE = 4096
 
 
 def _pieces(features: ClipFeatures, clip_id: str, rule: MotionRule) -> Iterator[tuple[int, ClipFeatures]]:
-    """First frame pair and features of each piece of a clip. Every window lies in one piece."""
+    """First frame pair and features of each piece of a clip. Every window, and every segment of COFS, lies in one piece."""
     shard, begin, end = features.spans.get(clip_id, (0, 0, 0))
     if end - begin <= _PIECE or rule.pairing == "aligned":  # which counts from the first frame pair
         yield 0, features
         return
     for first in range(0, end - begin - rule.k + 1, _PIECE):
-        span = shard, begin + first, min(end, begin + first + _PIECE + rule.k - 1)
+        span = shard, begin + first, min(end, begin + first + _PIECE + (REACH if rule._compensates else rule.k - 1))
         yield first, replace(features, spans={clip_id: span}, places={clip_id: features._first_row(clip_id) + first})
 
 
@@ -188,16 +190,18 @@ def nearest_motion(
         Candidates for each of `sides`.
     """
 
-    def look(number: int) -> list[Candidates]:
-        return _scan_shard(queries, references.shard(number), references.names(number), rule, sides, top + SPARE)
+    most = max(top + SPARE, CANDIDATES if rule._compensates else 0)
 
-    return scan(references, [no_candidates(len(queries.clip_ids), top + SPARE) for _ in sides], look, state)
+    def look(number: int) -> list[Candidates]:
+        return _scan_shard(queries, references.shard(number), references.names(number), rule, sides, most)
+
+    return scan(references, [no_candidates(len(queries.clip_ids), most) for _ in sides], look, state)
 
 
 def rescored_motion(
     queries: MotionBlock, references: ReferenceShards, found: Candidates, rule: MotionRule, sides: str | None, top: int
 ) -> list[list[MotionMatch]]:
-    """Exact OFS-k of every candidate from the stored flows or pooled fields, best first.
+    """Exact score of every candidate from the stored flows or pooled fields, best first.
 
     A candidate that cannot support a verdict is left out.
 
@@ -208,25 +212,42 @@ def rescored_motion(
     Returns:
         Matches of each query clip, in the order of the block. A reference has one match, by the best view.
     """
-    rows: dict[str, list[tuple[float, str, str, MotionMatch]]] = {name: [] for name in queries.clip_ids}
+    if not rule._compensates:
+        return _rescored_windows(queries, references, found, rule, sides, top)
+    each = (_compared(references, some, rule, Aligner(queries, rule, sides).matches) for some in passes(queries, found))
+    return _ranked(queries, chain.from_iterable(each), top)
+
+
+def _rescored_windows(
+    queries: MotionBlock, references: ReferenceShards, found: Candidates, rule: MotionRule, sides: str | None, top: int
+) -> list[list[MotionMatch]]:
+    """What rescored_motion gives, by the best pair of windows whatever the rule is."""
+
+    def compare(asked: list[int], block: MotionBlock) -> list[MotionMatch]:
+        return [pair_match(queries, query, block, rule, sides) for query in asked]
+
+    return _ranked(queries, _compared(references, found, rule, compare), top)
+
+
+def _compared(
+    references: ReferenceShards, found: Candidates, rule: MotionRule,
+    compare: Callable[[list[int], MotionBlock], list[MotionMatch]],
+) -> Iterator[MotionMatch]:  # fmt: skip
+    """The matches that have a score, of each candidate with the query clips that found it, by their places."""
     for clip, group in groupby(in_order_of_shards(references, found), lambda one: one[1]):
         asked = list(group)
         for first, piece in _pieces(asked[0][2], clip, rule):
-            block = block_of(piece, [clip], rule)
-            for query, _, _ in asked:
-                match = pair_match(queries, query, block, rule, sides)
+            for match in compare([query for query, _, _ in asked], block_of(piece, [clip], rule)):
                 if match.score is not None:
-                    placed = replace(match, reference_pair=match.reference_pair + first)
-                    rows[queries.clip_ids[query]].append((-match.score, clip, match.view, placed))
-    return [_best_views(sorted(ranked, key=lambda row: row[:3]))[:top] for ranked in rows.values()]
+                    yield replace(match, reference_pair=match.reference_pair + first)
 
 
-def _best_views(ranked: Iterable[tuple[float, str, str, MotionMatch]]) -> list[MotionMatch]:
-    """The first match of every reference clip."""
-    best: dict[str, MotionMatch] = {}
-    for _, clip, _, match in ranked:
-        best.setdefault(clip, match)
-    return list(best.values())
+def _ranked(queries: MotionBlock, matches: Iterable[MotionMatch], top: int) -> list[list[MotionMatch]]:
+    """The best matches of each query clip, one for a reference clip."""
+    best: dict[str, dict[str, MotionMatch]] = {name: {} for name in queries.clip_ids}
+    for match in sorted(matches, key=lambda match: (-(match.score or 0), match.reference, match.view)):
+        best[match.query].setdefault(match.reference, match)
+    return [[*own.values()][:top] for own in best.values()]
 
 
 def motion_matches(
@@ -241,14 +262,16 @@ def motion_matches(
         estimator: what computed the flows.
 
     Returns:
-        Table of COLUMNS.
+        Table of COLUMNS. That of COFS has the `frames` and the `speed` of each segment, too.
     """
-    rows = []
+    rows, segments = [], []
     for index, (query, matches) in enumerate(zip(dict.fromkeys(queries.clip_ids), found, strict=True)):
         for rank, match in enumerate(matches, 1):
             score, places = match.score, (match.query_pair, match.reference_pair)
             rows.append((query, match.reference, *places, score, rank, search, metric, "", estimator, match.view, "", ""))
+        segments += [(match._frames, match._speed) for match in matches] or [(np.nan, np.nan)]
         if not matches:
             reason = why_natural(queries, index) or "no reference window"
             rows.append((query, "", -1, -1, np.nan, 1, search, metric, reason, estimator, "", "", ""))
-    return pd.DataFrame(rows, columns=COLUMNS)
+    table = pd.DataFrame(rows, columns=COLUMNS)
+    return table.join(pd.DataFrame(segments, columns=["frames", "speed"], dtype=float)) if metric.startswith(_COFS) else table

@@ -99,13 +99,13 @@ def stored_vectors(references: ReferenceShards, ids: np.ndarray) -> np.ndarray:
 
 
 def index_grid(rule: MotionRule | None, search: dict) -> int:
-    """Side of the grid of the windows in an index of motion. Fields that are whitened are pooled already.
+    """Side of the grid of the windows in an index of motion. Fields that are whitened or compensated are pooled already.
 
     Args:
         rule: the rule of motion; None for an index of content.
         search: section `search` of the configuration.
     """
-    return search["motion_grid"] if rule is None or rule.weights is None else GRID
+    return search["motion_grid"] if rule is None or not rule._pools else GRID
 
 
 def indexed_kind(rule: MotionRule | None) -> str:

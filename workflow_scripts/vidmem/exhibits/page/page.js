@@ -92,6 +92,7 @@
   const describe = (row, training, kinds, kind, style) => {
     const box = make(style ? "article" : "div", undefined, style), clip = clipOf.get(training) || {file: "", caption: "", copies: "unknown"};
     box.append(player(row, training, kind), ...kinds.map((name) => make("p", words(row, name, training))));
+    if (row.wofs && kinds.includes("motion")) box.append(make("p", `By wofs_k, which flags nothing: ${score(row.wofs)} against ${named(row.wofs.match, fileOf(row.wofs.match))}.`, "quiet"));
     box.append(make("p", `Training clip: ${named(training, placeOf(clip))}, copies ${clip.copies}. ${clip.caption ? `Caption: ${clip.caption}` : "No caption."}`));
     box.append(make("p", `Generated clip: ${named(row.id, row.file)}, ${label(row.model)}. ${row.prompt ? `Prompt: ${row.prompt}` : "No prompt is known."}`));
     if (row[kind] && row[kind].verdict && row[kind].match === training) box.append(dismiss(row, training, kind));

@@ -1,0 +1,195 @@
+"""COFS: how alike two clips move apart from their cameras, over a whole aligned segment and at any speed.
+
+The cosines of the aligned flow fields are summed, and divided by the spread that chance gives this sum. Motion that stays the
+same for many frames therefore counts once. docs/reference/methods/motion.md derives the measure, which is ours.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import lru_cache
+from typing import NamedTuple
+
+import numpy as np
+import scipy
+from numpy.lib.stride_tricks import as_strided
+
+from .background import GRID, NUMBERS, _on_grid
+from .flow_measures import _affine_fields
+from .motion import check_flows
+
+CAMERA = 0.92
+"""Share of a window's energy above which an affine field explains it: the rest is noise of the estimator, or parallax."""
+DAMPING = 0.5
+"""A vector counts with its length to this power."""
+SHARPNESS = 0.25
+"""A spatial frequency is multiplied by its number to this power, as the lowest ones agree by chance most often."""
+NOISE = 0.02
+"""Length below which a vector fades out, in grid pixels per frame step."""
+SPEEDS = tuple(sorted(2 ** (np.arange(-10, 11) / 5), key=lambda speed: abs(np.log(speed))))
+"""Fields of the reference for one field of the query, from 1/4 to 4. The own speed is first, and wins a tie."""
+DISCOUNT = 0.85
+"""Factor on the evidence at another speed, and again in another view. Each of them is one more try for chance."""
+LONGEST, SHORTEST = 64, 16
+"""Fields of the longest segment, and of the shortest part of a query that is tried alone."""
+LAGS = 32
+"""Fields farther apart count as independent."""
+PRIOR = 3.0
+"""Added to the variance of the sum, so that one or two fields that agree are no evidence."""
+STEADY = 1.5
+"""Factor on the covariances between fields. Lasting motion, such as parallax, agrees by chance more than its spread says."""
+HALF = 0.63
+"""Evidence that has the score 0.5: one unrelated real clip in 100 reaches it among 20 videos (benchmarks/motion_transfer.py)."""
+THRESHOLD = 0.5
+REACH = round(LONGEST * max(SPEEDS))
+"""Most fields of the reference in one segment."""
+
+
+class Alignment(NamedTuple):
+    """The segment in which two clips move most alike.
+
+    Attributes:
+        score: -1..1.
+        first, second: its first field in the query and in the reference.
+        fields: its length, in fields of the query.
+        speed: fields of the reference for one field of the query.
+    """
+
+    score: float
+    first: int
+    second: int
+    fields: int
+    speed: float
+
+
+def without_camera(flows: np.ndarray) -> np.ndarray:
+    """Flows on GRID x GRID cells without the affine field that most cells follow: float [P, 2, h, w] to [P, 2, GRID, GRID].
+
+    The fit minimises the sum of the lengths, by reweighted least squares. A plain fit would follow a large subject.
+    """
+    fields = _on_grid(check_flows(flows)).reshape(-1, 2, GRID * GRID).astype(np.float64)
+    basis = _affine_fields(GRID, GRID)
+    products = (basis[:, :, None] * basis[:, None]).reshape(-1, 9)
+    rest = fields - fields @ basis @ basis.T
+    for _ in range(5):
+        lengths = np.hypot(rest[:, 0], rest[:, 1])
+        weights = 1 / (lengths + 0.1 * lengths.mean(axis=1, keepdims=True) + 1e-4)
+        fitted = np.linalg.solve((weights @ products).reshape(-1, 3, 3), ((fields * weights[:, None]) @ basis).swapaxes(1, 2))
+        rest = fields - fitted.swapaxes(1, 2) @ basis.T
+    return rest.reshape(-1, 2, GRID, GRID).astype(np.float32)
+
+
+def compensated_fields(flows: np.ndarray) -> np.ndarray:
+    """Flows float [P, 2, h, w] as vectors of unit norm, float32 [P, NUMBERS]; zero where nothing moves by itself."""
+    rest = without_camera(flows)
+    lengths = np.hypot(rest[:, :1], rest[:, 1:])
+    rest *= (lengths + NOISE) ** (DAMPING - 1) * (lengths.max(axis=(2, 3), keepdims=True, initial=0) >= NOISE)
+    weights = (1 + np.hypot(*np.indices((GRID, GRID), np.float32))) ** SHARPNESS
+    fields = (scipy.fft.dctn(rest, axes=(2, 3), norm="ortho") * weights).reshape(len(rest), NUMBERS)
+    return fields / np.maximum(np.linalg.norm(fields, axis=1, keepdims=True), 1e-12)
+
+
+def _likeness(fields: np.ndarray) -> np.ndarray:
+    """Inner product of each field with itself and with those that follow it: float32 [P, d] to [P, LAGS]."""
+    found = np.zeros((len(fields), LAGS), np.float32)
+    for first in range(0, len(fields), 4 * LAGS):
+        products = fields[first : first + 4 * LAGS] @ fields[first : first + 5 * LAGS].T
+        padded = np.pad(products, ((0, 0), (0, LAGS)))
+        found[first : first + 4 * LAGS] = as_strided(padded, (len(padded), LAGS), (sum(padded.strides), padded.itemsize))
+    return found
+
+
+@lru_cache(4096)
+def _retiming(count: int, speed: float) -> np.ndarray:
+    """How much of each field of a query lies in each field of the reference, float32 [ceil(count * speed), count].
+
+    The weights add up to the number of fields of the side that has fewer.
+    """
+    edges, places = np.arange(count + 1) * speed, np.arange(np.ceil(count * speed - 1e-9))[:, None]
+    shared = np.minimum(edges[1:], places + 1) - np.maximum(edges[:-1], places)
+    return (np.maximum(shared, 0) / max(1.0, speed)).astype(np.float32)
+
+
+def segments_of(count: int) -> Iterator[tuple[int, int]]:
+    """First field and length of each part of a query that is tried: the whole, and ever shorter parts that overlap by half.
+
+    >>> list(segments_of(20)), list(segments_of(32))
+    ([(0, 20)], [(0, 32), (0, 16), (8, 16), (16, 16)])
+    """
+    length = min(count, LONGEST)
+    while length and (length >= SHORTEST or length == count):
+        starts = np.linspace(0, count - length, -(-2 * (count - length) // length) + 1)
+        yield from ((round(first), length) for first in starts)
+        length //= 2
+
+
+class Reference:
+    """A clip in which others are looked up, from its compensated fields, float32 [Q, NUMBERS]."""
+
+    def __init__(self, fields: np.ndarray) -> None:
+        self.fields, self.likeness = fields, _likeness(fields)
+
+
+class Query:
+    """A clip that is looked up, from its compensated fields, float32 [P, NUMBERS].
+
+    Args:
+        view: how it is seen, '' for as it is.
+    """
+
+    def __init__(self, fields: np.ndarray, view: str = "") -> None:
+        self.fields, self._factor = fields, DISCOUNT if view else 1.0
+        self._tries: list[tuple[int, float, np.ndarray, np.ndarray]] = []
+        both_ways = np.r_[1, np.full(LAGS - 1, 2 * STEADY)].astype(np.float32)
+        for first, count in segments_of(len(fields)):
+            part = fields[first : first + count]
+            for speed in SPEEDS if part.any() else ():
+                weights = _retiming(count, speed)
+                self._tries.append((first, speed, weights, _likeness(weights @ part) * both_ways))
+
+    def best_in(self, reference: Reference, aligned: bool = False) -> Alignment | None:
+        """The best of all segments, speeds and offsets; None if nothing moves in one of the clips.
+
+        Args:
+            aligned: whether only fields at equal places are compared.
+        """
+        if not self._tries or not reference.likeness.any():
+            return None
+        cosines, count = self.fields @ reference.fields.T, len(reference.fields)
+        best = (-np.inf, 0, 0, 0, 1.0)
+        for first, speed, weights, likeness in self._tries:
+            if aligned and (speed != 1 or first >= count):
+                continue
+            sums = _diagonal_sums(weights, cosines[first : first + weights.shape[1]])
+            variances = _diagonal_sums(likeness, reference.likeness.T)
+            evidence = sums / np.sqrt(np.maximum(variances, 0) + PRIOR)
+            place = first + len(weights) - 1 if aligned else int(evidence.argmax())
+            if (value := float(evidence[place]) * (1.0 if speed == 1 else DISCOUNT)) > best[0]:
+                best = value, first, weights.shape[1], place - len(weights) + 1, speed
+        value, first, length, offset, speed = best
+        # Only what lies inside the reference belongs to the segment.
+        begin, end = min(length - 1, max(0, round(-offset / speed))), min(length, round((count - offset) / speed))
+        return Alignment(score_of(value * self._factor), first + begin, max(0, offset), max(1, end - begin), float(speed))
+
+
+def _diagonal_sums(left: np.ndarray, right: np.ndarray) -> np.ndarray:
+    """Sums along all diagonals of the product of [n, d] and [d, m]: float32 [n + m - 1], the lowest diagonal first."""
+    rows, columns = len(left), right.shape[1]
+    # Read in rows that are one shorter, the rows of this buffer are shifted against each other.
+    buffer = np.zeros((rows, rows + columns), np.float32)
+    np.matmul(left[::-1], right, out=buffer[:, :columns])
+    return buffer.ravel()[: rows * (rows + columns - 1)].reshape(rows, -1).sum(axis=0)
+
+
+def score_of(evidence: float) -> float:
+    """Evidence on the scale of the other metrics, -1..1.
+
+    >>> score_of(0), round(score_of(HALF), 6)
+    (0.0, 0.5)
+    """
+    return float(evidence / np.sqrt(evidence**2 + 3 * HALF**2))
+
+
+def evidence_of(scores: np.ndarray) -> np.ndarray:
+    """The inverse of score_of, for scores float [n] between -1 and 1."""
+    return np.sqrt(3) * HALF * scores / np.sqrt(1 - scores**2)

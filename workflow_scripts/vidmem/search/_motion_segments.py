@@ -1,0 +1,64 @@
+"""COFS of clips that are prepared for the search. Their best windows only say which pairs are worth it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import numpy as np
+
+from ..features._compensated import Query, Reference
+from ..features.motion_rule import MotionRule
+from .exact_motion import MotionBlock, MotionMatch, _few_clips
+from .references import Candidates
+
+CANDIDATES = 32
+"""References that are aligned with a query clip in each of its views."""
+AT_ONCE = 4096
+"""Query fields that are prepared at once. At all speeds they take up to 100 MB."""
+
+
+def counted_fields(block: MotionBlock, index: int, k: int, filtered: bool) -> np.ndarray:
+    """Fields of one clip of a block, float32 [P, d]. Those that lie in no window that counts are zero."""
+    own = slice(first := int(block.starts[index]), first + int(block.counts[index]))
+    counts = block.natural[own] == "" if filtered else block.natural[own] != "short"
+    if not counts.any():
+        return block.fields[:0]
+    return block.fields[own] * (np.convolve(counts, np.ones(k))[: len(counts)] > 0)[:, None]
+
+
+def passes(queries: MotionBlock, found: Candidates) -> Iterator[Candidates]:
+    """The candidates that are aligned, for a few query clips at a time; the others have none."""
+    scores, names = (own[:, :CANDIDATES] for own in found)
+    for clips, _, _ in _few_clips(queries, AT_ONCE):
+        chosen = np.zeros((len(names), 1), bool)
+        chosen[clips] = True
+        yield Candidates(np.where(chosen, scores, -np.inf), np.where(chosen, names, ""))
+
+
+class Aligner:
+    """Aligns the query clips of a block with one reference after another.
+
+    Args:
+        sides: whose natural windows are left out, see NaturalMotionFilter; None for no filter.
+    """
+
+    def __init__(self, queries: MotionBlock, rule: MotionRule, sides: str | None) -> None:
+        self._queries, self._rule, self._sides = queries, rule, sides
+        self._prepared: dict[int, Query] = {}
+
+    def matches(self, asked: list[int], block: MotionBlock, place: int = 0) -> list[MotionMatch]:
+        """The match of each of some query clips with one clip of a block, both given by their places."""
+        reference = Reference(counted_fields(block, place, self._rule.k, self._sides in ("either", "reference")))
+        return [self._match(index, reference, block.clip_ids[place]) for index in asked]
+
+    def _match(self, index: int, reference: Reference, name: str) -> MotionMatch:
+        queries, k = self._queries, self._rule.k
+        if index not in self._prepared:
+            fields = counted_fields(queries, index, k, self._sides in ("either", "query"))
+            self._prepared[index] = Query(fields, queries.views[index])
+        found = self._prepared[index].best_in(reference, self._rule.pairing == "aligned")
+        if found is None:
+            return MotionMatch(queries.clip_ids[index], name, None, -1, -1)
+        # Figures show a whole window from these places on.
+        places = min(found.first, int(queries.counts[index]) - k), min(found.second, len(reference.fields) - k)
+        return MotionMatch(queries.clip_ids[index], name, found.score, *places, queries.views[index], found.fields, found.speed)
