@@ -24,8 +24,8 @@ class MovingPairs:
 
     def __init__(self, run: Run, matches: Sequence[Match]) -> None:
         self._run, places = run, dict[str, list[tuple[str, int]]]()
-        for name, *place in (side for match in matches for side in self._sides(match)):
-            places.setdefault(name, []).append((place[0], place[1]))
+        for name, clip_id, frame in (side for match in matches for side in self._sides(match)):
+            places.setdefault(name, []).append((clip_id, frame))
         for name, own in places.items():
             run.frames._read_around(name, own, fitted=True)
         self._flows = {name: run.features(name, "motion", {clip for clip, _ in own}) for name, own in places.items()}

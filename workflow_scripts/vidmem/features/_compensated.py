@@ -39,7 +39,7 @@ PRIOR = 3.0
 STEADY = 1.5
 """Factor on the covariances between fields. Lasting motion, such as parallax, agrees by chance more than its spread says."""
 HALF = 0.63
-"""Evidence that has the score 0.5: one unrelated real clip in 100 reaches it among 20 videos (benchmarks/motion_transfer.py)."""
+"""Evidence that has the score 0.5: one unrelated real clip in 100 reaches it among 20 videos."""
 THRESHOLD = 0.5
 REACH = round(LONGEST * max(SPEEDS))
 """Most fields of the reference in one segment."""

@@ -264,7 +264,7 @@ def motion_matches(
     Returns:
         Table of COLUMNS. That of COFS has the `frames` and the `speed` of each segment, too.
     """
-    rows, segments = [], []
+    rows, segments = [], list[tuple[float, float]]()
     for index, (query, matches) in enumerate(zip(dict.fromkeys(queries.clip_ids), found, strict=True)):
         for rank, match in enumerate(matches, 1):
             score, places = match.score, (match.query_pair, match.reference_pair)
