@@ -14,7 +14,6 @@ import pandas as pd
 from ..base.clip_table import choose_negatives, query_clips, usable
 from ..base.identity import video_of
 from ..base.seeding import seed_of
-from ..features._compensated import HALF, THRESHOLD, evidence_of, score_of
 from ..features.clip_features import ClipFeatures
 from ..features.metrics import _COFS, GSSCD, REGIONS, SCENES, Metric, metric_names, metric_of, metrics_of
 from ..features.motion_comparison import MotionComparison
@@ -25,6 +24,7 @@ from ..search.exact_motion import MotionBlock
 from ..search.matches import COLUMNS as MATCH_COLUMNS
 from ..search.matches import SPARE, _scan_shard, block_of, motion_matches, rescored_motion
 from ..search.references import Candidates, OpenReferences, ReferenceShards, no_candidates, scan
+from ._alike import raised_threshold
 from .control_plan import STAGED
 from .scores import UNDEFINED
 from .thresholds import _PAPERS
@@ -39,7 +39,6 @@ FLOOR = -1.0  # a score that never fires, as in the pairs of the validation
 DEPTH = 256  # best references kept for each query clip; a query clip with more near-duplicates than that gets no score
 _CEILING = 0.95  # resizing and compression alone leave a copy about this GSSCD
 _FEWEST_COPIES = 8
-_FEWEST_ALIKE = 5
 QUERY_CLIPS = 128  # query clips in a block, which bounds its memory
 
 
@@ -401,23 +400,8 @@ def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
         if threshold is not None and (why := _why_blind(scores, metric, threshold)):
             chosen[metric]["unused"] = why
         if metric == _COFS and not enough:
-            chosen[metric] |= _extrapolated(values, rate)
+            chosen[metric] |= raised_threshold(values[values > FLOOR], negatives_of(scores, GSSCD), rate)
     return chosen
-
-
-def _extrapolated(values: np.ndarray, rate: float) -> dict[str, float | str]:
-    """A threshold of COFS from few negatives, float [n], if most of them reach the default: `least`, and why it is `raised`.
-
-    Gestures before one camera do. A best score follows Gumbel's distribution, which is fitted by its moments. The threshold
-    stays below twice the default's evidence, because a motion that truly recurs in the corpus would else hide its copies.
-    """
-    values = values[values > FLOOR]
-    if len(values) < _FEWEST_ALIKE or 2 * (reach := int((values >= THRESHOLD).sum())) <= len(values):
-        return {}
-    evidence = evidence_of(values)
-    fitted = evidence.mean() + evidence.std(ddof=1) * np.sqrt(6) / np.pi * (-np.log(-np.log1p(-rate)) - np.euler_gamma)
-    why = f"{reach} of {len(values)} real clips reach {THRESHOLD:g} against another video"
-    return {"least": round(score_of(min(fitted, 2 * HALF)), 2), "raised": why}
 
 
 def _why_blind(scores: pd.DataFrame, metric: str, threshold: float) -> str:
