@@ -4,9 +4,11 @@ import json
 from fnmatch import fnmatchcase
 
 import pytest
+import yaml
 
 from vidmem.config import complete_config, preset_notices
 from vidmem.errors import VidmemError
+from vidmem.features.motion_rule import MotionRule
 from vidmem.past.settings import translate
 from vidmem.planning.config_reference import schema_keys
 from workflow_helpers import config_in
@@ -45,7 +47,7 @@ def test_a_stated_key_wins_and_is_told(schema):
     config = complete_config(PLAIN | {"preset": "paper-video", "motion": {"k": 5, "cosine": "pixel"}}, schema)
     assert (config["motion"]["k"], config["motion"]["metric"]) == (5, "ofs_k")
     assert preset_notices(config, schema)[0].endswith(
-        "preset paper-video: motion.k is 5 (not 3); motion.cosine is pixel (not field)"
+        "preset paper-video: motion.k is 5 (not 3); motion.cosine is pixel (not all_pixels)"
     )
 
 
@@ -64,3 +66,18 @@ def test_every_constant_is_a_key(schema):
     paths = [key.path for key in schema_keys(schema) if key.leaf]
     for pattern in schema["properties"]["preset"]["constants"]:
         assert any(fnmatchcase(path, pattern) for path in paths), pattern
+
+
+def test_a_stated_key_of_the_filter_leaves_the_others_of_the_preset(schema):
+    config = complete_config(PLAIN | {"preset": "paper-video", "motion": {"filter": {"entropy": 0.5}}}, schema)
+    assert config["motion"]["filter"] == dict(static=None, static_magnitude=0.0005, affine=None, entropy=0.5, sides="either")
+
+
+def test_the_keys_of_the_changelog_give_the_former_numbers_of_the_video_paper(root, schema):
+    keys = yaml.safe_load(
+        (root / "CHANGELOG.md").read_text().split("### The video paper")[1].split("```")[1].removeprefix("yaml")
+    )
+    config, former = (
+        complete_config(PLAIN | own, schema) for own in ({"preset": "paper-video"} | keys, {"motion": {"metric": "ofs_k"}})
+    )
+    assert (config["content"], MotionRule.of(config["motion"])) == (former["content"], MotionRule.of(former["motion"]))

@@ -21,6 +21,8 @@ from vidmem.analysis.gate import (
     paired_models,
     read_verdict,
 )
+from vidmem.config import complete_config
+from workflow_helpers import config_in
 
 
 def verdict(content, motion=(), prompts=40, name="m"):
@@ -360,3 +362,31 @@ def test_clips_that_show_nothing_pass_no_gate_whatever_else_is_said_of_them():
     assert (row["passes"], row["note"]) == (False, "its clips look like noise")
     made["models"]["m"]["content"] |= {"answer": "replays"}
     assert not list(check_complete(made))
+
+
+def defined(**kinds):
+    made = verdict([])
+    for kind, definition in kinds.items():
+        made["models"]["m"][kind] = made["models"]["m"][kind] | {"definition": definition}
+    return made
+
+
+def notes(now, before):
+    return [
+        row["note"] for row in compare_verdicts(now, before, {"common": 0.9, "margin": 0.0}, 0.95) if row["rule"] == "against"
+    ]
+
+
+def test_a_verdict_by_cofs_is_compared_with_one_by_wofs_and_the_gate_says_so():
+    now = defined(motion={"metric": "cofs", "threshold": 0.7, "uncalibrated": {"n": 12, "needs": 100, "reason": "alike"}})
+    before = defined(motion={"metric": "wofs_k", "threshold": 0.5, "uncalibrated": {"n": 12, "needs": 100}})
+    assert notes(now, before) == ["", "measured in another way: metric, threshold"]
+    stated = [defined(motion={"metric": "cofs", "threshold": value}) for value in (0.5, 0.6)]
+    refused(lambda: check_comparable(*stated, 0.9), "motion.threshold")
+
+
+def test_a_verdict_by_the_papers_equations_is_compared_with_one_of_the_released_preset(root, schema):
+    now = complete_config(config_in(root, "configs/paper-video.yaml"), schema)
+    before = complete_config(json.loads((root / "tests/museum/configs/b8fa1d5/paper-video.json").read_text()), schema)
+    told = notes(*(defined(content=own["content"], motion=own["motion"]) for own in (now, before)))
+    assert told == ["measured in another way: threshold", "measured in another way: cosine, filter, views"]

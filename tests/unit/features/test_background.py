@@ -17,6 +17,7 @@ from vidmem.features.background import (
     GRID,
     LEAST,
     POWER,
+    _blended,
     check_background,
     check_origin,
     fit_background,
@@ -287,3 +288,12 @@ def test_a_background_of_other_fields_is_refused(stream, tmp_path):
     refused(lambda: load_background(tmp_path / "x.parquet"), "damping 0.15", "1.0", "x.parquet")
     save_table(tmp_path / "x.parquet", load_table(tmp_path / "x.parquet").drop(columns="damping"))
     refused(lambda: load_background(tmp_path / "x.parquet"), "this version", "damping", "x.parquet", "measure it again")
+
+
+def test_the_shipped_spectrum_fills_a_small_background_up_and_leaves_a_large_one(stream):
+    none, few, many = (fit_background("corpus-x", "dis", [("a", smooth(stream, count))]) for count in (0, 10, 300))
+    shipped = _blended(none).spectrum()
+    assert (shipped.sum(), shipped[:, 0, 0].min() > 100 * shipped[:, -1, -1].max()) == (pytest.approx(1), True)
+    assert _blended(few).spectrum() == pytest.approx(0.04 * few.spectrum() + 0.96 * shipped)
+    assert _blended(few).spectrum(few.fold_of("a")) == pytest.approx(shipped)
+    assert _blended(many).name == many.name

@@ -1,5 +1,7 @@
 """The search by motion of a set of clips: every metric, as the clips are and mirrored, whatever the shards and blocks."""
 
+from dataclasses import replace
+
 import numpy as np
 import pandas as pd
 import pytest
@@ -7,7 +9,7 @@ import pytest
 from search_corpus import save_corpus
 from vidmem.features.background import fit_background, pooled_fields
 from vidmem.features.clip_features import load_features
-from vidmem.features.metrics import UNFILTERED, metric_of
+from vidmem.features.metrics import UNFILTERED, metric_of, searched_metrics
 from vidmem.features.motion import mirror_flows
 from vidmem.features.motion_comparison import MotionComparison
 from vidmem.features.motion_rule import MotionRule, ofs_by_rule
@@ -126,3 +128,28 @@ def test_stored_pooled_fields_are_searched_as_the_flows_they_are_made_of(tmp_pat
     by_fields = searched(tmp_path / "b", comparison, fine, looked, pooled=stored)
     pd.testing.assert_frame_equal(by_flows, by_fields)
     assert set(by_fields["metric"]) >= {"ofs_k", "wofs_k"}
+
+
+def by_cofs(clips):
+    return replace(comparison_of(clips), metrics=tuple(searched_metrics("motion", "cofs")))
+
+
+def test_cofs_finds_copies_and_states_their_segments_beside_the_other_metrics(tmp_path, clips, asked):
+    table = searched(tmp_path, by_cofs(clips), clips, asked)
+    assert set(table["metric"]) == {name + end for name in ("ofs_k", "wofs_k", "cofs") for end in ("", UNFILTERED)}
+    best = table.query("metric == 'cofs' and rank == 1").set_index("query")
+    assert best.loc[["a", "b", "e"], ["reference", "view", "frames", "speed"]].to_numpy().tolist() == [
+        ["f00", "", 5, 1], ["f02", "mirrored", 7, 1], ["f08", "", 4, 1],
+    ]  # fmt: skip
+    assert (list(best.index[best["score"] >= 0.5]), best.at["d", "natural"]) == (["a", "b", "e"], "short")
+
+
+def test_cofs_does_not_depend_on_shards_pieces_or_passes(tmp_path, stream, clips, asked, monkeypatch):
+    clips = {"long": smooth(stream, 700)} | clips
+    asked |= {"late": clips["long"][290:320]}
+    whole = searched(tmp_path / "whole", by_cofs(clips), clips, asked, 1).query("metric == 'cofs'")
+    assert list(whole.query("query == 'late'").iloc[0][["reference", "reference_frame", "frames"]]) == ["long", 290, 30]
+    monkeypatch.setattr("vidmem.search.matches._PIECE", 300)
+    monkeypatch.setattr("vidmem.search._motion_segments.AT_ONCE", 9)
+    cut = searched(tmp_path / "cut", by_cofs(clips), clips, asked, 3).query("metric == 'cofs'")
+    pd.testing.assert_frame_equal(cut, whole, atol=1e-5)

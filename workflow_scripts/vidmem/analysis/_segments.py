@@ -9,7 +9,7 @@ import numpy as np
 import pandas as pd
 
 from ..base.clip_table import is_usable
-from ..features.metrics import KINDS
+from ..features.metrics import _COFS, KINDS
 from ..generation.supplied_clips import file_of
 from ._grades import FLAGGED, LOOK, VERIFIED, grade, template_words
 from .clip_rows import training_file
@@ -56,9 +56,11 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
     else:
         frames = run.settings["motion"]["k"] if kind == "motion" else 1
         segments = matches.dropna(subset="score").assign(note="")
-        if "speed" not in segments or segments["speed"].isna().all():  # only COFS knows the ends of its matches
+        if metric == _COFS and len(segments):  # it knows the ends of its matches, and their speed in frames
+            rates = segments["query"].map(made.set_index("clip_id")["fps"]) / segments["reference"].map(training["fps"])
+            segments = segments.assign(frames=segments["frames"].astype(int), speed=segments["speed"] * rates)
+        else:
             segments = segments.assign(frames=frames, speed=1.0)
-        segments = segments.astype({"frames": int})
         segments = segments.rename(columns={"query_frame": "query_first", "reference_frame": "reference_first"})
     found: dict[str, list[dict]] = {}
     for segment in segments.sort_values(["score", "reference"], ascending=[False, True], kind="stable").to_dict("records"):

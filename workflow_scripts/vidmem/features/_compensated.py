@@ -7,12 +7,14 @@ same for many frames therefore counts once. docs/reference/methods/motion.md der
 from __future__ import annotations
 
 from collections.abc import Iterator
-from functools import lru_cache
+from contextlib import contextmanager
+from functools import cache, lru_cache
 from typing import NamedTuple
 
 import numpy as np
 import scipy
 from numpy.lib.stride_tricks import as_strided
+from threadpoolctl import ThreadpoolController
 
 from .background import GRID, NUMBERS, _on_grid
 from .flow_measures import _affine_fields
@@ -38,7 +40,7 @@ PRIOR = 3.0
 """Added to the variance of the sum, so that one or two fields that agree are no evidence."""
 STEADY = 1.5
 """Factor on the covariances between fields. Lasting motion, such as parallax, agrees by chance more than its spread says."""
-HALF = 0.63
+HALF = 0.64
 """Evidence that has the score 0.5: one unrelated real clip in 100 reaches it among 20 videos."""
 THRESHOLD = 0.5
 REACH = round(LONGEST * max(SPEEDS))
@@ -123,9 +125,20 @@ def segments_of(count: int) -> Iterator[tuple[int, int]]:
         length //= 2
 
 
+_libraries = cache(ThreadpoolController)
+
+
+@contextmanager
+def _one_thread() -> Iterator[None]:
+    """Threads wait for each other in each of many small products. On a busy machine that takes fifty times as long."""
+    with _libraries().limit(limits=1, user_api="blas"):
+        yield
+
+
 class Reference:
     """A clip in which others are looked up, from its compensated fields, float32 [Q, NUMBERS]."""
 
+    @_one_thread()
     def __init__(self, fields: np.ndarray) -> None:
         self.fields, self.likeness = fields, _likeness(fields)
 
@@ -137,6 +150,7 @@ class Query:
         view: how it is seen, '' for as it is.
     """
 
+    @_one_thread()
     def __init__(self, fields: np.ndarray, view: str = "") -> None:
         self.fields, self._factor = fields, DISCOUNT if view else 1.0
         self._tries: list[tuple[int, float, np.ndarray, np.ndarray]] = []
@@ -147,6 +161,7 @@ class Query:
                 weights = _retiming(count, speed)
                 self._tries.append((first, speed, weights, _likeness(weights @ part) * both_ways))
 
+    @_one_thread()
     def best_in(self, reference: Reference, aligned: bool = False) -> Alignment | None:
         """The best of all segments, speeds and offsets; None if nothing moves in one of the clips.
 

@@ -1,0 +1,134 @@
+"""COFS against a slow version of its equations, and what it must and must not find."""
+
+import numpy as np
+import pytest
+from scipy.ndimage import gaussian_filter
+
+from vidmem.features import _compensated as cofs
+from vidmem.features.motion import ofs_k
+from vidmem.scoring._alike import CEILING, raised_threshold
+
+
+def moving(stream, pairs, lasting=1.0):
+    """Flows of things that move by themselves, and keep their way for about `lasting` frames."""
+    flows = gaussian_filter(stream.normal(size=(pairs, 2, 16, 16)), (lasting, 0, 1, 1))
+    return flows / flows.std()
+
+
+def camera(stream, pairs):
+    places = np.stack([np.ones((16, 16)), *np.indices((16, 16)) / 8 - 1])
+    return np.einsum("pck,khw->pchw", 4 * stream.normal(size=(pairs, 2, 3)), places)
+
+
+def aligned(first, second, view="", **how):
+    return cofs.Query(cofs.compensated_fields(first), view).best_in(cofs.Reference(cofs.compensated_fields(second)), **how)
+
+
+def slow_evidence(query, reference):
+    best = -np.inf
+    for speed in cofs.SPEEDS:
+        retimed = np.zeros((int(np.ceil(len(query) * speed - 1e-9)), query.shape[1]))
+        for place in range(len(retimed)):
+            for own, field in enumerate(query):
+                retimed[place] += field * max(0, min((own + 1) * speed, place + 1) - max(own * speed, place)) / max(1, speed)
+        for offset in range(1 - len(retimed), len(reference)):
+            inside = [place for place in range(len(retimed)) if 0 <= place + offset < len(reference)]
+            mine, theirs = retimed[inside], reference[np.add(inside, offset)]
+            lags = np.abs(np.subtract.outer(inside, inside))
+            weights = np.where(lags == 0, 1, cofs.STEADY) * (lags < cofs.LAGS)
+            variance = max(0, (weights * (mine @ mine.T) * (theirs @ theirs.T)).sum())
+            best = max(best, (mine * theirs).sum() / np.sqrt(variance + cofs.PRIOR) * (1 if speed == 1 else cofs.DISCOUNT))
+    return best
+
+
+@pytest.mark.parametrize(("mine", "theirs"), [(3, 3), (7, 12), (15, 5), (6, 140)])
+def test_the_score_is_that_of_the_equations(stream, mine, theirs):
+    first, second = moving(stream, mine, 3), moving(stream, theirs, 3)
+    evidence = slow_evidence(*map(cofs.compensated_fields, (first, second)))
+    assert cofs.evidence_of(np.array(aligned(first, second).score)) == pytest.approx(evidence, rel=1e-3)
+
+
+def test_another_camera_changes_nothing(stream):
+    own = moving(stream, 16)
+    first, second = own + camera(stream, 16), own + camera(stream, 16)
+    assert aligned(first, second) == pytest.approx(aligned(own, own), abs=1e-3)
+    assert aligned(first, second).score > 0.8
+
+
+def test_the_camera_is_not_taken_from_a_large_subject():
+    flows = np.zeros((1, 2, 16, 16))
+    flows[0, 0, 4:12, 2:9] = 3
+    assert np.abs(cofs.without_camera(flows + 2) - flows).max() < 0.05 * flows.max()
+
+
+def test_one_camera_move_or_none_matches_nothing(stream):
+    for flows in (camera(stream, 12), np.zeros((12, 2, 16, 16))):
+        assert aligned(flows, flows) is None
+        assert aligned(moving(stream, 12), flows) is None
+
+
+@pytest.mark.parametrize("speed", [1 / 4, 1 / 3, 1 / 2, 2 / 3, 1, 3 / 2, 2, 3])
+def test_a_copy_is_found_and_placed_at_any_speed(stream, speed):
+    fine = moving(stream, 1500, 18)
+    copy = fine[480:][:288].reshape(count := round(24 / speed), -1, 2, 16, 16).sum(axis=1)
+    found = aligned(copy, fine.reshape(-1, 12, 2, 16, 16).sum(axis=1))
+    assert found.score > cofs.THRESHOLD
+    assert (found.second - found.first * speed, found.fields) == (pytest.approx(40, abs=1), min(count, cofs.LONGEST))
+    assert found.speed == pytest.approx(speed, rel=0.16)
+
+
+def test_a_copy_in_a_part_of_a_long_sample_is_placed(stream):
+    training = moving(stream, 90)
+    found = aligned(np.concatenate([moving(stream, 100), training[30:54], moving(stream, 30)]), training)
+    assert (found.score > 0.7, found.first - found.second, found.speed) == (True, 70, 1)
+
+
+def test_evidence_accumulates_for_a_copy_and_not_for_chance(stream):
+    scores = {}
+    for pairs in (6, 16, 48):
+        own = moving(stream, pairs)
+        chance = [aligned(moving(stream, pairs), own).score for _ in range(10)]
+        scores[pairs] = aligned(own + moving(stream, pairs), own).score, np.mean(chance)
+    copies, chance = zip(*scores.values())
+    assert copies[0] < copies[1] < copies[2]
+    assert max(chance) < 0.2
+
+
+def test_motion_that_never_changes_counts_once(stream):
+    one, other = moving(stream, 2, 0)
+    short, long = (aligned(np.stack([one] * pairs), np.stack([one + other] * pairs)).score for pairs in (10, 30))
+    assert long == pytest.approx(short, abs=0.03)
+    assert long < cofs.THRESHOLD
+
+
+def test_a_view_needs_more_evidence_and_aligned_pairing_keeps_the_places(stream):
+    own = moving(stream, 14, 0)
+    assert aligned(own, own, "mirrored").score < aligned(own, own).score == aligned(own, own, aligned=True).score
+    assert aligned(own[4:], own, aligned=True).score < 0.2 < 0.8 < aligned(own[4:], own).score
+
+
+def test_the_papers_cosine_is_the_mean_over_all_pixels(stream):
+    first, second = (stream.normal(size=(n, 2, 5, 6)) * (stream.random((n, 1, 5, 6)) < 0.6) for n in (5, 7))
+    first[1] *= 1e-3
+
+    def cosine(one, other):
+        vectors = zip(one.reshape(2, -1).T, other.reshape(2, -1).T)
+        return np.mean([a @ b / np.linalg.norm(a) / np.linalg.norm(b) if a.any() and b.any() else 0 for a, b in vectors])
+
+    windows = [np.mean([cosine(first[i + m], second[j + m]) for m in range(3)]) for i in range(3) for j in range(5)]
+    assert ofs_k(first, second, 3, "all_pixels").score == pytest.approx(max(windows), abs=1e-6)
+    assert ofs_k(first, first, 5, "all_pixels").score == pytest.approx(first.any(axis=1).mean())
+
+
+def test_a_threshold_is_raised_only_where_most_real_clips_are_alike():
+    motion, apart, alike = np.linspace(0.4, 0.55, 12), np.full(12, 0.2), np.full(12, 0.8)
+    assert raised_threshold(motion - 0.05, apart, 0.01) == raised_threshold(motion[:4], alike, 0.01) == {}
+    found = raised_threshold(motion, alike, 0.01)
+    assert (found["least"] > motion.max(), found["raised"]) == (True, "12 of 12 real clips look like another video")
+    assert raised_threshold(motion + 0.4, apart, 0.01)["least"] == round(cofs.score_of(CEILING), 2)
+
+
+def test_a_raised_threshold_keeps_about_its_rate(stream):
+    chance = np.vectorize(cofs.score_of)(stream.gumbel(0.55, 0.08, (600, 212)))
+    rates = [np.mean(row[12:] >= raised_threshold(row[:12], np.ones(12), 0.01)["least"]) for row in chance]
+    assert 0.003 < np.mean(rates) < 0.02
