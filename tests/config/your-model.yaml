@@ -21,5 +21,5 @@ models:
     steps: 2
 detection: {negatives: {file: ../../configs/default/negative_prompts.yaml, count: 3}}
 content: {threshold: calibrated}
-motion: {threshold: calibrated}
+motion: {metric: cofs, threshold: calibrated}
 calibration: {otherwise: 0.5}

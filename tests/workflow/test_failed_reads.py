@@ -145,8 +145,9 @@ def test_a_run_that_fails_for_lack_of_clips_names_the_unreadable_files(project, 
     folder = with_clips(project())
     for number in range(1, 6):
         (folder / f"clips/{number}.mp4").write_bytes(b"")
-    ended = run(folder, *CALL, "--", "results/own/background/own.parquet", check=False)
-    assert "flow fields with motion" in ended.text
+    (folder / "own.yaml").write_text(yaml.safe_dump(CONFIG | {"search": {"index": "IVF8,Flat"}}))
+    ended = run(folder, *CALL, "--", "results/own/index/own/content.faiss", check=False)
+    assert ended.returncode
     assert "corpus-own: 6 of 7 training clips could not be compared. Most common cause, in 5 of them: empty file" in ended.text
 
 

@@ -54,7 +54,15 @@ def test_its_motion_is_found_under_another_camera_and_at_half_speed(audited):
     found = table[table["flagged"]].set_index("generated_file")
     assert found["speed"].to_dict() == pytest.approx({"followed.mp4": 1, "slow.mp4": 0.5})
     assert found["duration_s"].to_dict() == pytest.approx({"followed.mp4": 1.7, "slow.mp4": 3.3}, abs=0.3)
-    assert "1 of 4 clips have no score by motion" in " ".join(verdict["summary"])
+    told = " ".join(verdict["summary"])
+    for words in (
+        "2 of 4 clips move as",
+        "slow.mp4 0:00-0:03 matches only.mp4",
+        "1 of 4 clips have no motion",
+        "our benchmark",
+    ):
+        assert words in told
+    assert verdict["models"]["made"]["motion"]["answer"] == "replays"
 
 
 def test_wofs_needs_no_more_fields_either(audited):

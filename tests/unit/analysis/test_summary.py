@@ -43,6 +43,12 @@ def test_the_table_has_a_row_a_model_and_one_for_chance():
         "Strongest match, at least 0.95 of 1:",
         "  generated  p-1",
         "  training   t-2",
+        "",
+        "Reference: 9 of 96 prompts have no motion score. That takes motion of their own,",
+        "beside the camera's.",
+        "",
+        "A model with a name that is long: 9 of 96 prompts have no motion score. That",
+        "takes motion of their own, beside the camera's.",
     ]
 
 

@@ -68,11 +68,13 @@ def test_the_calibration_counts_real_clips_as_the_answer_does():
     table, shares, metrics = pd.DataFrame([row]), pd.DataFrame([floor]), {"content": "gsscd", "motion": "wofs_k"}
     assert calibrated(table, shares, metrics) == [
         "x, movement: the threshold is 0.5. 1 of 18 real clips reach it by chance (1 % to 26 %). "
-        "It finds 88 % of 59 edited copies."
+        "It finds 88 % of 59 edited copies.",
+        "Real copies of motion are harder than edited ones. At the threshold 0.5, wofs_k found 8 of 42 real motion transfers "
+        "in our benchmark, which this audit does not repeat. motion: {metric: cofs} found 30.",
     ]
-    (alone,) = calibrated(table, shares[:0], metrics)
+    alone, _ = calibrated(table, shares[:0], metrics)
     assert alone == "x, movement: the threshold is 0.5. It finds 88 % of 59 edited copies."
-    assert calibrated(table.assign(threshold=np.nan), shares, metrics) == [
+    assert calibrated(table.assign(threshold=np.nan, recall=np.nan), shares, metrics) == [
         "x, movement: the calibration supports no threshold."
     ]
 

@@ -12,16 +12,11 @@ from vidmem.planning.amount_needs import amount_needs
 from vidmem.planning.inversion_needs import inversion_needs
 from vidmem.planning.model_needs import setting_needs, weight_needs
 
-FEW = {"metric": "ofs_k"}
-
 
 @pytest.fixture
 def lacking(tiny, schema):
     """Rows of the tiny configuration with some keys changed, by their key."""
-    # Its films have 15 frame pairs, too few to measure the motion that clips share.
-    return lambda motion=FEW, **changes: {
-        need.name: need for need in amount_needs(changed(tiny, schema, motion=motion, **changes))
-    }
+    return lambda **changes: {need.name: need for need in amount_needs(changed(tiny, schema, **changes))}
 
 
 def only(entries, name, **changes):
@@ -32,13 +27,12 @@ def test_a_corpus_that_has_enough_has_no_row(lacking):
     assert lacking() == {}
 
 
-def test_a_background_of_too_little_motion_is_told(lacking, tiny, tmp_path):
-    need = lacking(motion={})["motion.background"]
-    assert "at least 16 frame pairs" in need.found
-    assert "15" in need.found
-    assert lacking(motion={}, corpora={"own": tiny["corpora"]["own"] | {"frames": 7}}) == {}
+def test_a_background_needs_some_motion_in_its_splits(lacking, tmp_path):
+    held_out = {"background": {"splits": ["heldout"]}}
+    (tmp_path / "clips.csv").write_text("path,caption,copies,split\na.mp4,a ball,4,member\n")
+    assert (list(lacking(motion=held_out)), lacking(motion={})) == (["motion.background"], {})
     (tmp_path / "clips.csv").write_text("path,caption,copies,split\nd.png,a wall,4,image\n")
-    assert "motion.background" not in lacking(motion={})
+    assert "motion.background" not in lacking(motion=held_out)
 
 
 @pytest.mark.parametrize(("rows", "told"), [

@@ -77,7 +77,9 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
                 NO_SCORE.get(why.get(clip.clip_id, ""), "nothing to compare") if is_read else f"{clip.status}: {clip.reason}"
             )
             yield about | {"reason": reason}
-        for segment in _distinct(found.get(clip.clip_id, []), threshold, clip.fps * (APART_S if not aligned else 0.0)):
+        for segment in _distinct(
+            found.get(clip.clip_id, []), threshold, clip.fps * (0.0 if aligned or metric == _COFS else APART_S)
+        ):
             source = training.loc[segment["reference"]]
             file, start = training_file(source["provenance"])
             dismissed = is_dismissed((clip.clip_id, segment["reference"]), sets, kind, gone)

@@ -12,7 +12,7 @@ from ..base.clip_table import REFERENCE_SPLITS
 from ..base.store import stacked
 from ..features.clip_features import ClipFeatures, motion_features
 from ..features.metrics import GSSCD, KINDS, OWN, REGIONS
-from ..features.motion_comparison import _verdict_rule
+from ..features.motion_comparison import _verdict_filter
 from ..features.motion_rule import MotionRule
 from ..features.natural_motion import natural_windows
 from ..generation.supplied_clips import file_of
@@ -60,7 +60,8 @@ def _clips_of(run: Results, corpus: str) -> pd.DataFrame:
     pairs["content"] = _with_findings(run, models, pairs["content"], limits[metrics["content"]])
     unscored = training[~training["clip_id"].isin(pairs["motion"]["clip_id"])]
     flows = run.features(f"corpus-{corpus}", "motion", unscored.loc[unscored["count"] != 1, "clip_id"])
-    motionless = without_motion(unscored, flows, _verdict_rule(run.settings["motion"]))
+    motion = run.settings["motion"]
+    motionless = without_motion(unscored, flows, MotionRule(motion["k"], filter=_verdict_filter(motion)))
     rows = training_rows(training, made, pairs, {kind: limits[metrics[kind]] for kind in KINDS}, motionless)
     if run.files("verified/*"):  # programs for releases declare none
         copies = pairs["content"].loc[pairs["content"]["verified"], "clip_id"].value_counts()

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import PurePosixPath
 from typing import Any
 
-from ..features.metrics import KINDS, REGIONS
+from ..features.metrics import _COFS, KINDS, REGIONS
 from ..features.statistics import Interval
 from ._copy_words import as_shown, copy_notes, headline
 from ._coverage_words import coverage_sentences, match_sentence, unread
@@ -56,6 +56,7 @@ def _summary(models: Sequence[Model], level: float, kinds: Sequence[str]) -> lis
     return [
         *told,
         *([] if _verified_pairs(models) else _strongest(models)),
+        *(_moving_alike(models) if "motion" in kinds else []),
         *_strongest_parts(models),
         *_explained(models, kinds),
         *_covered(models),
@@ -150,6 +151,17 @@ def _places(models: Sequence[Model], best: Mapping[str, Any]) -> list[str]:
     return ["", f"{head}:", *_pair_lines(shown, max(total, len(flagged)) > len(shown))]
 
 
+def _moving_alike(models: Sequence[Model]) -> list[str]:
+    """The strongest flagged matches by COFS with their files and times. Other metrics of motion know no segment."""
+    told = []
+    for model in (model for model in models if model["motion"]["definition"]["metric"] == _COFS):
+        flagged = [match for match in model["motion"]["worst"] if match["memorised"] and "duration_s" in match]
+        shown, count = flagged[: max(2, _PLACES // len(models))], len(model["replayed"]["motion"])
+        head = f"{on_one_line(model['label'])}: {count} of {model['n_prompts']} {things(model)} move as a training clip does."
+        told += ["", *_wrapped(head), *_pair_lines(shown, count > len(shown))] if shown else []
+    return told
+
+
 def _covered(models: Sequence[Model]) -> list[str]:
     """Seconds compared of seconds present, in wrapped lines. What holds for all models is said once, at the end."""
     each = [coverage_sentences(model) for model in models]
@@ -204,11 +216,12 @@ def _explained(models: Sequence[Model], kinds: Sequence[str] = KINDS) -> list[st
             said.append(f"{label}: cannot tell. {sentence(model['doubt'])}")
             continue
         for kind in kinds:
-            if model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"]:
+            borrowed = kind == "motion" and model[kind]["answer"] == REPLAYS and not model[kind]["held_out"]
+            if model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"] or borrowed:
                 said.append(f"{label}, {SHOWN[kind]}: {WORDS[model[kind]['answer']]}. {sentence(reasons[kind])}")
             said += [f"{label}, {SHOWN[kind]}: {text}" for text in [*calibrated_words(model, kind), *_dismissed(model, kind)]]
         moving = "motion" in kinds and model["motion"]["share"] is not None
-        notes = [*_scored(model, "motion", things(model)), *_raised(model)] if moving else []
+        notes = [*_motionless(model), *_raised(model)] if moving else []
         said += [f"{label}: {text}" for text in [*_shared(model), *copy_notes(model), *notes]]
     return [line for text in said for line in ["", *_wrapped(text)]]
 
@@ -278,6 +291,12 @@ def notes_of(model: Model) -> list[str]:
     if model["n_failed"] and (model["prompted"] or "generated" not in unusable):
         said.append(f"{model['n_failed']} of {model['n_prompts']} {counted} gave no clip.")
     return [*said, *_raised(model), *_shared(model), *copy_notes(model), *_looks(model), *_leaks(model)]
+
+
+def _motionless(model: Model) -> list[str]:
+    total, lacking = model["n_prompts"], model["n_prompts"] - model["motion"]["n_scored"]
+    why = "That takes motion of their own, beside the camera's."
+    return [f"{lacking} of {total} {things(model)} have no motion score. {why}"] if lacking else []
 
 
 def _raised(model: Model) -> list[str]:

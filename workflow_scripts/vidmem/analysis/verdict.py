@@ -21,7 +21,8 @@ from ..base.clip_table import REFERENCE_SPLITS
 from ..base.code_digest import code_commit
 from ..base.store import hash_text, stacked
 from ..errors import VidmemError
-from ..features.metrics import KINDS, REGIONS, metric_of
+from ..features._compensated import AMONG, BY_CHANCE, THRESHOLD
+from ..features.metrics import _COFS, KINDS, REGIONS, metric_of
 from ..features.statistics import Interval, IntervalRule
 from ..generation.supplied_clips import file_of
 from ..scoring.scores import VerdictRule, prompt_verdicts
@@ -422,6 +423,8 @@ def _answer(kind: str, own: _Evidence, advised: bool = True) -> Answer:
     rule, share = AnswerRule(**own.config["answer"]), _among_scored(kind, own.row, own)
     lacking = own.lacking()
     found = answer_of(share, floor, lacking, rule)
+    if floor is None and not lacking and (borrowed := _by_benchmark(kind, share, own, rule)):
+        return borrowed
     samples = own.samples.get(kind)
     # With one sample of a prompt, and nothing left out, the rates per sample are the shares of table 2.
     if samples and share and (own.tries(kind) > 1 or samples.has_templates or len(samples.held_out)):
@@ -447,6 +450,16 @@ def _answer(kind: str, own: _Evidence, advised: bool = True) -> Answer:
     doubted = own.doubt and found.answer in (NO_EVIDENCE, INCONCLUSIVE)
     found = replace(found, answer=INCONCLUSIVE, reason=own.doubt) if doubted else found
     return with_copies(found, samples.counts) if samples else found
+
+
+def _by_benchmark(kind: str, share: Interval | None, own: _Evidence, rule: AnswerRule) -> Answer | None:
+    """'Replays' by COFS against the baseline of our benchmark, for a corpus that is too small to have its own; else None."""
+    definition = _definition(kind, own)
+    if definition["metric"] != _COFS or (definition["threshold"] or 0) < THRESHOLD or len(own.training) > AMONG:
+        return None
+    found = answer_of(share, Floor(IntervalRule(**own.config["interval"]).share(*BY_CHANCE), own.tries(kind)), [], rule)
+    reason = "more often than unrelated samples do in our benchmark ({} of {}); held-out clips give a baseline of your own"
+    return replace(found, reason=reason.format(*BY_CHANCE)) if found.answer == REPLAYS else None
 
 
 def _among_scored(kind: str, row: pd.Series, own: _Evidence) -> Interval | None:

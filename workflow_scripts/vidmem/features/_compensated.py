@@ -32,7 +32,7 @@ SPEEDS = tuple(sorted(2 ** (np.arange(-10, 11) / 5), key=lambda speed: abs(np.lo
 """Fields of the reference for one field of the query, from 1/4 to 4. The own speed is first, and wins a tie."""
 DISCOUNT = 0.85
 """Factor on the evidence at another speed, and again in another view. Each of them is one more try for chance."""
-LONGEST, SHORTEST = 64, 16
+LONGEST, SHORTEST = 64, 15
 """Fields of the longest segment, and of the shortest part of a query that is tried alone."""
 LAGS = 32
 """Fields farther apart count as independent."""
@@ -43,6 +43,8 @@ STEADY = 1.5
 HALF = 0.64
 """Evidence that has the score 0.5: one unrelated real clip in 100 reaches it among 20 videos."""
 THRESHOLD = 0.5
+BY_CHANCE, AMONG = (0, 47), 17
+"""So many of so many unrelated samples of real models reached it, each among at least so many videos."""
 REACH = round(LONGEST * max(SPEEDS))
 """Most fields of the reference in one segment."""
 

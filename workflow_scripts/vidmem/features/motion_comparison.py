@@ -12,6 +12,7 @@ from ._compensated import CAMERA
 from .background import Background, load_background
 from .metrics import _COFS, _WOFS, Metric, metric_of, searched_metrics
 from .motion_rule import MotionRule
+from .natural_motion import NaturalMotionFilter
 
 
 def variants_of(section: Mapping) -> dict[str, str]:
@@ -28,15 +29,15 @@ def variants_of(section: Mapping) -> dict[str, str]:
     return {name: f"{'compensated' if name == _COFS else cosine} {section['pairing']}" for name, cosine in cosines.items()}
 
 
-def _compensating(rule: MotionRule) -> MotionRule:
-    """The rule of COFS. It subtracts the camera's motion, so a window is natural only if hardly anything else is left."""
-    affine = None if rule.filter.affine is None else max(rule.filter.affine, CAMERA)
-    return replace(rule, cosine="compensated", filter=replace(rule.filter, affine=affine, entropy=None))
+def _compensating(natural: NaturalMotionFilter) -> NaturalMotionFilter:
+    """The filter of COFS. It subtracts the camera's motion, so a window is natural only if hardly anything else is left."""
+    return replace(natural, affine=None if natural.affine is None else max(natural.affine, CAMERA), entropy=None)
 
 
-def _verdict_rule(section: Mapping) -> MotionRule:
-    """A rule with the filter of the metric of the verdict, from a section `motion` of the configuration."""
-    return _compensating(MotionRule.of(section)) if section.get("metric") == _COFS else MotionRule.of(section)
+def _verdict_filter(section: Mapping) -> NaturalMotionFilter:
+    """The filter of the metric of the verdict, from a section `motion` of the configuration."""
+    natural = NaturalMotionFilter(**section["filter"])
+    return _compensating(natural) if section.get("metric") == _COFS else natural
 
 
 def configured_rule(section: Mapping, backgrounds: Sequence[Path | str]) -> MotionRule | None:
@@ -91,8 +92,10 @@ class MotionComparison:
         Args:
             fold: part of the background that is left out; None for the whole background.
         """
+        if metric.name == _COFS:
+            return replace(self.rule, cosine="compensated", filter=_compensating(self.rule.filter))
         if not metric.whitened:
-            return _compensating(self.rule) if metric.name == _COFS else self.rule
+            return self.rule
         return replace(self.rule, cosine="whitened", weights=self.background.weights[fold])
 
     def preset(self, metric: Metric, estimator: str) -> str:
