@@ -381,6 +381,7 @@ def test_a_verdict_by_cofs_is_compared_with_one_by_wofs_and_the_gate_says_so():
     now = defined(motion={"metric": "cofs", "threshold": 0.7, "uncalibrated": {"n": 12, "needs": 100, "reason": "alike"}})
     before = defined(motion={"metric": "wofs_k", "threshold": 0.5, "uncalibrated": {"n": 12, "needs": 100}})
     assert notes(now, before) == ["", "measured in another way: metric, threshold"]
+    refused(lambda: check_comparable(before, now, 0.9), "motion.metric")  # the weaker metric would let a worse model pass
     stated = [defined(motion={"metric": "cofs", "threshold": value}) for value in (0.5, 0.6)]
     refused(lambda: check_comparable(*stated, 0.9), "motion.threshold")
 

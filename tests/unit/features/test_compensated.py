@@ -5,8 +5,12 @@ import pytest
 from scipy.ndimage import gaussian_filter
 
 from vidmem.features import _compensated as cofs
+from vidmem.features.flow_measures import FlowFeatures
 from vidmem.features.motion import ofs_k
+from vidmem.features.motion_comparison import _verdict_filter
+from vidmem.features.natural_motion import natural_windows
 from vidmem.scoring._alike import CEILING, raised_threshold
+from vidmem.scoring.thresholds import choose_in_force
 
 
 def moving(stream, pairs, lasting=1.0):
@@ -132,3 +136,16 @@ def test_a_raised_threshold_keeps_about_its_rate(stream):
     chance = np.vectorize(cofs.score_of)(stream.gumbel(0.55, 0.08, (600, 212)))
     rates = [np.mean(row[12:] >= raised_threshold(row[:12], np.ones(12), 0.01)["least"]) for row in chance]
     assert 0.003 < np.mean(rates) < 0.02
+
+
+def test_footage_that_repeats_its_frames_is_not_still():
+    natural = _verdict_filter({"metric": "cofs", "filter": {"static": 0.005}})
+    for magnitudes, reason in (([0.01, 0, 0.01, 0], ""), ([0.01] * 4, "static"), ([1e-4, 0, 1e-4, 0], "static")):
+        unsteady = FlowFeatures(np.array(magnitudes), np.zeros(4), *np.ones((3, 4)))
+        assert set(natural_windows(unsteady, 3, natural)) == {reason}
+
+
+def test_a_calibration_from_before_cofs_still_gives_thresholds():
+    chosen = {"wofs_k": {"threshold": 0.6, "rate": 0.01, "n_negative": 100, "needs": 100}}
+    in_force = choose_in_force({"motion": "calibrated"}, chosen)
+    assert (in_force["wofs_k"].value, in_force["cofs"].value) == (0.6, None)

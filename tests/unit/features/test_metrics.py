@@ -35,7 +35,7 @@ def test_a_metric_that_is_registered_is_known_everywhere(registry):
     register_metric(record())
     assert registered_names()["content_metrics"] == ["gsscd", "vsscd", "toy"]
     assert registered_names()["motion_metrics"] == ["ofs_k", "wofs_k", "cofs"]
-    assert metric_names() == ["gsscd", "vsscd", "toy", "ofs_k", "wofs_k", "gsscd_region"]  # by kind, content first
+    assert metric_names() == ["gsscd", "vsscd", "toy", "ofs_k", "wofs_k", "cofs", "gsscd_region"]  # by kind, content first
     assert [metric.name for metric in searched_metrics("content", "toy")] == ["gsscd", "toy"]
     assert [metric.name for metric in searched_metrics("content", "gsscd")] == ["gsscd"]
     assert metric_of("toy") is metrics_of("content")[-1]

@@ -80,10 +80,10 @@ def test_a_list_that_cannot_be_read_is_told(lacking, tmp_path):
 
 def test_an_index_needs_vectors_to_train_on(lacking):
     """Four references: two films of six frames and two pictures are 14 frames, and of 3-windows 6."""
-    found = lacking(search={"method": "index", "index": "IVF7,Flat"}, motion=FEW | {"k": 3})
+    found = lacking(search={"method": "index", "index": "IVF7,Flat"}, motion={"k": 3})
     assert "the corpus own lists 6" in found["search.index"].found
-    assert lacking(search={"method": "index", "index": "IVF6,Flat"}, motion=FEW | {"k": 3}) == {}
-    found = lacking(search={"method": "index", "index": "IVF6,Flat", "train": 5}, motion=FEW | {"k": 3})
+    assert lacking(search={"method": "index", "index": "IVF6,Flat"}, motion={"k": 3}) == {}
+    found = lacking(search={"method": "index", "index": "IVF6,Flat", "train": 5}, motion={"k": 3})
     assert "lists 5" in found["search.index"].found
     assert lacking(search={"method": "exact", "index": "IVF2048,Flat"}) == {}
 

@@ -230,7 +230,7 @@ def _settings(definition: Mapping[str, Any], start: str = "") -> dict[str, Any]:
 def _unlike(one: Mapping[str, Any], other: Mapping[str, Any], kind: str) -> str:
     """The settings in which two definitions differ because one audit is of an earlier version."""
     mine, theirs = (_settings(model[kind]["definition"]) for model in (one, other))
-    names = mine.keys() ^ theirs.keys() | {key for key in _defaults(one, other, kind) if mine.get(key) != theirs.get(key)}
+    names = {key for key in (*mine.keys() ^ theirs.keys(), *_defaults(one, other, kind)) if mine.get(key) != theirs.get(key)}
     if "wofs_k" not in (mine.get("metric"), theirs.get("metric")):
         names = {name for name in names if not name.startswith("background.")}  # no other metric has one
     return f"measured in another way: {', '.join(sorted({name.partition('.')[0] for name in names}))}" if names else ""

@@ -216,7 +216,9 @@ def _explained(models: Sequence[Model], kinds: Sequence[str] = KINDS) -> list[st
             said.append(f"{label}: cannot tell. {sentence(model['doubt'])}")
             continue
         for kind in kinds:
-            borrowed = kind == "motion" and model[kind]["answer"] == REPLAYS and not model[kind]["held_out"]
+            borrowed = (
+                kind == "motion" and model[kind]["answer"] == REPLAYS and (model[kind]["held_out"] or {}).get("share") is None
+            )
             if model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"] or borrowed:
                 said.append(f"{label}, {SHOWN[kind]}: {WORDS[model[kind]['answer']]}. {sentence(reasons[kind])}")
             said += [f"{label}, {SHOWN[kind]}: {text}" for text in [*calibrated_words(model, kind), *_dismissed(model, kind)]]
@@ -302,7 +304,8 @@ def _motionless(model: Model) -> list[str]:
 def _raised(model: Model) -> list[str]:
     definition = model["motion"]["definition"]
     why = definition.get("uncalibrated", {}).get("reason")
-    return [f"The threshold of movement is raised to {definition['threshold']:g}: {why}."] if why else []
+    told = f"The threshold of movement is raised to {definition['threshold']:g}: {why}."
+    return [f"{told} Most copies onto other subjects score less."] if why else []
 
 
 def _looks(model: Model) -> list[str]:

@@ -11,11 +11,11 @@ from ..analysis._conditions import prompts_asked, repeated
 from ..analysis.answers import percent
 from ..analysis.rates import HELD_OUT
 from ..analysis.summary import SHOWN
-from ..features.metrics import _COFS, _WOFS, KINDS, OFS
+from ..features.metrics import _COFS, _WOFS, KINDS
 from .calibration import CONFIGURED
 from .detection import steps_read
 
-_TRANSFERS, _TRANSFERS_FOUND = 42, {_COFS: 30, _WOFS: 8, OFS: 20}
+_TRANSFERS, _TRANSFERS_FOUND = 42, {_COFS: 30, _WOFS: 8}
 """Outputs of models that copied a clip's motion, and those that each metric finds; docs/reference/methods/motion.md."""
 
 
@@ -172,7 +172,7 @@ def calibrated(table: pd.DataFrame, shares: pd.DataFrame, metrics: Mapping[str, 
 def _on_transfers(rows: pd.DataFrame, metric: str) -> list[str]:
     """What a motion metric finds of real copies of motion, and what WOFS-k finds of the edited ones beside COFS."""
     if metric not in _TRANSFERS_FOUND:
-        return []
+        return [f"Real copies of motion are harder than edited ones, and {metric} flags many unrelated clips: try {_COFS}."]
     found = f"At the threshold 0.5, {metric} found {_TRANSFERS_FOUND[metric]} of {_TRANSFERS} real motion transfers"
     said = [f"Real copies of motion are harder than edited ones. {found} in our benchmark, which this audit does not repeat."]
     said += [] if metric == _COFS else [f"motion: {{metric: {_COFS}}} found {_TRANSFERS_FOUND[_COFS]}."]

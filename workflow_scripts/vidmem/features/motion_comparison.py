@@ -31,7 +31,7 @@ def variants_of(section: Mapping) -> dict[str, str]:
 
 def _compensating(natural: NaturalMotionFilter) -> NaturalMotionFilter:
     """The filter of COFS. It subtracts the camera's motion, so a window is natural only if hardly anything else is left."""
-    return replace(natural, affine=None if natural.affine is None else max(natural.affine, CAMERA), entropy=None)
+    return replace(natural, affine=max(natural.affine or 0, CAMERA), entropy=None, _repeats=True)
 
 
 def _verdict_filter(section: Mapping) -> NaturalMotionFilter:

@@ -5,7 +5,7 @@ The filter is our formalisation of Chen et al. 2410.21669; docs/reference/method
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 import numpy as np
 
@@ -13,6 +13,8 @@ from ..errors import VidmemError
 from .flow_measures import FlowFeatures
 
 SIDES = ("either", "both", "query", "reference")
+_REPEATED, _JUMP = 0.05, 0.0005
+"""A frame is a repeat if its flow is below this share of the largest in its window, and that is at least this magnitude."""
 
 
 @dataclass(frozen=True)
@@ -37,6 +39,7 @@ class NaturalMotionFilter:
     entropy: float | None = None
     sides: str = "either"
     static_magnitude: float | None = None
+    _repeats: bool = field(default=False, repr=False)
 
     def __post_init__(self) -> None:
         if self.sides not in SIDES:
@@ -57,6 +60,9 @@ def natural_windows(features: FlowFeatures, k: int, rule: NaturalMotionFilter) -
     reasons = np.full(windows, "", dtype="U8")
     measures = (features.area, features.magnitude, features.energy, features.residual, features.entropy)
     area, magnitude, energy, residual, entropy = (_window_means(values, k) for values in measures)
+    if rule._repeats and windows:  # footage of a lower rate than it is read at moves in jumps, and never steadily
+        own = np.lib.stride_tricks.sliding_window_view(features.magnitude, k)
+        area = np.where((own.min(axis=1) < _REPEATED * own.max(axis=1)) & (own.max(axis=1) >= _JUMP), 1.0, area)
     explained = np.where(energy > 0, 1 - residual / np.maximum(energy, 1e-12), 0.0)
     for name, limit, natural in (
         ("static", rule.static, None if rule.static is None else area < rule.static),

@@ -1,4 +1,4 @@
-"""Two verdicts of which one has settings that we chose later: COFS in new audits, and the video paper's own equations."""
+"""Two verdicts of which the newer has settings that we chose later: COFS in new audits, and the video paper's own equations."""
 
 from __future__ import annotations
 
@@ -7,28 +7,32 @@ from typing import Any
 
 from ._lost_clips import _open
 
-PAPER = {
-    "content": ["threshold"],
-    "motion": ["cosine", "views", *(f"filter.{name}" for name in ("static", "static_magnitude", "affine", "entropy"))],
-}
-"""What the preset and the configuration paper-video state otherwise than the releases did."""
+PAPER: dict[str, dict[str, tuple[Any, Any]]] = {
+    "content": {"threshold": (0.5, 0.4)},
+    "motion": {
+        "cosine": ("field", "all_pixels"), "views": (["mirrored", "cropped"], []), "filter.static": (0.005, None),
+        "filter.static_magnitude": (None, 0.0005), "filter.affine": (0.65, None), "filter.entropy": (0.1, 1.0),
+    },
+}  # fmt: skip
+"""Setting -> its values in the preset and the configuration paper-video, as released and now."""
 
 
 def with_other_motion(now: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
     """The older of two verdicts with leave to differ in these settings. The gate names those that do."""
-
-    def differ(key: str, value: str) -> bool:
-        models = (model for verdict in (now, before) for model in verdict["models"].values())
-        return len({model["motion"]["definition"].get(key) == value for model in models}) > 1
-
-    models = dict(before["models"])
-    for name, model in models.items():
-        if differ("metric", "cofs"):
-            model = model | {"motion": _leaving(_open(model["motion"]), ["metric"])}
-        if differ("cosine", "all_pixels"):
-            model = model | {kind: _leaving(model[kind], keys) for kind, keys in PAPER.items()}
-        models[name] = model
+    new, models = next(iter(now["models"].values())), dict(before["models"])  # all models of an audit have the same settings
+    for name, old in models.items():
+        if _value(new["motion"], "metric") == "cofs" != _value(old["motion"], "metric"):
+            old = old | {"motion": _leaving(_open(old["motion"]), ["metric"])}
+        for kind, changes in PAPER.items() if "ofs_k" in [_value(own["motion"], "metric") for own in (old, new)] else ():
+            keys = [key for key, values in changes.items() if (_value(old[kind], key), _value(new[kind], key)) == values]
+            old = old | {kind: _leaving(old[kind], keys)}
+        models[name] = old
     return {**before, "models": models}
+
+
+def _value(found: Mapping[str, Any], key: str) -> Any:
+    section, _, name = key.rpartition(".")
+    return (found["definition"].get(section, {}) if section else found["definition"]).get(name)
 
 
 def _leaving(found: Mapping[str, Any], keys: list[str]) -> dict[str, Any]:

@@ -35,7 +35,13 @@ def translate(config: MutableMapping[str, Any]) -> list[str]:
     Returns:
         What its user should know, a line for each thing.
     """
-    return [*_static(config), *_sizes(config), *_defaults(config)]
+    return [*_static(config), *_sizes(config), *_defaults(config), *_paper(config)]
+
+
+def _paper(config: Mapping[str, Any]) -> Iterator[str]:
+    """Say that the preset of the video paper was corrected."""
+    if config.get("preset") == "paper-video":
+        yield "preset: paper-video measures as the paper does since b8fa1d5. CHANGELOG.md has the keys of the former numbers"
 
 
 def _section(config: Any, *names: str) -> dict[str, Any]:

@@ -19,6 +19,7 @@ from ..features.metrics import _COFS, GSSCD, REGIONS, SCENES, Metric, metric_nam
 from ..features.motion_comparison import MotionComparison
 from ..features.motion_rule import MotionRule
 from ..features.statistics import negatives_needed, threshold_at
+from ..search._motion_segments import CANDIDATES
 from ..search.content_search import exact_matches
 from ..search.exact_motion import MotionBlock
 from ..search.matches import COLUMNS as MATCH_COLUMNS
@@ -122,7 +123,8 @@ def _nearest_motion(
     tables = [pd.DataFrame(columns=MATCH_COLUMNS)]
     for rule, group in comparison.by_rule(metric, queries.clips, names):
         for block, found in _candidates(queries, group, references, rule):
-            matches = rescored_motion(block, references, found, rule, rule.filter.sides, DEPTH)
+            depth = 2 * CANDIDATES if rule._compensates else DEPTH  # those of a sample, and as many of the clip's own scene
+            matches = rescored_motion(block, references, found, rule, rule.filter.sides, depth)
             tables.append(motion_matches(block, matches, metric.name, "exact", preset))
     return pd.concat(tables[1:] or tables, ignore_index=True)
 

@@ -71,7 +71,8 @@ def choose_in_force(
         Metric -> threshold.
     """
     known = {name: stated[metric.kind] for name, metric in METRICS.items() if metric.kind in stated}
-    return {name: _in_force(threshold, calibrated.get(name, {}), otherwise) for name, threshold in known.items()}
+    unknown = {"threshold": None, "rate": None, "n_negative": 0, "needs": 0}  # a metric that came after the calibration
+    return {name: _in_force(threshold, calibrated.get(name, unknown), otherwise) for name, threshold in known.items()}
 
 
 def _in_force(stated: float | str, chosen: Mapping, otherwise: float | None) -> Threshold:

@@ -186,7 +186,7 @@ def partial_filter(rule: NaturalMotionFilter, parts: str) -> NaturalMotionFilter
     names = [] if parts == "none" else parts.split("+")
     limits = ("static", "static_magnitude", "affine", "entropy")
     kept = {name: getattr(rule, name) if name.partition("_")[0] in names else None for name in limits}
-    return NaturalMotionFilter(**kept, sides=rule.sides)
+    return replace(rule, **kept)
 
 
 def motion_values(pairs: pd.DataFrame, flows: Sequence[ClipFeatures], comparison: MotionComparison) -> pd.DataFrame:

@@ -26,9 +26,9 @@ def counted_fields(block: MotionBlock, index: int, k: int, filtered: bool) -> np
     return block.fields[own] * (np.convolve(counts, np.ones(k))[: len(counts)] > 0)[:, None]
 
 
-def passes(queries: MotionBlock, found: Candidates) -> Iterator[Candidates]:
+def passes(queries: MotionBlock, found: Candidates, top: int) -> Iterator[Candidates]:
     """The candidates that are aligned, for a few query clips at a time; the others have none."""
-    scores, names = (own[:, :CANDIDATES] for own in found)
+    scores, names = (own[:, : max(top, CANDIDATES)] for own in found)
     for clips, _, _ in _few_clips(queries, AT_ONCE):
         chosen = np.zeros((len(names), 1), bool)
         chosen[clips] = True
@@ -39,7 +39,7 @@ class Aligner:
     """Aligns the query clips of a block with one reference after another.
 
     Args:
-        sides: whose natural windows are left out, see NaturalMotionFilter; None for no filter.
+        sides: whose natural windows are left out, see NaturalMotionFilter; None for no filter. 'both' counts as 'either'.
     """
 
     def __init__(self, queries: MotionBlock, rule: MotionRule, sides: str | None) -> None:
@@ -48,13 +48,13 @@ class Aligner:
 
     def matches(self, asked: list[int], block: MotionBlock, place: int = 0) -> list[MotionMatch]:
         """The match of each of some query clips with one clip of a block, both given by their places."""
-        reference = Reference(counted_fields(block, place, self._rule.k, self._sides in ("either", "reference")))
+        reference = Reference(counted_fields(block, place, self._rule.k, self._sides in ("either", "both", "reference")))
         return [self._match(index, reference, block.clip_ids[place]) for index in asked]
 
     def _match(self, index: int, reference: Reference, name: str) -> MotionMatch:
         queries, k = self._queries, self._rule.k
         if index not in self._prepared:
-            fields = counted_fields(queries, index, k, self._sides in ("either", "query"))
+            fields = counted_fields(queries, index, k, self._sides in ("either", "both", "query"))
             self._prepared[index] = Query(fields, queries.views[index])
         found = self._prepared[index].best_in(reference, self._rule.pairing == "aligned")
         if found is None:

@@ -214,7 +214,7 @@ def rescored_motion(
     """
     if not rule._compensates:
         return _rescored_windows(queries, references, found, rule, sides, top)
-    each = (_compared(references, some, rule, Aligner(queries, rule, sides).matches) for some in passes(queries, found))
+    each = (_compared(references, some, rule, Aligner(queries, rule, sides).matches) for some in passes(queries, found, top))
     return _ranked(queries, chain.from_iterable(each), top)
 
 
