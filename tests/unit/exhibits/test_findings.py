@@ -70,7 +70,7 @@ def test_the_calibration_counts_real_clips_as_the_answer_does():
         "x, movement: the threshold is 0.5. 1 of 18 real clips reach it by chance (1 % to 26 %). "
         "It finds 88 % of 59 edited copies.",
         "Real copies of motion are harder than edited ones. At the threshold 0.5, wofs_k found 8 of 42 real motion transfers "
-        "in our benchmark, which this audit does not repeat. motion: {metric: cofs} found 30.",
+        "in our benchmark, which this audit does not repeat. motion: {metric: cofs} found 28.",
     ]
     alone, _ = calibrated(table, shares[:0], metrics)
     assert alone == "x, movement: the threshold is 0.5. It finds 88 % of 59 edited copies."

@@ -15,7 +15,7 @@ from ..features.metrics import _COFS, _WOFS, KINDS
 from .calibration import CONFIGURED
 from .detection import steps_read
 
-_TRANSFERS, _TRANSFERS_FOUND = 42, {_COFS: 30, _WOFS: 8}
+_TRANSFERS, _TRANSFERS_FOUND = 42, {_COFS: 28, _WOFS: 8}
 """Outputs of models that copied a clip's motion, and those that each metric finds; docs/reference/methods/motion.md."""
 
 

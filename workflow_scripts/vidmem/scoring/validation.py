@@ -186,7 +186,7 @@ def partial_filter(rule: NaturalMotionFilter, parts: str) -> NaturalMotionFilter
     names = [] if parts == "none" else parts.split("+")
     limits = ("static", "static_magnitude", "affine", "entropy")
     kept = {name: getattr(rule, name) if name.partition("_")[0] in names else None for name in limits}
-    return replace(rule, **kept)
+    return NaturalMotionFilter(**kept, sides=rule.sides, _repeats=rule._repeats)
 
 
 def motion_values(pairs: pd.DataFrame, flows: Sequence[ClipFeatures], comparison: MotionComparison) -> pd.DataFrame:
