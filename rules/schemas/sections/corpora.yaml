@@ -41,7 +41,8 @@ $defs:
       kind:
         description: >-
           folder and images read every file below path. list reads a CSV (path, caption, copies, split, start_s, crop, url,
-          sha256, md5, bytes, seconds). gameplay records the games that a CSV names in its column path. The other kinds are
+          sha256, md5, bytes, seconds). gameplay records the games that a CSV names in its column path. shapes draws
+          the clips that it names there as motion+look (docs/how-to/motion-study.md). The other kinds are
           layouts of published data sets (docs/reference/corpora.md). webvid, openvid, kinetics and laion read lists, and ucf101 reads
           an official list or its folder. webdataset reads tars, cifar10 the binary batches, and parquet a column of
           pictures or videos.

@@ -23,10 +23,10 @@ from .decode import is_picture, read_image
 from .display import pixel_aspect, upright
 from .files import File, check_file, open_content
 from .frames import crop_fraction, fit_frames
-from .gameplay import FRAMES_PER_SECOND, record_game
+from .gameplay import FRAMES_PER_SECOND
 from .item import Item
 from .layouts import LAYOUTS, is_still
-from .reading import Wanted, _read_stack
+from .reading import Wanted, _read_stack, _record_footage
 from .video import Shown, Video, open_video
 
 BLOCKS, BLOCK = 64, 2**16
@@ -159,7 +159,7 @@ class Recording:
         if self.held is not None:
             yield self.held
         elif LAYOUTS[self.kind].recorded:
-            yield record_game(self.file, self.frames, self._skip)[0]
+            yield _record_footage(self.kind, self.file, self.frames, self._skip)[0]
         elif _fingerprint(content := self._content()) != self.fingerprint:
             raise ClipError("mismatch", CHANGED)
         elif isinstance(content, np.ndarray) or not self.fps:

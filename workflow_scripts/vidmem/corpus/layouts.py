@@ -97,6 +97,7 @@ for _layout in (
     Layout("images", list_images, empty="the folder has no files"),
     Layout("list", list_csv, hashed=True),
     Layout("gameplay", list_games, recorded=True),
+    Layout("shapes", list_games, recorded=True),
     Layout(
         "webvid",
         published_layouts.list_webvid,

@@ -83,7 +83,7 @@ def list_csv(source: dict) -> Iterator[Item]:
 
 
 def list_games(source: dict) -> Iterator[Item]:
-    """Lines of a list with COLUMNS, in which the column path names a game. Only the game enters the clip id.
+    """Lines of a list with COLUMNS, in which the column path names a game or a drawing. Only that name enters the clip id.
 
     Raises:
         VidmemError: see list_csv.

@@ -17,6 +17,7 @@ from ..base.logs import LOGGER
 from ..base.store import hash_frames
 from ..errors import USABLE, ClipError, VidmemError
 from ._internal_errors import InternalErrors, as_failure, is_internal
+from ._shapes import draw_shapes
 from .availability import locate_item
 from .decode import Fit, Footage, Window, is_picture, read_image, read_windows
 from .files import File, check_file
@@ -224,7 +225,10 @@ def _read(items: Sequence[Item], wanted: Wanted) -> list[Footage | ClipError]:
     fits = {item.crop: partial(_fit, item.crop, wanted) for item in items}
     if layout.recorded:
         skip = max(1, round(FRAMES_PER_SECOND / wanted.fps))
-        return [_fitted(Footage(*record_game(item.place.file, wanted.frames, skip)), fits[item.crop]) for item in items]
+        return [
+            _fitted(Footage(*_record_footage(item.kind, item.place.file, wanted.frames, skip)), fits[item.crop])
+            for item in items
+        ]
     read = layout.container.read if layout.container else _read_stack
     content: File | np.ndarray = read(Path(path), part) if part else Path(path)
     if isinstance(content, np.ndarray) or is_picture(content, is_still(items[0])):
@@ -232,6 +236,11 @@ def _read(items: Sequence[Item], wanted: Wanted) -> list[Footage | ClipError]:
         return [_fitted(still, fits[item.crop]) for item in items]
     windows = [Window(item.start_s, fits[item.crop], *item.window) for item in items]
     return read_windows(content, windows, wanted.frames, wanted.fps, wanted.max_damaged)
+
+
+def _record_footage(kind: str, name: str, frames: int, stride: int) -> tuple[np.ndarray, float]:
+    """Footage of a layout without files; see record_game."""
+    return (draw_shapes if kind == "shapes" else record_game)(name, frames, stride)
 
 
 def _fit(
