@@ -8,7 +8,7 @@ import pandas as pd
 from vidmem.base.devices import claim_device, torch_device
 from vidmem.base.logs import start_logging
 
-SETTINGS = ("steps", "batch", "rate", "image_every", "snr_cap", "checkpoint_every")
+SETTINGS = ("steps", "batch", "rate", "image_every", "snr_cap", "time_shift", "checkpoint_every")
 
 
 def train_model(
@@ -35,7 +35,9 @@ def train_model(
     clips = usable(pd.concat(tables, ignore_index=True)).sort_values("clip_id")
     data = training_set(clips, frames, vae, kind)
     pipeline = build_pipeline(kind, vae, data.captions + data.image_captions, size[0] // vae.config.patch, plan)
-    settings = DiffusionPlan(**{name: plan[name] for name in SETTINGS}, exports=tuple(plan["exports"]), seed=seed)
+    settings = DiffusionPlan(
+        **{name: plan[name] for name in SETTINGS if name in plan}, exports=tuple(plan["exports"]), seed=seed
+    )
     trainer = DiffusionTrainer(pipeline, data, settings, device)
     train_and_save(trainer, checkpoint, Path(output[0]).parent, f"train {kind}")
     ceiling = json.loads(Path(inputs.ceiling).read_text())

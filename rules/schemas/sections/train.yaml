@@ -50,6 +50,12 @@ properties:
           maxItems: 4
           items: {type: integer, minimum: 16, multipleOf: 16}
           default: [48, 80]
+        head_width:
+          expert: true
+          description: Most channels of an attention head of a video U-Net; 32 if not given. Narrow heads train faster.
+          type: integer
+          minimum: 1
+          maximum: 128
         text_width: {type: integer, minimum: 32, multipleOf: 32, default: 96, description: Width of the text encoder.}
         text_layers: {type: integer, minimum: 1, maximum: 24, default: 2, description: Number of layers of the text encoder.}
         vocabulary:
@@ -73,6 +79,13 @@ properties:
           minimum: 1
           maximum: 1000
           default: 1
+        time_shift:
+          expert: true
+          description: >-
+            Above 1, more steps are taken at high noise, so that captions are learnt sooner. If not given, times are uniform.
+          type: number
+          minimum: 1
+          maximum: 100
         checkpoint_every: {type: integer, minimum: 1, default: 250, description: Number of steps between checkpoints.}
         exports:
           description: Steps after which the unfinished model is saved too, in a folder at-<step> beside the last one.

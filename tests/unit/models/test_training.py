@@ -40,6 +40,31 @@ def test_errors_weigh_by_their_signal_to_noise_ratio():
         denoising_loss(Guess(), DDIMScheduler(), clean, None, torch.Generator(), snr_cap=4.0)
 
 
+@pytest.mark.parametrize("shift", [1.0, 10.0])
+def test_a_shift_moves_the_drawn_times_towards_high_noise(shift):
+    from diffusers.utils import BaseOutput
+
+    seen = []
+
+    def network(noisy, times):
+        seen.extend(times.tolist())
+        return BaseOutput(sample=noisy)
+
+    clean, stream = torch.zeros(5000, 1, 1, 1, 1), torch.Generator().manual_seed(1)
+    denoising_loss(network, build_scheduler(), clean, None, torch.Generator().manual_seed(1), time_shift=shift)
+    torch.randn(5000, generator=stream)
+    uniform = torch.randint(1000, (5000,), generator=stream).numpy() / 1000
+    assert seen == pytest.approx(1000 * shift * uniform / (1 + (shift - 1) * uniform), abs=1 if shift > 1 else 1e-9)
+    assert max(seen) == 999
+
+
+@pytest.mark.parametrize("kind", ["text-to-video", "unconditional-video"])
+@pytest.mark.parametrize(("stated", "width"), [({}, 32), ({"head_width": 8}, 8)])
+def test_attention_heads_have_the_stated_width(kind, stated, width):
+    size = {"widths": (32, 32), "text_width": 32, "text_layers": 1, "vocabulary": 600, **stated}
+    assert build_pipeline(kind, PatchAutoencoder.untrained(8, 8), ["a clip"], 4, size).unet.config.attention_head_dim == width
+
+
 def trainer_of(steps, seed=0, kind="text-to-video"):
     torch.manual_seed(0)
     vae = PatchAutoencoder.untrained(8, 8)

@@ -47,6 +47,8 @@ class DiffusionPlan:
         checkpoint_every: steps between checkpoints.
         exports: steps after which the current average is also saved as a model of its own.
         seed: seed of all random draws.
+        time_shift: a uniform time u in 0..1 becomes s u / (1 + (s - 1) u), as in Stable Diffusion 3. Above 1 more steps have
+            high noise, where only the caption tells the clip.
     """
 
     steps: int
@@ -59,6 +61,7 @@ class DiffusionPlan:
     checkpoint_every: int = 500
     exports: tuple[int, ...] = ()
     seed: int = 0
+    time_shift: float = 1.0
 
 
 class DiffusionTrainer:
@@ -80,9 +83,9 @@ class DiffusionTrainer:
         """Digest of the data and of the plan without its number of steps: a run may be prolonged, but not changed."""
         from dataclasses import asdict
 
-        plan = {
-            name: value for name, value in asdict(self.plan).items() if name not in ("steps", "checkpoint_every", "exports")
-        }
+        # Without a shift the digest is that of the checkpoints of releases.
+        left_out = ("steps", "checkpoint_every", "exports", *["time_shift"] * (self.plan.time_shift == 1))
+        plan = {name: value for name, value in asdict(self.plan).items() if name not in left_out}
         data = self.data
         tensors = [hash_text(part.contiguous().cpu().numpy().tobytes().hex()) for part in (data.clips, data.images)]
         return hash_text(plan, *tensors, data.captions, list(data.copies), data.image_captions, list(data.image_copies))
@@ -123,7 +126,8 @@ class DiffusionTrainer:
         self.optimiser.set_rate(plan.rate * _annealing(self.step, plan.steps, warm_up=200))
         with _autocast(self.device), _attention(self.device):
             text = self._embed(captions, latents)
-            loss = denoising_loss(self.pipeline.unet, self.pipeline.scheduler, latents, text, stream, plan.snr_cap)
+            unet, scheduler = self.pipeline.unet, self.pipeline.scheduler
+            loss = denoising_loss(unet, scheduler, latents, text, stream, plan.snr_cap, plan.time_shift)
         self.optimiser.zero_grad()
         loss.backward()
         torch.nn.utils.clip_grad_norm_([value for _, value in self._parameters()], 1.0)
@@ -234,9 +238,9 @@ def save_half(pipeline: DiffusionPipeline, folder: Path) -> None:
 
 def denoising_loss(
     unet: torch.nn.Module, scheduler: SchedulerMixin, latents: torch.Tensor, text: torch.Tensor | None,
-    stream: torch.Generator, snr_cap: float = 1.0,
+    stream: torch.Generator, snr_cap: float = 1.0, time_shift: float = 1.0,
 ) -> torch.Tensor:  # fmt: skip
-    """Mean squared error of the prediction at uniformly drawn times, for the prediction type of the scheduler.
+    """Mean squared error of the prediction at random times, for the prediction type of the scheduler.
 
     Args:
         unet: U-Net of video, or of images. An image U-Net takes the only frame of each clip.
@@ -244,6 +248,7 @@ def denoising_loss(
         text: states of the text encoder, [B, L, E]; None for a network without text.
         stream: CPU generator.
         snr_cap: see DiffusionPlan; must be 1 unless the clean sample is predicted.
+        time_shift: see DiffusionPlan; with 1 the times are uniform.
 
     Returns:
         Scalar.
@@ -254,6 +259,7 @@ def denoising_loss(
     clean = latents.transpose(1, 2) if isinstance(unet, UNet3DConditionModel) else latents[:, 0]
     noise = torch.randn(clean.shape, generator=stream).to(clean)
     times = torch.randint(scheduler.config.num_train_timesteps, (len(clean),), generator=stream).to(clean.device)
+    times = (time_shift * times / (1 + (time_shift - 1) * times / scheduler.config.num_train_timesteps)).long()
     noisy = scheduler.add_noise(clean, noise, times)
     kind = scheduler.config.prediction_type
     target = {"sample": clean, "epsilon": noise}.get(kind)

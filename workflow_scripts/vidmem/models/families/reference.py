@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass
+from functools import partial
 from itertools import pairwise
 from typing import Any
 
@@ -100,7 +101,9 @@ def build_text_encoder(tokenizer: CLIPTokenizer, width: int, layers: int) -> CLI
     return CLIPTextModel(config)
 
 
-def build_unet(channels: int, grid: int, widths: tuple[int, ...], text_width: int) -> UNet3DConditionModel:
+def build_unet(
+    channels: int, grid: int, widths: tuple[int, ...], text_width: int, head_width: int = 32
+) -> UNet3DConditionModel:
     """Make a video U-Net with random weights. All levels but the coarsest have cross-attention.
 
     Args:
@@ -108,6 +111,7 @@ def build_unet(channels: int, grid: int, widths: tuple[int, ...], text_width: in
         grid: height and width of the latents.
         widths: channels of each level.
         text_width: width of the text embeddings.
+        head_width: most channels of an attention head. The first transformer has eight heads, whatever the widths.
     """
     inner = len(widths) - 1
     return UNet3DConditionModel(
@@ -119,7 +123,7 @@ def build_unet(channels: int, grid: int, widths: tuple[int, ...], text_width: in
         down_block_types=("CrossAttnDownBlock3D",) * inner + ("DownBlock3D",),
         up_block_types=("UpBlock3D",) + ("CrossAttnUpBlock3D",) * inner,
         cross_attention_dim=text_width,
-        attention_head_dim=min(32, *widths),
+        attention_head_dim=min(head_width, *widths),
         norm_num_groups=16,
     )
 
@@ -229,15 +233,16 @@ def build_pipeline(kind: str, vae: PatchAutoencoder, captions: list[str], grid: 
         vae: fitted autoencoder.
         captions: captions that the tokenizer is trained on (models with a prompt only).
         grid: height and width of the latents.
-        size: widths (channels of the U-Net levels), text_width, text_layers, vocabulary.
+        size: widths (channels of the U-Net levels), text_width, text_layers, vocabulary; for video maybe head_width.
     """
     widths, channels, scheduler = tuple(size["widths"]), vae.config.latent_channels, build_scheduler()
     if kind == "unconditional-image":
         return DDPMPipeline(build_image_unet(3, grid * vae.config.patch, widths), scheduler)
+    video_unet = partial(build_unet, head_width=size.get("head_width", 32))
     if kind == "unconditional-video":
-        unet = build_unet(channels, grid, widths, size["text_width"])
+        unet = video_unet(channels, grid, widths, size["text_width"])
         return UnconditionalVideoPipeline(vae=vae, unet=unet, scheduler=scheduler)
-    builder, pipeline = (build_image_unet, _text_to_image) if kind == "text-to-image" else (build_unet, TextToVideoSDPipeline)
+    builder, pipeline = (build_image_unet, _text_to_image) if kind == "text-to-image" else (video_unet, TextToVideoSDPipeline)
     unet, tokenizer = builder(channels, grid, widths, size["text_width"]), build_tokenizer(captions, size["vocabulary"])
     encoder = build_text_encoder(tokenizer, size["text_width"], size["text_layers"])
     return pipeline(vae=vae, text_encoder=encoder, tokenizer=tokenizer, unet=unet, scheduler=scheduler)
