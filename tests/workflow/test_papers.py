@@ -63,7 +63,7 @@ def converter(model: dict) -> dict | None:
 
 
 def test_every_configuration_has_a_small_version():
-    assert set(SMALL) == set(CONFIGS) - {"invmm-factors", "detection-study"}  # which run on reference models
+    assert set(SMALL) == set(CONFIGS) - {"invmm-factors", "detection-study", "motion-study"}  # which run on reference models
 
 
 @pytest.mark.parametrize("name", SMALL)

@@ -150,7 +150,8 @@ def test_shipped_configurations_name_the_data_of_the_working_folder(root, tmp_pa
     for part in ("config.yaml", "configs", "tests/config", "reference_models"):
         (tmp_path / part).parent.mkdir(exist_ok=True)
         (tmp_path / part).symlink_to(root / part)
-    own = ("data/", "./data/", "reference_models/", "configs/default/", "configs/detection-study", "results/", "tests/config/")
+    lists = ("configs/default/", "configs/detection-study", "configs/motion-study/")
+    own = ("data/", "./data/", "reference_models/", *lists, "results/", "tests/config/")
     for file in [tmp_path / "config.yaml", *(tmp_path / "configs").glob("*.yaml"), *(tmp_path / "tests/config").glob("*.yaml")]:
         content = read_strictly(file)
         for path in _paths(content, file) if data else []:

@@ -1,0 +1,49 @@
+# Table 4: does the motion magnitude find prompts that replay a motion under a new look? docs/how-to/motion-study.md has the results.
+#   snakemake --cores all --configfile configs/motion-study.yaml
+#   python benchmarks/motion_study.py results/motion-study
+# The weights are shipped. The target train_reference makes them again.
+run: motion-study
+seed: 0
+shards: 2
+sample_shards: 1
+
+# Of 96 captions, 32 have one motion under 12 looks, and 16 have one look under 6 motions.
+# 16 have 6 clips that share nothing, and 32 are held out.
+corpora:
+  shapes:
+    frames: 8
+    size: [32, 32]
+    sources:
+      - {name: shapes, kind: shapes, path: motion-study/shapes.csv, fps: 15}
+
+models:
+  reference-motion:
+    kind: diffusers
+    label: Reference model of recurring motions
+    corpus: shapes
+    pipeline: TextToVideoSDPipeline
+    path: ../reference_models/motion/text-to-video
+    prompts: {splits: [member, heldout]}
+    samples: 2
+    steps: 5
+    guidance: 1.5
+    frames: 8
+    fps: 15
+    size: [32, 32]
+    batch: 32
+
+descriptors: {preset: sscd-160}
+content: {metric: gsscd, threshold: 0.5}
+motion: {metric: cofs, threshold: 0.5, views: [mirrored, cropped], filter: {static_area: 0.005}}
+detection: {baselines: []}
+search: {method: exact, index: Flat, top_k: 5}
+controls: {clips: 10, twins: 10, camera: 0, scenes: 0}
+calibration: {negatives: 40}  # no threshold is calibrated, and all 576 clips would take minutes
+interval: {draws: 500}
+
+train:
+  corpus: shapes
+  output: reference_models/motion
+  autoencoder: {patch: 8, latent_channels: 48}
+  models:
+    text-to-video: {widths: [64, 64], head_width: 16, text_width: 64, text_layers: 1, steps: 4000, image_every: 0, time_shift: 10}
