@@ -26,6 +26,7 @@ from .probed_model import ModelGuidance, load_model
 NOT_DONE_COLUMNS = ["model", "what", "status", "reason"]
 FEWEST_MOVING = 20
 """Prompts that replay motion of which Table 4 says how well a detector finds them. Fewer would say next to nothing."""
+_STUDY = "snakemake --cores all --configfile configs/motion-study.yaml"
 JUDGED = (*KINDS, "not_done")
 """Names of the tables of judged_tables."""
 
@@ -79,7 +80,7 @@ def detection_tables(run: Results, probed: Mapping[str, ModelGuidance]) -> dict[
         moving = metric_case(verdicts["motion"])
         if (count := int(moving.labels.sum())) < FEWEST_MOVING:
             reason = f"{count} prompts replay motion, and {FEWEST_MOVING} are needed to judge a detector"
-            rows["motion"].append(not_defined_row(name, reason))
+            rows["motion"].append(not_defined_row(name, f"{reason}; {_STUDY} fills the table for a reference model"))
         else:
             rows["motion"] += model_rows(*about, [moving], *judged)
     return {kind: as_table(own) for kind, own in rows.items()}
