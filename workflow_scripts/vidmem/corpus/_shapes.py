@@ -61,7 +61,7 @@ def _texture(stream: np.random.Generator) -> np.ndarray:
     top, left = stream.integers(np.array(photograph.shape[:2]) - side)
     part = cv2.resize(photograph[top : top + side, left : left + side], (SIDE, SIDE), interpolation=cv2.INTER_AREA)
     low, high = np.percentile(part, [2, 98])
-    return np.rot90((part[..., stream.permutation(3)] - low) / (high - low + 1), stream.integers(4)).clip(0, 1)
+    return np.rot90((part[..., stream.permutation(3)] - low) / (high - low + 1), int(stream.integers(4))).clip(0, 1)
 
 
 @cache
