@@ -1,6 +1,7 @@
 """COFS against a slow version of its equations, and what it must and must not find."""
 
 import numpy as np
+import pandas as pd
 import pytest
 from scipy.ndimage import gaussian_filter
 
@@ -10,6 +11,7 @@ from vidmem.features.motion import ofs_k
 from vidmem.features.motion_comparison import _verdict_filter
 from vidmem.features.natural_motion import natural_windows
 from vidmem.scoring._alike import CEILING, raised_threshold
+from vidmem.scoring.calibration import choose_thresholds
 from vidmem.scoring.thresholds import choose_in_force
 
 
@@ -149,3 +151,11 @@ def test_a_calibration_from_before_cofs_still_gives_thresholds():
     chosen = {"wofs_k": {"threshold": 0.6, "rate": 0.01, "n_negative": 100, "needs": 100}}
     in_force = choose_in_force({"motion": "calibrated"}, chosen)
     assert (in_force["wofs_k"].value, in_force["cofs"].value) == (0.6, None)
+
+
+@pytest.mark.parametrize(("recurring", "in_force"), [(0, 0.6), (10, 0.5)])
+def test_motions_that_recur_in_the_corpus_do_not_blind_the_calibration(recurring, in_force):
+    values = np.r_[np.linspace(0.3, 0.6, 200 - recurring), np.full(recurring, 0.8)]
+    scores = pd.DataFrame({"value": values, "metric": "cofs", "normalisation": "raw", "kind": "leave-one-out"})
+    found = choose_in_force({"motion": "calibrated"}, choose_thresholds(scores, 0.01), 0.5)["cofs"]
+    assert (found.value, bool(found.unused)) == (pytest.approx(in_force, abs=0.01), bool(recurring))

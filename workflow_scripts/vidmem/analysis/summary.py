@@ -303,7 +303,9 @@ def _motionless(model: Model) -> list[str]:
 
 def _raised(model: Model) -> list[str]:
     definition = model["motion"]["definition"]
-    why = definition.get("uncalibrated", {}).get("reason")
+    few = definition.get("uncalibrated", {})
+    if (why := few.get("reason")) and few["n"] >= few["needs"]:
+        return [f"The calibration of movement is not used: {why}. The threshold is {definition['threshold']:g}."]
     told = f"The threshold of movement is raised to {definition['threshold']:g}: {why}."
     return [f"{told} Most copies onto other subjects score less."] if why else []
 

@@ -14,6 +14,7 @@ import pandas as pd
 from ..base.clip_table import choose_negatives, query_clips, usable
 from ..base.identity import video_of
 from ..base.seeding import seed_of
+from ..features._compensated import score_of
 from ..features.clip_features import ClipFeatures
 from ..features.metrics import _COFS, GSSCD, REGIONS, SCENES, Metric, metric_names, metric_of, metrics_of
 from ..features.motion_comparison import MotionComparison
@@ -25,7 +26,7 @@ from ..search.exact_motion import MotionBlock
 from ..search.matches import COLUMNS as MATCH_COLUMNS
 from ..search.matches import SPARE, _scan_shard, block_of, motion_matches, rescored_motion
 from ..search.references import Candidates, OpenReferences, ReferenceShards, no_candidates, scan
-from ._alike import raised_threshold
+from ._alike import CEILING, raised_threshold
 from .control_plan import STAGED
 from .scores import UNDEFINED
 from .thresholds import _PAPERS
@@ -407,7 +408,9 @@ def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
 
 
 def _why_blind(scores: pd.DataFrame, metric: str, threshold: float) -> str:
-    """Why a calibrated threshold of content must not be used; '' if copies reach it. `scores`: see calibration_scores."""
+    """Why a calibrated threshold must not be used; '' if copies reach it. `scores`: see calibration_scores."""
+    if metric == _COFS and threshold > score_of(CEILING):
+        return f"motions recur among the real clips, so the threshold would be {threshold:.2f}, which few copies reach"
     if metric_of(metric).kind != "content":
         return ""
     copies = negatives_of(scores, metric, kinds=["positive"])
