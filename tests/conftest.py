@@ -203,3 +203,12 @@ def finished(smoke, tmp_path) -> Path:
     folder = tmp_path / "project"
     shutil.copytree(smoke[0], folder, symlinks=True)
     return folder
+
+
+@pytest.fixture
+def cuda():
+    """The name of a pretended GPU, on which tensors of two devices do not mix."""
+    from fake_cuda import FakeCuda
+
+    with FakeCuda():
+        yield "cuda"

@@ -28,6 +28,30 @@ $defs:
       revision: {$ref: "#/$defs/revision"}
       variant: {expert: true, $ref: "#/$defs/variant"}
       dtype: {expert: true, $ref: "#/$defs/dtype"}
+      dtypes:
+        expert: true
+        description: Number formats of components that differ from dtype. Wan's autoencoder has float32 unless this says otherwise.
+        type: object
+        propertyNames: {pattern: "^[a-z][a-z0-9_]*$"}
+        additionalProperties: {enum: [float32, float16, bfloat16]}
+      quantization:
+        expert: true
+        description: Quantizes components while they are loaded. Weights that were saved quantized need no key.
+        type: object
+        additionalProperties: false
+        required: [backend, components]
+        properties:
+          backend: {type: string, minLength: 1, description: "A backend of diffusers, such as bitsandbytes_4bit. Install its package."}
+          components: {type: array, minItems: 1, items: {type: string}, description: "Components, such as transformer."}
+          arguments:
+            description: Arguments of the backend, such as load_in_4bit.
+            type: object
+            additionalProperties: {type: [number, string, boolean]}
+      device_map:
+        expert: true
+        description: How diffusers places the networks while it loads them, such as cuda or balanced. It takes the place of offload.
+        type: string
+        minLength: 1
       scheduler:
         expert: true
         description: Class name of a diffusers scheduler that replaces the model's own.
@@ -96,9 +120,15 @@ $defs:
         description: Start of an image-to-video model. target takes the first frame of the prompt's target clip.
         enum: [target, null]
         default: null
+      given_frames:
+        expert: true
+        description: With first_frame, so many first frames of the target go to a pipeline that continues a video.
+        type: integer
+        minimum: 1
+        maximum: 4096
       drop_frames:
         expert: true
-        description: Number of frames left out at the start of every clip. null takes 1 with first_frame, and else 0.
+        description: Number of frames left out at the start of every clip. null takes those that the model was given.
         type: [integer, "null"]
         minimum: 0
         maximum: 4096
@@ -186,7 +216,7 @@ $defs:
       path:
         description: >-
           A folder of videos or images, or a list (CSV, TSV, JSON lines, Parquet). A list has the column path. It may have
-          prompt, target (clip id), sample, seed, reason (why a path is empty), model, version, created and settings.
+          prompt, target (clip id), input (image or video that the model was given), sample, seed, reason (why a path is empty), model, version, created and settings.
         type: string
         minLength: 1
       captions:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import difflib
 import importlib
 import importlib.util
+import json
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -19,10 +20,13 @@ import torch
 
 from ..base.logs import LOGGER
 from ..errors import VidmemError
+from . import _adapters
+from ._experts import expert_of
+from ._precision import cast_inputs, dtypes_of, is_quantized, networks_of
 from .families.records import FAMILIES
 from .families.whole import AGAIN, OWN_CODE, load_whole
-from .fine_tuning import add_adapters, is_original, learn_word, load_original, replace_weights, weights_of_part
-from .saved_files import find_model, hub_cache, sentencepiece_files
+from .fine_tuning import PARTS, _replace_weights, is_original, learn_word, load_original, weights_of_part
+from .saved_files import find_model, hub_cache, read_header, sentencepiece_files
 from .schedulers import kept_settings
 
 if TYPE_CHECKING:
@@ -58,6 +62,10 @@ class GenerationSpec:
         adapters: adapters that are merged into the networks: path, revision, weight_name and scale of each.
         words: words of textual inversions: path, revision, weight_name and word of each.
         weights: path and weight_name of a single file that replaces the weights of the networks it has.
+        dtypes: component -> its number format, where it is not `dtype`.
+        quantization: backend, components and arguments of diffusers' PipelineQuantizationConfig.
+        device_map: how diffusers places the networks while it loads them; None to move them afterwards.
+        given_frames: frames of the target that a pipeline gets as `video`, with first_frame; 0 to give one as `image`.
     """
 
     pipeline: str
@@ -84,6 +92,10 @@ class GenerationSpec:
     adapters: Sequence[Mapping[str, Any]] = ()
     words: Sequence[Mapping[str, Any]] = ()
     weights: Mapping[str, Any] | None = None
+    dtypes: Mapping[str, str] = field(default_factory=dict)
+    quantization: Mapping[str, Any] | None = None
+    device_map: str | None = None
+    given_frames: int = 0
 
 
 def load_pipeline(spec: GenerationSpec) -> diffusers.DiffusionPipeline:
@@ -101,28 +113,75 @@ def load_pipeline(spec: GenerationSpec) -> diffusers.DiffusionPipeline:
     folder = folder_of(spec.path, spec.revision, f"a saved {spec.pipeline}")
     kind = class_of(spec, folder)
     check_readable(folder)
-    options = {"trust_remote_code": True} if spec.trust_remote_code else {}
-    shared = {"torch_dtype": getattr(torch, spec.dtype), "use_safetensors": True, "local_files_only": True}
-    components = {name: load_component(kind, name, place, shared) for name, place in spec.components.items()}
+    options: dict[str, Any] = {"trust_remote_code": True} if spec.trust_remote_code else {}
+    index = {name: [None, None] for name in spec.components} | kind.load_config(folder)
+    dtypes = dtypes_of(index, spec.dtype, spec.dtypes)
+    shared = {"torch_dtype": dtypes["default"], "use_safetensors": True, "local_files_only": True}
+    own = {name: shared | {"torch_dtype": dtypes.get(name, dtypes["default"])} for name in index}
+    components = {name: load_component(kind, name, place, own[name]) for name, place in spec.components.items()}
     file = weights_of_part(spec.weights) if spec.weights else None
-    if file and is_original(file):
+    whole = bool(file and is_original(file))
+    present = [name for name, entry in index.items() if name in components or (isinstance(entry, list) and entry[1])]
+    if file and whole and (expert := expert_of(file, (spec.weights or {}).get("component"), present)):
+        components[expert], file = _from_single_file(index[expert][1], file, folder / expert, own[expert]), None
+    if file and whole:
+        if spec.quantization or spec.device_map:
+            raise VidmemError("a saved pipeline with quantization or device_map", "a single file", str(file), "save_pretrained")
+        # A single file is loaded in one number format, and casting it back would not undo the rounding.
+        if "vae" in dtypes.keys() - components.keys():
+            has_one = any(key.startswith(PARTS["vae"]) for key in read_header(file))
+            components["vae"] = (
+                _from_single_file(index["vae"][1], file, folder / "vae", own["vae"])
+                if has_one
+                else load_component(kind, "vae", {"path": str(folder / "vae")}, own["vae"])
+            )
         pipeline = load_original(kind, file, folder, shared, components)
     else:
-        load = partial(kind.from_pretrained, variant=spec.variant, **shared, **options, **components)
+        options = shared | options | _loader_options(spec) | ({"torch_dtype": dtypes} if len(dtypes) > 1 else {})
+        load = partial(kind.from_pretrained, variant=spec.variant, **options, **components)
         pipeline = load_whole(load, folder, f"a saved {spec.pipeline}", spec.path)
     check_parts(pipeline, spec, folder)
     check_scale(pipeline, spec.path)
-    if file and not is_original(file):
-        replace_weights(pipeline, file)
+    if file and not whole:
+        _replace_weights(pipeline, file, (spec.weights or {}).get("component"))
     for word in spec.words:
         learn_word(pipeline, weights_of_part(word), word["word"])
-    cast_parts(pipeline, getattr(torch, spec.dtype))
-    add_adapters(pipeline, [(weights_of_part(adapter), adapter["scale"]) for adapter in spec.adapters])
+    for name, part in networks_of(pipeline).items():
+        _cast(part, dtypes.get(name, dtypes["default"]))
+    if "vae" in spec.dtypes:
+        cast_inputs(pipeline.vae)
+    _adapters.add(pipeline, [(weights_of_part(one), one["scale"], one.get("component")) for one in spec.adapters])
     if spec.scheduler:
         if not hasattr(diffusers, spec.scheduler):
             raise VidmemError("a scheduler class of diffusers", spec.scheduler, "models.scheduler")
         pipeline.scheduler = other_scheduler(pipeline.scheduler, getattr(diffusers, spec.scheduler))
     return pipeline
+
+
+def _from_single_file(name: str, file: Path, saved: Path, options: Mapping[str, Any]) -> torch.nn.Module:
+    """One network of a class of diffusers out of a file in the form of its authors, with the configuration in `saved`."""
+    import diffusers
+
+    load = partial(getattr(diffusers, name).from_single_file, config=str(saved.parent), subfolder=saved.name, **options)
+    return load_whole(load, file, f"a {name} in a single file")
+
+
+def _loader_options(spec: GenerationSpec) -> dict[str, Any]:
+    """The arguments of from_pretrained for the keys quantization and device_map.
+
+    Raises:
+        VidmemError: diffusers does not know the backend, or lacks its package.
+    """
+    from diffusers import PipelineQuantizationConfig
+
+    options: dict[str, Any] = {"device_map": spec.device_map} if spec.device_map else {}
+    if asked := spec.quantization:
+        if apart := sorted(spec.components.keys() & set(asked["components"])):
+            raise VidmemError("components of the saved pipeline", apart[0], "models.<name>.quantization", "save it quantized")
+        told = asked["backend"], dict(asked.get("arguments", {})), list(asked["components"])
+        made = load_whole(lambda _: PipelineQuantizationConfig(*told), "models.<name>.quantization", "a backend of diffusers")
+        options["quantization_config"] = made
+    return options
 
 
 def other_scheduler(
@@ -154,6 +213,7 @@ def load_component(kind: type[diffusers.DiffusionPipeline], name: str, place: di
         VidmemError: the pipeline has no such component, or its files are missing or do not fit.
     """
     import diffusers
+    import transformers
 
     known = [parameter for parameter in signature(kind.__init__).parameters if parameter != "self"]
     if name not in known:
@@ -161,7 +221,13 @@ def load_component(kind: type[diffusers.DiffusionPipeline], name: str, place: di
             f"a component of {kind.__name__}: {', '.join(known)}", name, "models.<name>.components", _near(name, known)
         )
     folder = folder_of(place["path"], place.get("revision"), f"a saved {name}")
-    return load_whole(partial(diffusers.AutoModel.from_pretrained, **shared), folder, f"a saved {name}", place["path"])
+
+    def load(path: str) -> torch.nn.Module:
+        # AutoModel takes the bare class of a text encoder's family, which lacks the projection of CLIPTextModelWithProjection.
+        saved = json.loads(Path(path, "config.json").read_text(encoding="utf-8")).get("architectures") or [""]
+        return getattr(transformers, saved[0], diffusers.AutoModel).from_pretrained(path, **shared)
+
+    return load_whole(load, folder, f"a saved {name}", place["path"])
 
 
 def folder_of(path: str, revision: str | None, expected: str) -> Path:
@@ -308,10 +374,14 @@ def cast_parts(pipeline: diffusers.DiffusionPipeline, dtype: torch.dtype) -> Non
     Without accelerate, diffusers leaves the transformer of Stable Diffusion 3 in the number format of its files. Some networks
     keep a few layers in float32 on purpose. Their other layers have the type `dtype`, so that they are left as they are.
     """
-    for part in pipeline.components.values():
-        kinds = {value.dtype for value in part.parameters()} if isinstance(part, torch.nn.Module) else set()
-        if kinds and dtype not in kinds:
-            part.to(dtype)
+    for part in networks_of(pipeline).values():
+        _cast(part, dtype)
+
+
+def _cast(network: torch.nn.Module, dtype: torch.dtype) -> None:
+    kinds = {value.dtype for value in network.parameters()}
+    if kinds and dtype not in kinds and not is_quantized(network):
+        network.to(dtype)
 
 
 def pipeline_class(name: str) -> type[diffusers.DiffusionPipeline]:
@@ -366,6 +436,12 @@ def place_pipeline(
             denoiser.forward = torch.compile(denoiser.forward)
         elif layer := getattr(denoiser, "transformer_in", None):
             layer.forward = once_for_both_branches(layer.forward)
+    return _placed(pipeline, spec, device)
+
+
+def _placed(pipeline: diffusers.DiffusionPipeline, spec: GenerationSpec, device: str) -> diffusers.DiffusionPipeline:
+    if spec.device_map:  # diffusers has placed it
+        return pipeline
     if spec.offload == "none":
         return pipeline.to(device)
     where = "models.<name>.offload"

@@ -244,7 +244,9 @@ def digest_model(model: Mapping) -> str:
 
 
 def _told(place: Mapping) -> str:
-    return " ".join(str(place[key]) for key in ("path", "revision", "weight_name", "word", "scale") if key in place)
+    return " ".join(
+        str(place[key]) for key in ("path", "revision", "weight_name", "word", "scale", "component") if key in place
+    )
 
 
 def digest_folder(path: str) -> str:

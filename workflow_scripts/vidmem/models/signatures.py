@@ -23,6 +23,7 @@ RATES = ("fps", "frame_rate", "target_fps")
 """Names in diffusers of the parameter for the frame rate that the network takes."""
 OWN = {
     "prompt": "prompts", "negative_prompt": "negative_prompt", "prompt_embeds": "prompts", "image": "first_frame",
+    "video": "given_frames",
     "batch_size": "batch", "num_frames": "frames", "video_length": "frames", "frames": "frames", "height": "size",
     "width": "size", "num_inference_steps": "steps", "guidance_scale": "guidance", "max_guidance_scale": "guidance",
     "generator": "seed", "num_images_per_prompt": "samples", "num_videos_per_prompt": "samples",

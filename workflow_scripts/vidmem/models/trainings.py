@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 
 from ..config import parts_of
 from ..errors import VidmemError
+from ._experts import named_expert
 from .saved_files import loading_key, loose_weights, weight_files
 
 AVERAGED = "_ema"
@@ -67,11 +68,16 @@ def _placed(
         found = checkpoints(pattern, f"{where}.path", known.get(pattern))
         placed.patterns[pattern] = [str(folder) for _, folder in found]
         placed.notices.extend(f"{folder} is no finished checkpoint, and left out" for folder in unfinished(pattern, found))
-        width = len(str(found[-1][0]))  # so that the order of the names is that of the steps
+        last = _last([folder for _, folder in found])
+        width = len(str(max(steps for steps, folder in found if folder != last)))  # so that names sort as the steps do
+        if last:
+            placed.notices.append(f"{last} counts as the last checkpoint; curves show it at {found[-1][0]:,} steps")
         for steps, folder in found:
-            stated = {"path": str(folder), "label": f"{entry.get('label', name)}, {steps:,} steps"}
+            when = "last checkpoint" if folder == last else f"{steps:,} steps"
+            stated = {"path": str(folder), "label": f"{entry.get('label', name)}, {when}"}
             own = {"trained_steps": steps} if section == "models" else {"study": {"factor": "training_steps", "level": steps}}
-            yield f"{name}-{steps:0{width}}", on_base(_in_folders({**entry, **stated, **own}), where)
+            ending = "last" if folder == last else f"{steps:0{width}}"
+            yield f"{name}-{ending}", on_base(_in_folders({**entry, **stated, **own}), where)
 
 
 def _in_folders(entry: Mapping[str, Any]) -> dict[str, Any]:
@@ -99,12 +105,26 @@ def checkpoints(pattern: str, where: str, known: Sequence[str] | None = None) ->
         VidmemError: there is none, or two have the same number.
     """
     paths = _fitting(pattern, where) if known is None else [Path(path) for path in known]
-    numbered = [(re.search(r"\d+$", path.stem), path) for path in paths]
-    found = sorted((int(number[0]), path) for number, path in numbered if number and (known or is_part(path) or is_whole(path)))
+    paths = [path for path in paths if known or is_part(path) or is_whole(path)]
+    last = _last(paths)
+    found = sorted((int(number[0]), path) for path in paths if path != last and (number := re.search(r"\d+$", path.stem)))
+    if last and found:  # one interval later, for its name does not say when
+        found.append((found[-1][0] + max(1, found[-1][0] - (found[-2][0] if found[1:] else 0)), last))
     if not found or len(dict(found)) < len(found):
         got = ", ".join(str(path) for _, path in found) or "none"
         raise VidmemError("checkpoints whose names end with different numbers of steps", got, where, f"what fits {pattern}")
     return found
+
+
+def _last(paths: Sequence[Path]) -> Path | None:
+    """The checkpoint that a trainer saved at the end: x_v1 if all others are named as x_v1-000002, or one that says so."""
+
+    def begins_all(path: Path) -> bool:
+        others = [other.stem for other in paths if other != path and other.stem[-1:].isdigit()]
+        return bool(others) and all(re.fullmatch(rf"{re.escape(path.stem)}[-_][a-z_-]*\d+", stem) for stem in others)
+
+    found = [*filter(begins_all, paths)] or [path for path in paths if re.search(r"(\b|_)(last|final)$", path.stem)]
+    return found[0] if len(found) == 1 else None
 
 
 def unfinished(pattern: str, found: Sequence[tuple[int, Path]]) -> list[Path]:
@@ -183,7 +203,7 @@ def _by_kind(files: Sequence[Path], where: str) -> dict[str, Any]:
     )
     taken = {**kinds, "words": words[-1:]}
     for one in taken.values():
-        if len({file.parent for file in one}) < len(one):
+        if len({(file.parent, named_expert(file) if one is kinds.get("adapters") else "") for file in one}) < len(one):
             got = ", ".join(file.name for file in one[:5])
             raise VidmemError("one file of weights in a folder", got, f"{where}.path: {one[0].parent}", "give the file as path")
     places = {key: [_place_of(file) for file in own] for key, own in taken.items() if own}

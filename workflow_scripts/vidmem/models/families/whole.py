@@ -45,7 +45,7 @@ def load_whole(load: Callable[[str], Loaded], folder: Path | str, expected: str,
     try:
         with loading_reports() as reports:
             found = load(str(folder))
-    except (torch.OutOfMemoryError, MemoryError):
+    except (torch.OutOfMemoryError, MemoryError, VidmemError):
         raise
     except (OSError, ValueError, RuntimeError, ImportError, AttributeError, SafetensorError) as error:
         text = " ".join(str(error).split())
