@@ -22,19 +22,19 @@ def generate_clips(inputs, params, models: dict, corpora: dict, model: str, shar
         requests_of,
     )
     from vidmem.models.saved_files import with_commits
+    from vidmem.past._wrong_models import mark_of
 
     torch.set_num_threads(threads)
     spec, seed, model_file, given = params.spec, params.seed, Path(inputs.model).read_text(), {}
     table = prompts_of_shard(load_table(inputs.prompts), shard, params.shards)
     if inputs.corpus:
-        table, given = first_frames(table, Frames.listed(list(inputs.corpus), corpora))
+        table, given = first_frames(table, Frames.listed(list(inputs.corpus), corpora), spec.get("given_frames", 0))
     requests = requests_of(table, spec["samples"], given)
     adapter = adapter_of(with_commits(spec, inputs.model), models[model], seed, torch_device(device), params.attention)
     digests = {"first_frames": {name: hash_frames(frame) for name, frame in given.items()}} if given else {}
     recipe = json.dumps([params.recipe, {**spec, **digests}, params.attention, seed, model_file], sort_keys=True)
-    provenance = {**spec, "model_files": hash_text(model_file)[:16]}
-    provenance |= {"device": device.kind, "gpu": device.gpu, "run_seed": seed}
-    about = ClipSet(f"generated-{model}", model, spec["size"], spec["fps"], seed, provenance)
+    provenance = {**spec, "model_files": hash_text(model_file)[:16], "device": device.kind, "gpu": device.gpu, "run_seed": seed}
+    about = ClipSet(f"generated-{model}", model, spec["size"], spec["fps"], seed, provenance | mark_of(spec))
     files = ClipSetFiles(Path(output.frames), Path(output.clips), Path(output.guidance))
     generate_clip_set(files, adapter, requests, recipe, table, about)
 

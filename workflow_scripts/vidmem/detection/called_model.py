@@ -13,9 +13,10 @@ import numpy as np
 import torch
 
 from ..errors import VidmemError
-from ..generation.adapter import PipelineAdapter, Request
+from ..generation.adapter import PipelineAdapter, Request, find_denoisers
 from ..generation.denoiser_calls import DenoiserCall, repeated
 from ..generation.latent_axes import common_channels, latent_axes_of
+from ..models._precision import computing_device
 from ..models.noising import path_for, path_of
 
 if TYPE_CHECKING:
@@ -23,6 +24,10 @@ if TYPE_CHECKING:
 
 SPREADS = (0.2, 5.0)
 """Standard deviations of the latents of real clips. Networks are trained at 1; others mean that the scale is not understood."""
+
+
+class _NotAsked(VidmemError):
+    """A model cannot be asked, which shows only once it is given clips."""
 
 
 class CalledModel:
@@ -52,8 +57,8 @@ class CalledModel:
 
     @property
     def device(self) -> torch.device:
-        """Device of the network."""
-        return next(self.network.parameters()).device
+        """Device on which the network computes."""
+        return computing_device(self.network)
 
     def embed(self, prompts: Sequence[str]) -> DenoiserCall:
         """First call of the network for some prompts."""
@@ -65,11 +70,21 @@ class CalledModel:
         asked = text.time
         time = times.to(asked) if isinstance(asked, torch.Tensor) else times
         time = time[0] if isinstance(asked, torch.Tensor) and not asked.ndim else time
-        output = repeated(self.network, text, noisy.to(text.latents.dtype), time).prediction.float()
+        output = None
+        for network, own in self._experts(times):
+            made = repeated(network, text, noisy.to(text.latents.dtype), time).prediction.float()
+            output = made if output is None else torch.where(own.view(-1, *[1] * (made.ndim - 1)), made, output)
+        assert output is not None
         axes = latent_axes_of(self.network, text.latents, text.prediction)
         if axes is None:
-            raise VidmemError("a network with known latent axes", type(self.network).__name__, "collection")
+            raise _NotAsked("a network with known latent axes", type(self.network).__name__, "collection")
         return common_channels(noisy, output, output, max(axes.find("c"), 0))[2] if axes != "bnc" else output
+
+    def _experts(self, times: torch.Tensor) -> list[tuple[torch.nn.Module, torch.Tensor]]:
+        """The networks that the pipeline asks at some times [N], each with its own times, bool [N]."""
+        networks, ratio = find_denoisers(self.pipeline), self.pipeline.config.get("boundary_ratio")
+        high = times >= (ratio * self.pipeline.scheduler.config.num_train_timesteps if ratio and networks[1:] else -torch.inf)
+        return [(network, own) for network, own in zip(networks, (high, ~high)) if own.any()]
 
     def encode(self, frames: np.ndarray) -> torch.Tensor:
         """Encode frames uint8 [T, H, W, 3] as the latents float32 [...] that the network takes.
@@ -85,7 +100,7 @@ class CalledModel:
         latents = self.scaled(coded.transpose(0, 1)[None] if flat else coded)[0].float()
         spread = float(latents.std())
         if len(frames) and not SPREADS[0] < spread < SPREADS[1]:
-            raise VidmemError("latents of a spread near 1", f"{spread:.2g}", type(vae).__name__)
+            raise _NotAsked("latents of a spread near 1", f"{spread:.2g}", type(vae).__name__)
         return latents
 
     def scaled(self, coded: torch.Tensor) -> torch.Tensor:
@@ -115,7 +130,7 @@ def _as_taken(pipeline: DiffusionPipeline, network: torch.nn.Module, latents: to
     if pack := getattr(pipeline, "_pack_latents", None):
         sizes = [getattr(pipeline, f"transformer_{kind}_patch_size", None) for kind in ("spatial", "temporal")]
         if None in sizes:
-            raise VidmemError("packed latents of a known form", type(pipeline).__name__, "collection")
+            raise _NotAsked("packed latents of a known form", type(pipeline).__name__, "collection")
         return pack(latents, *sizes)
     axes = latent_axes_of(network, latents, latents) or "bcthw"
     if axes == "bchw" or (latents.shape[2] == 1 and network.config.get("sample_size") and "3D" not in type(network).__name__):

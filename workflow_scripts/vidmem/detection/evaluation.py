@@ -15,6 +15,7 @@ from itertools import product
 import numpy as np
 import pandas as pd
 
+from ..audit import _BY_CLASS
 from ..features.statistics import Interval, IntervalRule, negatives_needed, tpr_at_fpr
 from ..generation.detector_records import DETECTORS, DetectorRecord
 from ..generation.supplied_clips import NOT_DONE
@@ -342,6 +343,8 @@ def why_not_defined(settings: Mapping) -> str:
         return "an unconditional model: there is no prompt to guide by"
     if settings["first_frame"]:
         return "a model that starts from a frame: there are no negative prompts with one"
+    if settings.get("pipeline") in _BY_CLASS:
+        return "a class-conditional model: there are no negative prompts among its classes"
     return "no guidance pass was seen: distilled, guidance off or not from the first step, or an unknown layout (see the log)"
 
 

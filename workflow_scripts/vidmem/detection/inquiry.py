@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -16,19 +17,22 @@ from ..audit import Audit, generation_keys
 from ..base.clip_table import usable
 from ..base.devices import Device, torch_device
 from ..base.identity import hash_text
+from ..base.logs import LOGGER
 from ..base.seeding import seed_of
 from ..corpus.clip_frames import Frames
 from ..corpus.own_clips import listed_clips, own_clips
 from ..errors import VidmemError
 from ..features.descriptors import describer, preset_named
+from ..generation._memory import free_memory
 from ..generation.adapter import adapter_of
 from ..inversion.engine import Target
 from ..inversion.inputs import LOADED, load_model
 from ..inversion.measured_clips import MeasuredClips
 from ..inversion.orientation import AskedModel
 from ..models.saved_files import with_commits
+from ..models.signatures import INVERTIBLE, network_of
 from ..scoring.collection import ClipSet
-from .called_model import CalledModel
+from .called_model import CalledModel, _NotAsked
 
 UNSEEN, MEMBERS = 500, 200
 """Most clips of a corpus that are measured: held-out ones, and ones from the training data."""
@@ -60,27 +64,29 @@ class Inquiry:
         return [self._answer(place, name, about) for place, (name, about) in enumerate(self._audit.asked.items())]
 
     def _answer(self, place: int, name: str, about: Mapping[str, Any]) -> dict[str, Any]:
-        shown = {"name": name, "label": on_one_line(about["label"], 80)}
+        shown, model = {"name": name, "label": on_one_line(about["label"], 80)}, None
+        free_memory()  # that of the model before
         try:
             model = self._model(with_commits(about, self._inputs.records[place]))
-        except VidmemError as error:  # a network that is not known here must not hide what the other models say
+            own, unseen, members, left_out = self._sets(place, name, about, model)
+        except (VidmemError, RuntimeError, ValueError, TypeError) as error:  # one model must not hide what the others say
+            if model is not None and isinstance(error, VidmemError) and not isinstance(error, _NotAsked):
+                raise  # of the clips, so every model would meet it
+            LOGGER.error("%s cannot be asked", name, exc_info=error)
             told = {"answer": UNKNOWN, "reason": on_one_line(str(error), 300)}
             return shown | {"told": told, "plot": b"", "lines": [f"{shown['label']}: {UNKNOWN}. {told['reason']}"]}
-        own, unseen, members, left_out = self._sets(place, name, about, model)
         told = answer(own, unseen, members, seed_of("collection", self._config["seed"]), left_out)
         plot = self._plot({"never seen": unseen.evidence, "your collection": own.evidence}) if told["p"] is not None else b""
         return shown | {"told": told, "plot": plot, "lines": lines_of(about["label"], told)}
 
     def _model(self, about: Mapping[str, Any]) -> AskedModel:
         """A model that can be asked: as inversions know it, or else as its own pipeline calls it."""
-        try:
-            return load_model(dict(about), self._device)
-        except VidmemError as error:
-            try:
-                unguided = {**generation_keys(dict(about)), "guidance": 1.0}
-                return CalledModel(adapter_of(unguided, dict(about), self._config["seed"], torch_device(self._device)))
-            except VidmemError:
-                raise error from None
+        with suppress(VidmemError):
+            if (network := network_of(about["pipeline"])) is None or {*INVERTIBLE} & {*network[1]}:
+                return load_model(dict(about), self._device)
+        free_memory()  # only now, because the error held the first load
+        unguided = {**generation_keys(dict(about)), "guidance": 1.0}
+        return CalledModel(adapter_of(unguided, dict(about), self._config["seed"], torch_device(self._device)))
 
     def _sets(
         self, place: int, name: str, about: Mapping[str, Any], model: AskedModel
@@ -105,6 +111,7 @@ class Inquiry:
         """What measures clips, with a file that holds for this model, these descriptors and this code."""
         preset = self._audit.preset_of(f"corpus-{about['corpus']}")
         record, loaded = Path(self._inputs.records[place]).read_text(encoding="utf-8"), {key: about.get(key) for key in LOADED}
+        loaded |= {key: about[key] for key in ("dtypes", "quantization") if key in about}
         identity = hash_text(record, loaded, about["size"], about["frames"], preset, self._code)[:12]
         describe = describer(preset_named(preset), self._inputs.weights[place], self._threads)
         return MeasuredClips(self._folder / f"{name}-{identity}.parquet", model, about["batch"], describe)

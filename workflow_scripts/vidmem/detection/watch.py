@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import copy
+import math
 import time
+import warnings
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass, replace
@@ -29,6 +31,8 @@ from ..corpus.own_clips import listed_clips
 from ..corpus.reading import read_clips, wanted_of
 from ..errors import ClipError, VidmemError
 from ..features.metrics import GSSCD
+from ..generation._memory import check_decoder, free_memory
+from ..generation.adapter import out_of_memory
 from ..generation.output import as_frames
 from ..models.loading import frozen
 from ..models.weights import fetch_weights
@@ -65,6 +69,7 @@ class Look:
         caption: prompt of the generated clip.
         seconds: time that the look took.
         verified: generated clips that are verified copies. They count as replays whatever their scores are.
+        reason: why `replayed` and `closest` are not a number; '' if they are.
     """
 
     step: int
@@ -74,6 +79,7 @@ class Look:
     caption: str
     seconds: float
     verified: int = 0
+    reason: str = ""
 
 
 class Watch:
@@ -112,7 +118,7 @@ class Watch:
         self._weights = Path(weights) if weights else user_cache_path("vidmem") / WEIGHTS
         items = sorted(listed_clips(self._path), key=lambda item: seed_of("watch", item.clip_id))
         self._captions = [item.caption for item in items][:samples]
-        self._samples = samples
+        self._samples = self._batch = samples
         self._known: TrainingClips | None = None
         self._began, self._steps, self._spent = time.monotonic(), 0, 0.0
         self._looks = load_csv(log).to_dict("records") if log and Path(log).is_file() else []  # a training that goes on
@@ -145,19 +151,27 @@ class Watch:
         began = time.monotonic()
         with frozen(self.pipeline), torch.inference_mode(), torch.random.fork_rng(), self._own_settings():
             clips = self._generate()
+        self.last = self._found(step, clips, began)
+        self._spent += self.last.seconds
+        self.stop = self._stop_at is not None and self.last.replayed >= self._stop_at
+        self._looks.append(asdict(self.last))
+        if self._log:
+            save_csv(self._log, pd.DataFrame(self._looks))
+        return self.last
+
+    def _found(self, step: int, clips: np.ndarray, began: float) -> Look:
+        if broken := sum(not np.isfinite(clip).all() for clip in clips):
+            reason = f"{broken} of {len(clips)} clips have NaN or infinity: the training diverged, or half precision overflows"
+            warnings.warn(f"vidmem.watch: {reason}", stacklevel=4)
+            return Look(step, math.nan, math.nan, "", "", time.monotonic() - began, reason=reason)
+        clips = np.round(clips.clip(0, 1) * 255).astype(np.uint8)
         if self._known is None:
             self._known = TrainingClips(self._path, clips.shape[1:4], self._weights)
         found = self._known._graded(clips, self._known.chance if self.threshold is None else self.threshold)
         best = found.sort_values(["verified", "verdict", "value"], ascending=False, kind="stable").iloc[0]
         caption, share = self._captions[int(best["clip_id"])] if self._prompted else "", float(found["verdict"].mean())
         closest = float(best["value"]), best["match"], caption
-        self.last = Look(step, share, *closest, time.monotonic() - began, int(found["verified"].sum()))
-        self._spent += self.last.seconds
-        self.stop = self._stop_at is not None and share >= self._stop_at
-        self._looks.append(asdict(self.last))
-        if self._log:
-            save_csv(self._log, pd.DataFrame(self._looks))
-        return self.last
+        return Look(step, share, *closest, time.monotonic() - began, int(found["verified"].sum()))
 
     @contextmanager
     def _own_settings(self) -> Iterator[None]:
@@ -168,7 +182,8 @@ class Watch:
         half = next(iter(kinds - {torch.float32}), torch.bfloat16)
         self.pipeline.scheduler = copy.deepcopy(trained)
         try:
-            with torch.autocast(self.pipeline.device.type, half, enabled=len(kinds) > 1):
+            device = self.pipeline._execution_device.type
+            with torch.autocast(device, half, enabled=len(kinds) > 1), _decoding_as_stored(self.pipeline, device):
                 yield
         finally:
             self.pipeline.scheduler = trained
@@ -178,13 +193,47 @@ class Watch:
         return "prompt" in signature(type(self.pipeline).__call__).parameters
 
     def _generate(self) -> np.ndarray:
-        """Clips uint8 [N, T, H, W, 3], from the same noise at every look."""
+        """Clips float [N, T, H, W, 3], from the same noise at every look. Fewer are made at once if memory runs out."""
         self.pipeline.set_progress_bar_config(disable=True)
-        count = len(self._captions) if self._prompted else self._samples
-        asked = {"prompt": self._captions} if self._prompted else {"batch_size": count}
-        streams = [torch_stream(0, "watch", number) for number in range(count)]
-        frames = as_frames(self.pipeline(**asked, generator=streams, output_type="np", **self._call))
-        return np.round(np.nan_to_num(frames).clip(0, 1) * 255).astype(np.uint8)
+        count, made = len(self._captions) if self._prompted else self._samples, list[np.ndarray]()
+        while numbers := range(len(made), min(count, len(made) + self._batch)):
+            asked = {"prompt": self._captions[numbers.start : numbers.stop]} if self._prompted else {"batch_size": len(numbers)}
+            streams = [torch_stream(0, "watch", number) for number in numbers]
+            try:
+                made += [*as_frames(self.pipeline(**asked, generator=streams, output_type="np", **self._call))]
+                continue
+            except (RuntimeError, MemoryError) as error:
+                if not out_of_memory(error):
+                    raise
+                self.pipeline.maybe_free_model_hooks()
+                if len(numbers) == 1:
+                    check_decoder(self.pipeline, error, "vidmem.watch", "pipeline.vae.enable_tiling()")
+                    raise VidmemError(
+                        "memory for one clip", "none", "vidmem.watch", "ask for smaller clips in `call`"
+                    ) from error
+            self._batch = len(numbers) // 2
+            free_memory()
+        return np.stack(made)
+
+
+@contextmanager
+def _decoding_as_stored(pipeline: DiffusionPipeline, device: str) -> Iterator[None]:
+    """Keep autocast away from the autoencoder. Trainers leave it in float32 because it overflows in half precision."""
+    vae = getattr(pipeline, "vae", None)
+    if vae is None or "decode" in vars(vae):
+        yield
+        return
+    decode = vae.decode
+
+    def plain(latents: torch.Tensor, *given: Any, **named: Any) -> Any:
+        with torch.autocast(device, enabled=False):
+            return decode(latents.to(vae.dtype), *given, **named)
+
+    vae.decode = plain
+    try:
+        yield
+    finally:
+        del vae.decode
 
 
 class TrainingClips:

@@ -90,8 +90,11 @@ class OnnxNetwork(torch.nn.Module):
         """Vectors of images; see the class."""
         known: dict[str, Any] = {name: getattr(self, place) for name, place in self.places.items()}
         known[self.input] = images
-        for operator, inputs, output, told in self.steps:
+        last = {name: place for place, step in enumerate(self.steps) for name in step[1]}
+        for place, (operator, inputs, output, told) in enumerate(self.steps):
             known[output] = operator(*(known[name] for name in inputs), **told)
+            for name in {name for name in inputs if last[name] == place}:  # all activations of a frame take 228 MB
+                del known[name]
         return known[self.output]
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import gc
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -15,15 +14,16 @@ from PIL import Image
 
 from ..base.devices import check_precision
 from ..base.logs import LOGGER
-from ..base.seeding import torch_stream
+from ..base.seeding import seed_of, torch_stream
 from ..errors import VidmemError
 from ..models.loading import GenerationSpec, load_pipeline, place_pipeline
 from ..models.signatures import FRAMES, RATES
+from ._memory import check_decoder, free_memory
 from .attention import AttentionReader
 from .denoiser_calls import DenoiserCall, denoiser_input, denoiser_output
 from .guidance import GuidanceRecorder, Reducer, StopGeneration, by_frame, guidance_magnitudes
 from .guidance_scale import scale_arguments, set_guiders
-from .limits import check_request, cut_prompt, read_prompts, why_alone
+from .limits import _TAKE_LISTS, check_request, cut_prompt, read_prompts, why_alone
 from .output import as_frames, flagged, nothing_to_see
 from .own_streams import own_streams
 from .readings import AttentionQuantities
@@ -44,7 +44,8 @@ class Request:
         prompt: text of the prompt.
         sample: number of the sample among those of its prompt.
         embedding: float [tokens, width], text embedding that replaces the prompt's own; two requests may be equal without it.
-        first_frame: uint8 [H, W, 3], for pipelines that start from an image; two requests may be equal without it.
+        first_frame: uint8 [H, W, 3] for pipelines that start from an image, or [T, H, W, 3] for those that continue a video;
+            two requests may be equal without it.
     """
 
     prompt_id: str
@@ -92,7 +93,8 @@ class PipelineAdapter:
 
     def __init__(self, spec: GenerationSpec, seed: int, device: str = "cpu", attention: bool = False):
         self.spec, self.seed, self.device, self.attention = spec, seed, device, attention
-        check_precision(spec.pipeline, spec.dtype, device)
+        for dtype in (spec.dtype, *spec.dtypes.values()):
+            check_precision(spec.pipeline, dtype, device)
         loaded = load_pipeline(spec)
         check_request(loaded, spec)
         set_guiders(loaded, spec.guidance)
@@ -112,8 +114,8 @@ class PipelineAdapter:
 
     @property
     def conditioned(self) -> bool:
-        """Whether the pipeline takes a prompt or a first frame. Only then there is guidance."""
-        return self.prompted or self.spec.first_frame is not None
+        """Whether the pipeline takes a prompt, a class or a first frame. Only then there is guidance."""
+        return self.prompted or self.spec.first_frame is not None or "class_labels" in self.accepted
 
     def generate(self, requests: Sequence[Request]) -> Iterator[list[Sample]]:
         """Generate samples batch by batch. If memory runs out, smaller batches are tried.
@@ -137,30 +139,32 @@ class PipelineAdapter:
         first = 0
         while first < len(requests):
             batch = list(requests[first : first + self.batch])
-            try:
-                samples = call(batch)
-            except VidmemError:
-                raise  # the setting is wrong for every request
-            except (torch.OutOfMemoryError, MemoryError, RuntimeError) as error:
-                if not out_of_memory(error):
-                    samples = self._one_by_one(batch, error, call)
-                elif len(batch) > 1:
-                    self.halve(len(batch))
-                    continue
-                else:
-                    samples = [self._failed(batch[0], "out of memory at one sample a call")]
-            except Exception as error:  # a pipeline may raise anything; other requests go on
-                samples = self._one_by_one(batch, error, call)
+            if (samples := self._tried(batch, call)) is None:
+                self.halve(len(batch))  # only now, because the error held the tensors of the failed call
+                continue
             yield samples
             first += len(batch)
+
+    def _tried(self, batch: list[Request], call: BatchCall) -> list[Sample] | None:
+        """The samples of a batch; None if it has several and does not fit into memory."""
+        try:
+            return call(batch)
+        except VidmemError:
+            raise  # the setting is wrong for every request
+        except Exception as error:  # a pipeline may raise anything; other requests go on
+            self.pipeline.maybe_free_model_hooks()  # an offloaded network has stayed on the GPU
+            if not out_of_memory(error):
+                return self._one_by_one(batch, error, call)
+            if len(batch) > 1:
+                return None
+            check_decoder(self.pipeline, error, "models.<name>.vae", "vae: {tiling: true}")
+            return [self._failed(batch[0], "out of memory at one sample a call")]
 
     def halve(self, size: int) -> None:
         """Halve the batch from now on, after `size` samples did not fit into memory."""
         self.batch = max(1, size // 2)
         LOGGER.warning("out of memory with %d samples a call: going on with %d", size, self.batch)
-        gc.collect()
-        if self.device != "cpu":
-            torch.cuda.empty_cache()
+        free_memory()
 
     def _one_by_one(self, requests: list[Request], error: Exception, call: BatchCall) -> list[Sample]:
         if len(requests) == 1:
@@ -206,7 +210,7 @@ class PipelineAdapter:
 
     def _check_shape(self, shape: tuple[int, ...]) -> None:
         """Raise VidmemError if the frames have another size or number than was asked for. An image is one frame."""
-        asked = self.spec.frames if self.accepted & set(FRAMES) else 1
+        asked = self.spec.frames if self.accepted & set(FRAMES) else self.spec.given_frames or 1
         if shape[1] != asked:
             raise VidmemError(f"{asked} frames", shape[1], "models.<name>.frames")
         if tuple(shape[2:4]) != tuple(self.spec.size):
@@ -302,7 +306,8 @@ class PipelineAdapter:
             "batch_size": len(requests),
             **dict.fromkeys(FRAMES, spec.frames),
             **dict.fromkeys(RATES, spec.fps),
-            "image": self._first_frames(requests),
+            "video" if spec.given_frames else "image": self._first_frames(requests),
+            "class_labels": self._classes(requests),
             "height": spec.size[0],
             "width": spec.size[1],
             "num_inference_steps": spec.steps,
@@ -315,13 +320,34 @@ class PipelineAdapter:
             offered |= {"prompt": None, "prompt_embeds": self._embeddings(requests)}
         return {name: value for name, value in offered.items() if name in self.accepted and value is not None} | spec.arguments
 
-    def _first_frames(self, requests: list[Request]) -> list[Image.Image] | None:
+    def _classes(self, requests: list[Request]) -> list[int] | None:
+        """The class that each prompt names, by its number or its label. Without a prompt one is drawn, if one is needed."""
+        parameter = signature(type(self.pipeline).__call__).parameters.get("class_labels")
+        if parameter is None or (parameter.default is None and not any(request.prompt for request in requests)):
+            return None
+        count = self.denoiser.config.get("num_embeds_ada_norm") or self.denoiser.config.get("num_class_embeds") or 0
+        known = {str(number): number for number in range(count)} | getattr(self.pipeline, "labels", {})
+        found = [
+            known.get(one.prompt.strip(), known.get(one.prompt.partition(",")[0].strip())) if one.prompt
+            else seed_of("class", self.seed, one.prompt_id, one.sample) % count
+            for one in requests
+        ]  # fmt: skip
+        if None in found:
+            labels = "or a label of the model" if len(known) > count else "as model_index.json has no id2label"
+            raise ValueError(f"the prompt names no class: give a number below {count}, {labels}")
+        return [number for number in found if number is not None]
+
+    def _first_frames(self, requests: list[Request]) -> list[Image.Image] | Image.Image | None:
         """First frames as images in their own size, which the pipeline brings to its size; None if none are wanted."""
         if self.spec.first_frame is None:
             return None
         if absent := [request.prompt_id for request in requests if request.first_frame is None]:
             raise VidmemError("a first frame of every request", f"none of {absent}", "Request.first_frame")
-        return [Image.fromarray(request.first_frame) for request in requests if request.first_frame is not None]
+        given = np.stack([request.first_frame for request in requests if request.first_frame is not None])
+        images = [Image.fromarray(frame) for frame in given.reshape(-1, *given.shape[-3:])]
+        if self.spec.given_frames:  # some of these pipelines take the size of the video, whatever they are told
+            return [image.resize(self.spec.size[::-1]) for image in images]
+        return images if self.spec.pipeline in _TAKE_LISTS else images[0]
 
     def _embeddings(self, requests: list[Request]) -> torch.Tensor:
         found = [request.embedding for request in requests if request.embedding is not None]
@@ -388,7 +414,7 @@ def adapter_of(settings: dict, machine: dict, seed: int, device: str, attention:
         seed, device, attention: as in PipelineAdapter.
     """
     known = {key: value for key, value in settings.items() if key != "samples"}
-    own = {key: machine[key] for key in ("batch", "offload")}
+    own = {key: machine[key] for key in ("batch", "offload", "device_map") if key in machine}
     spec = GenerationSpec(**{**known, "size": tuple(known["size"]), **own})
     return PipelineAdapter(spec, seed, device, attention)
 

@@ -20,6 +20,8 @@ TEMPORAL = ("vae_scale_factor_temporal", "vae_temporal_compression_ratio", "vae_
 """Names of pipelines' attributes for the frames per latent."""
 TEXT_OF_ONE = {"LattePipeline": "it cuts the text of one prompt to its tokens, and that of several to none"}
 """Pipelines that treat one prompt differently from several. They get one prompt per call: no sample depends on its batch."""
+_TAKE_LISTS = ("StableVideoDiffusionPipeline", "CogVideoXImageToVideoPipeline", "LTXImageToVideoPipeline", "I2VGenXLPipeline")
+"""Pipelines that take an image for each sample of a batch."""
 
 
 def check_request(pipeline: DiffusionPipeline, spec: GenerationSpec) -> None:
@@ -93,7 +95,17 @@ def check_first_frame(spec: GenerationSpec, accepted: Mapping[str, Parameter]) -
         accepted: parameters of the pipeline's call by name.
     """
     where = "models.<name>.first_frame"
-    if spec.first_frame and "image" not in accepted:
+    if spec.given_frames and "video" not in accepted:
+        raise VidmemError("no given frames for a pipeline that takes no video", spec.given_frames, "models.<name>.given_frames")
+    if (
+        not spec.given_frames
+        and "video" in accepted
+        and (spec.first_frame or "strength" in accepted)
+        and "image" not in accepted
+    ):
+        hint = "first_frame: target and given_frames: N give it the first N frames of each prompt's target"
+        raise VidmemError(f"given frames: {spec.pipeline} starts from a video", "none", "models.<name>.given_frames", hint)
+    if spec.first_frame and not spec.given_frames and "image" not in accepted:
         raise VidmemError("no first frame for a pipeline that takes no image", spec.first_frame, where)
     if not spec.first_frame and "image" in accepted and accepted["image"].default is Parameter.empty:
         hint = "target: each clip starts from the first frame of its prompt's target"
@@ -126,14 +138,16 @@ def why_alone(pipeline: DiffusionPipeline, spec: GenerationSpec) -> str:
     chunk: Any = spec.arguments.get("decode_chunk_size")
     if chunk and spec.frames % chunk and type(getattr(pipeline, "vae", None)).__name__ == "AutoencoderKLTemporalDecoder":
         return f"chunks of decode_chunk_size = {chunk} frames would reach from one clip of {spec.frames} into the next"
+    if spec.given_frames or (spec.first_frame and spec.pipeline not in _TAKE_LISTS):
+        return "few pipelines take a list of images or videos, and some take it for the frames of one"
     return TEXT_OF_ONE.get(spec.pipeline, "")
 
 
 def pixels_of_latent(pipeline: DiffusionPipeline) -> int:
     """Pixels per latent along each side; 1 for pipelines that work on pixels."""
     told = next((getattr(pipeline, name) for name in SPATIAL if hasattr(pipeline, name)), None)
-    autoencoder = getattr(pipeline, "vqvae", None)
-    return told or (1 if autoencoder is None else 2 ** (len(autoencoder.config.block_out_channels) - 1))
+    autoencoder = getattr(pipeline, "vqvae", None) or getattr(pipeline, "vae", None)
+    return told or (1 if autoencoder is None else 2 ** (len(autoencoder.config.get("block_out_channels", [0])) - 1))
 
 
 def _network(pipeline: DiffusionPipeline) -> ModelMixin:

@@ -37,24 +37,32 @@ def requests_of(prompts: pd.DataFrame, samples: int, first: dict[str, np.ndarray
     ]
 
 
-def first_frames(prompts: pd.DataFrame, corpus: Frames) -> tuple[pd.DataFrame, dict[str, np.ndarray]]:
+def first_frames(prompts: pd.DataFrame, corpus: Frames, count: int = 0) -> tuple[pd.DataFrame, dict[str, np.ndarray]]:
     """First frames of the prompts' targets, for models that start from an image.
 
     Args:
         prompts: prompt table; its column target is a clip id of the corpus, or ''.
         corpus: frames of the corpus and of no other set.
+        count: for a model that continues a video, so many frames of each target, uint8 [count, H, W, 3].
 
     Returns:
         The prompt table, in which prompts without a usable target are skipped; and the first frames uint8 [H, W, 3] of the
         others by prompt id.
     """
     (name,) = sorted(set(corpus.clips["set"]))
-    prompts, known = prompts.copy(), set(usable(corpus.clips)["clip_id"])
+    prompts, known = (
+        prompts.copy(),
+        set(usable(corpus.clips[corpus.clips["count"] >= count] if count else corpus.clips)["clip_id"]),
+    )
     without = (prompts["status"] == "ok") & ~prompts["target"].isin(known)
-    prompts.loc[without, ["status", "reason"]] = "skipped", "no target clip that gives the first frame"
+    prompts.loc[without, ["status", "reason"]] = (
+        "skipped",
+        f"no target clip that gives the first {f'{count} frames' if count else 'frame'}",
+    )
     chosen = prompts[prompts["status"] == "ok"]
     corpus.read(name, chosen["target"])
-    return prompts, {row.prompt_id: np.array(corpus.of(name, row.target)[0]) for row in chosen.itertuples()}
+    given: slice | int = slice(count) if count else 0
+    return prompts, {row.prompt_id: np.array(corpus.of(name, row.target)[given]) for row in chosen.itertuples()}
 
 
 def prompts_of_shard(prompts: pd.DataFrame, shard: int, shards: int) -> pd.DataFrame:

@@ -128,7 +128,7 @@ def _made(name: str, where: str, row: Mapping[str, str], item: Item, known: dict
     problem: dict[str, Any] = {"problem": item.problem, "status": item.status}
     if not row["path"]:
         problem = {"problem": row["reason"] or "the list names no file", "status": "failed"}
-    prompt_id, noted = _prompt_id(row), {key: row[key] for key in NOTED if row[key]}
+    prompt_id, noted = _prompt_id(row), {key: row[key] for key in (*NOTED, "input") if row.get(key)}
     prompt, fault = checked_text(row["prompt"])
     noticed = f"no prompt: {fault}" if fault else item.noticed
     own = Item(f"{prompt_id}-s{sample}", name, "folder", item.place, caption=prompt, noticed=noticed, **problem)
@@ -178,7 +178,11 @@ def _prompt_id(row: Mapping[str, str]) -> str:
 
 def _list_rows(path: Path) -> Iterator[tuple[str, dict[str, str], Item]]:
     """Yield where each line of a list stands, its cells, and its file. Paths are relative to the folder of the list."""
-    for line, cells in read_list(path, PATH, (PROMPT, *COLUMNS[2:])):
+    for line, cells in read_list(path, PATH, (PROMPT, *COLUMNS[2:], "input")):
+        if cells["input"]:
+            cells["input"] = str(path.parent / cells["input"])
+            if not os.path.isfile(cells["input"]):
+                raise VidmemError("the image or video that the model was given", cells["input"], f"{path}, line {line}")
         cells["prompt"] = checked_text(cells["prompt"])[0] or cells["prompt"]  # without a mark, else a prompt has two ids
         item = Item("", "", "folder", parse_place(str(path.parent / cells["path"])), noticed=cells.get("noticed", ""))
         yield f"{path}, line {line}", cells | {"line": str(line)}, item
@@ -210,4 +214,6 @@ def digest_made(name: str, model: dict, named: bool = True) -> str:
         digest.update(text.encode("utf-8", "surrogateescape"))
     for one in made if len(made) <= LISTED_FILES else []:
         digest.update(f"{file_state(one.item)}\n".encode())
+        if "input" in one.noted:
+            digest.update(file_state(Item("", "", "folder", parse_place(one.noted["input"]))).encode())
     return digest.hexdigest()[:12]

@@ -17,6 +17,7 @@ import numpy as np
 import torch
 
 from ..errors import VidmemError
+from ..models._precision import computing_device, main_dtype
 from ..models.loading import other_scheduler
 from ..models.noising import path_of
 from ..models.signatures import INVERTIBLE
@@ -70,22 +71,26 @@ class InvertibleModel:
             raise VidmemError("a size: the network states none", type(self.pipeline).__name__, "inversion")
         return tuple(side) if isinstance(side, (tuple, list)) else (side,) * 2
 
-    @property
-    def device(self) -> torch.device:
-        """Device of the network."""
-        return next(self.network.parameters()).device
+    @cached_property
+    def _coded_in(self) -> torch.dtype:
+        return self.dtype if self.autoencoder is None else main_dtype(self.autoencoder)
 
     @property
+    def device(self) -> torch.device:
+        """Device on which the network computes."""
+        return computing_device(self.network)
+
+    @cached_property
     def dtype(self) -> torch.dtype:
         """Number format of the network's weights."""
-        return next(self.network.parameters()).dtype
+        return main_dtype(self.network)
 
     def encode(self, frames: np.ndarray) -> torch.Tensor:
         """Encode frames uint8 [T, H, W, 3] as a clean sample float32 [*shape]: the mode of the posterior for a latent model."""
         expected = (self.shape[1] if self.video else 1, *self.size, 3)
         if frames.shape != expected or frames.dtype != np.uint8:
             raise VidmemError(f"a target uint8 {expected}", f"{frames.dtype} {frames.shape}", "InvertibleModel.encode")
-        images = torch.from_numpy(np.array(frames)).permute(0, 3, 1, 2).to(self.device, self.dtype) / 127.5 - 1
+        images = torch.from_numpy(np.array(frames)).permute(0, 3, 1, 2).to(self.device, self._coded_in) / 127.5 - 1
         with torch.no_grad():
             latents = images if self.autoencoder is None else self._latents(images)
         return latents.float().transpose(0, 1) if self.video else latents[0].float()
@@ -101,7 +106,7 @@ class InvertibleModel:
 
     def decode(self, samples: torch.Tensor) -> np.ndarray:
         """Decode samples [N, *shape] to frames uint8 [N, T, H, W, 3]; T is 1 for images."""
-        flat = (samples.transpose(1, 2).flatten(0, 1) if self.video else samples).to(self.dtype)
+        flat = (samples.transpose(1, 2).flatten(0, 1) if self.video else samples).to(self._coded_in)
         if self.autoencoder is not None:
             scale, shift = self._scaling()
             flat = self.autoencoder.decode(flat / scale + shift).sample
@@ -209,7 +214,7 @@ def check_weights(pipeline: diffusers.DiffusionPipeline) -> None:
     """Raise VidmemError if a weight is NaN or infinite: every score would then be, too."""
     for name, module in pipeline.components.items():
         if isinstance(module, torch.nn.Module):
-            bad = [key for key, value in module.named_parameters() if not torch.isfinite(value).all()]
+            bad = [key for key, value in module.named_parameters() if not value.is_meta and not torch.isfinite(value).all()]
             if bad:
                 raise VidmemError(
                     "finite weights", f"{len(bad)} tensors with NaN or infinity, e.g. {name}.{bad[0]}", "inversion"

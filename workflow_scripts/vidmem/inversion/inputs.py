@@ -15,7 +15,7 @@ from ..base.store import shard_of
 from ..corpus.clip_frames import Frames
 from ..errors import VidmemError
 from ..features.descriptors import PRESETS, describe_frames, load_encoder
-from ..models.loading import GenerationSpec, load_pipeline
+from ..models.loading import GenerationSpec, _placed, load_pipeline
 from .adapters import InvertibleModel
 from .engine import Target
 from .outcome import choose_targets
@@ -25,6 +25,8 @@ LOADED = (
     "pipeline", "path", "revision", "variant", "dtype", "trust_remote_code", "components", "adapters", "words", "weights"
 )  # fmt: skip
 """Keys of a model that decide which weights are asked, and in which number format."""
+_ALSO = ("dtypes", "quantization", "offload", "device_map")
+"""Further keys that an audited model may have, and an inversion has not."""
 
 
 def load_model(inversion: dict, device: Device) -> InvertibleModel:
@@ -34,9 +36,11 @@ def load_model(inversion: dict, device: Device) -> InvertibleModel:
         inversion: entry of the inversion in the configuration.
         device: device that claim_device gave the job.
     """
-    spec = GenerationSpec(**{key: inversion[key] for key in LOADED if key in inversion})
+    spec = GenerationSpec(**{key: inversion[key] for key in (*LOADED, *_ALSO) if key in inversion})
     check_precision(spec.pipeline, spec.dtype, torch_device(device))
-    return InvertibleModel(load_pipeline(spec).to(torch_device(device)), tuple(inversion["size"]), inversion["frames"])
+    return InvertibleModel(
+        _placed(load_pipeline(spec), spec, torch_device(device)), tuple(inversion["size"]), inversion["frames"]
+    )
 
 
 def load_targets(
