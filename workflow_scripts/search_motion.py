@@ -7,6 +7,7 @@ from vidmem.base.logs import LOGGER, start_logging
 from vidmem.base.store import hash_text, load_tables, save_table
 from vidmem.features.clip_features import load_queries
 from vidmem.features.motion_comparison import MotionComparison
+from vidmem.scoring._given import after_inputs, counted_from_start, given_pairs
 from vidmem.scoring._negatives import narrowed
 from vidmem.search.motion_search import search_motion_set
 from vidmem.search.references import ReferenceShards, ScanState
@@ -17,6 +18,8 @@ def search_motion(inputs, search: dict, motion: dict, code: str, threads: int, d
     asked = inputs.query_clips, inputs.query_arrays, inputs.query_rows
     queries, comparison = load_queries(*asked), MotionComparison.of(motion, inputs.background)
     queries = narrowed(queries, load_tables(inputs.excerpts)) if inputs.excerpts else queries
+    given = given_pairs(load_tables(inputs.content)) if getattr(inputs, "content", None) else {}
+    queries = after_inputs(queries, given)
     kinds = {comparison.rule_of(metric).features for metric in comparison.metrics}
     references = {kind: ReferenceShards.listed(inputs.references, kind) for kind in sorted(kinds)}
     about = comparison.preset(comparison.configured, "")
@@ -29,6 +32,7 @@ def search_motion(inputs, search: dict, motion: dict, code: str, threads: int, d
 
     index = CertifiedIndex.open(inputs.index, inputs.certificate, search, threads)
     matches = search_motion_set(comparison, queries, references, search, state_of, index)
+    matches["query_frame"] = counted_from_start(matches["query_frame"], matches["query"], given)
     save_table(destination, matches)
     LOGGER.info("%d matches in %d shards", len(matches), max(map(len, references.values())))
     for state in states:

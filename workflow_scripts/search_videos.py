@@ -10,6 +10,7 @@ from vidmem.base.logs import start_logging
 from vidmem.base.store import hash_text, save_table
 from vidmem.corpus.clip_frames import Frames
 from vidmem.features.clip_features import load_queries
+from vidmem.scoring._given import beyond_inputs
 from vidmem.search._indexing import Describer
 from vidmem.search._videos import VideoSearch, samples_of
 from vidmem.search.references import ReferenceShards, ScanState
@@ -26,6 +27,7 @@ def search_videos(inputs: Any, params: Any, threads: int, device: str, output: A
     index = CertifiedIndex.open(inputs.index, inputs.certificate, params.search, threads)
     search = VideoSearch(references, describe, params.search, None, index, state, device if params.search["gpu"] else "cpu")
     matches, segments = search(samples, dict(zip(queries.clips["clip_id"], queries.clips["target"])))
+    matches, segments = beyond_inputs([matches, segments], queries.clips, inputs.given, params.given)
     save_table(output.segments, segments)
     save_table(output.matches, matches)
     state.drop()

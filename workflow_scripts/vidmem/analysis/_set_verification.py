@@ -10,6 +10,7 @@ from ..base.clip_table import REFERENCE_SPLITS, choose_negatives, query_clips, u
 from ..corpus.clip_frames import Frames
 from ..features.clip_features import ClipFeatures
 from ..features.metrics import GSSCD
+from ..scoring._given import unverified_if_given
 from ..search._templates import DEPTH, keyframes_of, look_up
 from ..search.references import ReferenceShards
 from ._grades import HELD_OUT, LEFT_OUT
@@ -26,7 +27,8 @@ def verify_samples(
         pairs: their matches by content, or their segments.
     """
     pairs = pairs[pairs["metric"] == GSSCD] if "metric" in pairs else pairs
-    return verify(queries, pairs, references, (partial(frames._recordings, sets[0]), partial(frames._recordings, sets[1])))
+    footage = partial(frames._recordings, sets[0]), partial(frames._recordings, sets[1])
+    return unverified_if_given(verify(queries, pairs, references, footage), pairs, queries.clips)
 
 
 def verify_negatives(

@@ -219,7 +219,7 @@ def _explained(models: Sequence[Model], kinds: Sequence[str] = KINDS) -> list[st
             borrowed = (
                 kind == "motion" and model[kind]["answer"] == REPLAYS and (model[kind]["held_out"] or {}).get("share") is None
             )
-            if model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"] or borrowed:
+            if model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"] or borrowed or model[kind].get("beyond_input"):
                 said.append(f"{label}, {SHOWN[kind]}: {WORDS[model[kind]['answer']]}. {sentence(reasons[kind])}")
             said += [f"{label}, {SHOWN[kind]}: {text}" for text in [*calibrated_words(model, kind), *_dismissed(model, kind)]]
         moving = "motion" in kinds and model["motion"]["share"] is not None
@@ -304,10 +304,12 @@ def _motionless(model: Model) -> list[str]:
 def _raised(model: Model) -> list[str]:
     definition = model["motion"]["definition"]
     few = definition.get("uncalibrated", {})
-    if (why := few.get("reason")) and few["n"] >= few["needs"]:
+    if not (why := few.get("reason")):
+        return []
+    if few["n"] >= few["needs"]:
         return [f"The calibration of movement is not used: {why}. The threshold is {definition['threshold']:g}."]
     told = f"The threshold of movement is raised to {definition['threshold']:g}: {why}."
-    return [f"{told} Most copies onto other subjects score less."] if why else []
+    return [f"{told} Most copies onto other subjects score less."]
 
 
 def _looks(model: Model) -> list[str]:

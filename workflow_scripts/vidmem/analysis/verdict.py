@@ -28,6 +28,7 @@ from ..generation.supplied_clips import file_of
 from ..scoring.scores import VerdictRule, prompt_verdicts
 from ..scoring.thresholds import Threshold
 from ._clip_counts import clips_to_compare, is_clip
+from ._conditioned import METRIC, NO_REGIONS, Continuations, continuations
 from ._coverage import coverage_of
 from ._coverage_words import lost_seconds, unread
 from ._region_places import region_place
@@ -300,7 +301,11 @@ def _shared(several: int, matching: int) -> dict:
 
 
 def _kind_verdict(kind: str, own: _Evidence) -> dict:
-    answer = _answer(kind, own)
+    given, rule = _continuations(kind, own), IntervalRule(**own.config["interval"])
+    if given:
+        answer = given.answer(own.samples[kind], own.lacking(), AnswerRule(**own.config["answer"]), rule)
+    else:
+        answer = NO_REGIONS if kind == REGIONS and (own.scores["metric"] == METRIC).any() else _answer(kind, own)
     difference = answer.difference and {part: _number(value) for part, value in answer.difference._asdict().items()}
     return {
         "definition": _definition(kind, own),
@@ -313,9 +318,17 @@ def _kind_verdict(kind: str, own: _Evidence) -> dict:
         "held_out": _floor(kind, own),
         **_per_sample(kind, own),
         **_calibrated(kind, own),
+        **(given.part(rule) if given else {}),
         **_without_dismissed(kind, own),
         "worst": _worst(own.config[kind]["metric"], own) if kind != REGIONS else _worst_regions(own),
     }  # fmt: skip
+
+
+def _continuations(kind: str, own: _Evidence) -> Continuations | None:
+    if kind not in own.samples:
+        return None
+    held_out, definition = own.training.index[own.training["split"] == "heldout"], _definition(kind, own)
+    return continuations(own.scores, own.samples[kind], held_out, kind, definition["metric"], definition["threshold"])
 
 
 def _per_sample(kind: str, own: _Evidence) -> dict:
