@@ -6,6 +6,7 @@
 run: mine                                # <- results go to results/<run>/
 preset: standard                         # or paper-video, paper-image: docs/reference/presets.md
 coverage: whole                          # all of every video is searched; windows takes only the first frames
+gpus: all                                # a shard for each GPU that the first run is given, and descriptors on them
 corpora:
   mine:
     frames: 16                           # <- frames that a model trains on; 1 for images
@@ -21,7 +22,8 @@ models:
     pipeline: TextToVideoSDPipeline      # <- class of diffusers
     path: ../data/my-model                # <- a folder; for a hub repository its name and a revision (a commit)
     prompts: {splits: [member], limit: 200}                   # <- captions to prompt with, the most copied first
-    samples: 2                           # <- samples a prompt
+    samples: 2                           # samples a prompt
+    dtype: float32                       # <- as you run it: on a GPU mostly bfloat16, or float16 for a U-Net
     frames: 16                           # <- as the model makes them
     size: [256, 256]                     # <-
 # Prompts that nothing was planted for show what is harmless; without them detection is not defined. The guard's rate of 1 % needs

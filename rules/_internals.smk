@@ -34,7 +34,7 @@ _SNAKEMAKE = {
     "snakemake.workflow:Workflow": """_prepare_dag async_run basedir config_settings configfiles current_basedir dag dag_settings
         deployment_settings dryrun executor_plugin executor_settings group_settings is_main_process local_exec main_snakefile
         output_settings overwrite_configfiles overwrite_workdir persistence remote_exec resource_settings rules rundir
-        scheduler scheduling_settings touch""",
+        scheduler scheduling_settings touch global_resources""",
     "snakemake_interface_executor_plugins.settings:CommonSettings": "non_local_exec",
 }
 """Module, or module:class -> names in it."""

@@ -10,6 +10,7 @@ from pathlib import Path
 from snakemake.common import NOTHING_TO_BE_DONE_MSG
 from vidmem.base.identity import hash_text
 from vidmem.exhibits.undrawn import is_drawn
+from vidmem.past._wrong_models import wrong_samples
 from vidmem.past.verdicts import current_verdict
 
 
@@ -28,6 +29,8 @@ def called_as(cores="1"):
         words += ["--configfile", *(os.path.relpath(path, start) for path in workflow.overwrite_configfiles)]
     if workflow.config_settings.config_args:
         words += ["--config", *workflow.config_settings.config_args]
+    if config.get("gpus") == "all" and _gpu_limit() is not None:  # the first run lays the audit out by it
+        words += ["--resources", f"gpu={_gpu_limit()}"]
     return shlex.join([*words, "--cores", cores])
 
 
@@ -37,6 +40,7 @@ PAGES = {
     "find": ("CSV", ".csv"),
     "collection": ("JSON", ".json"),
     "hidden": ("CSV", ".csv"),
+    "trial": ("JSON", ".json"),
     "content": ("CSV", ".csv"),
 }
 """Target that prints a page -> format and ending of the file with the same content."""
@@ -147,6 +151,7 @@ def closing_message(targets):
             f"  report   {called_as()} --report {audit.root}/report.zip",
             "",
             *verdict["summary"],
+            *(f"\n{line}" for line in wrong_samples(config, called_as("all"))),
             *([f"\nOpen {root}/report.html"] if Path(audit.root, "report.html").exists() else []),
         ]
     )

@@ -1,5 +1,6 @@
 """The checked and completed configuration, and helpers that the stages share. Standard library only: every job reads this."""
 
+import functools
 import os
 import re
 import sys
@@ -34,6 +35,7 @@ from vidmem.models.families.records import official_call
 from vidmem.models.trainings import loose_notices, place_trainings
 from vidmem.past.conversions import find_conversions, read_object
 from vidmem.past.settings import translate
+from vidmem.planning import _gpus
 
 # A task of a job array replaces its process by the process of its own job; vidmem/base/slurm.py says why.
 try:
@@ -44,6 +46,25 @@ if command is not None:
     os.execvp("sh", ["sh", "-c", command])
 
 keep_freed_memory(os.environ)
+
+
+def _gpu_limit():
+    """The number in --resources gpu=N, or None."""
+    limit = workflow.global_resources.get("gpu")
+    limit = getattr(limit, "value", limit)
+    return None if limit is None else int(limit)
+
+
+def _given_gpus():
+    """Number of the GPUs of this machine that the run may use, and on which torch computes."""
+    from vidmem.base._cuda import hide_unusable
+
+    if not workflow.is_main_process or not workflow.local_exec:
+        return 0
+    if visible_gpus() and (fault := hide_unusable(visible_gpus())):
+        print(f"This audit is laid out without a GPU that is here, because {fault}", file=sys.stderr)
+    return min(len(visible_gpus()), len(visible_gpus()) if _gpu_limit() is None else _gpu_limit())
+
 
 names, families, user_files, said = {}, {}, [], []
 if workflow.is_main_process:  # the process of a job reads a configuration that the main process has checked
@@ -64,6 +85,7 @@ try:
     CHECKPOINTS = Path(".snakemake/checkpoints", f"{config.get('run')}.json")
     trainings = place_trainings(config, {} if workflow.is_main_process else read_object(CHECKPOINTS))
     notices += trainings.notices
+    _GPUS = _gpus.spread(config, _given_gpus)
     # A start that has jobs keeps what it said there, so that later starts of the run do not repeat it.
     NOTICES = Path(".snakemake/notices", f"{config.get('run')}.txt")
     if workflow.is_main_process:
@@ -142,6 +164,35 @@ def share_of_cores(jobs=config["shards"]):
 def growing(megabytes):
     """Memory of a job in MB, which grows with each attempt: a job that ran out of memory is tried again with more."""
     return lambda wildcards, attempt: megabytes * attempt
+
+
+def _with_weights(megabytes):
+    """Memory of a job that loads a model, in MB: see growing, and the weights, which pass through the host's memory."""
+
+    def needed(wildcards, input, attempt):  # with `input`, Snakemake asks once the model has been fetched
+        name = audit.mitigations[wildcards.mitigation]["model"] if wildcards.get("mitigation") else wildcards.get("model")
+        name = name or wildcards.get("inversion")
+        names = [name] if name in audit.loaded else audit.loaded
+        fetched = {one: Path(audit.root, "models", f"{one}.json").exists() for one in names}
+        return megabytes * attempt + max((_weights_mb(*one) for one in fetched.items()), default=0)
+
+    return needed
+
+
+@functools.cache
+def _weights_mb(name, fetched):
+    from vidmem.models.saved_files import with_commits
+
+    return _gpus.weights_mb(with_commits(audit.loaded[name], Path(audit.root, "models", f"{name}.json")))
+
+
+def _keep_layout(dag):
+    """Keep the number of GPUs that a new audit was laid out for, once it makes data."""
+    made = (path for job in dag.needrun_jobs() for path in job.output)
+    if _GPUS and not _gpus.layout_file(config).exists() and any(path.startswith(f"{audit.root}/data/") for path in made):
+        from vidmem.base.store import save_json
+
+        save_json(_gpus.layout_file(config), {"gpus": _GPUS})
 
 
 def here(paths):

@@ -47,7 +47,7 @@ rule probe_guidance:
     threads: share_of_cores(len(audit.prompted) * len(audit.sample_shards))
     resources:
         gpu=1,
-        mem_mb=growing(4000),
+        mem_mb=_with_weights(4000),
     params:
         seed=config["seed"],
         shards=config["sample_shards"],

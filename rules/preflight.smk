@@ -22,3 +22,19 @@ rule preflight:
         packaged=not workflow.deployment_settings.deployment_method,
     script:
         "../workflow_scripts/preflight.py"
+
+
+# One real sample of each model, at few steps. A pipeline can pass the preflight, which reads files only, and fail every sample.
+rule trial:
+    input:
+        records=below(*(f"models/{name}.json" for name in audit.asked)),
+    log:
+        f"{audit.root}/logs/trial.log",
+    conda:
+        TORCH_ENVIRONMENT
+    threads: share_of_cores(1)
+    resources:
+        gpu=1,
+        mem_mb=_with_weights(4000),
+    script:
+        "../workflow_scripts/trial.py"

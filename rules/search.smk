@@ -12,7 +12,15 @@ include: "inputs/search.smk"
 # Only a search on a GPU needs a conda environment with torch.
 SEARCH_ENVIRONMENT = "../envs/search-gpu.yaml" if config["search"]["gpu"] else "../envs/search-cpu.yaml"
 # An index that nobody searches is built on the processor.
-INDEX_GPUS = int(config["search"]["gpu"] and config["search"]["method"] == "index")
+_OWN_ENVIRONMENTS = bool(workflow.deployment_settings.deployment_method)
+_ON_CPU = _gpus.why_on_cpu(config["search"], _OWN_ENVIRONMENTS)
+_SEARCH_GPUS = int(config["search"]["gpu"] and not _ON_CPU)
+INDEX_GPUS = int(_SEARCH_GPUS and config["search"]["method"] == "index")
+# The centres of the lists are found on a GPU, whatever the codes are.
+_TRAINING_GPUS = INDEX_GPUS or int(bool(_ON_CPU) and (_OWN_ENVIRONMENTS or not _gpus.has_faiss_for_cpus()))
+_SEARCH = config["search"] | ({"gpu": False} if _ON_CPU else {})
+if _ON_CPU and workflow.is_main_process:
+    print(f"search.gpu: the index is searched on the CPU, and no GPU is reserved for that: {_ON_CPU}.", file=sys.stderr)
 
 
 rule train_index:
@@ -31,7 +39,7 @@ rule train_index:
         SEARCH_ENVIRONMENT
     threads: share_of_cores(2)
     resources:
-        gpu=INDEX_GPUS,
+        gpu=_TRAINING_GPUS,
         mem_mb=growing(4000),
     params:
         search=audit.index,
@@ -118,7 +126,7 @@ rule certify_index:
         gpu=INDEX_GPUS,
         mem_mb=growing(4000),
     params:
-        search=config["search"],
+        search=_SEARCH,
         metrics={kind: config[kind]["metric"] for kind in audit.kinds},
         motion=audit.motion_search,
         level=config["interval"]["level"],
@@ -131,6 +139,7 @@ rule certify_index:
 rule search_content:
     input:
         unpack(searched_content),
+        given=_given_frames,
     output:
         "results/{run}/matches/{set}/{part}.content.parquet",
     log:
@@ -143,13 +152,14 @@ rule search_content:
         SEARCH_ENVIRONMENT
     threads: share_of_cores(2 * len(audit.sample_shards))  # content and motion are looked up at once
     resources:
-        gpu=int(config["search"]["gpu"]),
+        gpu=_SEARCH_GPUS,
         mem_mb=growing(3000),
     params:
         # Which held-out clips of a corpus are looked up here.
         parts=len(audit.sample_shards),
-        search=config["search"],
+        search=_SEARCH,
         metric=config["content"]["metric"],
+        given=_given_corpus,
         code=digest_of("search_content"),
     script:
         "../workflow_scripts/search_content.py"
@@ -166,7 +176,7 @@ use rule search_content as search_regions with:
         "results/{run}/benchmarks/search_regions/{set}.{part}.tsv"
     params:
         parts=len(audit.sample_shards),
-        search=config["search"],
+        search=_SEARCH,
         metric=config["regions"]["metric"],
         code=digest_of("search_content"),
 
@@ -174,6 +184,8 @@ use rule search_content as search_regions with:
 rule search_motion:
     input:
         unpack(searched_motion),
+        # It says which frames of a sample are its input.
+        content=lambda wildcards: rules.search_content.output if _given_frames(wildcards) else [],
     output:
         "results/{run}/matches/{set}/{part}.motion.parquet",
     log:
@@ -189,7 +201,7 @@ rule search_motion:
     params:
         # Which held-out clips of a corpus are looked up here.
         parts=len(audit.sample_shards),
-        search=config["search"],
+        search=_SEARCH,
         motion=audit.motion_search,
         code=digest_of("search_motion"),
     script:

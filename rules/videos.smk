@@ -75,6 +75,7 @@ rule search_videos:
     input:
         unpack(searched_content),
         frames=_frames_of_part,
+        given=_given_frames,
         weights=weights_of(audit.descriptor_weights),
     output:
         matches="results/{run}/matches/{set}/{part}.content.parquet",
@@ -90,13 +91,14 @@ rule search_videos:
         _REFINING_ENVIRONMENT
     threads: share_of_cores(2 * len(audit.sample_shards))  # samples and negatives are looked up at once
     resources:
-        gpu=max(audit.descriptor_gpus, int(config["search"]["gpu"])),
+        gpu=max(audit.descriptor_gpus, _SEARCH_GPUS),
         mem_mb=growing(3000),
     params:
         parts=len(audit.sample_shards),
-        search=config["search"],
+        search=_SEARCH,
         corpus=lambda wildcards: audit.footage(corpus_of_set(wildcards)),
         preset=lambda wildcards: audit.preset_of(wildcards.set),
+        given=_given_corpus,
         code=digest_of("search_videos"),
     script:
         "../workflow_scripts/search_videos.py"

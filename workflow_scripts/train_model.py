@@ -35,9 +35,7 @@ def train_model(
     clips = usable(pd.concat(tables, ignore_index=True)).sort_values("clip_id")
     data = training_set(clips, frames, vae, kind)
     pipeline = build_pipeline(kind, vae, data.captions + data.image_captions, size[0] // vae.config.patch, plan)
-    settings = DiffusionPlan(
-        **{name: plan[name] for name in SETTINGS if name in plan}, exports=tuple(plan["exports"]), seed=seed
-    )
+    settings = DiffusionPlan(**{key: plan[key] for key in SETTINGS if key in plan}, exports=tuple(plan["exports"]), seed=seed)
     trainer = DiffusionTrainer(pipeline, data, settings, device)
     train_and_save(trainer, checkpoint, Path(output[0]).parent, f"train {kind}")
     ceiling = json.loads(Path(inputs.ceiling).read_text())

@@ -53,6 +53,7 @@ set-threads:
   find: 4
   collection: 4
   hidden: 4
+  trial: 4
   calibrate: 2
   validate_metrics: 2
   cluster_corpus: 2
@@ -135,6 +136,10 @@ set-resources:
     # gpu_model: a100                   # yours
   hidden:
     runtime: 240 * attempt
+    # slurm_partition: gpu              # yours
+    # gpu_model: a100                   # yours
+  trial:
+    runtime: 60 * attempt
     # slurm_partition: gpu              # yours
     # gpu_model: a100                   # yours
   collection:

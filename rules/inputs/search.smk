@@ -63,3 +63,15 @@ def searched_motion(wildcards):
     cut = audit._whole and wildcards.set.startswith("corpus-")  # held-out videos are looked up at the length of the samples
     excerpts = [f"{audit.root}/data/{wildcards.set}/excerpts.parquet"] if cut else []
     return searched_files(wildcards, "motion") | {"background": background_of_set(wildcards), "excerpts": excerpts}
+
+
+def _given_frames(wildcards):
+    """Lists of the frames of a set of samples and of its corpus, if the model may have been given frames; else []."""
+    model = config["models"].get(wildcards.set.removeprefix("generated-"), {}) if wildcards.set.startswith("generated-") else {}
+    given = model.get("first_frame") or (model.get("kind") == "files" and Path(model["path"]).is_file())
+    return audit.lists("frames", [wildcards.set, f"corpus-{model['corpus']}"]) if given else []
+
+
+def _given_corpus(wildcards):
+    """Name -> keys of the corpus of such a set; else {}."""
+    return {(name := corpus_of_set(wildcards)): config["corpora"][name]} if _given_frames(wildcards) else {}

@@ -74,6 +74,12 @@ properties:
   descriptors: {$ref: sections/descriptors.yaml}
   flow: {$ref: sections/flow.yaml}
   content: {$ref: sections/content.yaml}
+  gpus:
+    expert: true
+    description: >-
+      With all, a new audit takes at least a shard for each GPU that it is given, and describes frames on them
+      (sscd-288-gpu). It keeps this layout in later runs.
+    enum: [all]
   motion: {$ref: sections/motion.yaml}
   regions: {$ref: sections/regions.yaml}
   search: {$ref: sections/search.yaml}
@@ -221,6 +227,7 @@ $defs:
         revision: {$ref: "#/$defs/revision"}
         weight_name: {$ref: "#/$defs/weight_name"}
         scale: {type: number, minimum: -100, maximum: 100, default: 1, description: Strength of the adapter.}
+        component: {expert: true, $ref: "#/$defs/expert"}
   words:
     description: Words that a textual inversion taught the model. Prompts may use them.
     type: array
@@ -244,6 +251,12 @@ $defs:
       path: {type: string, minLength: 1, description: "Folder of the file, or name of a hub repository."}
       revision: {$ref: "#/$defs/revision"}
       weight_name: {$ref: "#/$defs/weight_name"}
+      component: {expert: true, $ref: "#/$defs/expert"}
+  expert:
+    description: >-
+      Network that the file is for, where a model has one for high noise and one for low noise (Wan 2.2). If not given,
+      high_noise or low_noise in the name of the file or its folder says it.
+    enum: [transformer, transformer_2]
   variant:
     description: Variant of the weight files, such as fp16.
     type: [string, "null"]

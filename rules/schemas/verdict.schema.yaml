@@ -275,6 +275,12 @@ $defs:
           that of real clips. It is null without a score.
         $ref: "#/$defs/rate"
         properties: {baseline: {$ref: "#/$defs/rate"}}
+      beyond_input:
+        description: >-
+          Only for a model that was given frames, whose answer it decides. It is the rate of flagged samples among those that
+          started from no held-out clip. `baseline` is the rate at which the others reproduce their true continuations.
+        $ref: "#/$defs/rate"
+        properties: {baseline: {$ref: "#/$defs/rate"}}
       calibrated:
         description: >-
           The same answer at a threshold that at most a share `rate` of `n` training clips reaches against all other scenes. It

@@ -2,6 +2,7 @@
 run: mine
 preset: standard
 coverage: whole
+gpus: all
 corpora:
   mine:
     frames: 6
@@ -16,6 +17,7 @@ models:
     path: ../../data/checkpoints/TextToVideoSDPipeline
     prompts: {splits: [member], limit: 2}
     samples: 1
+    dtype: float32
     frames: 4
     size: [32, 32]
     steps: 2

@@ -68,9 +68,12 @@ PLAYED = 4
 CALIBRATED = "calibrated"
 """Value of a threshold that the configuration leaves to the calibration."""
 UNGENERATED = (
-    "label", "corpus", "prompts", "kind", "unconditional", "batch", "offload", "checkpoint", "base_revision", "trained_steps"
+    "label", "corpus", "prompts", "kind", "unconditional", "batch", "offload", "checkpoint", "base_revision", "trained_steps",
+    "device_map",
 )  # fmt: skip
 OPTIONAL = ("vae", "compile", "components", "first_frame", "drop_frames", "arguments", "adapters", "words", "weights")
+_BY_CLASS = ("DiTPipeline", "ConsistencyModelPipeline")
+"""Pipelines that take a class in place of a prompt."""
 NOT_INVERTED = ("label", "corpus", "checkpoint", "slots", "study", "base_revision")
 
 
@@ -118,6 +121,7 @@ class Audit:
         self.from_files = [name for name in models if models[name]["kind"] == "files"]
         # A negative prompt has no first frame, so detection is not defined for a model that starts from one.
         self.guided = [name for name in self.prompted if not models[name]["unconditional"] and not models[name]["first_frame"]]
+        self.guided = [name for name in self.guided if models[name]["pipeline"] not in _BY_CLASS]
         self.inversions, self.mitigations = list(config["inversions"]), config["mitigations"]
         self.loaded = {name: models[name] for name in self.prompted} | config["inversions"]
         self.converted = [name for name, model in self.loaded.items() if "checkpoint" in model]

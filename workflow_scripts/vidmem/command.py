@@ -17,7 +17,7 @@ from .errors import VidmemError
 
 ASKED = {"find": "clip", "gate": "against", "collection": "collection"}
 """Command that asks for a file or a folder -> key of the configuration that names it."""
-TARGETS = ("content", "preflight", "estimate", "fetch", "tables", "figures", "hidden", *ASKED)
+TARGETS = ("content", "preflight", "trial", "estimate", "fetch", "tables", "figures", "hidden", *ASKED)
 """Commands that are targets of the workflow."""
 CONFIGURATIONS = (".yaml", ".yml", ".json")
 CORES = ("-c", "--cores", "-j", "--jobs", "--profile", "--workflow-profile", "--executor", "-e")
@@ -32,7 +32,7 @@ vidmem find CLIP [CONFIGURATION.yaml]       Is this clip, or a part of it, in th
 vidmem collection CLIPS [CONFIGURATION.yaml] Was a model trained on this folder or list of clips?
 vidmem gate VERDICT.json [CONFIGURATION.yaml]  Does the model replay more than the released one?
     Without a configuration, these ask the only audit in ./results.
-vidmem preflight | estimate | fetch | tables | figures | hidden [CONFIGURATION.yaml]
+vidmem preflight | trial | estimate | fetch | tables | figures | hidden [CONFIGURATION.yaml]
 vidmem init [CONFIGURATION.yaml]            Write a commented configuration of your own.
 Results go to ./results. Every call is printed as the Snakemake call that it stands for.
 """

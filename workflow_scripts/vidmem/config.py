@@ -123,7 +123,8 @@ def complete_config(
         completed["search"]["motion_grid"] = max(side for side in range(1, most + 1) if grid % side == 0)
     for model in completed["models"].values():
         if model["kind"] == "diffusers" and model["drop_frames"] is None:
-            model["drop_frames"] = int(model["first_frame"] is not None)  # the model did not generate the frame it was given
+            # The model did not generate the frames that it was given.
+            model["drop_frames"] = model.get("given_frames", 1) * (model["first_frame"] is not None)
     _follow_coverage(completed, config)
     _follow_families(completed, config, official_call)
     _follow_corpora(completed, config)
@@ -646,6 +647,10 @@ def _check_pipeline(kind: str, name: str, model: Config, families: Mapping[str, 
         _check_class(model["pipeline"], known, f"config key {kind}.{name}.pipeline", otherwise)
     if model.get("scheduler"):
         _check_class(model["scheduler"], diffusers_classes("Scheduler"), f"config key {kind}.{name}.scheduler")
+    if model.get("given_frames") and not model["first_frame"]:
+        raise VidmemError("first_frame: target with given_frames", "none", f"config key {kind}.{name}.first_frame")
+    if model.get("device_map") and model["offload"] != "none":
+        raise VidmemError("offload: none with a device_map", model["offload"], f"config key {kind}.{name}.offload")
     if model.get("first_frame") and model["unconditional"]:
         raise VidmemError(
             "unconditional: 0 with a first frame", model["unconditional"], f"config key {kind}.{name}.unconditional"

@@ -79,7 +79,7 @@ def test_every_stage_states_its_code_or_a_recipe(root):
     }
     assert len(rules) > 40
     bare = {rule for rule, text in rules.items() if f'digest_of("{rule}")' not in text and f'RECIPES["{rule}"]' not in text}
-    assert bare == {"fetch_weights", "fetch_model", "fetch_corpus", "estimate", "preflight", "gate", "find"}
+    assert bare == {"fetch_weights", "fetch_model", "fetch_corpus", "estimate", "preflight", "gate", "find", "trial"}
 
 
 def test_the_imports_of_every_module_are_those_that_a_parser_finds(root):

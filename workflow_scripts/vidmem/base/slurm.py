@@ -18,11 +18,13 @@ from __future__ import annotations
 
 import base64
 import json
+import re
 import subprocess
 import sys
 import time
 import zlib
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from functools import partial
 from itertools import groupby
 from operator import attrgetter
 from typing import Any
@@ -81,6 +83,16 @@ def submit_parts() -> None:
 
         executor.Executor.run_jobs = submit_arrays
         vars(executor)["pending_jobs_for_rule"] = lambda dag, rule: 0
+        if own := vars(executor).get("set_gres_string"):
+            vars(executor)["set_gres_string"] = partial(_with_hyphens, own)
+
+
+def _with_hyphens(gres_of: Callable[[Any], str], job: Any) -> str:
+    """The executor's options for the GPUs of a job. It refuses a model such as a100-80gb, which Slurm takes."""
+    model = job.resources.get("gpu_model")
+    if not model or not re.fullmatch(r"[\w.][\w.-]*", str(model), re.ASCII) or job.resources.get("gres"):
+        return gres_of(job)
+    return f" --gpus={model}:{job.resources.get('gpu', 1)}"
 
 
 def arrays_of(executor: Any, jobs: Sequence[Any]) -> Iterator[list[Any]]:

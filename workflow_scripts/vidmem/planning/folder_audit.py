@@ -50,6 +50,8 @@ def write_audit(words: Sequence[str]) -> tuple[Path, list[str]]:
         settings = {"run": settings["run"], "coverage": coverage} | settings | {"report": {"pairs": PAIRS}}
     if metric := _motion_metric(file, given):
         settings["motion"] = {"metric": metric} | settings["motion"]
+    if not file.is_file() or "gpus" in yaml.safe_load(file.read_text(encoding="utf-8")):
+        settings["gpus"] = "all"
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
     return file, others

@@ -9,7 +9,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from ..base.devices import check_precision
+from ..base._cuda import hide_unusable
+from ..base.devices import check_precision, visible_gpus
 from ..base.store import check_hash
 from ..config import Config, check_place, hub_repository, model_places
 from ..errors import VidmemError, fetch_command
@@ -243,9 +244,25 @@ def setting_needs(config: Config, models: Mapping[str, Config], cache: Path) -> 
         if kind == "models" and model["unconditional"] and "prompt" in (call or {}):
             found = f"{model['pipeline']} takes prompts: it makes {model['unconditional']} clips of the empty prompt"
             rows.append(Need("Models", f"models.{name}.unconditional", "here", found))
+        rows += _input_needs(name, model, call or {}) if kind == "models" else []
         folder = find_model(model["path"], model["revision"], cache)
         rows += _saved_needs(f"{kind}.{name}", model, folder)
     return rows
+
+
+def _input_needs(name: str, model: Config, call: Mapping[str, object]) -> list[Need]:
+    """What a model that starts from an image or a class lacks. Else it shows only after the samples are generated."""
+    if "class_labels" in call and "prompt" not in call:
+        found = "each prompt must be the number of a class, or a label under id2label in model_index.json"
+        return [Need("Models", f"models.{name}.prompts", "unknown", found)]
+    if not model.get("first_frame") and "ImageToVideo" in model["pipeline"] and "image" in call:
+        return [
+            Need("Models", f"models.{name}.first_frame", "missing", "the model starts from an image", "first_frame: target")
+        ]
+    if model.get("first_frame") and "heldout" not in model["prompts"].get("splits", ["heldout"]):
+        found = "no sample starts from a held-out clip, so the answer will have no baseline and cannot tell"
+        return [Need("Models", f"models.{name}.prompts", "unknown", found, "splits: [member, heldout]")]
+    return []
 
 
 def _saved_needs(key: str, model: Config, folder: Path | None) -> Iterator[Need]:
@@ -272,6 +289,7 @@ def _saved_needs(key: str, model: Config, folder: Path | None) -> Iterator[Need]
 
 def memory_needs(config: Config, models: Mapping[str, Config], cache: Path) -> list[Need]:
     """Needs of memory: the weights of every model compared with the device. The memory for activations is not known."""
+    fault = hide_unusable(visible_gpus()) if config["device"] != "cpu" else ""
     gpus = gpu_memory()
     absent, on_gpu = config["device"] == "cuda" and not gpus, bool(gpus) and config["device"] != "cpu"
     room = min(gpus) if on_gpu else math.inf if absent else os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
@@ -282,6 +300,8 @@ def memory_needs(config: Config, models: Mapping[str, Config], cache: Path) -> l
         told.setdefault(_memory(model, cache, room, device), []).append(name)
     rows = [Need("Memory", ", ".join(names), *row) for row, names in told.items()]
     remedy = "run the preflight where the jobs will run: srun --gpus=1 ...; or device: cpu"
+    if fault:
+        return [*rows, Need("Memory", "GPU", "missing", fault, "install a torch that supports it, or device: cpu")]
     return rows + [Need("Memory", "GPU", "missing", "none here, and device: cuda asks for one", remedy)] * absent
 
 
@@ -295,6 +315,8 @@ def _memory(model: Config, cache: Path, room: float, device: str) -> tuple[str, 
         return "unknown", f"{why}; {device}", ""
     beside = "activations not known" if known.whole else "the rest of the pipeline and activations not known"
     told = f"at least {size_of(Span.of(least))}, weights in {model['dtype']} ({known.source}), {beside}; {device}"
+    if "quantization" in model or "device_map" in model:
+        return "unknown", f"quantized or placed by diffusers; {device}", ""
     if least > room:
         less = "offload: model, or a smaller dtype" if offload == "none" else "offload: sequential"
         return "missing", told, f"a larger device; or {less}"

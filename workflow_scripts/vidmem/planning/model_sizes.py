@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from ..errors import VidmemError
+from ..models._experts import expert_of
 from ..models.saved_files import part_files, pipeline_weights, read_header
 from ..models.schedulers import check_scheduler
 from ..models.signatures import FRAMES, INVERTIBLE, call_of, network_of, side_unit
@@ -121,6 +122,7 @@ def check_adapters(key: str, model: Mapping[str, Any], folder: Path) -> None:
         if not Path(adapter["path"]).exists():
             continue
         file = part_files(adapter)[0]
+        expert_of(file, adapter.get("component"), weights)
         found = {match[1]: entry["shape"] for name, entry in read_header(file).items() if (match := DOWN.fullmatch(name))}
         wrong = [name for name, shape in found.items() if name in layers and layers[name][1] != shape[1]]
         if wrong or (found and not found.keys() & layers.keys()):

@@ -18,7 +18,7 @@ AT_ONCE = 4096
 
 
 def counted_fields(block: MotionBlock, index: int, k: int, filtered: bool) -> np.ndarray:
-    """Fields of one clip of a block, float32 [P, d]. Those that lie in no window that counts are zero."""
+    """Fields of one clip of a block, float32 [P, d]. A field in no window that counts is zero."""
     own = slice(first := int(block.starts[index]), first + int(block.counts[index]))
     counts = block.natural[own] == "" if filtered else block.natural[own] != "short"
     if not counts.any():
