@@ -106,6 +106,7 @@ onstart:
         check_needs(workflow.dag)
         check_results(workflow.dag)  # it changes files, so only when all jobs can run
         keep_notices()
+        _keep_layout(workflow.dag)
         pace_scheduler()
         watch_cluster()
         show_run()
