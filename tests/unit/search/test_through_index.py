@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 import numpy as np
 import pandas as pd
 import pytest
@@ -24,6 +26,8 @@ from vidmem.search.faiss_index import (
 from vidmem.search.matches import block_of, content_matches, nearest_clips, rescored_motion
 from vidmem.search.references import ReferenceShards
 from vidmem.search.through_index import (
+    CertifiedIndex,
+    _recall_of_motion,
     best_clips,
     check_recall,
     content_candidates,
@@ -141,3 +145,9 @@ def test_the_sample_does_not_depend_on_the_order():
     names = [(str(n % 3), f"q{n}") for n in range(50)]
     assert sampled_queries(names, 7, 1) == sampled_queries(names[::-1], 7, 1) != sampled_queries(names, 7, 2)
     assert len(sampled_queries(names, 500, 1)) == 50
+
+
+def test_an_index_of_motion_without_a_measured_recall_is_not_searched(tmp_path):
+    recall = _recall_of_motion(np.full(3, np.nan), np.full(3, np.nan), 0.5, 0.95)
+    (file := tmp_path / "certificate.json").write_text(json.dumps({"text": recall.text()}))
+    assert CertifiedIndex.open(["motion.faiss"], [str(file)], {}, 1) is None

@@ -30,6 +30,9 @@ SAME = 1e-5
 """Scores that differ by less count as equal, because the product of a block and the product of a pair round differently."""
 
 
+_UNMEASURED = "recall not measured, as no sampled clip has a match; the search scans exactly"
+
+
 @dataclass(frozen=True)
 class CertifiedIndex:
     """An opened index, and the text on its recall that goes to the column `search` of a table of matches."""
@@ -39,7 +42,7 @@ class CertifiedIndex:
 
     @classmethod
     def open(cls, index: Sequence[str], certificate: Sequence[str], search: dict, threads: int) -> CertifiedIndex | None:
-        """Open the index that a search goes through. Return None if the configuration asks for an exact scan.
+        """Open the index that a search goes through. Return None for an exact scan: it is asked for, or no recall is known.
 
         Args:
             index: file of the index and file of its lists; empty for an exact scan.
@@ -52,7 +55,8 @@ class CertifiedIndex:
         import faiss
 
         faiss.omp_set_num_threads(threads)
-        text = json.loads(Path(certificate[0]).read_text(encoding="utf-8"))["text"]
+        if (text := json.loads(Path(certificate[0]).read_text(encoding="utf-8"))["text"]) == _UNMEASURED:
+            return None
         return cls(open_for_search(index[0], search["parameters"], search["gpu"]), f"index {search['index']}: {text}")
 
 
@@ -273,6 +277,8 @@ class Recall:
         >>> Recall({"n": 4, "found": 4, "share": 1.0}, {"n": 0, "found": 0, "share": None}, 0.5).text()
         'recall at 1 1 of 4, at 0.5 none of the sample'
         """
+        if not self.at_1["n"]:
+            return _UNMEASURED
         share = (
             "none of the sample"
             if not self.at_threshold["n"]
@@ -301,6 +307,13 @@ def measured_recall(exact: np.ndarray, found: np.ndarray, threshold: float, leve
     return Recall(
         _share(found[known] >= exact[known] - SAME, level), _share(found[above] >= threshold - SAME, level), float(threshold)
     )
+
+
+def _recall_of_motion(exact: np.ndarray, found: np.ndarray, threshold: float, level: float) -> Recall:
+    """As measured_recall, but no error if the natural motion filter leaves no query a match. Still clips are no bad input."""
+    if np.isfinite(exact).any():
+        return measured_recall(exact, found, threshold, level)
+    return Recall(_share(np.zeros(0), level), _share(np.zeros(0), level), float(threshold))
 
 
 def _share(hits: np.ndarray, level: float) -> dict:
