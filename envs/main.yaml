@@ -10,6 +10,7 @@ dependencies:
       - jsonschema==4.26.0
       - numpy==2.4.6
       - opencv-python-headless==5.0.0.93
+      - openpyxl==3.1.5
       - pandas==3.1.1
       - pillow==13.0.0
       - pillow_heif==1.9.0

@@ -13,6 +13,7 @@ dependencies:
       - numpy==2.4.6
       - onnxruntime==1.31.1
       - opencv-python-headless==5.0.0.93
+      - openpyxl==3.1.5
       - pandas==3.1.1
       - pillow==13.0.0
       - pillow_heif==1.9.0

@@ -11,9 +11,11 @@ dependencies:
       - onnx==1.23.2
       - onnxruntime==1.31.1
       - opencv-python-headless==5.0.0.93
+      - openpyxl==3.1.5
       - pandas==3.1.1
       - pillow==13.0.0
       - pillow_heif==1.9.0
+      - platformdirs==4.14.7
       - pyarrow==26.0.1
       - PyYAML==6.0.3
       - scikit-learn==1.9.1

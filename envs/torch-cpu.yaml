@@ -15,10 +15,12 @@ dependencies:
       - numpy==2.4.6
       - onnx==1.23.2
       - opencv-python-headless==5.0.0.93
+      - openpyxl==3.1.5
       - pandas==3.1.1
       - peft==0.22.0
       - pillow==13.0.0
       - pillow_heif==1.9.0
+      - platformdirs==4.14.7
       - protobuf==7.36.2
       - pyarrow==26.0.1
       - PyYAML==6.0.3

@@ -139,7 +139,7 @@ FAULTS = {
     "state.csv": ("prompt,availability\na,perhaps\n", ["an availability of available, gone, unknown", "'perhaps'", "line 2"]),
     "urls.csv": ("prompt,urls\na,\"['http://a', __import__('os')]\"\n", ["quoted addresses", "line 2"]),
     "text.parquet": ("prompt\na\n", ["a whole Parquet file"]),
-    "list.xlsx": ("", [".jsonl, .ndjson, .parquet", "convert it"]),
+    "list.ods": ("", [".jsonl, .ndjson, .parquet", "convert it"]),
     "list.csv.gz": ("", ["unpack"]),
     "list": ("", ["unpack"]),
     **{f"list{suffix}": (b"\x80\x04.", ["no pickle", "run code"]) for suffix in (".pkl", ".pickle", ".pt", ".PTH", ".npy")},

@@ -8,6 +8,21 @@ from collections.abc import Mapping, Sequence
 
 VALUE = re.compile(r"\.\w{2,5}$|^\d")
 """What only a row has: the ending of a file, or a number."""
+_FURTHER = {
+    "path": "video_path|image_path|media_path|file_path|img_path|filepath|video_file|image_file|video_name|image_name|img",
+    "caption": "captions|prompts|cap|txt|sentence|prompt_en|text_prompt|positive_prompt|video_caption|image_caption|"
+    "dense_caption|long_caption|short_caption|tags",
+}
+"""Column -> names that trainers and data sets give it. They count only in a list that has none of its usual names."""
+_FURTHER["prompt"] = _FURTHER["caption"]
+
+
+def _widened(names: Sequence[str], wanted: Sequence[str]) -> list[str]:
+    """Wanted columns, with their further names where a list needs them."""
+    further = [_FURTHER.get(choice.split("|")[0]) for choice in wanted]
+    return [
+        f"{choice}|{more}" if more and not find_columns(names, [choice]) else choice for choice, more in zip(wanted, further)
+    ]
 
 
 def find_columns(names: Sequence[str], wanted: Sequence[str]) -> dict[str, str]:
@@ -45,7 +60,8 @@ def count_columns(names: Sequence[str], required: Sequence[str], optional: Seque
 
     A line with a single known name beside a file or a number is a row, such as `a.mp4,video`.
     """
-    found = find_columns(names, [*required, *optional])
+    required = _widened(names, required)
+    found = find_columns(names, [*required, *_widened(names, optional)])
     is_row = len(found) == 1 and any(map(VALUE.search, names))
     return 0 if is_row or absent_columns(names, required) else len(found)
 

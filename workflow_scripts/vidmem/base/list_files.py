@@ -1,7 +1,7 @@
 """One reader for every list of a user or a publisher: clips, prompts and labels, in any of READERS.
 
 No cell is shifted, swallowed or lost. What is clear is read, however it is written; all that is not is told in one message.
-Pickles are refused, because reading a pickle runs its code. Standard library only, except for Parquet.
+Pickles are refused, because reading a pickle runs its code. Standard library only, except for Parquet and workbooks.
 """
 
 from __future__ import annotations
@@ -13,10 +13,11 @@ from functools import partial
 from pathlib import Path
 
 from ..errors import VidmemError
+from ._workbooks import WORKBOOKS, read_workbook
 from .delimited import CELL, Fits, Rows, encoding_of, find_header, named_errors, read_table
 from .file_faults import file_fault
 from .list_cells import caption_text, cell_text, own_text
-from .list_columns import absent_columns, count_columns, find_columns, header_hint, misspelt_columns
+from .list_columns import _widened, absent_columns, count_columns, find_columns, header_hint, misspelt_columns
 from .list_faults import each_made
 
 __all__ = ["CELL", "cell_text", "each_made", "own_text"]
@@ -59,9 +60,10 @@ def read_list(
     """
     path, known = Path(path), [*required, *optional]
     names, rows = open_list(path, lambda names: count_columns(names, required, optional), own_reader(path, delimiter))
+    usual, known = known, _widened(names, known)
     columns = find_columns(names, known)
     twice = len(columns) < sum(map(names.count, columns.values()))
-    if twice or absent_columns(names, required) or misspelt_columns(names, columns, known):
+    if twice or absent_columns(names, known[: len(required)]) or misspelt_columns(names, columns, usual):
         told = [column.split("|")[0] for column in known]
         expected = f"columns {', '.join(told[: len(required)])}"
         expected += f" and some of {', '.join(told[len(required) :])}" if optional else ""
@@ -76,6 +78,8 @@ def read_list(
 
 def own_reader(path: Path, delimiter: str = "") -> Reader | None:
     """Reader of a user's own list, for open_list: None for a list whose cells have types."""
+    if path.suffix.lower() in WORKBOOKS:
+        return read_workbook
     return None if path.suffix.lower() in OBJECTS and not delimiter else partial(read_table, separators=delimiter, own=True)
 
 
@@ -99,7 +103,7 @@ def open_list(
     """Open a list of any supported format.
 
     Args:
-        path: .csv, .tsv, .jsonl, .ndjson, .json, .parquet or .txt. A .txt file has one column, prompt, and one prompt a line.
+        path: .csv, .tsv, .jsonl, .ndjson, .json, .parquet, .xlsx or .txt. A .txt file has one column, prompt, with one a line.
         fits: whether names can be those of the columns. A table in text may have other lines above its header.
         reader: what reads the list; None for the reader of its ending.
 
@@ -115,8 +119,8 @@ def open_list(
     if suffix in PICKLES:
         hint = "reading it would run code of its author; write it as CSV, JSONL or Parquet where you trust it"
         raise VidmemError("a list that is no pickle", path.name, str(path), hint)
-    if (suffix not in READERS and not reader) or suffix in BOOKS:
-        hint = "convert it: a spreadsheet saves as `CSV UTF-8`" if suffix in BOOKS else "unpack or convert it"
+    if (suffix not in READERS and not reader) or (suffix in BOOKS and suffix not in WORKBOOKS):
+        hint = "convert it: a spreadsheet saves as .xlsx or `CSV UTF-8`" if suffix in BOOKS else "unpack or convert it"
         raise VidmemError(f"a list in {', '.join(READERS)}", path.name, str(path), hint)
     if fault := file_fault(path):
         raise VidmemError("a list", fault.reason, str(path))
@@ -211,4 +215,5 @@ READERS: dict[str, Reader] = {
     ".parquet": _read_parquet,
     ".json": _read_json,
     ".txt": _read_text,
+    **dict.fromkeys(WORKBOOKS, read_workbook),
 }

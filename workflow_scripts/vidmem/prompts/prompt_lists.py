@@ -19,12 +19,13 @@ import pandas as pd
 
 from ..base.caption_text import checked_text
 from ..base.list_cells import caption_text, cell_text, own_text
-from ..base.list_columns import count_columns, find_columns, header_hint, misspelt_columns
+from ..base.list_columns import _widened, count_columns, find_columns, header_hint, misspelt_columns
 from ..base.list_faults import each_made
 from ..base.list_files import open_list, own_reader
 from ..base.logs import LOGGER
 from ..base.store import hash_text, slug
 from ..errors import VidmemError
+from ._sample_prompts import read_sample_prompts
 
 COLUMNS = ["prompt_id", "prompt", "target", "label", "label_source", "licence", "availability", "status", "reason", "line"]
 PROMPT = "prompt|caption|text"
@@ -98,7 +99,7 @@ def load_prompt_list(
     """Load a list of prompts. Every row keeps its place; a row without a prompt gets a status and a reason.
 
     Args:
-        path: .csv, .tsv, .jsonl, .ndjson, .parquet or .txt.
+        path: .csv, .tsv, .jsonl, .ndjson, .parquet, .xlsx, or a trainer's sample prompts as .txt or .toml.
         columns: field -> column, for a list whose columns are not those of a published list. Other columns are then ignored.
         source: who labelled the list, for rows that do not say it.
         licence: licence of the list, for rows that do not state one.
@@ -118,9 +119,10 @@ def load_prompt_list(
     def fits(names: Sequence[str]) -> int:
         return len(mapped) * (mapped <= set(names)) if mapped else _count_known(names)
 
-    names, rows = open_list(path, fits)
+    of_trainer = path.suffix.lower() == ".toml" or (path.suffix.lower() == ".txt" and not columns)
+    names, rows = open_list(path, fits, read_sample_prompts if of_trainer else None)
     layout = _choose_layout(names, dict(columns or {}), path)
-    if layout.clips and path.suffix.lower() != ".txt":
+    if layout.clips and not of_trainer:
         rows = open_list(path, fits, own_reader(path))[1]
     if repeated := sorted({name for name in layout.columns.values() if names.count(name) > 1}):
         raise VidmemError("every column once", f"twice: {', '.join(map(repr, repeated))}", str(path))
@@ -181,7 +183,7 @@ def _known_layout(names: Sequence[str]) -> Layout | None:
     for layout in LAYOUTS:
         if layout.known_by <= set(names) and not layout.clips:
             return layout
-    own = find_columns(names, (PROMPT, *FIELDS[1:]))
+    own = find_columns(names, _widened(names, (PROMPT, *FIELDS[1:])))
     return replace(LAYOUTS[-1], columns=own) if "prompt" in own else None
 
 
