@@ -170,6 +170,45 @@ $defs:
     minimum: 0
     maximum: 1
     default: 0.25
+  sequences:
+    description: Whether numbered images are one video. With auto, as without the key, they are if they continue each other.
+    enum: [auto, always, never]
+  frame_rate:
+    description: Rate in Hz of videos that are numbered images or arrays. Without it, the rate is guessed.
+    type: number
+    exclusiveMinimum: 0
+    maximum: 1000
+  transparency:
+    description: What lies behind transparent parts, white without the key. stored keeps the hidden colours.
+    enum: [white, black, stored]
+  levels:
+    description: >-
+      Black and white of images with more than 8 bits: two numbers, full for all 16 bits, or auto. auto, as without the
+      key, stretches a small range.
+    type: [string, array]
+    pattern: "^(auto|full)$"
+    items: {type: number}
+    minItems: 2
+    maxItems: 2
+  caption_lines:
+    description: Lines of a text that are the caption, all without the key.
+    enum: [all, first]
+  caption_extension:
+    description: Ending of the texts with captions. Without it, .txt goes before .caption.
+    type: string
+    pattern: "^\\.\\w+$"
+  max_unpacked_gb:
+    description: Gigabytes that a compressed file may unpack to, 20 without the key.
+    type: number
+    exclusiveMinimum: 0
+  include:
+    description: Patterns of files that are read although they seem to be masks, previews, caches or hidden.
+    type: array
+    items: {type: string, minLength: 1}
+  exclude:
+    description: Patterns of files and folders that are left out, such as *.7z or /val.
+    type: array
+    items: {type: string, minLength: 1}
   splits:
     description: Splits of the corpus to choose from.
     type: array

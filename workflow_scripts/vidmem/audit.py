@@ -74,6 +74,7 @@ UNGENERATED = (
 OPTIONAL = ("vae", "compile", "components", "first_frame", "drop_frames", "arguments", "adapters", "words", "weights")
 _BY_CLASS = ("DiTPipeline", "ConsistencyModelPipeline")
 """Pipelines that take a class in place of a prompt."""
+_PACKED = (".npy", ".npz", ".zip", ".tar", ".gz", ".tgz", ".bz2", ".tbz2", ".xz", ".txz")
 NOT_INVERTED = ("label", "corpus", "checkpoint", "slots", "study", "base_revision")
 
 
@@ -377,7 +378,12 @@ def described(name: str, model: Config) -> Config:
 
 def is_prompted(model: Config) -> bool:
     """Whether a model takes prompts. For clips generated elsewhere: whether they come with prompts."""
-    return not model.get("unconditional", 0) and not (model.get("captions") == "none" and Path(model["path"]).is_dir())
+    return not model.get("unconditional", 0) and not (model.get("captions") == "none" and _has_no_list(model))
+
+
+def _has_no_list(model: Config) -> bool:
+    """Whether samples lie in a folder, an archive or an array."""
+    return Path(model["path"]).is_dir() or Path(model["path"]).suffix.lower() in _PACKED
 
 
 def generation_keys(model: Config) -> Config:

@@ -133,6 +133,7 @@ def complete_config(
     _check_references(completed, families)
     _check_against(completed)
     _check_sources(completed, schema)
+    _check_reading(completed)
     return completed
 
 
@@ -457,6 +458,30 @@ def _check_sources(config: Config, schema: Config) -> None:
             for key, known in kinds.items():
                 if source[key] and isinstance(known, list) and source["kind"] not in known:
                     raise VidmemError(f"{key} with a kind of {', '.join(known)}", source["kind"], where, HINTS[key])
+
+
+_OF_FOLDERS = (
+    "sequences",
+    "frame_rate",
+    "caption_lines",
+    "caption_extension",
+    "repeats",
+    "max_unpacked_gb",
+    "include",
+    "exclude",
+)
+"""Keys of a source that only say how a folder is listed."""
+
+
+def _check_reading(config: Config) -> None:
+    named = {
+        f"corpora.{name}.sources ({one['name']})": one for name, own in config["corpora"].items() for one in own["sources"]
+    }
+    for name, keys in (named | {f"models.{name}": model for name, model in config["models"].items()}).items():
+        if keys["kind"] not in ("folder", "images", "files") and (stated := [key for key in _OF_FOLDERS if key in keys]):
+            raise VidmemError(f"{stated[0]} with a kind of folder, images", keys["kind"], f"config key {name}")
+        if isinstance(levels := keys.get("levels"), list) and levels[0] >= levels[1]:
+            raise VidmemError("the level of black before that of white", levels, f"config key {name}.levels")
 
 
 def _check_repository(source: Config, where: str) -> None:

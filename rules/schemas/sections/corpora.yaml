@@ -104,7 +104,20 @@ $defs:
       fit: {expert: true, $ref: "#/$defs/fit"}
       captions:
         description: >-
-          Where a folder's files have their captions: in a text file beside them with an equal name, in their names, or
+          Where a folder's files have their captions: in texts, lists or metadata beside them, in their names, or
           nowhere. A clip without a caption gives no prompt.
         enum: [sidecar, filename, none]
         default: sidecar
+      repeats:
+        expert: true
+        description: Whether a folder such as 10_name states copies and a caption. Without the key, folders numbered 1, 2, 3 do not.
+        type: boolean
+      sequences: {expert: true, $ref: "#/$defs/sequences"}
+      frame_rate: {expert: true, $ref: "#/$defs/frame_rate"}
+      transparency: {expert: true, $ref: "#/$defs/transparency"}
+      levels: {expert: true, $ref: "#/$defs/levels"}
+      caption_lines: {expert: true, $ref: "#/$defs/caption_lines"}
+      caption_extension: {expert: true, $ref: "#/$defs/caption_extension"}
+      max_unpacked_gb: {expert: true, $ref: "#/$defs/max_unpacked_gb"}
+      include: {expert: true, $ref: "#/$defs/include"}
+      exclude: {expert: true, $ref: "#/$defs/exclude"}

@@ -215,13 +215,13 @@ $defs:
       corpus: {$ref: "#/$defs/slug", description: Corpus that the clips are compared with.}
       path:
         description: >-
-          A folder of videos or images, or a list (CSV, TSV, JSON lines, Parquet). A list has the column path. It may have
+          A folder, an archive, an .npz or .npy, or a list (CSV, TSV, JSON lines, Parquet, Excel). A list has the column path. It may have
           prompt, target (clip id), input (image or video that the model was given), sample, seed, reason (why a path is empty), model, version, created and settings.
         type: string
         minLength: 1
       captions:
         description: >-
-          Where a folder's files have their prompts: in a text file beside them, in their names, or nowhere. The name 'a red
+          Where a folder's files have their prompts: in texts, lists or metadata, in their names, or nowhere. The name 'a red
           ball-3.mp4' is sample 3 of its prompt. Lists have a column.
         enum: [sidecar, filename, none]
         default: sidecar
@@ -251,3 +251,17 @@ $defs:
         expert: true
         description: A clip with a larger share of damaged frames is undecodable. If not given, the share is that of the corpus.
         $ref: "#/$defs/max_damaged"
+      grid:
+        expert: true
+        description: How files are split into tiles. auto, as without the key, finds the seams. Else none, or rows x columns such as 1x3.
+        type: string
+        pattern: "^(auto|none|[1-9][0-9]?x[1-9][0-9]?)$"
+      sequences: {expert: true, $ref: "#/$defs/sequences"}
+      frame_rate: {expert: true, $ref: "#/$defs/frame_rate"}
+      transparency: {expert: true, $ref: "#/$defs/transparency"}
+      levels: {expert: true, $ref: "#/$defs/levels"}
+      caption_lines: {expert: true, $ref: "#/$defs/caption_lines"}
+      caption_extension: {expert: true, $ref: "#/$defs/caption_extension"}
+      max_unpacked_gb: {expert: true, $ref: "#/$defs/max_unpacked_gb"}
+      include: {expert: true, $ref: "#/$defs/include"}
+      exclude: {expert: true, $ref: "#/$defs/exclude"}

@@ -197,7 +197,7 @@ def test_one_of_several_captions_is_that_of_a_clip(tmp_path):
     (folder / "CLIP.TXT").write_bytes(b"\r\na cat\r\na pet \r\n")
     rows = [("b.png", "a dog"), ("b.png", "a pup"), ("deep\\c.png", "a cow"), ("CLIP.PNG", "other")]
     (folder / "metadata.jsonl").write_text("".join(json.dumps({"file_name": n, "text": t}) + "\n" for n, t in rows))
-    items = list_source(source_of("folder", folder, captions="sidecar"))
+    items = list_source(source_of("folder", folder, captions="sidecar", caption_lines="first"))
     assert [(item.caption, item.noticed) for item in items] == [
         ("a cat", "its caption is the first of 2"), ("a dog", "its caption is the first of 2"), ("", ""), ("a cow", ""),
     ]  # fmt: skip

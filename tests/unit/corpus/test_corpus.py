@@ -183,8 +183,7 @@ def test_levels_of_sixteen_bits_are_scaled_not_cut(tmp_path):
     frame = read_image(tmp_path / "deep.png").frames[0]
     assert np.array_equal(frame[..., 0], levels >> 8)
     Image.fromarray(levels.astype(np.float32)).save(tmp_path / "float.tiff")
-    with pytest.raises(ClipError, match="no stated range"):
-        read_image(tmp_path / "float.tiff")
+    assert read_image(tmp_path / "float.tiff").reason == "levels 0 to 65535 scaled to 8 bits"
 
 
 @pytest.mark.parametrize("kind", ["float32", "float64", "int64", "uint8", "unit"])

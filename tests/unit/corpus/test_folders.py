@@ -207,7 +207,7 @@ def test_folders_to_recover_from_are_followed_and_say_what_was_not_read(open_fol
     hashes_in.cache_clear()
 
 
-@pytest.mark.parametrize("text", [b"camera,place\ncaf\xe9,x\n", b"file_name,captions\na.png,a cat\n", b'{\n "a": 1\n}\n'])
+@pytest.mark.parametrize("text", [b"camera,place\ncaf\xe9,x\n", b"file_name,camera\na.png,old\n", b'{\n "a": 1\n}\n'])
 def test_a_metadata_file_of_another_tool_is_a_side_file(tmp_path, text):
     still(tmp_path / "a.png")
     (tmp_path / ("metadata.jsonl" if text[:1] == b"{" else "metadata.csv")).write_bytes(text)

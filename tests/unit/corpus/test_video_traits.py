@@ -212,7 +212,7 @@ def test_transparent_parts_are_told(tmp_path, alpha, told):
             file.mux(stream.encode(av.VideoFrame.from_ndarray(picture, format="rgba").reformat(format="argb")))
         file.mux(stream.encode(None))
     for footage in (read_image(tmp_path / "a.png"), read_video(tmp_path / "a.mov", 1, 5.0)):
-        assert footage.frames[0, 0, 0].tolist() == [200, 100, 50]
+        assert footage.frames[0, 0, 0].tolist() == ([238, 206, 191] if told else [200, 100, 50])
         assert ("transparent parts" in footage.reason) is told
 
 

@@ -5,18 +5,18 @@ from __future__ import annotations
 import pandas as pd
 
 from ..base.clip_table import is_usable
+from ..corpus._folders import SIDE_FILES
 from ..corpus.decode import FEWER, FIRST_ONLY
 from ..corpus.listing import REPEATS
-from ..corpus.own_layouts import FORKED, NO_FOOTAGE, PREVIEW
 
-NO_CLIPS = (FEWER, FIRST_ONLY, REPEATS, NO_FOOTAGE, FORKED, PREVIEW)
+NO_CLIPS = (FEWER, FIRST_ONLY, REPEATS, *SIDE_FILES)
 """How the reasons of rows begin that are no clips of their own."""
 
 
 def is_clip(clips: pd.DataFrame) -> pd.Series:
     """Whether each row is a clip of its own; bool by row.
 
-    Some skipped rows are none: windows that a short video lacks, repeated lines, previews of videos, and files that are no
+    Some skipped rows are none: windows that a short video lacks, repeated lines, previews, masks, and files that are no
     footage by their names.
     """
     return (clips["status"] != "skipped") | ~clips["reason"].str.startswith(NO_CLIPS)

@@ -9,7 +9,6 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from itertools import takewhile
-from pathlib import Path
 from typing import Any
 
 import av
@@ -18,16 +17,19 @@ import numpy as np
 from av.video.reformatter import VideoReformatter
 
 from ..errors import ClipError
+from ._contents import Content
+from ._pictures import USUAL, Look
+from ._reels import Reel, ReelVideo, open_footage
 from .availability import locate_item
-from .decode import is_picture, read_image
+from .decode import _converted, is_picture, read_image
 from .display import pixel_aspect, upright
 from .files import File, check_file, open_content
 from .frames import crop_fraction, fit_frames
 from .gameplay import FRAMES_PER_SECOND
-from .item import Item
+from .item import Item, Place
 from .layouts import LAYOUTS, is_still
-from .reading import Wanted, _read_stack, _record_footage
-from .video import Shown, Video, open_video
+from .reading import Wanted, _content_of, _record_footage
+from .video import Shown, Video
 
 BLOCKS, BLOCK = 64, 2**16
 """A fingerprint hashes the size of a file and so many evenly spread blocks of bytes: all of a file up to 4 MiB."""
@@ -47,6 +49,7 @@ class Recording:
         frames: number of frames; 0 while it is not known.
         crop: as in Item.
         fingerprint: of the source when it was first read; '' before that.
+        look: how transparency and levels of more than 8 bits are read.
         held: frames uint8 [T, H, W, 3] that stand for the source, such as those of a model that ran here.
     """
 
@@ -60,6 +63,7 @@ class Recording:
     frames: int = 0
     crop: tuple[float, float, float, float] | None = None
     fingerprint: str = ""
+    look: Look = USUAL
     held: np.ndarray | None = field(default=None, compare=False, repr=False)
 
     @classmethod
@@ -69,11 +73,16 @@ class Recording:
         found = cls(*place, item.kind, wanted.fps, wanted.size, wanted.fit, item.start_s, wanted.frames * recorded, item.crop)
         if recorded:
             return replace(found, fps=FRAMES_PER_SECOND / found._skip)
+        found = replace(found, look=wanted._look)
         content = found._content()
         found = replace(found, fingerprint=_fingerprint(content))
         if isinstance(content, np.ndarray):
             return replace(found, frames=len(content), fps=0.0)
-        return replace(found, frames=1, fps=0.0) if is_picture(content, is_still(item)) else found
+        return (
+            replace(found, frames=1, fps=0.0)
+            if not isinstance(content, Reel) and is_picture(content, is_still(item))
+            else found
+        )
 
     @classmethod
     def of_frames(cls, frames: np.ndarray, fps: float, size: tuple[int, int], fit: str = "crop") -> Recording:
@@ -84,11 +93,14 @@ class Recording:
     def of_provenance(cls, provenance: str) -> Recording | None:
         """The recording that a row of a clip table states; None for a row that states none."""
         stated = json.loads(provenance).get("recording")
-        return stated and cls(**stated | {"size": tuple(stated["size"]), "crop": stated["crop"] and tuple(stated["crop"])})
+        if not stated:
+            return None
+        crop, look = stated["crop"] and tuple(stated["crop"]), Look.of(stated.get("look", {}))
+        return cls(**stated | {"size": tuple(stated["size"]), "crop": crop, "look": look})
 
     def stated(self) -> dict[str, Any]:
         """What of_provenance reads, under the key 'recording'."""
-        return {name: value for name, value in vars(self).items() if name != "held"}
+        return {name: value for name, value in vars(self).items() if name != "held"} | {"look": self.look._asdict()}
 
     def excerpt(self, first: float, count: int) -> Recording:
         """So many frames from a frame on. A fraction of a frame gives other pictures, where the source has a higher rate."""
@@ -133,8 +145,8 @@ class Recording:
         """
         if not self.fps or self.frames:
             return (self.frames / self.fps,) * 2 if self.fps else (0.0, 0.0)
-        with open_video(self._file()) as video:
-            length, stated = video.length, _stated_seconds(video)
+        with open_footage(self._file(), self.look) as video:
+            length, stated = video.length, _stated_seconds(video) if isinstance(video, Video) else 0.0
         if length is None and not stated:
             return None
         length = stated if length is None else length
@@ -144,37 +156,38 @@ class Recording:
     def _skip(self) -> int:
         return max(1, round(FRAMES_PER_SECOND / self.fps))
 
-    def _content(self) -> File | np.ndarray:
-        container = LAYOUTS[self.kind].container
-        return (container.read if container else _read_stack)(Path(self.file), self.part) if self.part else Path(self.file)
+    def _content(self) -> Content:
+        return _content_of(self.kind, Place(self.file, self.part), self.look)
 
-    def _file(self) -> File:
+    def _file(self) -> File | Reel:
         content = self._content()
         if isinstance(content, np.ndarray):
             raise ClipError("mismatch", CHANGED)
         return content
 
     @contextmanager
-    def _opened(self) -> Iterator[np.ndarray | Video]:
+    def _opened(self) -> Iterator[np.ndarray | Video | ReelVideo]:
         if self.held is not None:
             yield self.held
         elif LAYOUTS[self.kind].recorded:
             yield _record_footage(self.kind, self.file, self.frames, self._skip)[0]
         elif _fingerprint(content := self._content()) != self.fingerprint:
             raise ClipError("mismatch", CHANGED)
-        elif isinstance(content, np.ndarray) or not self.fps:
-            yield content if isinstance(content, np.ndarray) else read_image(content).frames
+        elif isinstance(content, np.ndarray):
+            yield content
+        elif not self.fps and not isinstance(content, Reel):
+            yield read_image(content, self.look).frames
         else:
-            with open_video(content) as video:
+            with open_footage(content, self.look) as video:
                 yield video
 
-    def _painted(self, video: Video, shown: Shown, reformatter: VideoReformatter) -> np.ndarray:
+    def _painted(self, video: Video | ReelVideo, shown: Shown, reformatter: VideoReformatter) -> np.ndarray:
         """FFmpeg shrinks the frame while it converts the colours, which is several times faster than doing so afterwards."""
         frame, (left, top, right, bottom) = shown.frame, video.margins
         kept = min(self.crop[2:]) if self.crop else 1.0
         scale = 1.0 if any(video.margins) else min(1.0, max(self.size) / (kept * min(frame.height, frame.width)))
         height, width = max(1, round(frame.height * scale)), max(1, round(frame.width * scale))
-        pixels = reformatter.reformat(frame, width, height, "rgb24", interpolation="BILINEAR", threads=1).to_ndarray()
+        pixels = _converted(reformatter, frame, self.look, width=width, height=height, interpolation="BILINEAR")[0]
         visible = upright(pixels[top : height - bottom, left : width - right], frame)
         return self._shaped(visible, pixel_aspect(video.stream, frame))
 
@@ -202,7 +215,9 @@ def _stated_seconds(video: Video) -> float:
     return (container.duration or 0) / av.time_base if len(container.streams) == 1 else 0.0
 
 
-def _fingerprint(content: File | np.ndarray) -> str:
+def _fingerprint(content: Content) -> str:
+    if isinstance(content, Reel):
+        return content.mark().hex()[:16]
     if isinstance(content, np.ndarray):
         return hashlib.sha256(content.tobytes()).hexdigest()[:16]
     check_file(content)

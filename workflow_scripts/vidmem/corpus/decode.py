@@ -5,21 +5,24 @@ If a file cannot be used, a ClipError says with which status and reason its row 
 
 from __future__ import annotations
 
-import io
 import math
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from typing import Any
 
 import numpy as np
+from av import VideoFrame
 from av.video.reformatter import VideoReformatter
 from PIL import Image, ImageOps, UnidentifiedImageError
-from pillow_heif import register_heif_opener
 
 from ..errors import ClipError
+from ._headers import is_animated
+from ._pictures import COMPOSITED, FORMATS, USUAL, Look, composited, deep_colours, open_picture, pixels_of
+from ._reels import Reel, ReelVideo, open_footage
 from .container import short_text
-from .display import TRANSPARENT, pixel_aspect, traits_of, upright
+from .display import _has_alpha, pixel_aspect, traits_of, upright
 from .files import File, check_file, open_content
-from .video import GAP_S, Shown, Video, open_video
+from .video import GAP_S, Shown, Video
 
 
 @dataclass(frozen=True)
@@ -59,12 +62,7 @@ class Window:
     most: int = 1
 
 
-Image.init()
-register_heif_opener()
-PICTURE_FORMATS = [name for name in "PNG JPEG BMP WEBP TIFF GIF JPEG2000 PPM AVIF HEIF".split() if name in Image.OPEN]
-"""Formats that Pillow may open, whatever the file's name. For EPS it would run Ghostscript."""
-
-
+PICTURE_FORMATS = FORMATS
 JPEG = 2**25
 """Bytes in which the first JPEG of a stream ends."""
 
@@ -74,8 +72,10 @@ def is_picture(file: File, by_name: bool) -> bool:
 
     FFmpeg would open a HEIC or AVIF as a video, and show a tile of it.
     """
+    if is_animated(file):
+        return False
     try:
-        with Image.open(_content(file), formats=PICTURE_FORMATS) as image:
+        with open_picture(file) as image:
             return by_name or not (image.format == "GIF" or (image.format in ("JPEG", "MPO") and _has_several(file)))
     except Image.DecompressionBombError:
         return True
@@ -89,7 +89,7 @@ def _has_several(file: File) -> bool:
         return b"\xff\xd9\xff\xd8" in content.read(JPEG)
 
 
-def read_image(path: File) -> Footage:
+def read_image(path: File, _look: Look = USUAL) -> Footage:
     """Read a still image as a clip of one frame, turned upright by its EXIF orientation.
 
     Args:
@@ -100,33 +100,15 @@ def read_image(path: File) -> Footage:
     """
     check_file(path)
     try:
-        with Image.open(_content(path), formats=PICTURE_FORMATS) as image:
-            count = getattr(image, "n_frames", 1)
+        with open_picture(path) as image:
+            deep, count = deep_colours(image, path), getattr(image, "n_frames", 1)
             told = [f"first of {count} frames: read as a still"] if count > 1 else []
-            told += [TRANSPARENT] if _is_transparent(image) else []
-            return Footage(_rgb(ImageOps.exif_transpose(image))[None], 0.0, "; ".join(told))
+            pixels, done = pixels_of(ImageOps.exif_transpose(image), _look, deep)
+            return Footage(pixels[None], 0.0, "; ".join([*told, *done]))
     except UnidentifiedImageError as error:
         raise ClipError("undecodable", "image: none of the formats that are read") from error
     except (OSError, ValueError, Image.DecompressionBombError) as error:
         raise ClipError("undecodable", f"image: {short_text(error)}") from error
-
-
-def _is_transparent(image: Image.Image) -> bool:
-    return image.has_transparency_data and bool(np.asarray(image.convert("RGBA"))[..., 3].min() < 255)
-
-
-def _content(path: File) -> str | io.BytesIO:
-    return io.BytesIO(path) if isinstance(path, bytes) else str(path)
-
-
-def _rgb(image: Image.Image) -> np.ndarray:
-    """Pixels uint8 [H, W, 3]. Grey levels of 16 or more bits are scaled, because Pillow would cut them at 255."""
-    if not image.mode.startswith(("I", "F")):
-        return np.asarray(image.convert("RGB"))
-    if image.mode == "F":
-        raise ValueError("floating point pixels have no stated range")
-    levels = np.clip(np.asarray(image, dtype=np.int64), 0, 65535)
-    return np.repeat((levels >> 8).astype(np.uint8)[..., None], 3, axis=2)
 
 
 FIRST_ONLY = "the file does not say how long it lasts: only its first window is read"
@@ -136,7 +118,7 @@ WORTH = 0.05  # a further window has to add at least this share of its length as
 
 
 def read_windows(
-    file: File, windows: Sequence[Window], frames: int, fps: float, max_damaged: float = 1.0
+    file: File | Reel, windows: Sequence[Window], frames: int, fps: float, max_damaged: float = 1.0, _look: Look = USUAL
 ) -> list[Footage | ClipError]:
     """Sample clips of a video at a stated rate, by presentation time, in one pass over the video.
 
@@ -156,24 +138,25 @@ def read_windows(
     Raises:
         ClipError: missing, empty, no footage, without a video stream, or without a frame that can be decoded.
     """
-    with open_video(file) as video:
+    with open_footage(file, _look) as video:
         clips = [_begin(video, window, frames, fps) for window in windows]
         begun = [clip for clip in clips if isinstance(clip, _Clip)]
         wanted = sorted(((clip.start_s + n / fps, clip) for clip in begun for n in range(frames)), key=lambda pair: pair[0])
-        painter = _Painter(video)
+        painter = _Painter(video, _look)
         for (_, clip), (shown, until) in zip(wanted, video.shown_at(target for target, _ in wanted)):
             clip.add(painter.paint(shown, clip.fit), shown, until)
+            clip.traits |= dict.fromkeys(painter.done)
         return [clip.finish(video, fps, max_damaged) if isinstance(clip, _Clip) else clip for clip in clips]
 
 
-def _begin(video: Video, window: Window, frames: int, fps: float) -> _Clip | ClipError:
+def _begin(video: Video | ReelVideo, window: Window, frames: int, fps: float) -> _Clip | ClipError:
     try:
         return _Clip(window.fit, window_start(video, window, frames / fps), frames)
     except ClipError as error:
         return error
 
 
-def window_start(video: Video, window: Window, span_s: float) -> float:
+def window_start(video: Video | ReelVideo, window: Window, span_s: float) -> float:
     """Time in seconds at which a window of a video begins.
 
     The windows lie evenly between window.start_s and the end of the video. There are as many as it takes to cover that time.
@@ -219,7 +202,7 @@ class _Clip:
             self.longest = max(self.longest, (until - shown.start, shown.start))
         self.latest = shown
 
-    def finish(self, video: Video, fps: float, max_damaged: float) -> Footage | ClipError:
+    def finish(self, video: Video | ReelVideo, fps: float, max_damaged: float) -> Footage | ClipError:
         damage = f"{self.damaged} of {self.count} frames are damaged"
         if not self.count:
             ends = f"no frame at {self.start_s:g} s: the video ends at {video.end:.3f} s"
@@ -235,20 +218,30 @@ class _Clip:
         return Footage(self.pictures[: self.count], fps, "; ".join(reasons), self.start_s)
 
 
+def _converted(reformatter: VideoReformatter, frame: VideoFrame, look: Look, **size: Any) -> tuple[np.ndarray, list[str]]:
+    """A decoded frame as uint8 [H, W, 3], and what was done to it. `size` has arguments of the reformatter."""
+    if _has_alpha(frame):
+        rgba = reformatter.reformat(frame, format="rgba", threads=1, **size).to_ndarray()
+        if rgba[..., 3].min() < 255 and not np.array_equal(pixels := composited(rgba, look), rgba[..., :3]):
+            return pixels, [f"{COMPOSITED} {look.transparency}"]
+    return reformatter.reformat(frame, format="rgb24", threads=1, **size).to_ndarray(), []
+
+
 class _Painter:
     """Turns decoded frames into fitted pictures. Clips that share a frame share its conversion."""
 
-    def __init__(self, video: Video) -> None:
-        self._video, self._reformatter = video, VideoReformatter()
+    def __init__(self, video: Video | ReelVideo, look: Look) -> None:
+        self._video, self._look, self._reformatter = video, look, VideoReformatter()
+        self.done: list[str] = []  # to the latest frame
         self._frame: Shown | None = None
         self._pixels = np.zeros((0, 0, 3), np.uint8)
         self._fitted: dict[Fit, np.ndarray] = {}
 
     def paint(self, shown: Shown, fit: Fit) -> np.ndarray:
         if shown is not self._frame:
-            converted = self._reformatter.reformat(shown.frame, format="rgb24", threads=1)
+            converted, self.done = _converted(self._reformatter, shown.frame, self._look)
             left, top, right, bottom = self._video.margins
-            pixels = converted.to_ndarray()[top : shown.frame.height - bottom, left : shown.frame.width - right]
+            pixels = converted[top : shown.frame.height - bottom, left : shown.frame.width - right]
             self._pixels, self._frame, self._fitted = upright(pixels, shown.frame), shown, {}
         if fit not in self._fitted:
             self._fitted[fit] = fit(self._pixels, pixel_aspect(self._video.stream, shown.frame))

@@ -12,6 +12,7 @@ from av.sidedata.sidedata import Type
 HDR = {16: "PQ", 18: "HLG"}
 """Transfer functions of high dynamic range, by their numbers in ITU-T H.273, table 3."""
 TRANSPARENT = "transparent parts: read with the colours that are stored there"
+"""What releases noted of a clip with alpha."""
 VIEWS = {1: "side by side", 2: "one above the other", 4: "as a checkerboard", 5: "side by side", 6: "in rows", 7: "in columns"}
 """How two views share a frame, by FFmpeg's numbers (libavutil/stereo3d.h). A film in other forms decodes as one view."""
 STRETCHED = (Fraction(1, 8), Fraction(8))  # a pixel of another shape is an error of the file
@@ -51,9 +52,9 @@ def upright(pixels: np.ndarray, frame: av.VideoFrame) -> np.ndarray:
     return np.ascontiguousarray(pixels[:: b or d, :: a or c])
 
 
-def pixel_aspect(stream: av.VideoStream, frame: av.VideoFrame) -> float:
+def pixel_aspect(stream: av.VideoStream | None, frame: av.VideoFrame) -> float:
     """Width / height of a pixel of the upright frame. A file with an impossible aspect has square pixels."""
-    stated = stream.sample_aspect_ratio or Fraction(1)
+    stated = (stream and stream.sample_aspect_ratio) or Fraction(1)
     if not STRETCHED[0] <= stated <= STRETCHED[1]:
         return 1.0
     return float(stated if display_matrix(frame)[0] else 1 / stated)
@@ -70,13 +71,11 @@ def traits_of(frame: av.VideoFrame) -> list[str]:
         stereo = None
     views = VIEWS.get(int.from_bytes(stereo[:4], sys.byteorder)) if stereo else None
     told += [f"two views in each frame, {views}: both are kept"] if views else []
-    return [*told, TRANSPARENT] if _is_transparent(frame) else told
+    return told
 
 
-def _is_transparent(frame: av.VideoFrame) -> bool:
-    if not any(component.is_alpha for component in frame.format.components):
-        return False
-    return bool(frame.to_ndarray(format="rgba")[..., 3].min() < 255)
+def _has_alpha(frame: av.VideoFrame) -> bool:
+    return any(component.is_alpha for component in frame.format.components) or frame.format.has_palette
 
 
 def _side_data(frame: av.VideoFrame, kind: Type) -> bytes | None:

@@ -21,17 +21,26 @@ ATTRIBUTES = "._"
 """How the names of files begin that macOS writes beside others where a disk cannot keep their attributes."""
 
 
+_POINTER = "a Git LFS pointer and not the file itself: run git lfs pull"
+_POINTER_START, _POINTER_BYTES = b"version https://git-lfs.github.com/spec/", 1024
+
+
 def open_content(file: File) -> BinaryIO:
     """Open a file, or its content, for reading bytes."""
     return io.BytesIO(file) if isinstance(file, bytes) else open(file, "rb")
 
 
 def check_file(path: File) -> None:
-    """Raise ClipError if the file is not there, may not be read or has no bytes."""
+    """Raise ClipError if the file is not there, may not be read, has no bytes, or is a pointer of Git LFS."""
     if not isinstance(path, bytes):
         check_readable(path)
-    if not (path if isinstance(path, bytes) else path.stat().st_size):
+    size = len(path) if isinstance(path, bytes) else path.stat().st_size
+    if not size:
         raise ClipError("undecodable", "empty file")
+    if size < _POINTER_BYTES:
+        with open_content(path) as content:
+            if content.read().startswith(_POINTER_START):
+                raise ClipError("missing", _POINTER)
 
 
 def check_readable(path: Path) -> None:

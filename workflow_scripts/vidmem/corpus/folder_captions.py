@@ -1,27 +1,45 @@
-"""Captions of the files in a folder: their names, texts beside them, or a list of the folder. Standard library only."""
+"""Captions of the files in a folder: their names, texts beside them, lists, or their own metadata. Standard library only."""
 
 from __future__ import annotations
 
 import contextlib
 import os
-import unicodedata
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
+from functools import cache, cached_property
 from pathlib import Path
+from types import MappingProxyType
+from typing import Any, NamedTuple
 
 from ..base.caption_text import LONGEST, decode_caption, no_caption
 from ..base.file_faults import file_fault
 from ..base.list_cells import first_caption
 from ..base.list_columns import find_columns
 from ..base.list_files import open_list, read_list
-from ..errors import VidmemError
-from .files import Entry
+from ..errors import ClipError, VidmemError
+from ._caption_lists import CaptionLists, json_of, key_of, stated_caption
+from ._guesses import spread
+from ._headers import embedded_prompt
+from ._tree import Tree
+from .files import _POINTER, _POINTER_START, Entry, File
 
 LISTS = frozenset({"metadata.jsonl", "metadata.csv", "metadata.parquet"})
 """Lists with the captions of the files around them, as the hub's own tools read and write them."""
 FILE = ("file_name|video_file_name|image_file_name|video|image",)
 CAPTION = ("caption|text|prompt|description",)
 """Column of a user's captions, with the names that other tools give it."""
+_TEXTS = (".txt", ".caption")
+"""Endings of a text beside a file. The first one that is there counts."""
+_MANY, _PROBED = 200, 16
+"""If a folder has more than _MANY images, and _PROBED of them have no prompt in their metadata, the others are not opened."""
+
+
+class _Caption(NamedTuple):
+    """A caption, what was noticed of it, and the convention by which it was found; see Item._read_as."""
+
+    text: str = ""
+    noticed: str = ""
+    read_as: str = ""
 
 
 class FolderCaptions:
@@ -30,32 +48,146 @@ class FolderCaptions:
     Args:
         entries: what lies in the folder.
         wanted: endings of its footage.
-        how: 'filename' for the files' names, 'sidecar' for the texts beside them and for LISTS, or 'none'.
+        how: 'filename' for the files' names, 'sidecar' for texts beside them, lists and metadata, or 'none'.
+        _tree, _keys: the tree of the entries, and the keys of its source.
     """
 
-    def __init__(self, entries: Collection[Entry], wanted: Collection[str], how: str):
-        self.how = how
-        files = [entry.path for entry in entries if not entry.folder] if how == "sidecar" else []
-        footage = {path.with_suffix("") for path in files if path.suffix.lower() in wanted}
-        texts = sorted((path for path in files if path.suffix.lower() == ".txt"), reverse=True)  # .txt replaces .TXT
-        self.texts = {path.with_suffix(""): path for path in texts}
-        self.lists = [path for path in files if path.name.lower() in LISTS and _names_files(path)]
+    def __init__(
+        self,
+        entries: Collection[Entry],
+        wanted: Collection[str],
+        how: str,
+        _tree: Tree | None = None,
+        _keys: Mapping[str, Any] = MappingProxyType({}),
+    ):
+        self.how, self._tree, self._whole = how, _tree, _keys.get("caption_lines", "all") == "all"
+        self._all = [entry.path for entry in entries if not entry.folder] if how == "sidecar" else []
+        self._footage = [path for path in self._all if path.suffix.lower() in wanted]
+        self.texts: dict[Path, Path] = {}
+        for ending in [_keys["caption_extension"].lower()] if "caption_extension" in _keys else reversed(_TEXTS):
+            texts = sorted((path for path in self._all if path.suffix.lower() == ending), reverse=True)  # .txt replaces .TXT
+            self.texts |= {path.with_suffix(""): path for path in texts}
+        self.lists = [path for path in self._all if path.name.lower() in LISTS and _names_files(path)]
         self.listed = _listed(self.lists)
-        self.files = {*(path for stem, path in self.texts.items() if stem in footage), *self.lists}
+        self.files = {*filter(None, map(self._text_beside, self._footage)), *self.lists}
         """Files that only hold captions."""
+        self._has_prompts = cache(self._probe)
+        self._stated = self._stated_elsewhere()
 
     def of(self, path: Path) -> tuple[str, str]:
         """Caption of a file, and what was noticed of it."""
+        return self._of(path)[:2]
+
+    def _of(self, path: Path, preview: Path | None = None) -> _Caption:
+        """Caption of an image or a video. The prompt in the metadata of a video's preview is that of the video."""
         if self.how == "filename":
-            return decode_caption(os.fsencode(path.stem.replace("_", " ")))
+            return _Caption(*decode_caption(os.fsencode(path.stem.replace("_", " "))))
+        if beside := self._text_beside(path):
+            return self._read(beside, beside.with_suffix("") == path.with_suffix("") and beside.suffix.lower() == ".txt")
+        if listed := self.listed.get(key_of(path)):
+            return _Caption(*first_caption(listed))
+        if path in self._stated:
+            return self._stated[path]
+        image = preview or path
+        if image.suffix.lower() in (".png", ".webp") and self._has_prompts(image.parent) and (prompt := self._embedded(image)):
+            return _Caption(prompt, "", "embedded_prompts")
+        return _Caption("", no_caption(self._lists.fault), "caption_lists" * bool(self._lists.fault))
+
+    def _of_side_file(self, path: Path) -> _Caption:
+        """The caption that the row of a side file has always had. It enters the digest of a shard."""
+        if self.how == "filename":
+            return self._of(path)
         beside = self.texts.get(path.with_suffix(""))
-        if beside in (None, path):
-            return first_caption(self.listed.get(_key(path), []))
-        if fault := file_fault(beside):
-            return "", no_caption(fault.reason)
-        if beside.stat().st_size > LONGEST:
-            return "", no_caption(f"its text has more than {LONGEST:,} bytes")
-        return first_line(*decode_caption(beside.read_bytes()))
+        if beside and beside != path and beside.suffix.lower() == ".txt":
+            return _Caption(*first_line(*self._read(beside, True)[:2]))
+        return _Caption(*first_caption(self.listed.get(key_of(path), [])))
+
+    def _has_own(self, path: Path) -> bool:
+        """Whether somebody wrote a caption for this very file."""
+        return bool(self._text_beside(path) or key_of(path) in self.listed or path in self._stated)
+
+    def _of_frames(self, folder: Path, first: Path) -> _Caption:
+        """Caption of a folder of frames: a text of its name, a line of a list, or the only text in it."""
+        if self.how == "filename":
+            return _Caption(*decode_caption(os.fsencode(folder.name.replace("_", " "))))
+        inside = self._texts_in.get(folder, [])
+        listed = self._stated.get(folder) or _Caption(*first_caption(self.listed.get(key_of(folder), [])))
+        if beside := self.texts.get(folder) or (inside[0] if len(inside) == 1 and not listed.text else None):
+            self.files.add(beside)
+            return self._read(beside, True)
+        return listed if listed.text else self._of(first)
+
+    @cached_property
+    def _texts_in(self) -> Mapping[Path, list[Path]]:
+        found = defaultdict[Path, list[Path]](list)
+        for stem, path in self.texts.items():
+            found[path.parent] += [path] if stem.name.lower() in ("caption", "prompt", "text", path.parent.name.lower()) else []
+        return found
+
+    def _content(self, path: Path) -> File:
+        return self._tree.content(path) if self._tree else path
+
+    def _text_beside(self, path: Path) -> Path | None:
+        found = self.texts.get(path.with_suffix("")) or self.texts.get(path)  # a.txt, or a.png.txt
+        return None if found == path else found
+
+    def _read(self, path: Path, usual: bool) -> _Caption:
+        """The caption in a text. A `usual` one is the .txt of a file's stem."""
+        read_as, member = (
+            "" if usual else "caption_files",
+            self._tree and self._tree.is_member(path) and self._tree.member(path),
+        )
+        try:
+            if not member and (fault := file_fault(path)):
+                raise fault
+            if (member.size if member else path.stat().st_size) > LONGEST:
+                raise ClipError("skipped", f"its text has more than {LONGEST:,} bytes")
+            data = content if isinstance(content := self._content(path), bytes) else path.read_bytes()
+        except ClipError as error:
+            return _Caption("", no_caption(error.reason), read_as)
+        if data.startswith(_POINTER_START):
+            return _Caption("", no_caption(f"its text is {_POINTER}"), "caption_files")
+        text, noticed = decode_caption(data)
+        if self._whole and "\n" in text:
+            return _Caption(text, noticed, "caption_lines")
+        return _Caption(*first_line(text, noticed), read_as)
+
+    def _stated_elsewhere(self) -> dict[Path, _Caption]:
+        """Captions of the files and folders that have no text beside them: from a .json of their name, or from other lists."""
+        bare = [path for path in self._footage if not self._text_beside(path) and key_of(path) not in self.listed]
+        # a.json and a.info.json belong to a.mp4, and are no lists.
+        stems = {name for path in self._footage for name in (path.with_suffix(""), path)}
+        visible = [path for path in self._all if not (self._tree and self._tree.is_hidden(path))] if bare else []
+        own = {path for path in visible if not stems.isdisjoint((stem := path.with_suffix(""), stem.with_suffix("")))}
+        objects = {path.with_suffix(""): path for path in own if path.suffix.lower() == ".json"}
+        found, others = {}, [path for path in visible if path not in own and path not in self.files]
+        for path in (path for path in bare if path.with_suffix("") in objects):
+            with contextlib.suppress(ClipError):
+                if texts := stated_caption(json_of(self._content(beside := objects[path.with_suffix("")]))):
+                    found[path] = _Caption(*first_caption(texts), "caption_files")
+                    self.files.add(beside)
+        folders = {path.parent for path in bare}
+        root = self._tree.root if self._tree else min(folders, default=Path())
+        self._lists = CaptionLists(root, others, [*(path for path in bare if path not in found), *folders], self._content)
+        self.files |= self._lists.used
+        return found | {path: _Caption(*first_caption(texts), "caption_lists") for path, texts in self._lists.captions.items()}
+
+    @cached_property
+    def _images_in(self) -> Mapping[Path, list[Path]]:
+        found = defaultdict[Path, list[Path]](list)
+        for path in self._footage:
+            found[path.parent] += [path] if path.suffix.lower() in (".png", ".webp") else []
+        return found
+
+    def _probe(self, folder: Path) -> bool:
+        images = self._images_in.get(folder, [])
+        return bool(images) and (len(images) <= _MANY or any(map(self._embedded, spread(images, _PROBED))))
+
+    def _embedded(self, path: Path) -> str:
+        with contextlib.suppress(ClipError):
+            if isinstance(content := self._content(path), bytes) or not file_fault(path):
+                return embedded_prompt(content)
+        return ""
 
 
 def first_line(text: str, noticed: str) -> tuple[str, str]:
@@ -66,11 +198,6 @@ def first_line(text: str, noticed: str) -> tuple[str, str]:
     """
     caption, others = first_caption(text.split("\n"))
     return caption.strip(), "; ".join(filter(None, (noticed, others)))
-
-
-def _key(path: Path) -> str:
-    """A path that is the same however its accents are stored."""
-    return unicodedata.normalize("NFC", os.path.normpath(path))
 
 
 def _names_files(path: Path) -> bool:
@@ -85,5 +212,5 @@ def _listed(lists: Iterable[Path]) -> Mapping[str, list[str]]:
     captions = defaultdict[str, list[str]](list)
     for path in lists:
         for _, row in read_list(path, FILE, CAPTION):
-            captions[_key(path.parent / row["file_name"].replace("\\", "/"))].append(row["caption"])
+            captions[key_of(path.parent / row["file_name"].replace("\\", "/"))].append(row["caption"])
     return captions

@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 from ..base.caption_text import checked_text, no_caption
 from ..base.file_faults import file_fault
 from ..base.identity import hash_text, shard_of, slug, video_of
+from ._places import MEMBER, files_of, parse_part
 
 USUAL_IMAGES = frozenset({".png", ".jpg", ".jpeg", ".bmp", ".webp", ".tif", ".tiff"})
 USUAL_VIDEOS = frozenset({".mp4", ".m4v", ".mov", ".mkv", ".webm", ".avi", ".gif", ".mpg", ".mpeg", ".ts", ".wmv"})
@@ -42,7 +43,7 @@ class Place(NamedTuple):
     """Where footage lies: a file, and the part of the file; '' for the whole file.
 
     The layout decides how a part is written: index of a picture (.npy, .bin), offset+size.suffix (.tar) or row:column
-    (.parquet).
+    (.parquet). A folder writes its parts by part_text.
     """
 
     file: str
@@ -66,6 +67,14 @@ def _spelt_otherwise(kind: str, file: str) -> Iterator[str]:
         yield file.replace("\\", "/")
     if not file.isascii():
         yield from (other for form in ("NFC", "NFD") if (other := unicodedata.normalize(form, file)) != file)
+
+
+def _names_image(place: Place) -> bool:
+    """Whether a whole file, or a part that a folder has listed, is an image by its name."""
+    kind, *values = parse_part(place.part)
+    if kind and kind != MEMBER:
+        return not values[0]
+    return PurePosixPath(values[0] if kind else place.file).suffix.lower() in IMAGE_SUFFIXES
 
 
 def parse_place(text: str) -> Place:
@@ -105,6 +114,7 @@ class Item:
         endings: endings that the file may have instead of the one in `place` and `others`.
         noticed: what its row says although the item is read; '' for nothing.
         name: file as the list or the folder names it; hostile text that exhibits show.
+        _read_as: the conventions of trainers by which a folder was understood here, such as 'frames' or 'repeats'.
     """
 
     clip_id: str
@@ -128,6 +138,7 @@ class Item:
     endings: tuple[str, ...] = ()
     noticed: str = ""
     name: str = ""
+    _read_as: tuple[str, ...] = ()
 
     @property
     def path(self) -> str:
@@ -154,7 +165,7 @@ class Item:
 
 LATER = ("endings", "noticed")
 """Fields that a digest has only if they say something: earlier items had none of them."""
-SHOWN = [(name, "path" if name == "place" else name) for name in Item.__slots__ if name != "name"]
+SHOWN = [(name, "path" if name == "place" else name) for name in Item.__slots__ if name not in ("name", "_read_as")]
 """Fields in the text of an item, with their names there."""
 
 
@@ -232,5 +243,5 @@ def file_state(item: Item) -> str:
 
     A part counts as its whole file.
     """
-    found = (os.stat(place.file) for place in item.places if not file_fault(place.file))
+    found = (os.stat(file) for place in item.places for file in files_of(*place) if not file_fault(file))
     return " ".join(f"{state.st_size} {state.st_mtime_ns}" for state in found)

@@ -8,13 +8,15 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from pathlib import Path, PurePath, PurePosixPath
+from pathlib import Path, PurePath
 from typing import TYPE_CHECKING, NamedTuple
 
 from ..errors import VidmemError
 from . import parquet, published_layouts, webdataset
+from ._headers import ANIMATED, is_animated
+from ._places import parse_part
 from .cifar10 import list_cifar10, read_record
-from .item import HASHES, IMAGE_SUFFIXES, Item
+from .item import HASHES, OWN, Item, Place, _names_image
 from .own_layouts import list_csv, list_folder, list_games, list_images
 from .published_layouts import DOWNLOAD_COLUMNS, listed_rows
 
@@ -140,9 +142,10 @@ for _layout in (
 
 
 def is_still(item: Item) -> bool:
-    """Whether an item is a picture and not a video, by its name."""
+    """Whether an item is a picture and not a video, by its name. A user's own file is asked whether it is animated."""
     file, part = item.place
-    if not part:
-        return PurePosixPath(file).suffix.lower() in IMAGE_SUFFIXES
+    if not part or parse_part(part)[0]:
+        may_move = item.kind in OWN and not part and file.lower().endswith(ANIMATED)
+        return _names_image(Place(file, part)) and not (may_move and is_animated(Path(file)))
     container = LAYOUTS[item.kind].container
     return container is None or container.is_picture(part)

@@ -14,7 +14,8 @@ from .item import Item
 from .listing import list_source, mark_repeats
 from .reading import read_clips
 
-KINDS = {".csv": "list", ".tsv": "list", ".json": "list", ".jsonl": "list", ".parquet": "parquet", ".tar": "webdataset"}
+KINDS = {".csv": "list", ".tsv": "list", ".json": "list", ".jsonl": "list", ".xlsx": "list", 
+         ".parquet": "parquet", ".tar": "webdataset"}  # fmt: skip
 """Ending of a list, or of a file that holds clips -> kind of source. Everything else is a folder."""
 
 
@@ -35,7 +36,7 @@ def own_clips(
         VidmemError: nothing is there.
     """
     like = next((source for source in corpus["sources"] if source["split"] == "heldout"), corpus["sources"][0])
-    source = _source(path, like["fps"], like["fit"])
+    source = _source(path, like["fps"], like["fit"]) | ({"sequences": "never"} if corpus["frames"] == 1 else {})
     reasons = Counter[str]() if left_out is None else left_out
     for row, frames in read_clips(dict(corpus), "own", mark_repeats([(source, item) for item in list_source(source)])):
         if row["status"] in USABLE:

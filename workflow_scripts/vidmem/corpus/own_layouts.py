@@ -6,7 +6,7 @@ Standard library only: the workflow lists a corpus to know which of its shards c
 from __future__ import annotations
 
 import importlib.util
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
@@ -14,9 +14,12 @@ from ..base.list_cells import not_negative, real_number, whole_number
 from ..base.list_faults import Faults, each_made
 from ..base.list_files import read_list
 from ..errors import VidmemError
-from .files import ATTRIBUTES, walk_folder
-from .folder_captions import CAPTION, FolderCaptions
-from .item import HASHES, IMAGE_SUFFIXES, USUAL_IMAGES, USUAL_VIDEOS, VIDEO_SUFFIXES, Item, make_item, readable, stem_of
+from ._folders import FORKED as FORKED
+from ._folders import NO_FOOTAGE as NO_FOOTAGE
+from ._folders import PREVIEW as PREVIEW
+from ._folders import Folder
+from .folder_captions import CAPTION
+from .item import HASHES, IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, make_item, stem_of
 
 MOST_COPIES = 10**9
 """Copies of a clip that a list may state: more is a slip of the pen, and no table could hold it."""
@@ -24,47 +27,17 @@ COLUMNS = ("path", "caption", "copies", "split", "start_s", "crop", "url", "sha2
 PATH = ("path|file_name|filename|file|video|image",)
 """The first of COLUMNS, with the names that other tools give it."""
 SPLITS = ("member", "heldout", "image")
-NO_FOOTAGE = "not one of"
-"""How the problem of a file begins that is no footage by its name."""
-FORKED = "macOS keeps attributes of a file in it"
-"""Problem of a file such as ._clip.mp4, which copies from a Mac have beside clip.mp4."""
-PREVIEW = "the preview of"
-"""How the problem of a picture begins that lies beside a video of its name."""
 
 
 def list_folder(source: dict, wanted: frozenset[str] = VIDEO_SUFFIXES | IMAGE_SUFFIXES) -> Iterator[Item]:
-    """Files below a folder, sorted by name. A file whose ending is not wanted becomes an item with a problem.
+    """Images and videos below a folder, sorted by name; docs/reference/folders.md has the rules.
 
-    So does a picture with the name of a video beside it, a folder that may not be entered, and a link that points nowhere.
+    Every other file becomes an item with a problem. So does a folder that may not be entered, and a link that points nowhere.
 
     Raises:
         VidmemError: no such folder, or it may not be entered.
     """
-    root = Path(source["path"])
-    entries = list(walk_folder(root))
-    if entries and entries[0].path == root:
-        raise VidmemError("a folder", entries[0].problem or "a file", f"{root} (source {source['name']})")
-    videos = [entry.path for entry in entries if entry.path.suffix.lower() in wanted & VIDEO_SUFFIXES]
-    shown = {name: video for video in videos for name in (video, video.with_suffix(""))}
-    captions = FolderCaptions(entries, wanted, source["captions"])
-    for path, problem, status, *_ in entries:
-        name = path.relative_to(root).as_posix()
-        if path in captions.files:
-            continue
-        caption, noticed = ("", "") if status == "skipped" else captions.of(path)
-        problem = problem or _no_clip(path, wanted, shown)
-        about: dict[str, Any] = {"caption": caption, "noticed": noticed, "problem": problem, "status": status or "skipped"}
-        yield make_item(source, readable(name), str(path), **about)
-
-
-def _no_clip(path: Path, wanted: frozenset[str], videos: Mapping[Path, Path]) -> str:
-    """Why a file is no clip by its name; '' if it is one. `videos` has each video by its path with and without its ending."""
-    if path.name.startswith(ATTRIBUTES):
-        return FORKED
-    if path.suffix.lower() not in wanted:
-        return f"{NO_FOOTAGE} {' '.join(sorted(wanted & (USUAL_IMAGES | USUAL_VIDEOS)))}"
-    video = videos.get(path.with_suffix("")) if path.suffix.lower() in IMAGE_SUFFIXES else None
-    return f"{PREVIEW} {readable(video.name)}" if video else ""
+    yield from Folder(source, wanted).items()
 
 
 def list_images(source: dict) -> Iterator[Item]:

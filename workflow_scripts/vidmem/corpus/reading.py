@@ -16,14 +16,18 @@ from ..base.information import frame_information
 from ..base.logs import LOGGER
 from ..base.store import hash_frames
 from ..errors import USABLE, ClipError, VidmemError
+from ._contents import Content, content_at
 from ._internal_errors import InternalErrors, as_failure, is_internal
+from ._pictures import USUAL, Look
+from ._places import parse_part
+from ._reels import Reel
 from ._shapes import draw_shapes
 from .availability import locate_item
 from .decode import Fit, Footage, Window, is_picture, read_image, read_windows
-from .files import File, check_file
+from .files import check_file
 from .frames import crop_fraction, fit_frames
 from .gameplay import FRAMES_PER_SECOND, record_game
-from .item import Item
+from .item import Item, Place
 from .layouts import LAYOUTS, is_still
 
 
@@ -72,6 +76,7 @@ class Wanted:
         fit: 'crop' or 'stretch', as in fit_frames.
         min_information: a clip with less information than so many bits per pixel is skipped.
         max_damaged: a clip with a larger share of damaged frames is undecodable, 0 to 1.
+        _look: how transparency and levels of more than 8 bits are read.
     """
 
     frames: int
@@ -80,6 +85,7 @@ class Wanted:
     fit: str
     min_information: float = 0.0
     max_damaged: float = 1.0
+    _look: Look = USUAL
 
 
 def read_item(item: Item, *wanted: Any, **named: Any) -> ClipRecord:
@@ -188,7 +194,7 @@ def _own_file(item: Item) -> str:
 def wanted_of(corpus: dict, source: dict) -> Wanted:
     """What the clips of a source are to be, as the configuration of its corpus says."""
     about = (corpus["frames"], tuple(corpus["size"]), source["fps"], source["fit"])
-    return Wanted(*about, corpus["min_information"], corpus.get("max_damaged", 1.0))
+    return Wanted(*about, corpus["min_information"], corpus.get("max_damaged", 1.0), Look.of(source))
 
 
 def _row(name: str, item: Item, record: ClipRecord, first: int) -> dict:
@@ -213,6 +219,7 @@ def _provenance(item: Item, record: ClipRecord) -> dict:
         "url": item.url,
         "listed": dict(item.expect),
         "found": record.found,
+        "read_as": list(item._read_as),
     }
     about = {"kind": item.kind, "start_s": record.start_s or item.start_s, "crop": item.crop}
     known["window"] = list(item.window) if item.window[1] > 1 else []
@@ -221,7 +228,7 @@ def _provenance(item: Item, record: ClipRecord) -> dict:
 
 def _read(items: Sequence[Item], wanted: Wanted) -> list[Footage | ClipError]:
     """Fitted frames of items of one file."""
-    layout, (path, part) = LAYOUTS[items[0].kind], items[0].place
+    layout = LAYOUTS[items[0].kind]
     fits = {item.crop: partial(_fit, item.crop, wanted) for item in items}
     if layout.recorded:
         skip = max(1, round(FRAMES_PER_SECOND / wanted.fps))
@@ -229,13 +236,20 @@ def _read(items: Sequence[Item], wanted: Wanted) -> list[Footage | ClipError]:
             _fitted(Footage(*_record_footage(item.kind, item.place.file, wanted.frames, skip)), fits[item.crop])
             for item in items
         ]
-    read = layout.container.read if layout.container else _read_stack
-    content: File | np.ndarray = read(Path(path), part) if part else Path(path)
-    if isinstance(content, np.ndarray) or is_picture(content, is_still(items[0])):
-        still = Footage(content, 0.0) if isinstance(content, np.ndarray) else read_image(content)
+    content = _content_of(items[0].kind, items[0].place, wanted._look)
+    if isinstance(content, np.ndarray) or (not isinstance(content, Reel) and is_picture(content, is_still(items[0]))):
+        still = Footage(content, 0.0) if isinstance(content, np.ndarray) else read_image(content, wanted._look)
         return [_fitted(still, fits[item.crop]) for item in items]
     windows = [Window(item.start_s, fits[item.crop], *item.window) for item in items]
-    return read_windows(content, windows, wanted.frames, wanted.fps, wanted.max_damaged)
+    return read_windows(content, windows, wanted.frames, wanted.fps, wanted.max_damaged, wanted._look)
+
+
+def _content_of(kind: str, place: Place, look: Look) -> Content:
+    """The footage at a place of a layout."""
+    if not place.part or parse_part(place.part)[0]:
+        return content_at(place, look)
+    container = LAYOUTS[kind].container
+    return (container.read if container else _read_stack)(Path(place.file), place.part)
 
 
 def _record_footage(kind: str, name: str, frames: int, stride: int) -> tuple[np.ndarray, float]:

@@ -9,11 +9,11 @@ from pathlib import Path
 import numpy as np
 
 from ..errors import ClipError, VidmemError
+from ._reels import open_footage
 from .decode import WORTH, is_picture
 from .item import Item, Place
 from .layouts import is_still
 from .reading import read_clips
-from .video import open_video
 
 MOST = 1000
 """Windows at most. A longer file is covered with gaps, which the answer tells."""
@@ -62,7 +62,7 @@ def _window(whole: Item, manner: int, number: int, count: int) -> Item:
 
 def _length(path: Path) -> float | None:
     try:
-        with open_video(path) as video:
+        with open_footage(path) as video:
             return video.length
     except ClipError as error:
         raise VidmemError("a video or an image", f"{error.status}: {error.reason}", str(path), "config key clip") from error

@@ -11,6 +11,7 @@ import pandas as pd
 from ..base.clip_table import clip_row
 from ..base.information import why_empty
 from ..corpus._internal_errors import InternalErrors
+from ..corpus._pictures import Look
 from ..corpus.reading import Wanted, read_items
 from ..errors import VidmemError
 from .supplied_clips import Made, provenance_of
@@ -80,4 +81,5 @@ def read_made(name: str, model: dict, made: Iterable[Targeted]) -> Iterator[tupl
 
 def _wanted(model: dict) -> Wanted:
     """What the clips of a model are to be, as its entry in the configuration says."""
-    return Wanted(model["frames"], tuple(model["size"]), model["fps"], model["fit"], max_damaged=model["max_damaged"])
+    about = model["frames"], tuple(model["size"]), model["fps"], model["fit"]
+    return Wanted(*about, max_damaged=model["max_damaged"], _look=Look.of(model))

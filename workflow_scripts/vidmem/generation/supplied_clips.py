@@ -1,7 +1,7 @@
 """Clips generated elsewhere, for example by a closed model: a list of files with prompts, or a folder of files.
 
 The model itself is not at hand: an audit can look at its clips, but not into the model.
-Standard library only, except for lists in Parquet: the workflow lists the clips to know whether any changed.
+Standard library only, until a file has to be opened: the workflow lists the clips to know whether any changed.
 """
 
 from __future__ import annotations
@@ -10,8 +10,9 @@ import hashlib
 import json
 import os
 import re
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from itertools import count
 from pathlib import Path
 from typing import Any
 
@@ -20,10 +21,13 @@ from ..base.identity import hash_text, slug
 from ..base.list_cells import LEFT_OUT, not_negative, whole_number
 from ..base.list_faults import Faults, each_made
 from ..base.list_files import read_list
+from ..corpus._folders import SIDE_FILES
+from ..corpus._tree import is_hidden, is_packed, matcher
 from ..corpus.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, file_state, parse_place, readable
 from ..corpus.listing import LISTED_FILES
-from ..corpus.own_layouts import NO_FOOTAGE, PATH, PREVIEW, list_folder
+from ..corpus.own_layouts import PATH, list_folder
 from ..errors import VidmemError
+from ._tiles import Tile, tiles_of
 
 NOTED = ("model", "version", "created", "settings")
 """Columns that say how a clip was made. They are kept as provenance, and so is `seed`."""
@@ -68,25 +72,26 @@ def list_made(name: str, model: dict) -> list[Made]:
     """All clips of a model of kind 'files', in the order of its list, or sorted by name if it has a folder.
 
     Files of the folder that stray_files names are left out. A folder inside it that may not be entered counts as one clip that
-    cannot be read.
+    cannot be read. A grid, or a video of several panels, gives a clip for each tile.
 
     Args:
         name: name of the model.
-        model: its keys: path of a list (CSV, TSV, JSON lines, Parquet) or of a folder; captions, which says where the files of
-            a folder have their prompts.
+        model: its keys: path of a list (CSV, TSV, JSON lines, Parquet, Excel), a folder, an archive or an array; captions,
+            which says where the files of a folder have their prompts.
 
     Raises:
         VidmemError: no such list or folder, no clip, unknown columns, a cell that is no whole number, or a sample that is
             listed twice.
     """
-    folder = os.path.isdir(model["path"])
-    rows = _folder_rows(name, model) if folder else _list_rows(Path(model["path"]))
+    rows = _folder_rows(name, model) if _is_folder(model) else _list_rows(Path(model["path"]), model.get("exclude", ()))
     samples: dict[str, dict[int, str]] = {}
 
     def make(listed: tuple[str, dict[str, str], Item]) -> Made:
         return _made(name, *listed, samples.setdefault(_prompt_id(listed[1]), {}))
 
     made = list(each_made(rows, make, model["path"]))
+    tiles = tiles_of([one.item.place for one in made if not one.item.problem], model)
+    made = [part for one in made for part in _split(one, tiles.get(one.item.place, []), samples)]
     if not made:
         stray = stray_files(name, model)
         got = f"none, but {len(stray):,} other files such as {stray[0]}" if stray else "none"
@@ -95,24 +100,50 @@ def list_made(name: str, model: dict) -> list[Made]:
     return made
 
 
+def _is_folder(model: Mapping[str, Any]) -> bool:
+    """Whether the samples of a model are listed as those of a folder are, and not by a list of the user."""
+    return os.path.isdir(model["path"]) or is_packed(model["path"])
+
+
+def _split(made: Made, tiles: Sequence[Tile], samples: dict[str, dict[int, str]]) -> Iterator[Made]:
+    """A clip for each tile of a file; the clip itself without tiles. `samples` has the numbers that each prompt has given."""
+    yield from [] if tiles else [made]
+    for number, tile in enumerate(tiles):
+        file, prompt_id, clip_id = f"{made.file} ({tile.position})", made.prompt_id, made.item.clip_id
+        if not tile.together and not made.item.caption:
+            prompt_id = _prompt_id({"prompt": "", "path": file})
+        if number or prompt_id != made.prompt_id:
+            known = samples.setdefault(prompt_id, {})
+            sample = next(free for free in count(len(known)) if free not in known)
+            known[sample], clip_id = made.where, f"{prompt_id}-s{sample}"
+        item = replace(made.item, clip_id=clip_id, crop=tile.crop, _read_as=(*made.item._read_as, "grids"))
+        yield replace(made, item=item, file=file, prompt_id=prompt_id)
+
+
 def stray_files(name: str, model: dict) -> list[str]:
     """Files in a model's folder that are not clips by their names: neither videos nor images, or hidden files.
 
     A text file with the caption of a clip is no stray file. A list has no stray files, because each of its lines is a clip.
     """
-    if not os.path.isdir(model["path"]):
+    if not _is_folder(model):
         return []
     return [readable(place) for place, item in _folder_items(name, model) if _is_stray(place, item)]
 
 
 def _is_stray(place: str, item: Item) -> bool:
-    return item.problem.startswith((NO_FOOTAGE, PREVIEW)) or any(part.startswith(".") for part in place.split("/"))
+    return item.problem.startswith(SIDE_FILES) or (bool(item.problem) and is_hidden(place))
 
 
 def _folder_items(name: str, model: dict) -> Iterator[tuple[str, Item]]:
     """Files of a folder as a corpus would list them, with their paths relative to the folder."""
-    source = {"name": name, "kind": "folder", "path": model["path"], "captions": model["captions"], "split": "member"}
-    return ((Path(item.path).relative_to(model["path"]).as_posix(), item) for item in list_folder(source))
+    for item in list_folder(_as_source(name, model)):
+        loose = not item.place.part and item.place.file != str(Path(model["path"]))  # its name may have bytes that are no text
+        yield Path(item.path).relative_to(model["path"]).as_posix() if loose else item.name, item
+
+
+def _as_source(name: str, model: Mapping[str, Any]) -> dict[str, Any]:
+    """The folder of a model as the source of a corpus."""
+    return {**model, "name": name, "kind": "folder", "split": "member", "repeats": False}
 
 
 def _made(name: str, where: str, row: Mapping[str, str], item: Item, known: dict[int, str]) -> Made:
@@ -131,7 +162,9 @@ def _made(name: str, where: str, row: Mapping[str, str], item: Item, known: dict
     prompt_id, noted = _prompt_id(row), {key: row[key] for key in (*NOTED, "input") if row.get(key)}
     prompt, fault = checked_text(row["prompt"])
     noticed = f"no prompt: {fault}" if fault else item.noticed
-    own = Item(f"{prompt_id}-s{sample}", name, "folder", item.place, caption=prompt, noticed=noticed, **problem)
+    own = Item(
+        f"{prompt_id}-s{sample}", name, "folder", item.place, caption=prompt, noticed=noticed, _read_as=item._read_as, **problem
+    )
     if isinstance(seed, str):
         noted["seed"], seed = seed, -1
     return Made(own, readable(row["path"]), prompt_id, row["target"], seed, noted, where)
@@ -148,9 +181,10 @@ def _seed(text: str) -> int | str:
     return seed if seed <= LARGEST else str(seed)
 
 
-def provenance_of(made: Made) -> dict[str, str]:
+def provenance_of(made: Made) -> dict[str, Any]:
     """What the clip table notes about a clip: its file, and what its list says."""
-    return {"kind": "files", **({"file": made.file} if made.file else {}), **made.noted}
+    known = {"file": made.file, "read_as": list(made.item._read_as)}
+    return {"kind": "files", **{key: value for key, value in known.items() if value}, **made.noted}
 
 
 def file_of(provenance: str) -> str:
@@ -176,9 +210,12 @@ def _prompt_id(row: Mapping[str, str]) -> str:
     return f"f-{slug(prompt or Path(path).stem or 'unknown', 24)}-{hash_text(identity)[:8]}"
 
 
-def _list_rows(path: Path) -> Iterator[tuple[str, dict[str, str], Item]]:
+def _list_rows(path: Path, exclude: Iterable[str] = ()) -> Iterator[tuple[str, dict[str, str], Item]]:
     """Yield where each line of a list stands, its cells, and its file. Paths are relative to the folder of the list."""
+    excluded = matcher(exclude)
     for line, cells in read_list(path, PATH, (PROMPT, *COLUMNS[2:], "input")):
+        if cells["path"] and excluded(cells["path"]):
+            continue
         if cells["input"]:
             cells["input"] = str(path.parent / cells["input"])
             if not os.path.isfile(cells["input"]):

@@ -1,0 +1,105 @@
+"""Numbered images are one video if they continue each other, and stay images if they do not."""
+
+import shutil
+
+import numpy as np
+import pytest
+
+from trainer_folders import animated, fill, folder_source, footage, pan, read_all, view
+from vidmem.corpus._recording import Recording
+from vidmem.corpus.layouts import is_still
+from vidmem.corpus.listing import digest_shards, list_source
+from vidmem.corpus.reading import Wanted
+
+NAMES = ("{:05}.png", "{}.png", "frame_{:03}.jpg", "ComfyUI_{:05}_.png", "take2-{}.webp")
+
+
+def numbered(images, name="clip/{:04}.png"):
+    return {name.format(number): image for number, image in enumerate(images)}
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_frames_are_read_in_the_order_of_their_numbers(tmp_path, seed):
+    rng = np.random.default_rng(seed)
+    frames, first, step = pan(seed % 7, rng.integers(4, 17), rng.integers(1, 3)), rng.integers(0, 99), rng.choice([1, 2, 5])
+    fill(tmp_path / "a.b", {NAMES[seed % 5].format(first + step * place): frame for place, frame in enumerate(frames)})
+    ((name, (row, found)),) = read_all(tmp_path).items()
+    assert (name, row["status"], row["fps"]) == ("a.b", "ok", 8)
+    assert np.array_equal(found, frames)
+
+
+def products(rng, count):
+    """One thing in the middle of a white ground: such images correlate as frames do."""
+    return [
+        np.pad(view(number, 32, 32), ((16, 16), (16, 16), (0, 0)), constant_values=255)
+        for number in rng.integers(0, 999, count)
+    ]
+
+
+UNRELATED = {
+    "photographs": lambda rng, count: [view(number) for number in rng.integers(0, 999) + np.arange(count)],
+    "products": products,
+    "each four times": lambda rng, count: [view(number // 4) for number in range(count)],
+    "one image": lambda rng, count: [view(3)] * count,
+    "bursts of four": lambda rng, count: [*np.concatenate([pan(number, 4) for number in range(2 + count // 4)])],
+    "a video and then photographs": lambda rng, count: [*pan(0, 30), *map(view, range(8))],
+}
+
+
+@pytest.mark.parametrize("kind", UNRELATED)
+@pytest.mark.parametrize("seed", range(4))
+def test_unrelated_images_stay_images(tmp_path, kind, seed):
+    rng = np.random.default_rng(seed)
+    images = UNRELATED[kind](rng, int(rng.integers(6, 50)))
+    assert len(footage(fill(tmp_path, numbered(images)))) == len(images)
+
+
+@pytest.mark.parametrize(
+    ("files", "keys"),
+    [
+        (lambda: numbered(pan(0, 8)), {"sequences": "never"}),
+        (lambda: numbered(pan(0, 8)), {"kind": "images"}),
+        (lambda: numbered(pan(0, 8)), {"split": "image"}),
+        (lambda: numbered(pan(0, 8)) | numbered(["a face"] * 8, "clip/{:04}.txt"), {}),
+        (lambda: numbered(pan(0, 8), "sample_{}00.png"), {}),
+        (lambda: numbered([animated(pan(0, 12)[first:], "webp") for first in range(8)], "{}.webp"), {}),
+    ],
+    ids=["never", "kind", "split", "own captions", "steps of a training", "animations"],
+)
+def test_frames_stay_apart(tmp_path, files, keys):
+    source = folder_source(fill(tmp_path, files())) | keys
+    assert sum(not item.problem for item in list_source(source)) == 8
+
+
+def test_the_keys_override_the_guess_and_the_rate(tmp_path):
+    fill(tmp_path, numbered(map(view, range(3))))
+    ((row, frames),) = read_all(tmp_path, sequences="always", frame_rate=4).values()
+    assert np.array_equal(frames, np.repeat([view(number) for number in range(3)], 2, axis=0))
+    assert "a video of 4 Hz" in row["reason"]
+
+
+def test_a_long_smooth_video_has_the_rate_of_film_and_may_have_a_cut(tmp_path):
+    frames = np.concatenate([pan(0, 50), pan(1, 46)])
+    (item,) = footage(fill(tmp_path, numbered(frames))).values()
+    recording = Recording.of_item(item, Wanted(16, (64, 64), 8, "crop"))
+    assert (is_still(item), recording.seconds()) == (False, pytest.approx((4, 4)))
+    assert np.array_equal([picture for _, picture, _ in recording.pictures(range(99))], frames[::3])
+
+
+def test_several_videos_of_a_folder_with_their_captions_also_in_an_archive(tmp_path):
+    files = numbered(pan(0, 5), "both/a_{}.png") | numbered(pan(1, 6), "both/b_{}.png") | {"both/a.txt": "first"}
+    files |= numbered(pan(2, 7), "c.1/{}.png") | {"c.1.txt": "beside"} | numbered(pan(3, 8), "d/{}.png")
+    fill(tmp_path / "loose", files | {"d/caption.txt": "inside"})
+    shutil.make_archive(tmp_path / "all", "zip", tmp_path / "loose")
+    expected = {"both/a_*.png": ("first", 5), "both/b_*.png": ("", 6), "c.1": ("beside", 7), "d": ("inside", 8)}
+    for path, start in ((tmp_path / "loose", ""), (tmp_path / "all.zip", "all.zip/")):
+        found = {name.removeprefix(start): (row["caption"], row["count"]) for name, (row, _) in read_all(path).items()}
+        assert found == expected
+
+
+def test_any_changed_frame_changes_the_digest_and_a_damaged_one_is_told(tmp_path):
+    fill(tmp_path, numbered(pan(0, 8)))
+    before = digest_shards([folder_source(tmp_path, sequences="always")], 1)
+    (tmp_path / "clip/0005.png").write_bytes(b"no image")
+    assert digest_shards([folder_source(tmp_path, sequences="always")], 1) != before
+    assert "1 of 8 frames are damaged" in read_all(tmp_path, sequences="always")["clip"][0]["reason"]

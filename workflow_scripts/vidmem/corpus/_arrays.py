@@ -1,0 +1,174 @@
+"""Batches of images or videos in .npy and .npz files, told from latents by their shape and values. No pickle is read."""
+
+from __future__ import annotations
+
+import math
+import re
+import struct
+import zipfile
+from collections.abc import Iterator
+from contextlib import suppress
+from functools import lru_cache
+from pathlib import Path
+from typing import IO, NamedTuple
+
+import numpy as np
+from numpy.lib import format as npy
+
+from ..errors import ClipError
+from ._archives import FAULTS, state_of, too_large, unpacked
+from ._guesses import spread
+from .files import check_file
+
+CACHED = re.compile(r"latent|embed|hidden|mask|feature|noise|sigma|label", re.I)
+"""Names of arrays that trainers and evaluation scripts store beside pixels."""
+SIDE = 16
+"""Fewest pixels of the side of a frame."""
+RANGES = ((0, 1), (-1, 1), (0, 255))
+"""Ranges of floating-point pixels. A decoder's output may exceed them by a quarter."""
+
+
+class Batch(NamedTuple):
+    """An array of pixels: its name in the file ('' in a .npy), its items, the frames of each, and the range of its values."""
+
+    key: str
+    items: int
+    frames: int
+    low: int
+    high: int
+
+
+class Header(NamedTuple):
+    """What an array says of itself, and how many bytes that takes."""
+
+    shape: tuple[int, ...]
+    fortran: bool
+    dtype: np.dtype
+    size: int
+
+
+def _header(stream: IO[bytes]) -> Header:
+    read = npy.read_array_header_1_0 if npy.read_magic(stream) == (1, 0) else npy.read_array_header_2_0
+    shape, fortran, dtype = read(stream)
+    return Header(shape, fortran, dtype, stream.tell())
+
+
+def _headers(path: Path) -> Iterator[tuple[str, Header]]:
+    if path.suffix.lower() == ".npy":
+        with open(path, "rb") as file:
+            yield "", _header(file)
+        return
+    with zipfile.ZipFile(path) as archive:
+        for name in archive.namelist():
+            with archive.open(name) as stream:
+                yield name.removesuffix(".npy"), _header(stream)
+
+
+def axes_of(shape: tuple[int, ...], dtype: np.dtype) -> tuple[int | None, ...] | None:
+    """Which axes of an array are its items, frames, rows, columns and channels; None for an array that holds no pixels.
+
+    Only bytes may have four channels: floating-point numbers with four are the latents of Stable Diffusion.
+
+    >>> axes_of((8, 3, 16, 64, 64), np.dtype("float16")), axes_of((8, 4, 64, 64), np.dtype("float16"))
+    ((0, 2, 3, 4, 1), None)
+    """
+    channels = (3, 1, 4) if dtype == np.uint8 else (3, 1)
+    orders: dict[int, list[tuple[int | None, ...]]] = {
+        3: [(None, None, 0, 1, 2), (None, None, 1, 2, 0), (0, None, 1, 2, None)],
+        4: [(0, None, 1, 2, 3), (0, None, 2, 3, 1), (None, 1, 2, 3, 0)],
+        5: [(0, 1, 2, 3, 4), (0, 1, 3, 4, 2), (0, 2, 3, 4, 1)],
+    }
+    for wanted in (*channels, None) if dtype.kind in "uif" and all(shape) else ():
+        for order in orders.get(len(shape), ()):
+            _, _, height, width, found = (None if axis is None else shape[axis] for axis in order)
+            if found == wanted and min(height or 0, width or 0) >= SIDE:
+                return order
+    return None
+
+
+def batches_in(path: Path, most_gb: float) -> list[Batch]:
+    """The arrays of pixels in a file; none in a cache of latents.
+
+    Raises:
+        ClipError: the file may hold pixels, and cannot be read.
+    """
+    check_file(path)
+    found = []
+    try:
+        for key, header in _headers(path):
+            if CACHED.search(key):
+                continue
+            if header.dtype.hasobject:
+                raise ClipError("skipped", "an array of Python objects, which only a pickle reads: save it as numbers")
+            if axes_of(header.shape, header.dtype):
+                if key and math.prod(header.shape) * header.dtype.itemsize > most_gb * 1e9 and _is_compressed(path, key):
+                    raise too_large(most_gb)
+                array = open_array(path, key)
+                found += [Batch(key, len(array), array.shape[1], *span)] if (span := _range_of(array)) else []
+    except FAULTS as error:
+        raise ClipError("undecodable", f"a damaged array: {str(error)[:80]}") from error
+    return found
+
+
+def _range_of(array: np.ndarray) -> tuple[int, int] | None:
+    """Values of black and white, by some frames; None for no pixels. Raises ClipError if colours have no known range."""
+    if array.dtype == np.uint8:
+        return 0, 255
+    values = np.concatenate([np.asarray(array[item, 0], np.float32).ravel() for item in spread(range(len(array)), 16)])
+    low, high = (float(end(np.nan_to_num(values))) for end in (np.min, np.max))
+    for black, white in RANGES if array.dtype.kind == "f" else (RANGES[2], (0, 65535)):
+        slack = (white - black) / 4
+        # Normalised images and latents lie within 0 to 255, too, but only at its very beginning.
+        if black - slack <= low < high <= white + slack and (white == 1 or (high > 32 and low > -high / 4)):
+            return black, white
+    if array.shape[-1] == 3 and low < high:
+        raise ClipError("skipped", f"an array of values {low:.3g} to {high:.3g}, not 0 to 1, -1 to 1 or 0 to 255")
+    return None
+
+
+def _is_compressed(path: Path, key: str) -> bool:
+    with zipfile.ZipFile(path) as archive:
+        return archive.getinfo(f"{key}.npy").compress_type != zipfile.ZIP_STORED
+
+
+def open_array(path: Path, key: str) -> np.ndarray:
+    """An array of pixels as [items, frames, H, W, channels], mapped from its file. Raises ClipError if there is none."""
+    check_file(path)
+    with suppress(*FAULTS, KeyError):
+        if (found := _open_array(path, key, state_of(path))) is not None:
+            return found
+    raise ClipError("undecodable", "a damaged array")
+
+
+@lru_cache(maxsize=2)
+def _open_array(path: Path, key: str, state: tuple[int, ...]) -> np.ndarray | None:
+    with _stored(path, key) as file:
+        shape, fortran, dtype, offset = _header(file)
+        if (order := axes_of(shape, dtype)) is None:
+            return None
+        array = np.memmap(file, dtype, "r", offset, shape, "F" if fortran else "C")
+    present = array.transpose([axis for axis in order if axis is not None])
+    return np.expand_dims(present, [place for place, axis in enumerate(order) if axis is None])
+
+
+def _stored(path: Path, key: str) -> IO[bytes]:
+    """A file in which an array lies uncompressed, at the place where it begins."""
+    if path.suffix.lower() == ".npy":
+        return open(path, "rb")
+    with zipfile.ZipFile(path) as archive:
+        info = archive.getinfo(f"{key}.npy")
+        if info.compress_type != zipfile.ZIP_STORED:
+            with archive.open(info) as stream:
+                return unpacked(stream)
+    file = open(path, "rb")
+    file.seek(info.header_offset + 26)  # the lengths of the two last fields of a zip's local header
+    file.seek(sum(struct.unpack("<HH", file.read(4))), 1)
+    return file
+
+
+def as_bytes(frame: np.ndarray, low: int, high: int) -> np.ndarray:
+    """A frame [H, W, C] with values from `low` to `high` as uint8 [H, W, 3 or 4]. Raises ClipError if it has no numbers."""
+    if not np.isfinite(frame).all():
+        raise ClipError("undecodable", "pixels that are not numbers")
+    scaled = np.round(np.clip((frame.astype(np.float32) - low) * 255 / (high - low), 0, 255)).astype(np.uint8)
+    return np.repeat(scaled, 3, axis=2) if scaled.shape[2] == 1 else scaled

@@ -1,0 +1,151 @@
+"""Lists in a folder that give its files their captions, as trainers keep them. Standard library only."""
+
+from __future__ import annotations
+
+import json
+import os
+import tempfile
+import unicodedata
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from ..base.caption_text import decode_text
+from ..base.list_columns import _FURTHER, find_columns
+from ..base.list_files import ARRAY, open_list, read_list
+from ..errors import ClipError, VidmemError
+from .files import File, check_file, open_content
+
+ENDINGS = (".csv", ".tsv", ".json", ".jsonl", ".parquet", ".xlsx")
+FILES = f"file_name|video_file_name|image_file_name|video|image|path|filename|file|{_FURTHER['path']}|videoid|video_id|vid|id"
+CAPTIONS = f"caption|text|prompt|description|{_FURTHER['caption']}"
+"""Columns of such a list, by the names that trainers and data sets give them."""
+PATH_LISTS, PROMPT_LISTS = ("videos.txt", "video.txt", "images.txt", "image.txt"), ("prompts.txt", "prompt.txt", "captions.txt")
+"""Two texts whose lines belong together, as the trainers of CogVideoX and finetrainers read them."""
+MOST = 200
+"""Most lists that are opened. A folder with more has one for each file."""
+
+Pairs = Iterator[tuple[str, str]]
+"""Stated file and caption."""
+
+
+def key_of(path: Path | str) -> str:
+    """A path that is the same however its accents are stored."""
+    return unicodedata.normalize("NFC", os.path.normpath(path))
+
+
+def text_of(file: File) -> str:
+    """All of a text; '' if it cannot be read or decoded."""
+    with suppress(OSError, ClipError):
+        check_file(file)
+        with open_content(file) as content:
+            return decode_text(data)[0] if len(data := content.read(ARRAY + 1)) <= ARRAY else ""
+    return ""
+
+
+def stated_caption(value: object) -> list[str]:
+    """The captions in a value of JSON: a text, a list of texts, or an object with one of the columns CAPTIONS."""
+    if isinstance(value, dict):
+        value = next((value[name] for name in CAPTIONS.split("|") if name != "description" and value.get(name)), None)
+    return [text for text in (value if isinstance(value, list) else [value]) if isinstance(text, str) and text.strip()]
+
+
+def json_of(file: File) -> object:
+    """The value of a JSON file; None if it has none."""
+    with suppress(ValueError, RecursionError):
+        return json.loads(text_of(file))
+    return None
+
+
+def pairs_of_list(path: Path, content: File) -> Pairs:
+    """Rows of a table with a column of FILES and one of CAPTIONS, or the entries of a JSON object by file.
+
+    Raises:
+        VidmemError: it is no such list.
+    """
+    if path.suffix.lower() == ".json" and isinstance(stated := json_of(content), dict):
+        if len(find_columns([*stated], (FILES, CAPTIONS))) < 2:
+            yield from ((name, text) for name, value in stated.items() for text in stated_caption(value))
+            return
+    with tempfile.TemporaryDirectory() as folder:
+        if isinstance(content, bytes):  # the readers of lists take files
+            (file := Path(folder, f"list{path.suffix}")).write_bytes(content)
+        else:
+            file = content
+        # WebVid calls its captions so, and other lists their files.
+        captions = f"{CAPTIONS}|name" if "videoid" in open_list(file)[0] else CAPTIONS
+        columns = [f"{name}|{FILES}" if name == "path" else captions for name in ("path", "caption")]
+        yield from ((row["path"], row["caption"]) for _, row in read_list(file, columns))
+
+
+def pairs_of_lines(paths: str, prompts: str) -> Pairs:
+    """Lines of two texts that belong together. Raises VidmemError if their numbers differ, with or without the empty ones."""
+    lines = [[line.strip() for line in text.replace("\r\n", "\n").rstrip().split("\n")] for text in (paths, prompts)]
+    lines = lines if len(lines[0]) == len(lines[1]) else [[line for line in own if line] for own in lines]
+    if len(lines[0]) != len(lines[1]):
+        raise VidmemError("a prompt for each file", f"{len(lines[0])} files and {len(lines[1])} prompts", "two lists")
+    yield from ((name, text) for name, text in zip(*lines) if name and text)
+
+
+class CaptionLists:
+    """Captions from the lists among some files.
+
+    Args:
+        root: the folder. Two lists in the folder above it count, too.
+        files: its files that may be lists.
+        footage: its images, videos and folders of frames that have no caption yet.
+        content: gives the content of a path.
+
+    Attributes:
+        captions: path of `footage` -> its captions.
+        used: the lists that gave one.
+        fault: why two lists that seem to belong together gave none; '' if they did.
+    """
+
+    def __init__(self, root: Path, files: Sequence[Path], footage: Iterable[Path], content: Callable[[Path], File]) -> None:
+        self.captions, self.used, self.fault = dict[Path, list[str]](), set[Path](), ""
+        self._root, self._content, self._footage = root, content, footage
+        self._by_path: dict[str, Path] = {}
+        self._by_name = defaultdict[str, list[Path]](list)
+        above = [
+            path for name in (*PATH_LISTS, *PROMPT_LISTS) if os.path.isfile(path := Path(os.path.abspath(root)).parent / name)
+        ]
+        texts = {(path.parent, path.name.lower()): path for path in (*files, *above) if path.suffix.lower() == ".txt"}
+        for (folder, name), path in texts.items():
+            prompts = next((texts[folder, other] for other in PROMPT_LISTS if (folder, other) in texts), None)
+            if name in PATH_LISTS and prompts:
+                try:
+                    self._take(pairs_of_lines(text_of(content(path)), text_of(content(prompts))), path, prompts)
+                except (VidmemError, ClipError) as error:
+                    self.fault = f"{path.name} and {prompts.name} have {getattr(error, 'got', 'damage')}"
+        lists = sorted((path for path in files if path.suffix.lower() in ENDINGS), key=lambda path: len(path.parts))
+        for path in lists[:MOST]:
+            with suppress(VidmemError, ClipError):  # a side file of some tool
+                self._take(pairs_of_list(path, content(path)), path)
+
+    def _take(self, pairs: Pairs, *lists: Path) -> None:
+        found = defaultdict[Path, list[str]](list)
+        for stated, text in pairs:
+            if text and (path := self._meant(stated.replace("\\", "/"), lists[0].parent)) and path not in self.captions:
+                found[path].append(text)
+        self.captions |= found
+        self.used |= set(lists) if found else set()
+
+    def _meant(self, stated: str, folder: Path) -> Path | None:
+        """The file that a list means. A path of the trainer's machine, or an id, counts if only one file has its name."""
+        if not self._by_path:
+            for path in self._footage:
+                self._by_path[key_of(os.path.abspath(path))] = path
+                for name in {path.name, path.stem}:
+                    self._by_name[key_of(name)].append(path)
+        if "\0" in stated:
+            return None
+        for start in (folder, self._root):
+            if found := self._by_path.get(key_of(os.path.abspath(start / stated))):
+                return found
+        if os.path.isfile(folder / stated):  # another file of the same name
+            return None
+        alike = self._by_name.get(key_of(stated.rpartition("/")[2]), [])
+        alike = alike if len(alike) < 2 else [path for path in alike if Path(stated).parent.name == path.parent.name]
+        return alike[0] if len(alike) == 1 else None

@@ -1,0 +1,95 @@
+"""What lies at a place that a folder has listed: a file, the bytes of a member, an image of an array, or a reel."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import numpy as np
+from PIL import Image
+
+from ..errors import ClipError
+from ._archives import open_archive, read_member
+from ._arrays import as_bytes, open_array
+from ._guesses import spread
+from ._pictures import USUAL, Look, pixels_of
+from ._places import ARRAY, FRAMES, MEMBER, files_of, frames_from, parse_part
+from ._reels import Reel, digest_of, open_footage
+from .decode import _Painter, is_picture, read_image
+from .files import File, check_file, open_content
+from .item import Place, _names_image
+
+Content = File | np.ndarray | Reel
+"""An array is an image, uint8 [1, H, W, 3]."""
+MARKED = 16
+"""Frames of a reel that enter its fingerprint."""
+
+
+def content_at(place: Place, look: Look = USUAL) -> Content:
+    """The footage at a place whose part is '' or of part_text. Raises ClipError if it is not there."""
+    path, (kind, *values) = Path(place.file), parse_part(place.part)
+    if kind == MEMBER:
+        return read_member(path, values[0])
+    if kind == FRAMES:
+        return _frames(place, look, *values)
+    return _of_array(path, look, *values) if kind == ARRAY else path
+
+
+def _frames(place: Place, look: Look, rate: float, last: int, member: str) -> Reel:
+    path = Path(place.file)
+    check_file(path)
+    names = frames_from(member, last, open_archive(path).members) if member else files_of(*place)
+
+    def file(number: int) -> File:
+        return read_member(path, names[number]) if member else Path(names[number])
+
+    def frame(number: int) -> tuple[np.ndarray, list[str]]:
+        still = read_image(file(number), look)
+        return still.frames[0], [still.reason] if still.reason else []
+
+    def start(number: int) -> bytes:
+        try:
+            with open_content(file(number)) as content:
+                return content.read(2**16)
+        except (ClipError, OSError):  # reading tells of it
+            return b""
+
+    def mark() -> bytes:
+        return digest_of([str(len(names)).encode(), *map(start, spread(range(len(names)), MARKED))])
+
+    return Reel([1 / rate] * len(names), frame, mark, [f"numbered frames: read as a video of {rate:g} Hz"])
+
+
+def _of_array(path: Path, look: Look, rate: float, key: str, item: int, low: int, high: int) -> np.ndarray | Reel:
+    array = open_array(path, key)
+    if item >= len(array):
+        raise ClipError("missing", "no such item of its array")
+    frames = array[:, 0] if item < 0 else array[item]
+
+    def frame(number: int) -> tuple[np.ndarray, list[str]]:
+        return pixels_of(Image.fromarray(as_bytes(frames[number], low, high)), look)
+
+    def mark() -> bytes:
+        return digest_of(frames[number].tobytes() for number in spread(range(len(frames)), MARKED))
+
+    return Reel([1 / rate] * len(frames), frame, mark) if rate else frame(0)[0][None]
+
+
+def glimpses(place: Place, times: tuple[float, ...] = (0.0,), look: Look = USUAL) -> list[np.ndarray]:
+    """An image, or the frames of a video at some seconds: uint8 [H, W, 3] each; [] if it cannot be read."""
+    try:
+        content = content_at(place, look)
+        if isinstance(content, np.ndarray):
+            return [content[0]]
+        if not isinstance(content, Reel) and is_picture(content, _names_image(place)):
+            return [read_image(content, look).frames[0]]
+        with open_footage(content, look) as video:
+            painter = _Painter(video, look)
+            return [painter.paint(shown, _as_it_is) for shown, _ in video.shown_at(times) if not shown.damaged]
+    except ImportError:
+        raise
+    except Exception:  # decoders may raise anything on a damaged file
+        return []
+
+
+def _as_it_is(picture: np.ndarray, pixel_aspect: float) -> np.ndarray:
+    return picture

@@ -1,0 +1,242 @@
+"""The one listing of a folder as trainers leave it: which files are images and videos, and what the others are.
+
+Standard library only, unless a guess has to look at pixels.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cached_property
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from ..errors import ClipError
+from ._archives import is_archive
+from ._guesses import Guesses, spread
+from ._headers import is_animated
+from ._places import ARRAY, FRAMES, numbered, parse_part, part_text
+from ._sequences import FEWEST, LARGEST_STEP, NONE, SMOOTH, continuity, numbered_runs, rate_of
+from ._side_files import CACHES, HIDDEN, MASK, masks_among, remedy_of, why_unread
+from ._tree import ARRAYS, UNREAD, Tree
+from .files import ATTRIBUTES, Entry
+from .folder_captions import FolderCaptions, _Caption
+from .item import IMAGE_SUFFIXES, USUAL_IMAGES, USUAL_VIDEOS, VIDEO_SUFFIXES, Item, Place, make_item, readable
+
+if TYPE_CHECKING:
+    import numpy as np
+
+NO_FOOTAGE = "not one of"
+"""How the problem of a file begins that is no footage by its name."""
+FORKED = "macOS keeps attributes of a file in it"
+"""Problem of a file such as ._clip.mp4, which copies from a Mac have beside clip.mp4."""
+PREVIEW = "the preview of"
+"""How the problem of a picture begins that lies beside a video of its name."""
+SIDE_FILES = (NO_FOOTAGE, FORKED, PREVIEW, HIDDEN, MASK)
+"""How the problems of files begin that are no images or videos of their own."""
+PROBED = 50
+"""If so many arrays beside images are caches, the others are not opened."""
+REPEATED = re.compile(r"([1-9][0-9]{0,2})_([^0-9].*)", re.S)
+"""Name of a folder whose images kohya's scripts show so many times an epoch. Its words are their caption if they have none."""
+
+
+class Frames(NamedTuple):
+    """Images that are one video, and its rate in Hz."""
+
+    paths: Sequence[Path]
+    rate: float
+
+
+class Folder:
+    """A source of the configuration whose path is a folder, an archive or an array.
+
+    Args:
+        wanted: endings of its footage. Without those of videos, no frames become a video.
+
+    Raises:
+        VidmemError: no such folder, it may not be entered, or its metadata list has mistakes.
+    """
+
+    def __init__(self, source: dict, wanted: frozenset[str]) -> None:
+        self.source, self.wanted = source, wanted
+        moves = bool(wanted & VIDEO_SUFFIXES) and source["split"] != "image"
+        self.sequences = source.get("sequences", "auto" if moves else "never")
+        self.tree = Tree(source, self._matters)
+        self.captions = FolderCaptions(self.tree.entries, wanted, source["captions"], self.tree, source)
+        files = [entry.path for entry in self.tree.entries if entry.path.suffix.lower() in wanted]
+        self._stems = {path.with_suffix("") for path in files}
+        videos = [path for path in files if path.suffix.lower() in VIDEO_SUFFIXES]
+        named = {name: video for video in videos for name in (video, video.with_suffix(""))}
+        images = (path for path in files if path.suffix.lower() in IMAGE_SUFFIXES) if videos else ()
+        shown = {path: named[stem] for path in images if (stem := path.with_suffix("")) in named}
+        self._video_of = {path: video for path, video in shown.items() if not self.tree.included(self.tree.name(path))}
+        self._preview_of = {video: path for path, video in self._video_of.items()}
+        found = (entry.path for entry in self.tree.entries if not entry.problem and entry.path.suffix.lower() in wanted)
+        visible = [path for path in found if not self.tree.is_hidden(path) and path not in self._video_of]
+        with Guesses("folder", self.tree.root / Path(source["path"]).name) as guesses:
+            self._masks = masks_among(self.tree, visible, guesses)
+            self._footage = [path for path in visible if path not in self._masks]
+            self.videos = {frames.paths[0]: frames for frames in self._videos(guesses)}
+            self._batches = self._arrays(guesses)
+
+    def _matters(self, name: str) -> bool:
+        return Path(name).suffix.lower() in self.wanted | {*ARRAYS, ".parquet"} or is_archive(name) or bool(remedy_of(name))
+
+    def joins_images(self) -> bool:
+        """Whether some images, in files or in an array, are taken for the frames of a video."""
+        arrays = (batch[-1] for batches in self._batches.values() if isinstance(batches, list) for batch in batches)
+        return bool(self.videos) or any(arrays)
+
+    def items(self) -> Iterator[Item]:
+        """Yield an item for every image and video, and one with a problem for every other file but those of captions."""
+        joined = {path for frames in self.videos.values() for path in frames.paths}
+        alone = Counter(path.parent for path in self.videos)
+        made = {first: self._of_frames(frames, alone[first.parent] == 1) for first, frames in self.videos.items()}
+        for entry in self.tree.entries:
+            if entry.path in made:
+                yield made[entry.path]
+            elif entry.path in self._batches and not entry.problem:
+                yield from self._of_arrays(entry)
+            elif entry.path not in joined and entry.path not in self.captions.files:
+                yield self._of_file(entry)
+
+    def _item(self, path: Path, name: str, place: Place, caption: _Caption, *read_as: str, **about: Any) -> Item:
+        """An item that lies at a path, or that has the path as its folder of frames."""
+        copies, words = (1, "") if about.get("problem") else self._repeats.get(path.parent, (1, ""))
+        named = bool(words) and not caption.text and not caption.noticed and self.captions.how == "sidecar"
+        marks = (*read_as, caption.read_as, "folder_names" * (named or copies > 1), "archives" * self.tree.is_member(path))
+        about |= {"caption": readable(words) if named else caption.text, "noticed": caption.noticed, "copies": copies}
+        return make_item(self.source, readable(name), place.file, part=place.part, _read_as=tuple(filter(None, marks)), **about)
+
+    def _of_file(self, entry: Entry) -> Item:
+        path, problem = entry.path, entry.problem or self._problem_of(entry.path)
+        if entry.status == "skipped":
+            caption = _Caption()
+        else:
+            caption = self.captions._of_side_file(path) if problem else self.captions._of(path, self._preview_of.get(path))
+        mark = "unread_files" if problem.startswith(UNREAD) else "side_files" if problem in (HIDDEN, MASK) else ""
+        about = {"problem": problem, "status": entry.status or "skipped"}
+        return self._item(path, self.tree.name(path), self.tree.place(path), caption, mark, **about)
+
+    def _problem_of(self, path: Path) -> str:
+        """Why a file is no image or video of its own; '' if it is one."""
+        hidden, ending = self.tree.is_hidden(path), path.suffix.lower()
+        if path.name.startswith(ATTRIBUTES):
+            return FORKED
+        if ending not in self.wanted:
+            why = "" if hidden or ending in VIDEO_SUFFIXES else why_unread(self.tree, path, self._is_beside(path))
+            return (
+                f"{UNREAD}: {why}" if why else f"{NO_FOOTAGE} {' '.join(sorted(self.wanted & (USUAL_IMAGES | USUAL_VIDEOS)))}"
+            )
+        if video := self._video_of.get(path):
+            return f"{PREVIEW} {readable(video.name)}"
+        return HIDDEN if hidden else MASK if path in self._masks else ""
+
+    def _is_beside(self, path: Path) -> bool:
+        """Whether a file belongs to an image or a video: a.npz, a.png.npz and a_0512x0512_sdxl.npz do to a.png."""
+        stem = path.stem
+        starts = {stem, *(stem[: found.start()] for found in re.finditer(r"(?<=.)[._]", stem))}
+        return any(path.parent / start in self._stems for start in starts)
+
+    @cached_property
+    def _repeats(self) -> Mapping[Path, tuple[int, str]]:
+        """Repeats and words of the folders that are named as kohya's. Folders that are numbered one after another are not."""
+        beside = defaultdict[Path, dict[Path, tuple[int, str]]](dict)
+        folders = {path.parent for path in self._footage} | {path.parent.parent for path in self.videos}
+        for folder in folders if self.source.get("repeats", True) else ():
+            if found := REPEATED.fullmatch(os.path.basename(os.path.abspath(folder))):
+                beside[folder.parent][folder] = int(found[1]), found[2].replace("_", " ").strip()
+        known: dict[Path, tuple[int, str]] = {}
+        for named in beside.values():
+            numbers = sorted(number for number, _ in named.values())
+            counted = len(numbers) > 2 and numbers == [*range(numbers[0], numbers[0] + len(numbers))]
+            known |= named if "repeats" in self.source or not counted else {}
+        return known
+
+    def _videos(self, guesses: Guesses) -> Iterator[Frames]:
+        forced = self.sequences == "always"
+        images = [path for path in self._footage if path.suffix.lower() in IMAGE_SUFFIXES] if self.sequences != "never" else []
+        for paths, step in numbered_runs(images, 2 if forced else FEWEST):
+            # Images with captions of their own were trained on as images, wherever they came from.
+            if not forced and (not 0 < step <= LARGEST_STEP or 2 * sum(map(self.captions._has_own, paths)) > len(paths)):
+                continue
+            places = [self.tree.place(path) for path in paths]
+            question, files = f"frames {forced} {places[0].part} {len(paths)}", dict.fromkeys(place.file for place in places)
+            if how := guesses.of(question, files, lambda: self._continuity(paths, forced)):  # noqa: B023
+                yield Frames(paths, rate_of(self.source, len(paths), step, how))
+
+    def _continuity(self, paths: Sequence[Path], forced: bool) -> int:
+        def frame(number: int) -> np.ndarray | None:
+            from ._contents import glimpses
+
+            return next(iter(glimpses(self.tree.place(paths[number]))), None)
+
+        try:
+            if is_animated(self.tree.content(paths[0])) or is_animated(self.tree.content(paths[-1])):
+                return NONE
+        except ClipError:
+            return NONE
+        return SMOOTH if forced else continuity(len(paths), frame)
+
+    def _of_frames(self, frames: Frames, alone: bool) -> Item:
+        """One video. It has the name of its folder, unless that has other videos or is the root."""
+        first, folder = frames.paths[0], frames.paths[0].parent
+        ((before, after), _), (_, last) = (numbered(path.name) or (("", ""), 0) for path in (first, frames.paths[-1]))
+        own = alone and folder != self.tree.root
+        named = folder if own else folder / (before.rstrip("-_. ") or "frames")
+        file, part = self.tree.place(first)
+        place = Place(file, part_text(FRAMES, frames.rate, last, parse_part(part)[-1]))
+        name = self.tree.name(folder if own else folder / f"{before}*{after}")
+        return self._item(named, name, place, self.captions._of_frames(named, first), "frames", "archives" * bool(part))
+
+    def _arrays(self, guesses: Guesses) -> dict[Path, list[list] | dict[str, str]]:
+        """What _batches_in finds of the arrays. One with the name of an image is its cache, unless it has several items."""
+        found = (entry.path for entry in self.tree.entries if entry.path.suffix.lower() in ARRAYS and not entry.problem)
+        own, beside = list[Path](), list[Path]()
+        for path in (path for path in found if not self.tree.is_member(path) and not self.tree.is_hidden(path)):
+            if self.tree.included(name := self.tree.name(path)) or not CACHES.search(name):
+                (beside if self._is_beside(path) and not self.tree.included(name) else own).append(path)
+
+        def is_batch(path: Path) -> bool:
+            batches = self._batches_in(path, guesses)
+            return isinstance(batches, list) and any(items > 1 for _, items, *_ in batches)
+
+        own += filter(is_batch, beside) if any(map(is_batch, spread(beside, PROBED))) else ()
+        return {path: self._batches_in(path, guesses) for path in own}
+
+    def _batches_in(self, path: Path, guesses: Guesses) -> list[list] | dict[str, str]:
+        """For each array of pixels the fields of its Batch, and how its items continue each other; or why it is not read."""
+
+        def guess() -> list[list] | dict[str, str]:
+            from ._arrays import batches_in
+
+            try:
+                return [[*batch, self._continuity_of(path, *batch)] for batch in batches_in(path, self.tree.most_gb)]
+            except ClipError as error:
+                return {"problem": f"{UNREAD}: {error.reason}", "status": error.status}
+
+        return guesses.of(f"array {self.tree.most_gb} {self.sequences}", [path], guess)
+
+    def _continuity_of(self, path: Path, key: str, items: int, frames: int, low: int, high: int) -> int:
+        from ._contents import glimpses
+
+        def frame(number: int) -> np.ndarray | None:
+            return next(iter(glimpses(Place(str(path), part_text(ARRAY, 0, key, number, low, high)))), None)
+
+        if frames > 1 or self.sequences == "never" or items < 2:
+            return NONE
+        return SMOOTH if self.sequences == "always" else continuity(items, frame) if items >= FEWEST else NONE
+
+    def _of_arrays(self, entry: Entry) -> Iterator[Item]:
+        path, batches = entry.path, self._batches[entry.path]
+        if isinstance(batches, dict) or not batches:
+            yield self._of_file(Entry(path, batches["problem"], batches["status"]) if isinstance(batches, dict) else entry)
+            return
+        for key, items, frames, low, high, how in batches:
+            name = self.tree.name(path) + f"/{key}" * (len(batches) > 1)
+            rate = rate_of(self.source, items if how else frames, 1, how or SMOOTH) if how or frames > 1 else 0
+            for number in [-1] if how else range(items):
+                place = Place(str(path), part_text(ARRAY, rate, key, number, low, high))
+                yield self._item(path, name + f"#{number}" * (not how and items > 1), place, _Caption(), "arrays")

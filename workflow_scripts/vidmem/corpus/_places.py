@@ -1,0 +1,59 @@
+"""How a place names a member of an archive, a folder of frames, or an item of an array. Standard library only."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+from collections.abc import Iterable
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+MEMBER, FRAMES, ARRAY = "member", "frames", "array"
+NUMBERED = re.compile(r"(.*?)([0-9]+)([^0-9/]*\.[^./]+)", re.S)
+"""A path with a number in its file name: what stands before the last number, the number, and the rest."""
+
+
+def part_text(kind: str, *values: Any) -> str:
+    """The part of a place.
+
+    Args:
+        kind, values: one of
+            MEMBER, the name of the member;
+            FRAMES, the rate in Hz, the last number, and the first frame's name if it is a member, else '';
+            ARRAY, the rate in Hz (0 for an image), the array's name, the item (-1 for all as one video), black and white.
+    """
+    return json.dumps([kind, *values])
+
+
+def parse_part(part: str) -> list[Any]:
+    """The kind and the values of part_text; [''] for any other part."""
+    return json.loads(part) if part.startswith('["') else [""]
+
+
+def numbered(name: str) -> tuple[tuple[str, str], int] | None:
+    """What the paths of the frames of one video share, and the number of this one; None for a name without a number.
+
+    >>> numbered("take2/ComfyUI_00017_.jp2"), numbered("take2/cat.png")
+    ((('take2/ComfyUI_', '_.jp2'), 17), None)
+    """
+    found = NUMBERED.fullmatch(name)
+    return ((found[1], found[3]), int(found[2])) if found and len(found[2]) < 20 else None
+
+
+def frames_from(first: str, last: int, names: Iterable[str]) -> list[str]:
+    """The names that continue that of a first frame up to a last number, in the order of their numbers."""
+    pattern, start = numbered(first) or (("", ""), 0)
+    found = ((own[1], name) for name in names if (own := numbered(name)) and own[0] == pattern and start <= own[1] <= last)
+    return [name for _, name in sorted(found)]
+
+
+def files_of(file: str, part: str) -> list[str]:
+    """The files that hold the footage of a place: all frames of a folder of frames, else the file itself."""
+    kind, *values = parse_part(part)
+    if kind == FRAMES and not values[2]:
+        path = Path(file)
+        with suppress(OSError):
+            return [str(path.parent / name) for name in frames_from(path.name, values[1], os.listdir(path.parent))] or [file]
+    return [file]

@@ -1,0 +1,137 @@
+"""Videos that are no video files: animated images, folders of frames and arrays. They are read as a Video is."""
+
+from __future__ import annotations
+
+import hashlib
+from bisect import bisect_right
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from functools import lru_cache
+from itertools import accumulate
+from pathlib import Path
+
+import av
+import numpy as np
+from PIL import Image
+
+from ..errors import ClipError
+from ._archives import state_of
+from ._headers import is_animated
+from ._pictures import USUAL, Look, open_picture, pixels_of
+from .container import short_text
+from .files import File
+from .video import EARLY_S, Shown, Video, open_video
+
+ANIMATION = "an animated image: read as a video"
+FAULTS = (OSError, ValueError, EOFError, SyntaxError, RuntimeError, Image.DecompressionBombError)
+"""What Pillow raises on a damaged image."""
+
+
+@dataclass(frozen=True)
+class Reel:
+    """Frames that are decoded one by one.
+
+    Attributes:
+        seconds: how long each frame is shown.
+        frame: takes the number of a frame and gives it as uint8 [H, W, 3], with notes on it. It may raise ClipError.
+        mark: gives bytes that change when the frames do.
+        traits: notes on all frames.
+        damage: why there may be more frames; '' if there are none.
+    """
+
+    seconds: Sequence[float]
+    frame: Callable[[int], tuple[np.ndarray, list[str]]]
+    mark: Callable[[], bytes] = bytes
+    traits: Sequence[str] = ()
+    damage: str = ""
+
+
+class ReelVideo:
+    """A reel with the attributes and methods of a Video."""
+
+    margins, stream = (0, 0, 0, 0), None
+
+    def __init__(self, reel: Reel) -> None:
+        self._reel, self._starts = reel, [0.0, *accumulate(reel.seconds)]
+        self.length = self.end = self._starts[-1]
+        self.traits, self.damage = [*reel.traits], reel.damage
+
+    def shown_at(self, targets: Iterable[float]) -> Iterator[tuple[Shown, float]]:
+        """See Video.shown_at. A frame that cannot be decoded is black, and damaged."""
+        shown, before = None, -1
+        for target in targets:
+            number = bisect_right(self._starts, target + EARLY_S) - 1
+            if number >= len(self._reel.seconds):
+                return
+            if shown is None or number != before:
+                shown, before = self._shown(number), number
+            yield shown, shown.end
+
+    def _shown(self, number: int) -> Shown:
+        try:
+            (pixels, told), damaged = self._reel.frame(number), False
+        except ClipError as error:
+            pixels, told, damaged, self.damage = np.zeros((16, 16, 3), np.uint8), [], True, error.reason
+        kinds = {note.partition(" ")[0] for note in self.traits}  # each frame has other levels
+        self.traits += [note for note in told if note.partition(" ")[0] not in kinds]
+        frame = av.VideoFrame.from_ndarray(np.ascontiguousarray(pixels), format="rgb24")
+        return Shown(self._starts[number], self._starts[number + 1], frame, damaged, False, False)
+
+
+@contextmanager
+def open_footage(content: File | Reel, look: Look = USUAL) -> Iterator[Video | ReelVideo]:
+    """Open a video of any kind. Raises ClipError as open_video does."""
+    if isinstance(content, Reel):
+        yield ReelVideo(content)
+    elif is_animated(content):
+        seconds, first, damage = _timing(content, state_of(content) if isinstance(content, Path) else ())
+        with open_picture(content) as image:
+
+            def frame(number: int) -> tuple[np.ndarray, list[str]]:
+                try:
+                    image.seek(first + number)
+                    return pixels_of(image, look)
+                except FAULTS as error:
+                    raise ClipError("undecodable", f"image: {short_text(error)}") from error
+
+            yield ReelVideo(Reel(seconds, frame, traits=[ANIMATION], damage=damage))
+    else:
+        with open_video(content) as video:
+            yield video
+
+
+@lru_cache(maxsize=2)
+def _timing(file: File, state: tuple[int, ...]) -> tuple[list[float], int, str]:
+    """Seconds of each frame of an animated image, the number of its first frame, and its damage. All frames are decoded."""
+    seconds, first, damage = list[float](), 0, ""
+    try:
+        with open_picture(file) as image:
+            first = int(bool(image.info.get("default_image")))  # an APNG may have a still for programs that play none
+            for number in range(first, getattr(image, "n_frames", 1)):
+                image.seek(number)
+                image.load()
+                milliseconds = image.info.get("duration") or 0
+                seconds.append(milliseconds / 1000 if milliseconds > 10 else 0.1)  # as browsers do
+    except FAULTS as error:
+        damage = f"image: {short_text(error)}"
+    if not seconds:
+        raise ClipError("undecodable", damage or "no decodable frame")
+    return _even(seconds), first, damage
+
+
+def _even(seconds: list[float]) -> list[float]:
+    """Durations without their rounding to milliseconds, by which frames of 8 or 24 Hz would drift from the sampling times."""
+    with suppress(ZeroDivisionError):
+        rate = round(len(seconds) / sum(seconds))
+        if all(abs(one - 1 / rate) < 0.001 for one in seconds):
+            return [1 / rate] * len(seconds)
+    return seconds
+
+
+def digest_of(parts: Iterable[bytes]) -> bytes:
+    """SHA-256 of some contents."""
+    digest = hashlib.sha256()
+    for part in parts:
+        digest.update(part)
+    return digest.digest()

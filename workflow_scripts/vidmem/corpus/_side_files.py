@@ -1,0 +1,121 @@
+"""Files of a folder that are no training items: masks, and files of other formats, some of which may hold footage."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+
+from ..errors import ClipError
+from ._archives import is_archive
+from ._guesses import Guesses, spread
+from ._tree import ARRAYS, Tree
+from .files import open_content
+from .item import Place
+
+HIDDEN, MASK = "a hidden file", "the mask of another file"
+"""Problems of images and videos that no trainer takes for training items."""
+FORMATS = {
+    "unpack it": ".7z .rar .zst .lz4 .iso .z01 .001",
+    "save its images or videos as files": ".arrow .tfrecord .tfrecords .h5 .hdf5 .mdb .lmdb .rec .mat .mds .beton .zarr",
+    "convert it to PNG": ".dcm .dicom .nii .nii.gz .nrrd .mha .svs .fits .exr .hdr .psd .xcf .jxl .tga .dds .qoi .jpf .jpx "
+    ".dng .cr2 .cr3 .nef .arw .raf .orf .rw2 .raw",
+    "convert it to MP4": ".mxf .y4m .yuv .rm .rmvb .dv .h265 .265 .264 .av1 .braw .r3d .insv .nut .mj2",
+}
+"""What makes a file readable -> endings of formats that hold images or videos, and that are not read."""
+REMEDIES = {ending: remedy for remedy, endings in FORMATS.items() for ending in endings.split()}
+KNOWN = frozenset(
+    ".txt .caption .json .jsonl .csv .tsv .xlsx .toml .yaml .yml .xml .md .html .log .py .sh .srt .vtt .db .ini .thm .lrv "
+    ".safetensors .pt .pth .ckpt .bin .pkl .m4a .aac .mp3 .wav .flac .weba .mka .opus .ogg .lrf".split()
+)
+"""Endings of side files that need no look."""
+FOOTAGE = re.compile(
+    rb"\xff\xd8\xff|\x89PNG|GIF8|RIFF....(WEBP|AVI )|....ftyp|\x1a\x45\xdf\xa3|.{128}DICM|7z\xbc\xaf|Rar!", re.S
+)
+"""How images, videos and archives begin."""
+CACHES = re.compile(r"(^|/)[^/]*(cache|latents?)[^/]*/", re.I)
+"""Folders in which trainers keep what they computed of the files."""
+MASK_WORDS = r"(?:masklabel|mask|matte|alpha|seg)"
+NAMED_MASK = re.compile(rf"(.+?)[-_. ]{MASK_WORDS}(?:[-_. ]?\d+)?|{MASK_WORDS}[-_. ](.+)", re.I | re.S)
+MASK_FOLDER = re.compile(r"(^|/)(([^/]*[-_ ])?(masks?|mattes?)([-_ ][^/]*)?|annotations|segmentations?)/", re.I)
+PROBED = 8
+"""If so many of the masks of a folder look like masks, the others are not opened."""
+
+
+def remedy_of(name: str) -> str:
+    """What makes a file readable that holds footage by its name; '' for any other file."""
+    lower = name.lower()
+    if CACHES.search(lower):
+        return ""
+    if ".tfrecord" in lower.rpartition("/")[2]:  # their names go on with the number of the shard
+        return REMEDIES[".tfrecord"]
+    return REMEDIES.get(".nii" if lower.endswith(".nii.gz") else lower[lower.rfind(".") :], "")
+
+
+def why_unread(tree: Tree, path: Path, beside: bool) -> str:
+    """Why a file that is no image or video by its name may hold some, with what to do; '' for a side file.
+
+    Args:
+        beside: whether an image or a video of its name is read, as beside a camera's raw file or a cache of latents.
+    """
+    name, ending = tree.name(path), path.suffix.lower()
+    if tree.is_member(path) and is_archive(name):
+        return "an archive inside an archive: unpack the outer one"
+    if ending in KNOWN or CACHES.search(name) or (beside and (ending in ARRAYS or remedy_of(name).startswith("convert"))):
+        return ""
+    if ending in ARRAYS:
+        return "an array inside an archive: unpack the archive" if tree.is_member(path) else ""
+    if remedy := remedy_of(name):
+        return f"a format that is not read: {remedy}"
+    with suppress(OSError, ClipError):
+        if ending == ".parquet":
+            return "a table with files in it: read it with kind: parquet" if _holds_bytes(tree, path) else ""
+        if tree.is_member(path) or path.is_file():  # opening a pipe would wait for ever
+            with open_content(tree.content(path)) as content:
+                return "it begins like an image or a video: correct its ending" if FOOTAGE.match(content.read(132)) else ""
+    return ""
+
+
+def _holds_bytes(tree: Tree, path: Path) -> bool:
+    import pyarrow.parquet
+
+    with suppress(pyarrow.ArrowException), open_content(tree.content(path)) as content:
+        return any("binary" in str(kind) for kind in pyarrow.parquet.read_schema(content).types)
+    return False
+
+
+def masks_among(tree: Tree, footage: Sequence[Path], guesses: Guesses) -> set[Path]:
+    """The images and videos that are named as the mask of another one, and that look like a mask."""
+    names = {path: tree.name(path) for path in footage}
+    in_folders = {path for path, name in names.items() if MASK_FOLDER.search(name)}
+    stems = {path.stem for path in footage if path not in in_folders}
+    named = defaultdict[Path, list[Path]](list)
+    for path, name in names.items():
+        found = NAMED_MASK.fullmatch(path.stem)
+        of = {Path(found[1] or found[2]).stem, found[1] or found[2]} if found else set()
+        if not stems.isdisjoint(of | ({path.stem, Path(path.stem).stem} if path in in_folders else set())):
+            named[path.parent] += [] if tree.included(name) else [path]
+
+    def is_mask(path: Path) -> bool:
+        place = tree.place(path)
+        return guesses.of(f"mask {place.part}", [place.file], lambda: _looks_like_mask(place))
+
+    chosen = (paths if all(map(is_mask, spread(paths, PROBED))) else filter(is_mask, paths) for paths in named.values())
+    return {path for paths in chosen for path in paths}
+
+
+def _looks_like_mask(place: Place) -> bool:
+    """Whether an image is grey and mostly black or white, or has no more than 16 colours."""
+    import numpy as np
+
+    from ._contents import glimpses
+
+    for frame in glimpses(place):
+        pixels = frame[:: 1 + len(frame) // 128, :: 1 + frame.shape[1] // 128].reshape(-1, 3).astype(int)
+        counts = np.sort(np.unique(pixels // 8 @ [1024, 32, 1], return_counts=True)[1])
+        extreme = np.mean(abs(pixels.mean(axis=1) - 128) > 104)
+        grey = np.ptp(pixels, axis=1).max() <= 12
+        return bool((grey and extreme >= 0.5) or counts[-16:].sum() >= 0.99 * len(pixels))
+    return False

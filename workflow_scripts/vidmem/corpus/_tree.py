@@ -1,0 +1,115 @@
+"""The files below a folder, with the members of its archives among them. Standard library only."""
+
+from __future__ import annotations
+
+import fnmatch
+import re
+from collections.abc import Callable, Iterable, Mapping
+from pathlib import Path
+from typing import Any
+
+from ..errors import ClipError, VidmemError
+from ._archives import UNPACKED_GB, Member, bytes_of, is_archive, open_archive
+from ._places import MEMBER, part_text
+from .files import ATTRIBUTES, Entry, File, walk_folder
+from .item import Place
+
+ARRAYS = (".npy", ".npz")
+HIDDEN_FOLDERS = ("__MACOSX", "@eaDir", "$RECYCLE.BIN")
+"""Folders of operating systems and file servers that have no dot in front."""
+UNREAD = "not read, and it may hold images or videos"
+"""How the problem of a file begins that counts against coverage."""
+
+
+def is_packed(path: Path | str) -> bool:
+    """Whether a file holds many samples, by its name. It may stand for a folder."""
+    return is_archive(Path(path).name) or Path(path).suffix.lower() in ARRAYS
+
+
+def matcher(patterns: Iterable[str]) -> Callable[[str], bool]:
+    """A test of relative paths. A pattern names files or folders at any depth, or from the top if it begins with a slash.
+
+    >>> [matcher(["*.7z", "/val"])(name) for name in ("a/b.7z", "val/1.png", "a/val/1.png")]
+    [True, True, False]
+    """
+    given = [pattern.removeprefix(".") if pattern.startswith("./") else pattern for pattern in patterns]
+    full = [(pattern if pattern.startswith("/") else f"*/{pattern}").rstrip("/") for pattern in given]
+    found = re.compile("|".join(fnmatch.translate(one + below) for one in full for below in ("", "/*")) or "(?!)")
+    return lambda name: bool(found.match(f"/{name}"))
+
+
+def is_hidden(name: str) -> bool:
+    """Whether a relative path leads through a hidden folder, or names a hidden file."""
+    return any(part.startswith(".") or part in HIDDEN_FOLDERS for part in name.split("/"))
+
+
+class Tree:
+    """What a source of the configuration has below its path, without what its key `exclude` names.
+
+    A member of an archive has the path that it would have if the archive were a folder. No such path is opened.
+
+    Args:
+        matters: whether a member with this name is footage, or may hold some. An archive without any stays a file.
+
+    Attributes:
+        root: the folder that names are relative to.
+        entries: files, members and problems, sorted by the parts of their paths.
+        most_gb: the key max_unpacked_gb.
+        included: whether the key `include` names a relative path.
+
+    Raises:
+        VidmemError: the path is no folder, archive or array, or may not be entered.
+    """
+
+    def __init__(self, source: Mapping[str, Any], matters: Callable[[str], bool]) -> None:
+        path, excluded = Path(source["path"]), matcher(source.get("exclude", ()))
+        packed = is_packed(path) and path.is_file()
+        self.root, self.most_gb = path.parent if packed else path, source.get("max_unpacked_gb", UNPACKED_GB)
+        self.included, self._members = matcher(source.get("include", ())), dict[Path, tuple[Path, str]]()
+        found = [Entry(path)] if packed else list(walk_folder(path))
+        if not packed and found and found[0].path == path:
+            raise VidmemError("a folder", found[0].problem or "a file", f"{path} (source {source['name']})")
+        self._skipped = len(self.root.parts)
+        kept = (entry for entry in found if not excluded(self.name(entry.path)))
+        opened = (inner for entry in kept for inner in self._opened(entry, matters))
+        self.entries = [entry for entry in opened if entry.path not in self._members or not excluded(self.name(entry.path))]
+
+    def name(self, path: Path) -> str:
+        """A path relative to the root."""
+        return "/".join(path.parts[self._skipped :])
+
+    def is_hidden(self, path: Path) -> bool:
+        """Whether a file is hidden, and not asked for."""
+        return is_hidden(name := self.name(path)) and not self.included(name)
+
+    def is_member(self, path: Path) -> bool:
+        """Whether a path lies in an archive."""
+        return path in self._members
+
+    def place(self, path: Path) -> Place:
+        """Where a file or a member lies."""
+        archive, name = self._members.get(path, (path, ""))
+        return Place(str(archive), part_text(MEMBER, name) if name else "")
+
+    def member(self, path: Path) -> Member:
+        """The member at a path."""
+        archive, name = self._members[path]
+        return open_archive(archive, self.most_gb).members[name]
+
+    def content(self, path: Path) -> File:
+        """A file, or the bytes of a member. Raises ClipError if these cannot be read."""
+        return bytes_of(self.member(path)) if path in self._members else path
+
+    def _opened(self, entry: Entry, matters: Callable[[str], bool]) -> list[Entry]:
+        path = entry.path
+        if entry.problem or not is_archive(path.name) or path.name.startswith(ATTRIBUTES) or self.is_hidden(path):
+            return [entry]
+        try:
+            members, damage = open_archive(path, self.most_gb)
+        except ClipError as error:
+            return [Entry(path, f"{UNREAD}: {error.reason}", error.status)]
+        rest = [Entry(path, f"{UNREAD}: {damage}", "undecodable")] if damage else []
+        if not any(map(matters, members)):
+            return rest or [entry]
+        self._members |= {path / name: (path, name) for name in members}
+        return rest + [Entry(path / name) for name in sorted(members, key=lambda name: name.split("/"))]
