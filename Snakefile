@@ -103,6 +103,7 @@ onstart:
     # Snakemake skips this in a dry run and when there is nothing to be done, so that neither changes a file or its date.
     if not workflow.touch:  # which runs no job
         _check_gpus(workflow.dag)
+        _show_inventory(workflow.dag)
         check_needs(workflow.dag)
         check_results(workflow.dag)  # it changes files, so only when all jobs can run
         keep_notices()

@@ -1,4 +1,4 @@
-"""Shards that are read again because a file that failed can be read now, with another decoder or a newer vidmem."""
+"""Shards that are read again because a file that failed, or was misread, is read otherwise now, with another decoder or vidmem."""
 
 import contextlib
 import functools
@@ -47,19 +47,20 @@ def _files_of(job):
 
 
 def _jobs_to_reread(dag):
-    """Finished jobs with a failed file that is read differently now. Each table is tried once with each reader."""
+    """Finished jobs with a file that is read differently now. Each table is tried once with each reader."""
     tried, again, settled = read_object(_TRIED), [], []
     for job in _reading_jobs(dag):
         table = str(job.output.clips)
         if not os.path.exists(table) or tried.get(table) == _state_of(table) or workflow.persistence.params_changed(job):
             continue
         with contextlib.suppress(VidmemError):  # the checks before the first job say what is wrong with a table or a list
-            failures = _reread.failures_of(table)
-            (again if failures and _reread.is_read_otherwise(failures, _files_of(job)) else settled).append(job)
+            failures, suspects = _reread.failures_of(table), _reread.suspects_of(table)
+            differs = failures and _reread.is_read_otherwise(failures, _files_of(job))
+            (again if differs or (suspects and _reread.has_other_pixels(suspects, _files_of(job))) else settled).append(job)
     _note_tried(settled)
     if again:
         shards = f"{len(again)} shards are" if again[1:] else "1 shard is"
-        logger.warning(f"{shards} read again: files that failed are read differently with today's decoder and vidmem.")
+        logger.warning(f"{shards} read again: some files are read differently with today's decoder and vidmem.")
     return again
 
 

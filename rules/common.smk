@@ -35,7 +35,8 @@ from vidmem.models.families.records import official_call
 from vidmem.models.trainings import loose_notices, place_trainings
 from vidmem.past.conversions import find_conversions, read_object
 from vidmem.past.settings import translate
-from vidmem.planning import _gpus
+from vidmem.planning import _gpus, _sides
+from vidmem.prompts._sample_prompts import n_changed
 
 # A task of a job array replaces its process by the process of its own job; vidmem/base/slurm.py says why.
 try:
@@ -101,6 +102,11 @@ try:
         print(*departures, file=sys.stderr)  # at every start: the name of the preset promises other values
     if workflow.is_main_process and (unmet := _why_not_whole(completed)):
         print(f"The {unmet}.", file=sys.stderr)
+    # As with checkpoints, the jobs of a run take what its start found.
+    _FOLDERS = Path(".snakemake/folders", f"{config.get('run')}.json")
+    _folder_keys, _left_out = _sides.settle(completed) if workflow.is_main_process else (read_object(_FOLDERS), [])
+    _sides.add_keys(completed, _folder_keys)
+    print(*(f"{notice}\n" for notice in _left_out), sep="", end="", file=sys.stderr)
     find_conversions(completed, [origin.content for origin in given], conversion_of)
     config.clear()
     config.update(completed)
@@ -216,6 +222,11 @@ def digest_of(script, *modules):
     Only the main process computes the digest, for its plan. The process of a job on a cluster takes PLANNED instead.
     """
     return digest_script(SCRIPTS, script, *modules) if workflow.is_main_process else PLANNED
+
+
+def _digest_prompt_files(paths, columns=None):
+    """Digest of lists of prompts. It tells those whose comments and options releases took for prompts."""
+    return digest_files(*paths) + "-options" * any(n_changed(path, columns) for path in paths)
 
 
 def weights_of(name):

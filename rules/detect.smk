@@ -22,7 +22,7 @@ rule list_negatives:
         "../envs/media.yaml"
     params:
         negatives=config["detection"]["negatives"],
-        listed=digest_files(*audit.negative_files),
+        listed=_digest_prompt_files(audit.negative_files),
         seed=config["seed"],
         code=RECIPES["list_negatives"],
     script:

@@ -69,6 +69,14 @@ def check_needs(dag):
         raise WorkflowError(f"What the run needs is not there; for everything see {called_as()} preflight\n{told}")
 
 
+def _show_inventory(dag):
+    """Say what was understood of the user's folders and prompts, if a job is to read them or a preflight is asked for."""
+    if {job.rule.name for job in dag.needrun_jobs()} & {*READING, *_SAMPLE_READING, "list_prompts", "preflight"}:
+        from vidmem.planning._inventory import inventory
+
+        print(*(f"{line}\n" for line in inventory(config)), sep="", end="", file=sys.stderr)
+
+
 def records_of(job):
     """Paths of the records of the fetch stage whose files a job reads."""
     if job.rule.name in SHOWING:

@@ -88,6 +88,8 @@ def keep_notices():
 
     if trainings.patterns:
         save_json(CHECKPOINTS, trainings.patterns)
+    if _folder_keys or _FOLDERS.exists():
+        save_json(_FOLDERS, _folder_keys)
     if told := [notice for notice in notices if notice not in said]:
         save_text(NOTICES, "".join(f"{notice}\n" for notice in [*said, *told]))
 

@@ -10,7 +10,7 @@ def given_prompts(wildcards):
 
 def digest_prompts(wildcards):
     """Digest of the file with the prompts of a model."""
-    return digest_files(*audit.prompt_files(wildcards.model))
+    return _digest_prompt_files(audit.prompt_files(wildcards.model), prompt_keys(wildcards).get("columns"))
 
 
 def prompt_keys(wildcards):

@@ -114,6 +114,12 @@ properties:
               additionalProperties: false
               required: [n, found, mean_loss]
               properties: {n: {type: integer}, found: {type: integer}, mean_loss: {type: [number, "null"]}}
+        read_as:
+          description: Conventions by which the files of each side were read, such as frames, grids or transparency.
+          type: object
+          additionalProperties: false
+          required: [training, generated]
+          properties: {training: {type: array, items: {type: string}}, generated: {type: array, items: {type: string}}}
         content: {$ref: "#/$defs/kind"}
         motion: {$ref: "#/$defs/kind"}
         regions:
@@ -164,6 +170,16 @@ $defs:
       lost_s: {type: number, minimum: 0, description: Seconds of whole videos that damage took.}
       estimated: {const: true, description: The lengths are those of a part of the files.}
       n_without_motion: {type: integer, description: Videos whose file was gone or changed when their flow was due.}
+      n_unread: {type: integer, description: Files that may hold images or videos and were not read. They rule out no evidence.}
+      unread:
+        description: The first twenty of them. Files are untrusted.
+        type: array
+        items:
+          type: object
+          additionalProperties: false
+          required: [file, reason]
+          properties: {file: {type: string}, reason: {type: string}}
+      excluded: {type: array, items: {type: string}, description: The first twenty patterns of the key exclude.}
       n_partial: {type: integer, description: "Videos that break off, are damaged, or are longer than longest_video_s."}
       partial:
         description: The twenty of them that lack most. Files are untrusted.

@@ -27,6 +27,10 @@ vidmem [audit] [CONFIGURATION.yaml] [options of Snakemake]
     Audit a model, to the answer. Without a configuration: the default audit.
 vidmem audit --training CLIPS --generated CLIPS [--generated CLIPS ...] [--held-out CLIPS] [--name NAME]
     Audit clips that were made elsewhere, from folders: one of each model. --held-out has real clips that no model saw.
+    A folder may be a zip, a tar or an .npz. These options override what the inventory says was guessed:
+    --sequences auto|always|never  --frame-rate HZ  --grid auto|none|ROWSxCOLUMNS  --transparency white|black|stored
+    --levels auto|full|LOW,HIGH  --caption-lines all|first  --caption-extension .caption  --repeats true|false
+    --include PATTERN  --exclude PATTERN  --max-unpacked-gb GB
 vidmem content [what vidmem audit takes]    Only the answer on content, and where each sample matches.
 vidmem find CLIP [CONFIGURATION.yaml]       Is this clip, or a part of it, in there?
 vidmem collection CLIPS [CONFIGURATION.yaml] Was a model trained on this folder or list of clips?

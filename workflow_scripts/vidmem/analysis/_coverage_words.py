@@ -9,6 +9,7 @@ from typing import Any
 from ._text import on_one_line, short_name
 
 SIDES = {"training": "training videos", "generated": "samples"}
+HELD = {"training": "training data", "generated": "samples"}
 SHOWN = 3
 """Videos of a side that are named as compared in part."""
 
@@ -62,14 +63,22 @@ def unread(coverage: Mapping[str, Any]) -> str:
 
 
 def lost_seconds(model: Mapping[str, Any], allowed: float, kind: str = "motion") -> list[str]:
-    """For each side of which damage took more than a share of the seconds, or that lacks flows for motion, a sentence."""
+    """A sentence for each side with unread files, without flows for motion, or with more lost seconds than a share."""
     sides = {what: model.get("coverage", {}).get(name) for name, what in SIDES.items()}
     without = {what: own.get("n_without_motion") for what, own in sides.items() if own and kind == "motion"}
-    return [f"{count} {what} could not be read again for their motion" for what, count in without.items() if count] + [
+    told = [_unread_files(own, name) for name in SIDES if (own := sides[SIDES[name]]) and "unread" in own]
+    told += [f"{count} {what} could not be read again for their motion" for what, count in without.items() if count]
+    return told + [
         f"{own['lost_s']:,.0f} of {own['present_s']:,.0f} s of the {what} could not be decoded"
         for what, own in sides.items()
         if own and own["present_s"] and own["lost_s"] > allowed * own["present_s"]
     ]
+
+
+def _unread_files(side: Mapping[str, Any], name: str) -> str:
+    first, more = side["unread"][0], side["n_unread"] - 1
+    files = short_name(first["file"], 60) + f" and {more:,} more" * bool(more)
+    return f"{files} may hold {HELD[name]} and {'were' if more else 'was'} not read ({on_one_line(first['reason'])})"
 
 
 def coverage_sentences(model: Mapping[str, Any]) -> list[str]:
@@ -82,6 +91,10 @@ def coverage_sentences(model: Mapping[str, Any]) -> list[str]:
         said.append(f"The {coverage['why']}." if "why" in coverage else "To compare all seconds, set coverage: whole.")
     for name, what in SIDES.items():
         own = coverage[name]
+        if "unread" in own:
+            said.append(f"{_unread_files(own, name)}. The key exclude leaves out files that hold none.")
+        if excluded := [short_name(pattern, 60) for pattern in own.get("excluded", ())]:
+            said.append(f"Left out of the {HELD[name]}: {', '.join(excluded[:SHOWN])}{' and more' * (len(excluded) > SHOWN)}.")
         for one in own.get("partial", [])[:SHOWN]:
             seconds = f"{one['compared_s']:,.1f} of {one['present_s']:,.1f} s were compared"
             said.append(f"{on_one_line(one['file'])}: {seconds}; {one['reason']}.")

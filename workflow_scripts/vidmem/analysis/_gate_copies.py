@@ -43,7 +43,7 @@ def without_templates(one: Model, other: Model) -> tuple[Model, Model]:
 
 def _without_templates(model: Model) -> Model:
     content = model["content"]
-    if "templates" not in content:
+    if "templates" not in content or model["replayed"] is None:
         return model
     baseline = (content["per_sample"] or {}).get("baseline")
     content = content | {"held_out": baseline and {"share": baseline["rate"]}}
@@ -56,7 +56,7 @@ def why_blind(now: Model, before: Model, kind: str, notable: float) -> str:
     """Why no rise of a rate by `notable` could show, because chance reaches the threshold so often; '' if one could."""
     rates = [(one[kind].get("held_out") or {}).get("share") or 0 for one in (now, before)]
     # With several samples of a prompt chance reaches more, but no more than the older model showed.
-    rates.append(min(1 - (1 - rates[1]) ** before[kind].get("tries", 1), before[kind]["share"]))
+    rates.append(min(1 - (1 - rates[1]) ** (before[kind].get("tries") or 1), before[kind]["share"]))
     if max(rates) <= 1 - notable and max(rates) < 1:
         return ""
     return f"the baseline is {percent(max(rates))}, so no rise could show; raise {kind}.threshold in both audits"

@@ -17,6 +17,7 @@ from ..features.statistics import Interval, mcnemar, share_interval
 from ..past._lost_clips import with_lost_clips
 from ..past._other_coverage import with_other_coverage
 from ..past._other_motion import with_other_motion
+from ..past._other_reading import with_other_reading
 from ..past._unverified import why_unverified, without_verification
 from ..past.formats import KNOWN, check_format
 from ..past.verdicts import current_verdict
@@ -202,9 +203,10 @@ def check_comparable(now: Mapping[str, Any], before: Mapping[str, Any], share: f
 
 def _as_compared(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], list[str]]:
     """The older verdict with leave to differ where vidmem has changed since, and notes on that."""
+    before, read = with_other_reading(now, before)
     before, lost = with_lost_clips(now, before)
     before, covered = with_other_coverage(now, before)
-    return with_other_motion(now, without_verification(now, before)), [lost, covered]
+    return with_other_motion(now, without_verification(now, before)), [read, lost, covered]
 
 
 def _digest_of_videos(verdict: Mapping[str, Any], other: Mapping[str, Any]) -> str | None:
@@ -269,7 +271,7 @@ def _check_prompts(name: str, now: Mapping[str, Any], before: Mapping[str, Any],
     known = _names_prompts(now, before)
     mine, theirs = (set(model["prompts"] if known else map(str, range(model["n_prompts"]))) for model in (now, before))
     common, most = mine & theirs, max(len(mine), len(theirs))
-    if common and len(common) / most >= share:
+    if (common and len(common) / most >= share) or ("read_otherwise" in before and not known):
         return
     named = {"new only": sorted(mine - theirs), "old only": sorted(theirs - mine)}
     some = [f"{side}: {on_one_line(', '.join(ids[:NAMED]))}" for side, ids in named.items() if ids and known]
@@ -325,6 +327,8 @@ def _compared(
     missing = {key: sum(model[key]["share"] is None for model in (one, other)) for key in _kinds(one, other)}
     if missing[kind] == 2 and not all(missing.values()):  # no model of images has motion; that must not hold it back for ever
         return {"passes": True, "note": f"{NOT_DEFINED} in either verdict"}
+    if "read_otherwise" in other and other[kind]["share"] is None and not missing["content"]:  # its videos were images
+        return {"passes": True, "note": f"{NOT_DEFINED} in the older verdict"}
     if missing[kind]:
         return {"passes": False, "note": NOT_DEFINED}
     if kind == "content":

@@ -31,6 +31,7 @@ from ._clip_counts import clips_to_compare, is_clip
 from ._conditioned import METRIC, NO_REGIONS, Continuations, continuations
 from ._coverage import coverage_of
 from ._coverage_words import lost_seconds, unread
+from ._folder_reading import add_reading
 from ._region_places import region_place
 from ._samples import Samples, clustered_rate, copies_part, rates_part, samples_of, with_copies
 from ._segments import matches_table
@@ -93,15 +94,17 @@ def _verdict(run: Results, not_done: pd.DataFrame, matches: pd.DataFrame) -> dic
     samples = {name: {kind: samples_of(run, name, kind) for kind in KINDS} for name in verified}
     verdict = assemble_verdict(shares(run), files, scores, clips, *about, samples)
     for name, model in verdict["models"].items():
-        _add_coverage(model, coverage_of(run, name), run.settings["answer"]["missing"])
+        model["coverage"] = coverage_of(run, name)
+        add_reading(model, run, name)
+        _apply_coverage(model, run.settings["answer"]["missing"])
         _add_places(model, matches[matches["model"] == name])
     models, level = list(verdict["models"].values()), run.interval.level
     return verdict | {"summary": summary_lines(models, level), "compared": comparison_of(models, level)}
 
 
-def _add_coverage(model: dict, coverage: dict, allowed: float) -> None:
-    """Seconds that the configuration chose not to read change no answer. Too many that damage took rule out 'no evidence'."""
-    model["coverage"] = coverage
+def _apply_coverage(model: dict, allowed: float) -> None:
+    """What the configuration chose not to read changes no answer. Unread files, or much damage, rule out 'no evidence'."""
+    coverage = model["coverage"]
     for kind, found in ((kind, model[kind]) for kind in (*KINDS, REGIONS) if kind in model):
         if found["answer"] == NO_EVIDENCE and (lost := lost_seconds(model, allowed, kind)):
             found |= {"answer": INCONCLUSIVE, "reason": "; ".join(lost)}

@@ -1,16 +1,20 @@
-"""Whether files that a finished shard could not read can be read now, with another decoder or a newer vidmem.
+"""Whether files that a finished shard could not read, or may have misread, are read otherwise now.
 
-Only the failed files are tried. Most are damaged and fail again. Then their shard stays, with all that was computed from it.
+Only these files are tried. Most are damaged and fail again. Then their shard stays, with all that was computed from it.
 """
 
 from __future__ import annotations
 
 import importlib.metadata
 import importlib.util
+import json
 import os
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
+from pathlib import Path
 from typing import TYPE_CHECKING
+
+from ..past._other_reading import DARK, DEEP, NOTED
 
 if TYPE_CHECKING:
     from ..corpus.item import Item
@@ -49,6 +53,47 @@ def failures_of(table: str) -> Failures:
     return dict(zip(failed["clip_id"], zip(failed["status"], failed["reason"])))
 
 
+def suspects_of(table: str) -> Mapping[str, tuple[str, bool]]:
+    """Rows of a clip table that a release may have misread: clip id -> hash of its pixels, and whether its reason says so.
+
+    Raises:
+        VidmemError: the table is damaged.
+    """
+    from ..base.store import load_table
+
+    clips = load_table(table)
+    noted = clips["reason"].map(lambda reason: any(part in reason for part in NOTED)).astype(bool)
+    dark = (clips["information"] < DARK) & ((clips["count"] == 1) | clips["reason"].str.startswith("information "))
+    files = clips.loc[dark, "provenance"].map(lambda provenance: json.loads(provenance).get("file") or DEEP[0])
+    deep = clips.index.isin([row for row, file in files.items() if file.lower().endswith(DEEP)])
+    chosen = clips[noted | deep] if "pixels" in clips else clips[:0].assign(pixels="")
+    return dict(zip(chosen["clip_id"], zip(chosen["pixels"], noted[chosen.index])))
+
+
+def has_other_pixels(suspects: Mapping[str, tuple[str, bool]], files: Iterable[tuple[Item, Wanted]]) -> bool:
+    """Whether one of the suspects has other pixels now. A dark image is only decoded if it has more than 8 bits."""
+    from ..base.store import hash_frames
+    from ..corpus.reading import read_items
+
+    for item, wanted in files:
+        if item.clip_id in suspects and not item.problem and (suspects[item.clip_id][1] or _is_deep(item)):
+            (now,) = read_items([item], wanted)
+            if len(now.frames) and hash_frames(now.frames) != suspects[item.clip_id][0]:
+                return True
+    return False
+
+
+def _is_deep(item: Item) -> bool:
+    from ..corpus._pictures import USUAL, is_deep, open_picture
+    from ..corpus.reading import _content_of
+
+    with suppress(Exception):  # decoders may raise anything on a damaged file
+        if isinstance(content := _content_of(item.kind, item.place, USUAL), Path | bytes):
+            with open_picture(content) as image:
+                return is_deep(image)
+    return False
+
+
 def corpus_files(corpus: dict, work: Iterable[tuple[dict, Item]]) -> Iterator[tuple[Item, Wanted]]:
     """Items of a shard of a corpus, each with what is read of it."""
     from ..corpus.reading import wanted_of
@@ -68,6 +113,7 @@ def sample_files(name: str, model: dict) -> list[tuple[Item, Wanted]]:
 def is_read_otherwise(failures: Failures, files: Iterable[tuple[Item, Wanted]]) -> bool:
     """Whether one of the failed clips gets another status now. A file that has vanished changes nothing."""
     from ..corpus._internal_errors import INTERNAL
+    from ..corpus.files import _POINTER
     from ..corpus.reading import read_items
 
     for item, wanted in files:
@@ -75,6 +121,7 @@ def is_read_otherwise(failures: Failures, files: Iterable[tuple[Item, Wanted]]) 
         if not item.problem and (status == "undecodable" or reason.startswith(INTERNAL)):
             (now,) = read_items([item], wanted)
             corrected = reason.startswith(MISFILED) and now.reason != reason
-            if now.status not in ("missing", "gone") and (now.status != status or corrected):
+            there = now.status not in ("missing", "gone") or now.reason.startswith(_POINTER)
+            if there and (now.status != status or corrected):
                 return True
     return False

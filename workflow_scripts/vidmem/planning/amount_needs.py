@@ -114,7 +114,7 @@ def _wanting(config: Config, corpus: str) -> Iterator[Need]:
         if number % COUNTED_AT_ONCE == 0 and all(want.have(counts) >= want.least for want in wants):
             return
         if not item.problem:
-            counts[Kind(item.split, bool(item.caption.strip()), 1 if is_still(item) else most)] += 1
+            counts[Kind(item.split, bool(item.caption.strip()), 1 if most == 1 or is_still(item) else most)] += 1
     for want in wants if counts else []:
         if (have := want.have(counts)) < want.least:
             found = f"at least {want.least:,} {want.what} expected, the corpus {corpus} lists {have:,}"

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import os
+import re
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import Any
@@ -11,9 +12,12 @@ from typing import Any
 import yaml
 
 from ..base.identity import slug
-from ..corpus.files import walk_folder
-from ..corpus.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES
+from ..corpus._tree import is_packed
+from ..corpus.item import VIDEO_SUFFIXES, Item
+from ..corpus.layouts import is_still
+from ..corpus.own_layouts import list_folder
 from ..errors import VidmemError
+from ..generation.supplied_clips import _as_source
 
 FEW_FILES = 200
 """Training clips up to which one job of each kind reads and describes them all: more would cost more than they save."""
@@ -21,11 +25,47 @@ PAIRS = 20
 """Pairs that the page plays. Those of whole videos are decoded again, which takes up to a second each."""
 
 
+def _positive(text: str) -> float:
+    if not 0 < float(text) < float("inf"):
+        raise argparse.ArgumentTypeError(f"expected a number above 0, got {text}")
+    return float(text)
+
+
+def _levels(text: str) -> str | list[float]:
+    if text in ("auto", "full"):
+        return text
+    if not re.fullmatch(r"-?\d+(\.\d+)?,-?\d+(\.\d+)?", text):
+        raise argparse.ArgumentTypeError(f"expected auto, full or LOW,HIGH, got {text}")
+    return [float(end) for end in text.split(",")]
+
+
+def _truth(text: str) -> bool:
+    if text not in ("true", "false"):
+        raise argparse.ArgumentTypeError(f"expected true or false, got {text}")
+    return text == "true"
+
+
+_READING: dict[str, dict[str, Any]] = {
+    "sequences": {"choices": ["auto", "always", "never"]},
+    "frame_rate": {"type": _positive},
+    "grid": {},
+    "transparency": {"choices": ["white", "black", "stored"]},
+    "levels": {"type": _levels},
+    "caption_lines": {"choices": ["all", "first"]},
+    "caption_extension": {},
+    "repeats": {"type": _truth},
+    "max_unpacked_gb": {"type": _positive},
+    "include": {"action": "append"},
+    "exclude": {"action": "append"},
+}
+"""Keys that override a guess about a folder -> arguments of their options, which hold for all folders."""
+
+
 def write_audit(words: Sequence[str]) -> tuple[Path, list[str]]:
     """Write the configuration of an audit of folders to results/<name>/audit.yaml.
 
     Args:
-        words: --training, --generated (once for each model), --held-out and --name with their values, among other options.
+        words: --training, --generated (once for each model), --held-out, --name and those of _READING, among other options.
 
     Returns:
         The file, and the other options.
@@ -38,20 +78,19 @@ def write_audit(words: Sequence[str]) -> tuple[Path, list[str]]:
     parser.add_argument("--generated", type=Path, required=True, action="append")
     parser.add_argument("--held-out", type=Path)
     parser.add_argument("--name", default="")
+    for key, how in _READING.items():
+        parser.add_argument(f"--{key.replace('_', '-')}", **how)
     given, others = parser.parse_known_args(words)
     for folder in filter(None, (given.training, *given.generated, given.held_out)):
-        if not folder.is_dir():
+        if not folder.is_dir() and not (is_packed(folder) and folder.is_file()):
             raise VidmemError("a folder of clips", str(folder), os.getcwd())
     labels = labels_of(given.generated)
     file = Path("results", slug(given.name or "-".join(labels)), "audit.yaml")
-    settings = _settings(file.parent, labels, given)
-    _check_same(file, settings)
-    if coverage := _coverage(file, given, others):
-        settings = {"run": settings["run"], "coverage": coverage} | settings | {"report": {"pairs": PAIRS}}
-    if metric := _motion_metric(file, given):
-        settings["motion"] = {"metric": metric} | settings["motion"]
-    if not file.is_file() or "gpus" in yaml.safe_load(file.read_text(encoding="utf-8")):
-        settings["gpus"] = "all"
+    stored = yaml.safe_load(file.read_text(encoding="utf-8")) if file.is_file() else {}
+    settings = _settings(file.parent, labels, given, stored)
+    _check_same(file, stored, settings)
+    asked = [word.partition("coverage=")[2] for word in others if word.removeprefix("--config=").startswith("coverage=")]
+    settings = _follow_folders(settings, given, stored, asked[-1] if asked else "")
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
     return file, others
@@ -69,25 +108,25 @@ def labels_of(folders: Sequence[Path]) -> list[str]:
     return [f"{folder.resolve().parent.name}-{name}" for folder, name in zip(folders, names, strict=True)]
 
 
-def _settings(results: Path, labels: Sequence[str], given: argparse.Namespace) -> dict[str, Any]:
-    """The configuration, with paths relative to its file."""
-    files = [path for path in given.training.rglob("*") if path.suffix]
-    still = all(path.suffix.lower() in IMAGE_SUFFIXES for path in files)
+def _settings(results: Path, labels: Sequence[str], given: argparse.Namespace, stored: dict[str, Any]) -> dict[str, Any]:
+    """The configuration, with paths relative to its file. A stored audit keeps the keys that say how its folders are read."""
     folders = {"training": (given.training, "member"), "held-out": (given.held_out, "heldout")}
+    former = {source["name"]: source for source in stored.get("corpora", {}).get("training", {}).get("sources", ())}
     sources = [
         {"name": name, "kind": "folder", "path": os.path.relpath(folder, results), "split": split}
+        | _reading_keys(given, former.get(name, {}), "grid")
         for name, (folder, split) in folders.items() if folder
     ]  # fmt: skip
     models = {
         slug(label): {"kind": "files", "label": label, "corpus": "training", "path": os.path.relpath(folder, results),
-                      "captions": "sidecar" if any(folder.rglob("*.txt")) else "none"}
+                      "captions": "sidecar"} | _reading_keys(given, stored.get("models", {}).get(slug(label), {}), "repeats")
         for label, folder in zip(labels, given.generated, strict=True)
     }  # fmt: skip
     return {
         "run": results.name,
         "preset": "standard",
-        "shards": 1 if len(files) <= FEW_FILES else 2,
-        "corpora": {"training": {"frames": 1 if still else 16, "size": [256, 256], "sources": sources}},
+        "shards": 1,
+        "corpora": {"training": {"frames": 16, "size": [256, 256], "sources": sources}},
         "models": models,
         "content": {"threshold": "calibrated"},
         "motion": {"threshold": "calibrated"},
@@ -95,34 +134,49 @@ def _settings(results: Path, labels: Sequence[str], given: argparse.Namespace) -
     }
 
 
-def _coverage(file: Path, given: argparse.Namespace, others: Sequence[str]) -> str:
-    """The key `coverage`; '' for none. A stored audit keeps what it has, until the command line says otherwise."""
-    if asked := [word.partition("coverage=")[2] for word in others if word.removeprefix("--config=").startswith("coverage=")]:
-        return asked[-1] if asked[-1] in ("whole", "windows") else ""
-    if file.is_file():
-        return yaml.safe_load(file.read_text(encoding="utf-8")).get("coverage", "")
-    return "whole" if _has_videos(given) else ""
+def _reading_keys(given: argparse.Namespace, former: dict[str, Any], other: str) -> dict[str, Any]:
+    """The keys of _READING but one: from the command line, else as they were."""
+    stated = {key: former.get(key) if getattr(given, key) is None else getattr(given, key) for key in _READING if key != other}
+    return {key: value for key, value in stated.items() if value is not None}
 
 
-def _motion_metric(file: Path, given: argparse.Namespace) -> str:
-    """The key `motion.metric`; '' for none. A stored audit keeps what it has."""
-    if file.is_file():
-        return yaml.safe_load(file.read_text(encoding="utf-8")).get("motion", {}).get("metric", "")
-    return "cofs" if _has_videos(given) else ""
+def _follow_folders(settings: dict[str, Any], given: argparse.Namespace, stored: dict[str, Any], asked: str) -> dict[str, Any]:
+    """Settings with the keys that follow from the listing, which is that of the workflow.
+
+    A stored audit keeps what it has, unless it took videos for images.
+
+    Args:
+        asked: the value of `coverage` on the command line; '' for none.
+    """
+    corpus, made = settings["corpora"]["training"], list[Item]()
+    training = _footage(corpus["sources"][0] | {"path": str(given.training), "captions": "sidecar"})
+    for (name, model), folder in zip(settings["models"].items(), given.generated, strict=True):
+        made += (own := _footage(_as_source(name, model) | {"path": str(folder)}))
+        if stored.get("models", {}).get(name, {}).get("captions") != "sidecar" and not any(item.caption for item in own):
+            model["captions"] = "none"
+    moves, any_moves = (not all(map(is_still, items)) for items in (training, [*training, *made]))
+    frames = stored.get("corpora", {}).get("training", {}).get("frames", 1)
+    by_name = any(Path(item.path).suffix.lower() in VIDEO_SUFFIXES for item in (*training, *made))
+    anew = any_moves and (not stored or not by_name or (moves and frames == 1))
+    coverage = asked or stored.get("coverage") or "whole" * anew
+    metric = stored.get("motion", {}).get("metric") or "cofs" * anew
+    corpus["frames"] = 16 if moves or frames > 1 or (anew and coverage != "whole") else 1
+    settings["shards"] = max(stored.get("shards", 1), 1 if len(training) <= FEW_FILES else 2)
+    settings["motion"] = ({"metric": metric} if metric else {}) | settings["motion"]
+    if coverage in ("whole", "windows"):
+        settings = {"run": settings["run"], "coverage": coverage} | settings | {"report": {"pairs": PAIRS}}
+    return settings | ({"gpus": "all"} if not stored or "gpus" in stored else {})
 
 
-def _has_videos(given: argparse.Namespace) -> bool:
-    files = (entry.path for folder in (given.training, *given.generated) for entry in walk_folder(folder))
-    return any(path.suffix.lower() in VIDEO_SUFFIXES for path in files)
+def _footage(source: dict[str, Any]) -> list[Item]:
+    return [item for item in list_folder(source) if not item.problem]
 
 
-def _check_same(file: Path, settings: dict[str, Any]) -> None:
+def _check_same(file: Path, stored: dict[str, Any], settings: dict[str, Any]) -> None:
     """Raise VidmemError if the results of other folders would be overwritten."""
-    if file.is_file():
-        former = list(_folders(yaml.safe_load(file.read_text(encoding="utf-8"))))
-        if former != list(_folders(settings)):
-            told = ", ".join(os.path.normpath(file.parent / folder) for folder in former)
-            raise VidmemError("a new name for other folders", f"results of {told}", str(file.parent), "add --name NAME")
+    if stored and (former := list(_folders(stored))) != list(_folders(settings)):
+        told = ", ".join(os.path.normpath(file.parent / folder) for folder in former)
+        raise VidmemError("a new name for other folders", f"results of {told}", str(file.parent), "add --name NAME")
 
 
 def _folders(settings: dict[str, Any]) -> Iterable[str]:

@@ -148,7 +148,7 @@ def list_items(corpus: Config) -> pd.DataFrame:
         VidmemError: a list or a folder is not there, or cannot be read.
     """
     rows = [
-        (item.split, item.copies, item.caption, 1 if is_still(item) else corpus["frames"])
+        (item.split, item.copies, item.caption, 1 if corpus["frames"] == 1 or is_still(item) else corpus["frames"])
         for _, item in list_corpus(corpus["sources"])
         if not item.problem
     ]

@@ -1,0 +1,121 @@
+"""A trainer's whole project as training data, from the command to the verdict; and shards that a release misread."""
+
+import contextlib
+import json
+import re
+import shutil
+
+import cv2
+import numpy as np
+import pandas as pd
+import pytest
+import yaml
+
+from trainer_folders import animated, fill, grid, pan, photograph, view
+from vidmem.analysis.gate import check_complete, compare_verdicts
+from vidmem.analysis.verdict import _apply_coverage
+from vidmem.command import snakemake_call
+
+QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]
+
+
+@pytest.fixture(scope="module")
+def audited(run, weights, tmp_path_factory):
+    folder = tmp_path_factory.mktemp("trainer")
+    (folder / "results").mkdir()
+    (folder / "results/weights").symlink_to(weights)
+    walk = [photograph(0)[20:148, 2 * number :][:, :128] for number in range(10)]
+    fill(folder / "project/img", {f"walk/{number}.png": frame for number, frame in enumerate(walk)} | {"old.7z": b"7z"})
+    shutil.make_archive(folder / "project/img/more", "zip", fill(folder / "loose", {"cup.png": view(1, 128, 128)}))
+    tiles = [view(2, 128, 128), view(1, 128, 128), view(6, 128, 128), view(4, 128, 128)]
+    fill(folder / "project/sample", {"grid.png": grid(tiles, 2, 2, 2), "a.webp": animated(walk[2:], "webp", duration=125)})
+    with contextlib.chdir(folder):
+        call = snakemake_call(["audit", "--training", "project", "--generated", "project/sample", *QUICK])
+    text = " ".join(run(folder, *call).text.split())
+    assert "Nothing to be done" in run(folder, *call).text
+    return folder / "results/sample", text, json.loads((folder / "results/sample/verdict.json").read_text())
+
+
+def test_copies_are_named_by_tile_member_and_folder(audited):
+    table = pd.read_csv(audited[0] / "tables/matches.csv").query("verified")
+    assert set(zip(table["generated_file"], table["training_file"])) == {
+        ("a.webp", "img/walk"),
+        ("grid.png (row 1, column 2)", "img/more.zip/cup.png"),
+    }
+
+
+def test_the_run_says_what_it_understood_and_what_it_did_not_read(audited):
+    results, text, _ = audited
+    assert "Left out of the training data (project): 'sample'" in text
+    assert "Training data project: 1 video (1.2 s), 1 image" in text
+    for shown in (text, (results / "report.html").read_text(), (results / "statement.md").read_text().replace("\\", "")):
+        assert "img/old.7z may hold training data and was not read" in shown
+
+
+def test_one_unread_file_rules_out_no_evidence_and_holds_the_gate(audited):
+    model = json.loads(json.dumps(audited[2]["models"]["sample"]))
+    model |= {"training": {"n_clips": 1000, "n_compared": 999}}
+    model["content"]["answer"] = "no evidence"
+    _apply_coverage(model, 0.1)
+    assert model["content"]["answer"] == "inconclusive"
+    (row,) = check_complete(audited[2] | {"models": {"sample": model}})
+    assert "img/old.7z" in row["note"]
+
+
+def test_the_gate_compares_with_a_verdict_that_read_the_folders_otherwise(audited):
+    now, old = (json.loads(json.dumps(audited[2])) for _ in range(2))
+    model = old["models"]["sample"]
+    assert model.pop("read_as") == {
+        "training": ["archives", "exclude", "frames", "unread_files"],
+        "generated": ["animations", "grids"],
+    }
+    del model["coverage"]
+    model |= {"prompts": ["f-other"], "n_prompts": 1, "training": {"n_clips": 12, "n_compared": 12}}
+    model["content"] |= {"tries": 1, "definition": model["content"]["definition"] | {"threshold": 0.9}}
+    model["motion"] |= {"tries": 1, "share": None}
+    old["provenance"]["corpus_sha256"] = "0" * 64
+    rows = [row for row in compare_verdicts(now, old, {"margin": 0, "common": 0.9}, 0.95) if row["rule"] == "against"]
+    assert [row["kind"] for row in rows] == ["content", "motion"]
+    assert all("the older audit read the files in another way (animations, archives" in row["note"] for row in rows)
+
+
+READER = "workflow_scripts/vidmem/corpus/decode.py"
+AS_RELEASED = """
+def is_picture(file, by_name):
+    return True
+
+
+def read_image(path, look=None):
+    image = Image.open(path)
+    told = ["first of 4 frames: read as a still"] * (getattr(image, "n_frames", 1) > 1)
+    told += ["transparent parts: read with the colours that are stored there"] * (image.mode == "RGBA")
+    levels = np.dstack([np.asarray(image) >> 8] * 3) if image.mode == "I;16" else np.asarray(image.convert("RGB"))
+    return Footage(levels.astype(np.uint8)[None], 0.0, "; ".join(told))
+"""
+
+
+def test_only_misread_shards_are_read_again(project, run):
+    folder, white = project(), np.full((64, 64, 4), 255, np.uint8)
+    white[:9, :, 3] = 0
+    files = {
+        "animated": animated(pan(0, 4), "png"), "cut-out": np.dstack([view(0), white[..., 3]]), "on-white": white,
+        "deep": cv2.imencode(".png", view(0)[..., 0].astype(np.uint16) * 16)[1].tobytes(), "dark": view(0) // 16,
+    }  # fmt: skip
+    fill(folder, {f"{name}/a.png": content for name, content in files.items()} | {"made/a.png": view(1)})
+    corpora = {name: {"frames": 4, "sources": [{"name": "a", "kind": "folder", "path": name}]} for name in files}
+    models = {"made": {"kind": "files", "corpus": "dark", "path": "made"}}
+    (folder / "own.yaml").write_text(yaml.safe_dump({"run": "own", "shards": 1, "corpora": corpora, "models": models}))
+    call = (
+        "--configfile",
+        "own.yaml",
+        "--cores",
+        "2",
+        "--",
+        *(f"results/own/data/corpus-{name}/0.clips.parquet" for name in files),
+    )
+    sound = (folder / READER).read_text()
+    (folder / READER).write_text(sound + AS_RELEASED)
+    run(folder, *call)
+    (folder / READER).write_text(sound)
+    planned = re.findall(r"wildcards: .*corpus=([\w-]+)", run(folder, "-n", "--quiet", "host", *call).text)
+    assert sorted(planned) == ["animated", "cut-out", "deep"]

@@ -1,0 +1,36 @@
+"""Files that releases read otherwise: animations as stills, cut-outs with hidden colours, folders without their conventions."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from ._lost_clips import _open
+
+NOTED = ("frames: read as a still", "transparent parts: read with the colours")
+"""Parts of the reasons that releases gave the clips which they may have misread."""
+DEEP, DARK = (".png", ".tif", ".tiff", ".pgm", ".ppm", ".pnm", ".jp2", ".j2k"), 4.2
+"""Endings of images that may have 16 bits, and the most bits of information that releases kept of a small range."""
+
+
+def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
+    """The older of two verdicts as the gate compares it, and a note on the difference; '' if there is none.
+
+    The key `read_as` of a model names the conventions by which its files were read. A verdict without the key knew none.
+    """
+    stated = [model.get("read_as", {}) for model in now["models"].values()]
+    marks = {side: sorted({mark for own in stated for mark in own.get(side, ())}) for side in ("training", "generated")}
+    if not any(marks.values()) or any("read_as" in model for model in before["models"].values()):
+        return before, ""
+    known = [model["prompts"] for model in now["models"].values()]
+    models = {}
+    for name, model in before["models"].items():
+        kinds = {kind: {**_open(model[kind]), "tries": None} for kind in ("content", "motion", "regions") if kind in model}
+        unpaired = {} if model["prompts"] in known else {"prompts": None, "replayed": None}
+        models[name] = model | kinds | unpaired | {"read_otherwise": True}
+    words = ", ".join(sorted({mark.replace("_", " ") for own in marks.values() for mark in own}))
+    note = f"the older audit read the files in another way ({words})"
+    if not marks["training"] or now["provenance"]["corpus_sha256"] == before["provenance"]["corpus_sha256"]:
+        return {**before, "models": models}, note
+    provenance = before["provenance"] | {"corpus_sha256": None}
+    return {**before, "models": models, "provenance": provenance}, f"{note}, so it cannot be verified that both had one corpus"

@@ -1,0 +1,188 @@
+"""What was understood of each folder, in a few lines. A guess is named with the key that overrides it."""
+
+from __future__ import annotations
+
+import os
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from itertools import islice
+from pathlib import Path
+
+from ..analysis._text import on_one_line, short_name
+from ..config import Config
+from ..corpus._archives import open_archive
+from ..corpus._contents import content_at
+from ..corpus._folders import FORKED, NO_FOOTAGE, PREVIEW
+from ..corpus._guesses import spread
+from ..corpus._pictures import COMPOSITED, SCALED, Look
+from ..corpus._places import MEMBER, parse_part
+from ..corpus._recording import Recording
+from ..corpus._side_files import HIDDEN, MASK
+from ..corpus._tree import UNREAD, is_hidden
+from ..corpus.decode import read_image
+from ..corpus.files import _POINTER, check_file
+from ..corpus.item import Item, _names_image
+from ..corpus.layouts import is_still
+from ..corpus.listing import LISTED_FILES, listed_items
+from ..corpus.reading import Wanted
+from ..errors import ClipError, VidmemError
+from ..generation.supplied_clips import _as_source, _is_folder, list_made
+from ..prompts._sample_prompts import n_changed
+
+TIMED, OPENED, NAMED = 100, 24, 3
+"""Most videos of a folder that are asked for their length, most images that are decoded, and most files that a line names."""
+CAPTIONS = {
+    "caption_files": "from .caption or .json files (caption_extension)", "caption_lines": "of several lines (caption_lines)",
+    "caption_lists": "from lists", "embedded_prompts": "from image metadata",
+}  # fmt: skip
+IGNORED = {MASK: "masks (include)", PREVIEW: "previews of videos (include)", FORKED: "hidden files"}
+
+
+def inventory(config: Config) -> list[str]:
+    """Lines on the folders of all corpora and models, and on texts of prompts. Names of files are put on one line."""
+    lines = []
+    used = {entry["corpus"] for kind in ("models", "inversions") for entry in config[kind].values()}
+    for source in (source for name, corpus in config["corpora"].items() if name in used for source in corpus["sources"]):
+        if source["kind"] in ("folder", "images") and not source["repository"]:
+            with suppress(VidmemError):  # the checks before the first job say what is wrong
+                title = "Held-out data" if source["split"] == "heldout" else "Training data"
+                lines += _folder(title, source, list(islice(listed_items(source), LISTED_FILES)), "caption")
+    for name, model in config["models"].items():
+        if model["kind"] == "files":
+            with suppress(VidmemError):
+                side = [item for item in listed_items(_as_source(name, model)) if item.problem] if _is_folder(model) else []
+                made = [one.item for one in list_made(name, model) if not one.item.problem]
+                lines += _folder("Samples", model, made + side, "prompt")
+        elif changed := n_changed(model["prompts"]["file"], model["prompts"]["columns"]):
+            told = f"comments and options such as --n and --w are left out of {_some(changed, 'line')} (prompts.columns)"
+            lines.append(f"Prompts {_path(model['prompts']['file'])}: {told}")
+    return lines
+
+
+def _path(path: str) -> str:
+    return short_name(os.fsencode(path).decode(errors="replace"), 60)
+
+
+def _some(count: int, thing: str) -> str:
+    return f"{count:,} {thing}{'s' * (count != 1)}"
+
+
+def _bytes(size: int) -> str:
+    unit, length = next(
+        ((unit, 1000**power) for power, unit in ((4, "TB"), (3, "GB"), (2, "MB"), (1, "kB")) if size >= 1000**power), ("", 0)
+    )
+    return f"{size / length:.1f} {unit}" if unit else _some(size, "byte")
+
+
+def _folder(title: str, keys: Config, items: Sequence[Item], caption: str) -> list[str]:
+    pointers = {item.place for item in items if not item.problem and _is_pointer(item)}
+    read = [item for item in items if not item.problem and item.place not in pointers]
+    still = {item.place: is_still(item) for item in read}
+    images, videos = ([item for item in read if still[item.place] == wanted] for wanted in (True, False))
+    captioned = sum(bool(item.caption) for item in read)
+    found = _some(len(videos), "video") + _duration(videos), _some(len(images), "image"), _some(captioned, caption)
+    first = f" (its first {LISTED_FILES:,} files)" * (len(items) == LISTED_FILES)
+    lines = {
+        "read as": "; ".join([*_guesses(read, videos, caption), *_looks(images, Look.of(keys))]),
+        "left out by exclude": ", ".join(_first([_path(pattern) for pattern in keys.get("exclude", ())])),
+        "ignored": _ignored(item for item in items if item.problem),
+        "NOT READ": "; ".join([*_unread(items), *[f"{_some(len(pointers), 'file')}, each {_POINTER}"] * bool(pointers)]),
+    }
+    told = [f"  {label}: {text}" for label, text in lines.items() if text]
+    return [f"{title} {_path(keys['path'])}{first}: {', '.join(found)}", *told]
+
+
+def _first(texts: Sequence[str]) -> list[str]:
+    return [*texts[:NAMED], *[f"and {len(texts) - NAMED:,} more"] * (len(texts) > NAMED)]
+
+
+def _is_pointer(item: Item) -> bool:
+    try:
+        check_file(Path(item.place.file))
+    except ClipError as error:
+        return error.reason == _POINTER
+    return False
+
+
+def _duration(videos: Sequence[Item]) -> str:
+    """How long some videos last together, in brackets; '' if none says."""
+    found: list[float] = []
+    for item in spread(videos, TIMED):
+        with suppress(Exception):  # decoders may raise anything on a damaged file
+            found += (Recording.of_item(item, Wanted(16, (1, 1), 8, "crop")).seconds() or ())[:1]
+    if not found:
+        return ""
+    seconds = sum(found) * (len(videos) / TIMED if len(videos) > TIMED else 1)
+    unit, length = next(((unit, length) for unit, length in (("h", 3600), ("min", 60)) if seconds >= length), ("s", 1))
+    return f" ({'about ' * (len(videos) > TIMED)}{seconds / length:,.1f} {unit})"
+
+
+def _guesses(read: Sequence[Item], videos: Sequence[Item], caption: str) -> Iterator[str]:
+    marked = defaultdict[str, list[Item]](list)
+    for item in read:
+        for mark in item._read_as:
+            marked[mark].append(item)
+    if joined := [item for item in videos if {"frames", "arrays"} & {*item._read_as}]:
+        rates = " or ".join(f"{rate:g}" for rate in sorted({parse_part(item.place.part)[1] for item in joined}))
+        yield f"{_some(len(joined), 'video')} of single frames, at {rates} Hz (sequences, frame_rate)"
+    if animated := sum(_names_image(item.place) for item in videos):
+        yield _some(animated, "animated image")
+    if tiles := marked["grids"]:
+        yield f"{_some(len(tiles), 'tile')} of {_some(len({item.place for item in tiles}), 'grid')} (grid)"
+    for kind in ("archive", "array"):
+        if inside := marked[f"{kind}s"]:
+            yield f"{len(inside):,} from {_some(len({item.place.file for item in inside}), kind)}"
+    yield from (f"{_some(len(marked[mark]), caption)} {words}" for mark, words in CAPTIONS.items() if marked[mark])
+    if named := marked["folder_names"]:
+        repeats = ", ".join(_first([str(copies) for copies in sorted({item.copies for item in named})]))
+        yield f"{len(named):,} in folders that name their repeats, {repeats} (repeats)"
+
+
+def _looks(images: Sequence[Item], look: Look) -> Iterator[str]:
+    """What is done to the pixels of some images."""
+    reasons, opened = [], spread([*dict.fromkeys(item.place for item in images)], OPENED)
+    for place in opened:
+        with suppress(Exception):  # decoders may raise anything on a damaged file
+            if isinstance(content := content_at(place, look), Path | bytes):
+                reasons.append(read_image(content, look).reason)
+    for note, words in ((COMPOSITED, f"on {look.transparency} (transparency)"), (SCALED, f"{SCALED} (levels)")):
+        if count := sum(note in reason for reason in reasons):
+            yield f"{count} of {_some(len(opened), 'opened image')} {words}"
+
+
+def _size(item: Item) -> int:
+    kind, *values = parse_part(item.place.part)
+    with suppress(OSError, ClipError, KeyError):
+        return open_archive(Path(item.place.file)).members[values[0]].size if kind == MEMBER else os.stat(item.path).st_size
+    return 0
+
+
+def _ignored(items: Iterable[Item]) -> str:
+    """Side files by type, the largest types first."""
+    counts, sizes = Counter[str](), Counter[str]()
+    for item in items:
+        kind = next((words for start, words in IGNORED.items() if item.problem.startswith(start)), "")
+        if item.problem.startswith((NO_FOOTAGE, HIDDEN)):
+            ending = on_one_line(Path(item.name).suffix.lower(), 12) or "without an ending"
+            kind = "hidden files" + " (include)" * (item.problem == HIDDEN) if is_hidden(item.name) else ending
+        if kind:
+            counts[kind] += 1
+            sizes[kind] += _size(item)
+    told = [f"{counts[kind]:,} {kind}: {_bytes(size)}" for kind, size in sizes.most_common()]
+    rest = sizes.most_common()[2 * NAMED :]
+    others = f"{sum(counts[kind] for kind, _ in rest):,} others: {_bytes(sum(size for _, size in rest))}"
+    return "; ".join([*told[: 2 * NAMED], *[others] * bool(rest)])
+
+
+def _unread(items: Sequence[Item]) -> list[str]:
+    """The files that count against coverage, by their cause."""
+    causes = defaultdict[str, list[Item]](list)
+    for item in items:
+        if item.problem and not item.problem.startswith((*IGNORED, NO_FOOTAGE, HIDDEN)):
+            causes[item.problem.removeprefix(f"{UNREAD}: ")].append(item)
+    told = []
+    for cause, own in causes.items():
+        more = f" and {len(own) - 1:,} more" * (len(own) > 1)
+        told.append(f"{_path(own[0].name)}{more} ({_bytes(sum(map(_size, own)))}), {on_one_line(cause)}")
+    return _first(told)
