@@ -256,6 +256,11 @@ $defs:
         description: How files are split into tiles. auto, as without the key, finds the seams. Else none, or rows x columns such as 1x3.
         type: string
         pattern: "^(auto|none|[1-9][0-9]?x[1-9][0-9]?)$"
+      unsplit:
+        expert: true
+        description: Patterns of files that are not split. Without this key and grid, they are those that resemble a training image.
+        type: array
+        items: {type: string, minLength: 1}
       sequences: {expert: true, $ref: "#/$defs/sequences"}
       frame_rate: {expert: true, $ref: "#/$defs/frame_rate"}
       transparency: {expert: true, $ref: "#/$defs/transparency"}

@@ -79,6 +79,14 @@ UNREADABLE = {
     "keep.7z": (lambda: b"7z", "unpack it"),
     "scan.nii.gz": (lambda: b"x", "convert it"),
     "train.tfrecord-00001-of-00004": (lambda: b"x", "save its images"),
+    "latent_diffusion/cached_downloads/a.7z": (lambda: b"7z", "unpack it"),
+    "keep_001.dcm": (lambda: b"x", "convert it"),
+    "b.mp4.gz": (lambda: gzip.compress(b"x"), "unpack it"),
+    "unnamed.zip": (lambda: zipped({"0001": encoded(view(0))}), "correct its ending"),
+    "videos.pt": (lambda: b"x", "a pickle"),
+    "lost.parquet": (lambda: POINTER, "git lfs pull"),
+    "flat.npy": (lambda: saved(np.ones((9, 3072), np.uint8)), "shape (9, 3072)"),
+    "header.npy": (lambda: saved(view(0)).replace(b"}", b"("), "a damaged array"),
     "download": (lambda: encoded(view(0)), "correct its ending"),
     "table.parquet": (lambda: pd.DataFrame({"image": [b"x"]}).to_parquet(), "kind: parquet"),
     "objects.npy": (lambda: saved(np.array([{}]), allow_pickle=True), "pickle"),
@@ -100,7 +108,8 @@ def test_caches_and_other_side_files_hold_no_footage(tmp_path):
     rng = np.random.default_rng(0)
     files = {
         "a.png": view(0), "a.cr2": b"raw", "a.npy": saved(rng.random((64, 64, 3))), "code.zip": zipped({"train.py": "pass"}),
-        "a_0512x0512_sd.npz": saved({"latents": rng.random((4, 64, 64))}, np.savez), "best.pth.tar": b"weights",
+        "a_0512x0512_sd.npz": saved({"latents": rng.random((4, 64, 64))}, np.savez), "best.pth.tar": zipped({"a": ""}),
+        "optimizer.pt": zipped({"a": ""}), "notes.docx": zipped({"a": ""}), "train.log.gz": gzip.compress(b"x"),
         "video.npy": saved(rng.normal(size=(1, 16, 5, 32, 32))), "text.npy": saved(rng.normal(size=(1, 77, 768))),
         "image.npy": saved(rng.normal(size=(4, 64, 64))), "fid.npz": saved({"mu": np.ones(9), "cov": np.eye(99)}, np.savez),
         "cache/latents.arrow": b"x", ".git/objects/ab/cdef": encoded(view(1)), "sound.m4a": b"\0\0\0\x18ftypM4A ",
@@ -133,6 +142,15 @@ def test_a_batch_of_any_layout_gives_its_pixels(tmp_path, seed):
     found = read_all(tmp_path / name)
     assert [*found] == [f"{name}#{number}" for number in range(count)]
     assert np.array_equal(np.squeeze([frames for _, frames in found.values()]), pixels)
+
+
+def test_an_array_has_prompts_and_small_levels_are_stretched(tmp_path):
+    images, scan = np.stack([view(0), view(1)]), view(0)[None, ..., 0].astype(np.int16) * 12 - 1000
+    batch = {"unlabeled": images, "prompts": np.array(["a cat", "a cup"]), "settings": np.array([{}])}
+    found = read_all(fill(tmp_path, {"a.npz": saved(batch, np.savez), "ct.npy": saved(scan), "ct.txt": "a scan"}))
+    assert [row["caption"] for row, _ in found.values()] == ["a cat", "a cup", "a scan"]
+    row, frames = found["ct.npy"]
+    assert (frames.min(), frames.max(), row["reason"]) == (0, 255, "levels scaled to 8 bits")
 
 
 def test_one_video_grey_images_and_a_batch_beside_its_preview(tmp_path):

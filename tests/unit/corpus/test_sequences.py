@@ -4,14 +4,15 @@ import shutil
 
 import numpy as np
 import pytest
+from PIL.PngImagePlugin import PngInfo
 
-from trainer_folders import animated, fill, folder_source, footage, pan, read_all, view
+from trainer_folders import animated, encoded, fill, folder_source, footage, pan, read_all, view
 from vidmem.corpus._recording import Recording
 from vidmem.corpus.layouts import is_still
 from vidmem.corpus.listing import digest_shards, list_source
 from vidmem.corpus.reading import Wanted
 
-NAMES = ("{:05}.png", "{}.png", "frame_{:03}.jpg", "ComfyUI_{:05}_.png", "take2-{}.webp")
+NAMES = ("{:05}.png", "{}.png", "frame_{:03}.jpg", "ComfyUI_{:05}_.png", "take2-{}_64x64.webp")
 
 
 def numbered(images, name="clip/{:04}.png"):
@@ -62,9 +63,11 @@ def test_unrelated_images_stay_images(tmp_path, kind, seed):
         (lambda: numbered(pan(0, 8)), {"split": "image"}),
         (lambda: numbered(pan(0, 8)) | numbered(["a face"] * 8, "clip/{:04}.txt"), {}),
         (lambda: numbered(pan(0, 8), "sample_{}00.png"), {}),
+        (lambda: numbered(pan(0, 8), "cat_e{:06}.png"), {}),
+        (lambda: numbered(pan(0, 8), "20_sks bear/IMG_{}.png"), {}),
         (lambda: numbered([animated(pan(0, 12)[first:], "webp") for first in range(8)], "{}.webp"), {}),
     ],
-    ids=["never", "kind", "split", "own captions", "steps of a training", "animations"],
+    ids=["never", "kind", "split", "own captions", "steps of a training", "epochs", "kohya", "animations"],
 )
 def test_frames_stay_apart(tmp_path, files, keys):
     source = folder_source(fill(tmp_path, files())) | keys
@@ -91,10 +94,36 @@ def test_several_videos_of_a_folder_with_their_captions_also_in_an_archive(tmp_p
     files |= numbered(pan(2, 7), "c.1/{}.png") | {"c.1.txt": "beside"} | numbered(pan(3, 8), "d/{}.png")
     fill(tmp_path / "loose", files | {"d/caption.txt": "inside"})
     shutil.make_archive(tmp_path / "all", "zip", tmp_path / "loose")
-    expected = {"both/a_*.png": ("first", 5), "both/b_*.png": ("", 6), "c.1": ("beside", 7), "d": ("inside", 8)}
+    expected = {"both/a_0-4.png": ("first", 5), "both/b_0-5.png": ("", 6), "c.1": ("beside", 7), "d": ("inside", 8)}
     for path, start in ((tmp_path / "loose", ""), (tmp_path / "all.zip", "all.zip/")):
         found = {name.removeprefix(start): (row["caption"], row["count"]) for name, (row, _) in read_all(path).items()}
         assert found == expected
+
+
+def test_a_few_photographs_within_a_long_video_are_not_lost(tmp_path):
+    frames = [*pan(0, 190), *pan(0, 190)[::-1]]
+    for place in (17, 140, 301):
+        assert (
+            len(footage(fill(tmp_path / str(place), numbered([*frames[:place], *map(view, range(1, 9)), *frames[place:]]))))
+            == 388
+        )
+
+
+def test_the_runs_of_comfyui_are_told_apart_by_their_prompts(tmp_path):
+    files = []
+    for number in range(3):
+        (info := PngInfo()).add_text("prompt", f"run {number}")
+        files += [encoded(frame, pnginfo=info) for frame in pan(number, 5)]
+    found = {
+        name: (row["caption"], row["count"])
+        for name, (row, _) in read_all(fill(tmp_path, numbered(files, "{:02}.png"))).items()
+    }
+    assert found == {"0-4.png": ("run 0", 5), "5-9.png": ("run 1", 5), "10-14.png": ("run 2", 5)}
+
+
+def test_excluded_frames_are_left_out(tmp_path):
+    ((_, frames),) = read_all(fill(tmp_path, numbered(pan(0, 12))), exclude=["000[45].png"]).values()
+    assert np.array_equal(frames, np.delete(pan(0, 12), [4, 5], axis=0))
 
 
 def test_any_changed_frame_changes_the_digest_and_a_damaged_one_is_told(tmp_path):

@@ -59,6 +59,13 @@ def test_lists_of_unequal_lengths_and_ambiguous_names_give_no_caption(tmp_path):
     assert [(item.caption, item.noticed) for item in found.values()] == [("", fault)] * 2
 
 
+def test_other_lists_give_no_caption(tmp_path):
+    files = {"checksums.json": '{"1.png": "9f86"}', "classes.csv": "id,description\n1,a class\n"}
+    files |= {"val.csv": "image,caption\nval/1.png,another\n", "train/1.png": view(0)}
+    fill(tmp_path, {"videos.txt": "/data/videos/1.png", "prompts.txt": "of the training"})
+    assert [item.caption for item in footage(fill(tmp_path / "samples", files)).values()] == [""]
+
+
 def test_keys_choose_the_text_and_its_lines(tmp_path):
     fill(tmp_path, {"a.png": view(0), "a.txt": "cat, asleep\r\n\r\nwindow\r\n", "a.caption": A})
     keys = ({}, {"caption_lines": "first"}, {"caption_extension": ".caption"})
@@ -123,7 +130,7 @@ def test_damaged_metadata_raises_nothing(program):
         (["10_sks dog", "1_dog"], {}, [(10, "sks dog"), (1, "dog")]),
         (["10_sks dog"], {"repeats": False}, [(1, "")]),
         (["10_sks dog"], {"split": "heldout"}, [(0, "sks dog")]),
-        (["01_intro", "12_25_party", "2024_holiday"], {}, [(1, "")] * 3),
+        (["01_intro", "12_25_party", "2024_holiday", "12_March", "100_PANA", "512_crops"], {}, [(1, "")] * 6),
         (["1_cat", "2_dog", "3_owl"], {}, [(1, "")] * 3),
         (["1_cat", "2_dog", "3_owl"], {"repeats": True}, [(1, "cat"), (2, "dog"), (3, "owl")]),
     ],
@@ -138,6 +145,7 @@ def test_masks_and_hidden_files_are_side_files_unless_they_are_included(tmp_path
     side = dict.fromkeys(["a-masklabel.png", "a_mask.png", "a.mask.png", "masks/a.png", "Annotations/480p/a.png"], mask)
     side |= dict.fromkeys([".ipynb_checkpoints/a-checkpoint.png", "__MACOSX/a.png", ".a.png"], view(1))
     own = {"a.png": view(0), "face.png": view(1), "face_mask.png": view(2), "masks/venice.png": view(3), "logo_mask.png": mask}
+    own |= {"no_mask/a.png": mask, "face-mask.png": view(5) // 12}
     assert footage(fill(tmp_path, side | own)).keys() == own.keys()
     assert footage(tmp_path, include=["*"]).keys() == side.keys() | own.keys()
 

@@ -60,6 +60,12 @@ def test_the_panels_of_a_video_are_samples_of_one_prompt(tmp_path):
     assert abs(frames_of(found[2]) - (fade * pan(2, 16))[:4]).mean() < 4
 
 
+def test_a_pose_on_black_is_parted_from_a_dark_result(tmp_path):
+    pose, result = np.zeros((64, 64, 3), np.uint8), (view(2) * np.linspace(0, 1, 64)[:, None]).astype(np.uint8)
+    pose[10:50, 30:33] = 255
+    assert np.array_equal(frames_of(made(fill(tmp_path, {"a.png": np.hstack([view(4), pose, result])}))[2])[0], result)
+
+
 def test_the_key_grid_overrides_the_guess_also_in_a_list(tmp_path):
     rows = "path,prompt,sample\ngrid.png,a cat,1\none.png,a cat,4\n"
     fill(tmp_path, {"grid.png": grid([*map(view, range(4))], 2), "one.png": view(0), "list.csv": rows})

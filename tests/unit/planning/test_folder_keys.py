@@ -92,14 +92,21 @@ def test_the_inventory_says_what_was_understood(tmp_path, schema):
     fill(tmp_path / "m", {"a.png": grid([*map(view, range(4))], 2, 2), "b.webp": animated(pan(0, 4), "webp", duration=250)})
     assert inventory(configured(schema, "t", "m")) == [
         "Training data t: 2 videos (3.0 s), 1 image, 1 caption",
-        "  read as: 1 video of single frames, at 8 Hz (sequences, frame_rate); 1 caption from .caption or .json files "
-        "(caption_extension); 1 in folders that name their repeats, 10 (repeats); 1 of 1 opened image on white (transparency)",
-        "  ignored: 1 .safetensors: 2.0 kB; 1 hidden files (include): 10 bytes",
-        "  NOT READ: more [2J.7z (3.0 kB), a format that is not read: unpack it; "
-        "1 file, each a Git LFS pointer and not the file itself: run git lfs pull",
+        "  read as: 1 video of single frames at 8 Hz, such as walk (sequences, frame_rate); 1 caption from .caption or .json "
+        "files (caption_extension); repeats of 1 item from the names of folders, such as 10 for 10_cat/a.png (repeats); "
+        "1 of 1 opened image on white (transparency)",
+        "  ignored: 1 hidden image of 10 bytes, such as .thumbnails/a.png (include); 1 .safetensors file of 2.0 kB",
+        "  NOT READ: lost.mp4 (130 bytes), a Git LFS pointer and not the file itself: run git lfs pull; "
+        "more [2J.7z (3.0 kB), a format that is not read: unpack it",
         "Samples m: 1 video (1.0 s), 4 images, 0 prompts",
-        "  read as: 1 animated image; 4 tiles of 1 grid (grid)",
+        "  read as: 1 animated image as video; 4 tiles of 1 grid, such as a.png (grid)",
     ]
+
+
+def test_the_copy_of_a_collage_stays_whole(tmp_path, schema):
+    sheet, other = (grid([*map(view, range(first, first + 4))], 2, 2) for first in (0, 4))
+    fill(tmp_path, {"t/sheet.png": sheet, "m/copy [1].png": sheet // 2 + 9, "m/grid.png": other})
+    assert sides(configured(schema, "t", "m"))[0][1][:2] == ["copy [1].png", "grid.png (row 1, column 1)"]
 
 
 def written(*options):

@@ -10,8 +10,8 @@ VALUE = re.compile(r"\.\w{2,5}$|^\d")
 """What only a row has: the ending of a file, or a number."""
 _FURTHER = {
     "path": "video_path|image_path|media_path|file_path|img_path|filepath|video_file|image_file|video_name|image_name|img",
-    "caption": "captions|prompts|cap|txt|sentence|prompt_en|text_prompt|positive_prompt|video_caption|image_caption|"
-    "dense_caption|long_caption|short_caption|tags",
+    "caption": "captions|prompts|cap|sentence|prompt_en|text_prompt|positive_prompt|video_caption|image_caption|"
+    "dense_caption|long_caption|short_caption",
 }
 """Column -> names that trainers and data sets give it. They count only in a list that has none of its usual names."""
 _FURTHER["prompt"] = _FURTHER["caption"]

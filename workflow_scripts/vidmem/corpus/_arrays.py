@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 import re
 import struct
+import tokenize
 import zipfile
 from collections.abc import Iterator
 from contextlib import suppress
@@ -20,8 +21,9 @@ from ._archives import FAULTS, state_of, too_large, unpacked
 from ._guesses import spread
 from .files import check_file
 
-CACHED = re.compile(r"latent|embed|hidden|mask|feature|noise|sigma|label", re.I)
-"""Names of arrays that trainers and evaluation scripts store beside pixels."""
+CACHED = re.compile(r"latent|embed|hidden|feature|noise|sigma", re.I)
+MASKS = re.compile(r"(^|_)(mask|label)s?($|_)", re.I)
+"""Names of floating-point arrays, and of any arrays, that trainers and evaluation scripts store beside pixels."""
 SIDE = 16
 """Fewest pixels of the side of a frame."""
 RANGES = ((0, 1), (-1, 1), (0, 255))
@@ -29,7 +31,10 @@ RANGES = ((0, 1), (-1, 1), (0, 255))
 
 
 class Batch(NamedTuple):
-    """An array of pixels: its name in the file ('' in a .npy), its items, the frames of each, and the range of its values."""
+    """An array of pixels: its name in the file ('' in a .npy), its items, the frames of each, and the range of its values.
+
+    The range is 0 to 0 for integers of more than 8 bits, whose levels are scaled as those of an image file are.
+    """
 
     key: str
     items: int
@@ -93,21 +98,35 @@ def batches_in(path: Path, most_gb: float) -> list[Batch]:
         ClipError: the file may hold pixels, and cannot be read.
     """
     check_file(path)
-    found = []
+    found, doubt = [], ""
     try:
-        for key, header in _headers(path):
-            if CACHED.search(key):
+        for key, (shape, _, dtype, _) in _headers(path):
+            if MASKS.search(key) or (dtype.kind != "u" and CACHED.search(key)):
                 continue
-            if header.dtype.hasobject:
-                raise ClipError("skipped", "an array of Python objects, which only a pickle reads: save it as numbers")
-            if axes_of(header.shape, header.dtype):
-                if key and math.prod(header.shape) * header.dtype.itemsize > most_gb * 1e9 and _is_compressed(path, key):
+            if dtype.hasobject:
+                doubt = "an array of Python objects, which only a pickle reads: save it as numbers"
+            elif axes_of(shape, dtype):
+                if key and math.prod(shape) * dtype.itemsize > most_gb * 1e9 and _is_compressed(path, key):
                     raise too_large(most_gb)
                 array = open_array(path, key)
                 found += [Batch(key, len(array), array.shape[1], *span)] if (span := _range_of(array)) else []
-    except FAULTS as error:
+            elif dtype.kind in "ui" and dtype.itemsize <= 2 and shape[1:] and math.prod(shape) >= SIDE**3:
+                doubt = f"an array of shape {shape}: save it as items x height x width x channels"
+    except (*FAULTS, SyntaxError, TypeError, tokenize.TokenError) as error:
         raise ClipError("undecodable", f"a damaged array: {str(error)[:80]}") from error
+    if doubt and not found:
+        raise ClipError("skipped", doubt)
     return found
+
+
+def prompts_in(path: Path, count: int) -> list[str]:
+    """The texts of an array `prompts` or `captions` of a .npz, if it has one for each item; else none."""
+    with suppress(*FAULTS):
+        for key, (shape, _, dtype, _) in _headers(path):
+            if key.lower().removesuffix("s") in ("prompt", "caption", "text") and dtype.kind == "U" and shape == (count,):
+                with np.load(path, allow_pickle=False) as arrays:
+                    return arrays[key].tolist()
+    return []
 
 
 def _range_of(array: np.ndarray) -> tuple[int, int] | None:
@@ -116,7 +135,9 @@ def _range_of(array: np.ndarray) -> tuple[int, int] | None:
         return 0, 255
     values = np.concatenate([np.asarray(array[item, 0], np.float32).ravel() for item in spread(range(len(array)), 16)])
     low, high = (float(end(np.nan_to_num(values))) for end in (np.min, np.max))
-    for black, white in RANGES if array.dtype.kind == "f" else (RANGES[2], (0, 65535)):
+    if array.dtype.kind != "f":
+        return (0, 255) if low >= 0 and high <= 255 else (0, 0)
+    for black, white in RANGES:
         slack = (white - black) / 4
         # Normalised images and latents lie within 0 to 255, too, but only at its very beginning.
         if black - slack <= low < high <= white + slack and (white == 1 or (high > 32 and low > -high / 4)):

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import tempfile
 import unicodedata
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from functools import cached_property
 from pathlib import Path
 
 from ..base.caption_text import decode_text
@@ -18,11 +20,13 @@ from ..errors import ClipError, VidmemError
 from .files import File, check_file, open_content
 
 ENDINGS = (".csv", ".tsv", ".json", ".jsonl", ".parquet", ".xlsx")
-FILES = f"file_name|video_file_name|image_file_name|video|image|path|filename|file|{_FURTHER['path']}|videoid|video_id|vid|id"
-CAPTIONS = f"caption|text|prompt|description|{_FURTHER['caption']}"
+FILES = f"file_name|video_file_name|image_file_name|video|image|path|filename|file|{_FURTHER['path']}|videoid|video_id|vid"
+CAPTIONS = f"caption|text|prompt|{_FURTHER['caption']}|txt|tags"
 """Columns of such a list, by the names that trainers and data sets give them."""
 PATH_LISTS, PROMPT_LISTS = ("videos.txt", "video.txt", "images.txt", "image.txt"), ("prompts.txt", "prompt.txt", "captions.txt")
 """Two texts whose lines belong together, as the trainers of CogVideoX and finetrainers read them."""
+OF_CAPTIONS = re.compile(r"caption|prompt|text", re.I)
+"""Names of JSON files whose texts are captions without a key that says so."""
 MOST = 200
 """Most lists that are opened. A folder with more has one for each file."""
 
@@ -47,7 +51,7 @@ def text_of(file: File) -> str:
 def stated_caption(value: object) -> list[str]:
     """The captions in a value of JSON: a text, a list of texts, or an object with one of the columns CAPTIONS."""
     if isinstance(value, dict):
-        value = next((value[name] for name in CAPTIONS.split("|") if name != "description" and value.get(name)), None)
+        value = next((value[name] for name in CAPTIONS.split("|") if value.get(name)), None)
     return [text for text in (value if isinstance(value, list) else [value]) if isinstance(text, str) and text.strip()]
 
 
@@ -66,7 +70,9 @@ def pairs_of_list(path: Path, content: File) -> Pairs:
     """
     if path.suffix.lower() == ".json" and isinstance(stated := json_of(content), dict):
         if len(find_columns([*stated], (FILES, CAPTIONS))) < 2:
-            yield from ((name, text) for name, value in stated.items() for text in stated_caption(value))
+            # Checksums and splits are kept as texts by file, too.
+            told = ((name, value) for name, value in stated.items() if isinstance(value, dict) or OF_CAPTIONS.search(path.stem))
+            yield from ((name, text) for name, value in told for text in stated_caption(value))
             return
     with tempfile.TemporaryDirectory() as folder:
         if isinstance(content, bytes):  # the readers of lists take files
@@ -74,7 +80,7 @@ def pairs_of_list(path: Path, content: File) -> Pairs:
         else:
             file = content
         # WebVid calls its captions so, and other lists their files.
-        captions = f"{CAPTIONS}|name" if "videoid" in open_list(file)[0] else CAPTIONS
+        captions = CAPTIONS.removesuffix("|txt|tags") + "|name" * ("videoid" in open_list(file)[0])
         columns = [f"{name}|{FILES}" if name == "path" else captions for name in ("path", "caption")]
         yield from ((row["path"], row["caption"]) for _, row in read_list(file, columns))
 
@@ -106,8 +112,6 @@ class CaptionLists:
     def __init__(self, root: Path, files: Sequence[Path], footage: Iterable[Path], content: Callable[[Path], File]) -> None:
         self.captions, self.used, self.fault = dict[Path, list[str]](), set[Path](), ""
         self._root, self._content, self._footage = root, content, footage
-        self._by_path: dict[str, Path] = {}
-        self._by_name = defaultdict[str, list[Path]](list)
         above = [
             path for name in (*PATH_LISTS, *PROMPT_LISTS) if os.path.isfile(path := Path(os.path.abspath(root)).parent / name)
         ]
@@ -125,27 +129,39 @@ class CaptionLists:
                 self._take(pairs_of_list(path, content(path)), path)
 
     def _take(self, pairs: Pairs, *lists: Path) -> None:
-        found = defaultdict[Path, list[str]](list)
+        found, folder = defaultdict[Path, list[str]](list), lists[0].parent
         for stated, text in pairs:
-            if text and (path := self._meant(stated.replace("\\", "/"), lists[0].parent)) and path not in self.captions:
+            if text and (path := self._meant(stated.replace("\\", "/"), folder)) and path not in self.captions:
                 found[path].append(text)
         self.captions |= found
         self.used |= set(lists) if found else set()
 
+    @cached_property
+    def _by_path(self) -> dict[str, Path]:
+        return {key_of(os.path.abspath(path)): path for path in self._footage}
+
+    @cached_property
+    def _by_name(self) -> Mapping[str, list[Path]]:
+        """The files by their names and stems, with and without their folders. A folder's name ends in a slash."""
+        found = defaultdict[str, list[Path]](list)
+        for whole, path in self._by_path.items():
+            folder, name = Path(whole).parent.name, Path(whole).name
+            for key in {f"{folder}/", *(f"{start}{own}" for start in ("", f"{folder}/") for own in (name, Path(name).stem))}:
+                found[key].append(path)
+        return found
+
     def _meant(self, stated: str, folder: Path) -> Path | None:
-        """The file that a list means. A path of the trainer's machine, or an id, counts if only one file has its name."""
-        if not self._by_path:
-            for path in self._footage:
-                self._by_path[key_of(os.path.abspath(path))] = path
-                for name in {path.name, path.stem}:
-                    self._by_name[key_of(name)].append(path)
+        """The file that a list means. A bare name, or a path of the trainer's machine, counts if only one file fits it."""
         if "\0" in stated:
             return None
-        for start in (folder, self._root):
+        inside = folder.is_relative_to(self._root)
+        for start in (folder, self._root) if inside else (folder,):
             if found := self._by_path.get(key_of(os.path.abspath(start / stated))):
                 return found
         if os.path.isfile(folder / stated):  # another file of the same name
             return None
-        alike = self._by_name.get(key_of(stated.rpartition("/")[2]), [])
-        alike = alike if len(alike) < 2 else [path for path in alike if Path(stated).parent.name == path.parent.name]
+        named = Path(key_of(stated))
+        renamed = bool(re.match(r"/|\w:/", stated)) and f"{named.parent.name}/" not in self._by_name
+        bare = inside and (renamed or not named.parent.name)
+        alike = self._by_name.get(named.name if bare else f"{named.parent.name}/{named.name}", [])
         return alike[0] if len(alike) == 1 else None

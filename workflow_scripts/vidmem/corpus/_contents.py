@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
 from pathlib import Path
 
 import numpy as np
 from PIL import Image
 
 from ..errors import ClipError
-from ._archives import open_archive, read_member
+from ._archives import open_archive, read_member, state_of
 from ._arrays import as_bytes, open_array
 from ._guesses import spread
-from ._pictures import USUAL, Look, pixels_of
-from ._places import ARRAY, FRAMES, MEMBER, files_of, frames_from, parse_part
+from ._pictures import USUAL, Look, pixels_of, scaled
+from ._places import ARRAY, FRAMES, MEMBER, Runs, files_of, frames_from, parse_part, runs_of
 from ._reels import Reel, digest_of, open_footage
 from .decode import _Painter, is_picture, read_image
 from .files import File, check_file, open_content
@@ -34,10 +35,15 @@ def content_at(place: Place, look: Look = USUAL) -> Content:
     return _of_array(path, look, *values) if kind == ARRAY else path
 
 
-def _frames(place: Place, look: Look, rate: float, last: int, member: str) -> Reel:
+@lru_cache(maxsize=4)
+def _runs_in(archive: Path, state: tuple[int, ...]) -> Runs:
+    return runs_of(open_archive(archive).members)
+
+
+def _frames(place: Place, look: Look, rate: float, last: int, skipped: list[int], member: str) -> Reel:
     path = Path(place.file)
     check_file(path)
-    names = frames_from(member, last, open_archive(path).members) if member else files_of(*place)
+    names = frames_from(member, last, skipped, _runs_in(path, state_of(path))) if member else files_of(*place)
 
     def file(number: int) -> File:
         return read_member(path, names[number]) if member else Path(names[number])
@@ -66,6 +72,8 @@ def _of_array(path: Path, look: Look, rate: float, key: str, item: int, low: int
     frames = array[:, 0] if item < 0 else array[item]
 
     def frame(number: int) -> tuple[np.ndarray, list[str]]:
+        if low == high:
+            return scaled(np.asarray(frames[number]), look.levels)
         return pixels_of(Image.fromarray(as_bytes(frames[number], low, high)), look)
 
     def mark() -> bytes:

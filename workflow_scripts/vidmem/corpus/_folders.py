@@ -10,16 +10,17 @@ import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
+from itertools import groupby
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..errors import ClipError
-from ._archives import is_archive
+from ._archives import Member
 from ._guesses import Guesses, spread
 from ._headers import is_animated
 from ._places import ARRAY, FRAMES, numbered, parse_part, part_text
-from ._sequences import FEWEST, LARGEST_STEP, NONE, SMOOTH, continuity, numbered_runs, rate_of
-from ._side_files import CACHES, HIDDEN, MASK, masks_among, remedy_of, why_unread
+from ._sequences import FEWEST, LARGEST_STEP, NONE, OF_TRAINING, SMOOTH, continuity, numbered_runs, rate_of
+from ._side_files import CACHES, HIDDEN, MASK, is_beside, masks_among, may_hold_footage, why_unread
 from ._tree import ARRAYS, UNREAD, Tree
 from .files import ATTRIBUTES, Entry
 from .folder_captions import FolderCaptions, _Caption
@@ -38,6 +39,9 @@ SIDE_FILES = (NO_FOOTAGE, FORKED, PREVIEW, HIDDEN, MASK)
 """How the problems of files begin that are no images or videos of their own."""
 PROBED = 50
 """If so many arrays beside images are caches, the others are not opened."""
+MONTHS = "january|february|march|april|may|june|july|august|september|october|november|december"
+NO_REPEATS = re.compile(rf"(128|224|256|384|512|640|720|768)_.*|[0-9]{{3}}_[A-Z]{{4,5}}|[0-9]+_(?i:{MONTHS})([^a-z].*)?", re.S)
+"""Folders that are named after a resolution, by a camera, or after a day."""
 REPEATED = re.compile(r"([1-9][0-9]{0,2})_([^0-9].*)", re.S)
 """Name of a folder whose images kohya's scripts show so many times an epoch. Its words are their caption if they have none."""
 
@@ -47,6 +51,10 @@ class Frames(NamedTuple):
 
     paths: Sequence[Path]
     rate: float
+
+
+def _numbered(path: Path) -> tuple[tuple[str, str], int]:
+    return numbered(path.name) or (("", ""), 0)
 
 
 class Folder:
@@ -81,8 +89,8 @@ class Folder:
             self.videos = {frames.paths[0]: frames for frames in self._videos(guesses)}
             self._batches = self._arrays(guesses)
 
-    def _matters(self, name: str) -> bool:
-        return Path(name).suffix.lower() in self.wanted | {*ARRAYS, ".parquet"} or is_archive(name) or bool(remedy_of(name))
+    def _matters(self, name: str, member: Member) -> bool:
+        return Path(name).suffix.lower() in self.wanted or may_hold_footage(name, member)
 
     def joins_images(self) -> bool:
         """Whether some images, in files or in an array, are taken for the frames of a video."""
@@ -94,11 +102,12 @@ class Folder:
         joined = {path for frames in self.videos.values() for path in frames.paths}
         alone = Counter(path.parent for path in self.videos)
         made = {first: self._of_frames(frames, alone[first.parent] == 1) for first, frames in self.videos.items()}
+        captions = {path: self.captions._of_array(path) for path, own in self._batches.items() if isinstance(own, list) and own}
         for entry in self.tree.entries:
             if entry.path in made:
                 yield made[entry.path]
             elif entry.path in self._batches and not entry.problem:
-                yield from self._of_arrays(entry)
+                yield from self._of_arrays(entry, captions.get(entry.path, _Caption()))
             elif entry.path not in joined and entry.path not in self.captions.files:
                 yield self._of_file(entry)
 
@@ -126,7 +135,7 @@ class Folder:
         if path.name.startswith(ATTRIBUTES):
             return FORKED
         if ending not in self.wanted:
-            why = "" if hidden or ending in VIDEO_SUFFIXES else why_unread(self.tree, path, self._is_beside(path))
+            why = "" if hidden or ending in VIDEO_SUFFIXES else why_unread(self.tree, path, self._stems)
             return (
                 f"{UNREAD}: {why}" if why else f"{NO_FOOTAGE} {' '.join(sorted(self.wanted & (USUAL_IMAGES | USUAL_VIDEOS)))}"
             )
@@ -134,19 +143,15 @@ class Folder:
             return f"{PREVIEW} {readable(video.name)}"
         return HIDDEN if hidden else MASK if path in self._masks else ""
 
-    def _is_beside(self, path: Path) -> bool:
-        """Whether a file belongs to an image or a video: a.npz, a.png.npz and a_0512x0512_sdxl.npz do to a.png."""
-        stem = path.stem
-        starts = {stem, *(stem[: found.start()] for found in re.finditer(r"(?<=.)[._]", stem))}
-        return any(path.parent / start in self._stems for start in starts)
-
     @cached_property
     def _repeats(self) -> Mapping[Path, tuple[int, str]]:
         """Repeats and words of the folders that are named as kohya's. Folders that are numbered one after another are not."""
         beside = defaultdict[Path, dict[Path, tuple[int, str]]](dict)
-        folders = {path.parent for path in self._footage} | {path.parent.parent for path in self.videos}
+        parents = {path.parent for path in self._footage}
+        folders = parents | {parent.parent for parent in parents if parent != self.tree.root}
         for folder in folders if self.source.get("repeats", True) else ():
-            if found := REPEATED.fullmatch(os.path.basename(os.path.abspath(folder))):
+            name = os.path.basename(os.path.abspath(folder))
+            if (found := REPEATED.fullmatch(name)) and ("repeats" in self.source or not NO_REPEATS.fullmatch(name)):
                 beside[folder.parent][folder] = int(found[1]), found[2].replace("_", " ").strip()
         known: dict[Path, tuple[int, str]] = {}
         for named in beside.values():
@@ -158,14 +163,22 @@ class Folder:
     def _videos(self, guesses: Guesses) -> Iterator[Frames]:
         forced = self.sequences == "always"
         images = [path for path in self._footage if path.suffix.lower() in IMAGE_SUFFIXES] if self.sequences != "never" else []
-        for paths, step in numbered_runs(images, 2 if forced else FEWEST):
-            # Images with captions of their own were trained on as images, wherever they came from.
-            if not forced and (not 0 < step <= LARGEST_STEP or 2 * sum(map(self.captions._has_own, paths)) > len(paths)):
+        runs = numbered_runs(images, fewest := 2 if forced else FEWEST)
+        for paths, step in ((own, step) for run, step in runs for own in self._by_prompt(run) if len(own) >= fewest):
+            # Images with captions of their own, or in a folder of kohya's, were trained on as images, wherever they came from.
+            apart = paths[0].parent in self._repeats or 2 * sum(map(self.captions._has_own, paths)) > len(paths)
+            if not forced and (apart or not 0 < step <= LARGEST_STEP or OF_TRAINING.search(_numbered(paths[0])[0][0])):
                 continue
             places = [self.tree.place(path) for path in paths]
             question, files = f"frames {forced} {places[0].part} {len(paths)}", dict.fromkeys(place.file for place in places)
             if how := guesses.of(question, files, lambda: self._continuity(paths, forced)):  # noqa: B023
                 yield Frames(paths, rate_of(self.source, len(paths), step, how))
+
+    def _by_prompt(self, paths: list[Path]) -> list[list[Path]]:
+        """ComfyUI numbers the frames of all its runs in a row. The prompts in their metadata tell the runs apart."""
+        prompt = self.captions._embedded
+        several = len({prompt(path) for path in spread(paths, 3)} - {""}) > 1
+        return [list(run) for _, run in groupby(paths, prompt)] if several else [paths]
 
     def _continuity(self, paths: Sequence[Path], forced: bool) -> int:
         def frame(number: int) -> np.ndarray | None:
@@ -174,34 +187,45 @@ class Folder:
             return next(iter(glimpses(self.tree.place(paths[number]))), None)
 
         try:
-            if is_animated(self.tree.content(paths[0])) or is_animated(self.tree.content(paths[-1])):
-                return NONE
+            ends = [self.tree.content(path) for path in (paths[0], paths[-1])]
         except ClipError:
             return NONE
-        return SMOOTH if forced else continuity(len(paths), frame)
+        if any(map(is_animated, ends)):
+            return NONE
+        return SMOOTH if forced else continuity(len(paths), frame, [*map(self.tree.size, paths)])
+
+    @cached_property
+    def _skipped(self) -> Mapping[tuple, list[int]]:
+        """Numbers of the excluded files, by their folders and what their names share."""
+        found = defaultdict[tuple, list[int]](list)
+        for path in self.tree.excluded:
+            pattern, number = _numbered(path)
+            found[path.parent, pattern].append(number)
+        return found
 
     def _of_frames(self, frames: Frames, alone: bool) -> Item:
         """One video. It has the name of its folder, unless that has other videos or is the root."""
         first, folder = frames.paths[0], frames.paths[0].parent
-        ((before, after), _), (_, last) = (numbered(path.name) or (("", ""), 0) for path in (first, frames.paths[-1]))
+        ((before, after), start), (_, last) = map(_numbered, (first, frames.paths[-1]))
         own = alone and folder != self.tree.root
         named = folder if own else folder / (before.rstrip("-_. ") or "frames")
         file, part = self.tree.place(first)
-        place = Place(file, part_text(FRAMES, frames.rate, last, parse_part(part)[-1]))
-        name = self.tree.name(folder if own else folder / f"{before}*{after}")
+        skipped = self._skipped.get((folder, (before, after)), [])
+        place = Place(file, part_text(FRAMES, frames.rate, last, skipped, parse_part(part)[-1]))
+        name = self.tree.name(folder if own else folder / f"{before}{start}-{last}{after}")
         return self._item(named, name, place, self.captions._of_frames(named, first), "frames", "archives" * bool(part))
 
     def _arrays(self, guesses: Guesses) -> dict[Path, list[list] | dict[str, str]]:
-        """What _batches_in finds of the arrays. One with the name of an image is its cache, unless it has several items."""
+        """What _batches_in finds of the arrays. One with the name of an image is its cache, unless it has several frames."""
         found = (entry.path for entry in self.tree.entries if entry.path.suffix.lower() in ARRAYS and not entry.problem)
         own, beside = list[Path](), list[Path]()
         for path in (path for path in found if not self.tree.is_member(path) and not self.tree.is_hidden(path)):
             if self.tree.included(name := self.tree.name(path)) or not CACHES.search(name):
-                (beside if self._is_beside(path) and not self.tree.included(name) else own).append(path)
+                (beside if is_beside(path, self._stems) and not self.tree.included(name) else own).append(path)
 
         def is_batch(path: Path) -> bool:
             batches = self._batches_in(path, guesses)
-            return isinstance(batches, list) and any(items > 1 for _, items, *_ in batches)
+            return isinstance(batches, list) and any(items * frames > 1 for _, items, frames, *_ in batches)
 
         own += filter(is_batch, beside) if any(map(is_batch, spread(beside, PROBED))) else ()
         return {path: self._batches_in(path, guesses) for path in own}
@@ -229,14 +253,20 @@ class Folder:
             return NONE
         return SMOOTH if self.sequences == "always" else continuity(items, frame) if items >= FEWEST else NONE
 
-    def _of_arrays(self, entry: Entry) -> Iterator[Item]:
+    def _of_arrays(self, entry: Entry, caption: _Caption) -> Iterator[Item]:
         path, batches = entry.path, self._batches[entry.path]
         if isinstance(batches, dict) or not batches:
             yield self._of_file(Entry(path, batches["problem"], batches["status"]) if isinstance(batches, dict) else entry)
             return
+        from ._arrays import prompts_in
+        from ._pictures import SCALED
+
         for key, items, frames, low, high, how in batches:
+            prompts = prompts_in(path, items) if self.captions.how == "sidecar" and not how else []
+            noticed = "; ".join(filter(None, (caption.noticed, f"levels {SCALED}" * (low == high and frames == 1 and not how))))
             name = self.tree.name(path) + f"/{key}" * (len(batches) > 1)
             rate = rate_of(self.source, items if how else frames, 1, how or SMOOTH) if how or frames > 1 else 0
             for number in [-1] if how else range(items):
                 place = Place(str(path), part_text(ARRAY, rate, key, number, low, high))
-                yield self._item(path, name + f"#{number}" * (not how and items > 1), place, _Caption(), "arrays")
+                own = caption._replace(text=prompts[number] if prompts else caption.text, noticed=noticed)
+                yield self._item(path, name + f"#{number}" * (not how and items > 1), place, own, "arrays")

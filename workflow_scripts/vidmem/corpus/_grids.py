@@ -21,8 +21,8 @@ CROSSED = 0.35
 """Largest correlation of the details on both sides of a seam. In one scene, edges run across a line."""
 ASPECT, ASPECT_OF_TWO = 2.45, 1.9
 """Most elongated tile. A horizon or a wall may halve an image, so two tiles must have more usual shapes."""
-FLAT = 12
-"""Grey levels by which padding, or a blank tile, varies at most."""
+FLAT, DARK = 12, 24
+"""Grey levels by which padding, or a blank tile, varies at most; and the level up to which a pixel is nearly black."""
 
 
 class Layout(NamedTuple):
@@ -103,7 +103,9 @@ class _Axis:
             shares = [np.mean(self.falls[:, end] | self.rises[:, start]) * self._is_padded(seams) for end, start in seams]
             found, doubted = np.mean(shares) ** 2, inner >= 4 * len(spans) or (crossed and not seams[1:])
         else:
-            shares = [self.jumps[start] for _, start in seams]
+            # A pose on black has no seam with a dark result. Its seam with the reference tells where that one lies.
+            lit = [start for _, start in seams if (self.lines[:, start - 1 : start + 1].max(axis=1) > DARK).mean() > 1 / 3]
+            shares = [self.jumps[start] for start in (lit if 2 * len(lit) >= len(seams) else [start for _, start in seams])]
             found = np.mean(shares) - 2 * np.mean([self.equal[start] for _, start in seams])
             doubted = crossed or inner >= len(spans)
         return 0.0 if min(shares) < 0.8 * LIKELY else float(np.clip(found, LIKELY, LIKELY if doubted else 1.0))

@@ -60,8 +60,7 @@ def pixels_of(image: Image.Image, look: Look, deep: np.ndarray | None = None) ->
         deep: its colours with 16 bits, see deep_colours.
     """
     if deep is not None or image.mode.startswith(("I", "F")):
-        pixels, told = _scaled(np.asarray(image)[..., None] if deep is None else deep, look.levels)
-        return np.repeat(pixels, 3 // pixels.shape[2], axis=2), told
+        return scaled(np.asarray(image)[..., None] if deep is None else deep, look.levels)
     if not image.has_transparency_data:
         return np.asarray(image.convert("RGB")), []
     rgba = np.asarray(image.convert("RGBA"))
@@ -83,10 +82,11 @@ def deep_colours(image: Image.Image, file: File) -> np.ndarray | None:
     return None if found is None or found.dtype != np.uint16 else found[..., ::-1]
 
 
-def _scaled(values: np.ndarray, levels: str | Sequence[float]) -> tuple[np.ndarray, list[str]]:
-    """Levels [H, W, C] of any type as uint8, and a note unless they fill the range of 16 bits."""
+def scaled(values: np.ndarray, levels: str | Sequence[float]) -> tuple[np.ndarray, list[str]]:
+    """Levels [H, W, 1 or 3] of any type as uint8 [H, W, 3], and a note unless they fill the range of 16 bits."""
     values = np.nan_to_num(values, posinf=0, neginf=0)
     span = _used_range(values) if levels == "auto" else None if isinstance(levels, str) else levels
+    values = np.broadcast_to(values, (*values.shape[:2], 3))
     if span is None and values.dtype.kind != "f":
         return (np.clip(values.astype(np.int64), 0, FULL) >> 8).astype(np.uint8), []
     low, high = span or (0, 1)

@@ -7,12 +7,14 @@ import os
 import re
 from collections.abc import Iterable
 from contextlib import suppress
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
 MEMBER, FRAMES, ARRAY = "member", "frames", "array"
-NUMBERED = re.compile(r"(.*?)([0-9]+)([^0-9/]*\.[^./]+)", re.S)
+NUMBERED = re.compile(r"(.*?)([0-9]+)((?:[^0-9/]+[0-9]+x[0-9]+)?[^0-9/]*\.[^./]+)", re.S)
 """A path with a number in its file name: what stands before the last number, the number, and the rest."""
+Runs = dict[tuple[str, str], list[tuple[int, str]]]
 
 
 def part_text(kind: str, *values: Any) -> str:
@@ -21,7 +23,7 @@ def part_text(kind: str, *values: Any) -> str:
     Args:
         kind, values: one of
             MEMBER, the name of the member;
-            FRAMES, the rate in Hz, the last number, and the first frame's name if it is a member, else '';
+            FRAMES, the rate in Hz, the last number, the excluded numbers, and the first frame's name in its archive or '';
             ARRAY, the rate in Hz (0 for an image), the array's name, the item (-1 for all as one video), black and white.
     """
     return json.dumps([kind, *values])
@@ -42,18 +44,32 @@ def numbered(name: str) -> tuple[tuple[str, str], int] | None:
     return ((found[1], found[3]), int(found[2])) if found and len(found[2]) < 20 else None
 
 
-def frames_from(first: str, last: int, names: Iterable[str]) -> list[str]:
-    """The names that continue that of a first frame up to a last number, in the order of their numbers."""
-    pattern, start = numbered(first) or (("", ""), 0)
-    found = ((own[1], name) for name in names if (own := numbered(name)) and own[0] == pattern and start <= own[1] <= last)
-    return [name for _, name in sorted(found)]
+def runs_of(names: Iterable[str]) -> Runs:
+    """The numbered ones of some names by what they share, each with its number, in their order."""
+    runs: Runs = {}
+    for name in names:
+        if found := numbered(name):
+            runs.setdefault(found[0], []).append((found[1], name))
+    return {pattern: sorted(run) for pattern, run in runs.items()}
+
+
+def frames_from(first: str, last: int, skipped: Iterable[int], runs: Runs) -> list[str]:
+    """The names that continue that of a first frame up to a last number, without the skipped numbers."""
+    (pattern, start), gone = numbered(first) or (("", ""), 0), set(skipped)
+    return [name for number, name in runs.get(pattern, ()) if start <= number <= last and number not in gone]
+
+
+@lru_cache(maxsize=4)
+def _runs_in(folder: Path, changed: int) -> Runs:
+    return runs_of(os.listdir(folder))
 
 
 def files_of(file: str, part: str) -> list[str]:
     """The files that hold the footage of a place: all frames of a folder of frames, else the file itself."""
     kind, *values = parse_part(part)
-    if kind == FRAMES and not values[2]:
+    if kind == FRAMES and not values[-1]:
         path = Path(file)
         with suppress(OSError):
-            return [str(path.parent / name) for name in frames_from(path.name, values[1], os.listdir(path.parent))] or [file]
+            runs = _runs_in(path.parent.absolute(), os.stat(path.parent).st_ctime_ns)
+            return [str(path.parent / name) for name in frames_from(path.name, values[1], values[2], runs)] or [file]
     return [file]

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cache
 from pathlib import Path
 from statistics import mean, median
@@ -16,6 +17,8 @@ if TYPE_CHECKING:
 
 FEWEST, LARGEST_STEP = 4, 10
 """Fewest frames of a video, and the largest usual step of their numbers. Trainers number their samples by hundreds of steps."""
+OF_TRAINING = re.compile(r"(^|[^a-z])(e|ep|epoch|steps?|it|iter|iteration|ckpt|checkpoint|seed)[-_= ]?$", re.I)
+"""What stands before the numbers of samples that change slowly from one checkpoint to the next."""
 FILM_HZ = 24
 """Rate of frames that state none, if they last a second at it and change smoothly."""
 PROBES = 12
@@ -45,10 +48,13 @@ def rate_of(source: Mapping[str, Any], count: int, step: float, how: int) -> flo
     return float(source.get("frame_rate", guessed))
 
 
-def continuity(count: int, frame: Callable[[int], np.ndarray | None]) -> int:
+def continuity(count: int, frame: Callable[[int], np.ndarray | None], sizes: Sequence[int] = ()) -> int:
     """NONE, ROUGH or SMOOTH for `count` >= FEWEST images. `frame` gives one as uint8 [H, W, 3], or None if it cannot be read.
 
     Portraits and products resemble each other as frames do. But only in a video does the difference grow with the distance.
+
+    Args:
+        sizes: bytes of their files. Where these change most, unrelated images may lie between the frames.
     """
     import cv2
     import numpy as np
@@ -79,4 +85,11 @@ def continuity(count: int, frame: Callable[[int], np.ndarray | None]) -> int:
         further, related = compare(number, number + 3)
         moving += not apart and 0 < mean(difference for difference, _ in pairs.values()) < GROWS * further
         far += [related] if not apart and further > STILL else []
-    return NONE if moving < max(1, 0.6 * len(far)) else SMOOTH if median(far or [1.0]) >= RELATED else ROUGH
+    if moving < max(1, 0.6 * len(far)):
+        return NONE
+    changes = abs(np.diff(np.log1p(sizes)))
+    for number in np.argsort(-np.minimum.reduce([changes[:-2], changes[1:-1], changes[2:]]), kind="stable")[:3].tolist():
+        pairs = {first: compare(first, first + 1) for first in range(number, number + 3)}
+        if all(related < RELATED and difference > STILL for difference, related in pairs.values()):
+            return NONE
+    return SMOOTH if median(far or [1.0]) >= RELATED else ROUGH

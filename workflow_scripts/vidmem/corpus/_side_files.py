@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Container, Sequence
 from contextlib import suppress
 from pathlib import Path
 
 from ..errors import ClipError
-from ._archives import is_archive
+from ._archives import CHECKPOINTS, Member, bytes_of, is_archive
 from ._guesses import Guesses, spread
 from ._tree import ARRAYS, Tree
-from .files import open_content
+from .files import _POINTER, _POINTER_START, open_content
 from .item import Place
 
 HIDDEN, MASK = "a hidden file", "the mask of another file"
@@ -27,19 +27,24 @@ FORMATS = {
 """What makes a file readable -> endings of formats that hold images or videos, and that are not read."""
 REMEDIES = {ending: remedy for remedy, endings in FORMATS.items() for ending in endings.split()}
 KNOWN = frozenset(
-    ".txt .caption .json .jsonl .csv .tsv .xlsx .toml .yaml .yml .xml .md .html .log .py .sh .srt .vtt .db .ini .thm .lrv "
-    ".safetensors .pt .pth .ckpt .bin .pkl .m4a .aac .mp3 .wav .flac .weba .mka .opus .ogg .lrf".split()
+    ".txt .caption .json .jsonl .csv .tsv .xlsx .toml .yaml .yml .xml .md .html .log .py .sh .srt .vtt .db .ini .thm .lrv .lrf "
+    ".docx .pptx .odt .ods .xlsm .whl .jar .safetensors .m4a .m4b .aac .mp3 .wav .flac .weba .mka .opus .ogg".split()
 )
 """Endings of side files that need no look."""
+TENSORS = (".pt", ".pth", ".ckpt", ".bin", ".pkl", ".pickle", ".keras")
+OF_PIXELS = re.compile(r"(^|[^a-z])((data|test)_batch|images|imgs|videos|frames|samples|pixels)([^a-z]|$)", re.I)
+"""Names of files of TENSORS that hold pixels and no weights. Nobody knows without running their code."""
 FOOTAGE = re.compile(
-    rb"\xff\xd8\xff|\x89PNG|GIF8|RIFF....(WEBP|AVI )|....ftyp|\x1a\x45\xdf\xa3|.{128}DICM|7z\xbc\xaf|Rar!", re.S
+    rb"\xff\xd8\xff|\x89PNG|GIF8|RIFF....(WEBP|AVI )|....ftyp|\x1a\x45\xdf\xa3|.{128}DICM|7z\xbc\xaf|Rar!|PK\x03\x04|\x1f\x8b",
+    re.S,
 )
 """How images, videos and archives begin."""
-CACHES = re.compile(r"(^|/)[^/]*(cache|latents?)[^/]*/", re.I)
-"""Folders in which trainers keep what they computed of the files."""
-MASK_WORDS = r"(?:masklabel|mask|matte|alpha|seg)"
-NAMED_MASK = re.compile(rf"(.+?)[-_. ]{MASK_WORDS}(?:[-_. ]?\d+)?|{MASK_WORDS}[-_. ](.+)", re.I | re.S)
-MASK_FOLDER = re.compile(r"(^|/)(([^/]*[-_ ])?(masks?|mattes?)([-_ ][^/]*)?|annotations|segmentations?)/", re.I)
+CACHES = re.compile(r"(^|/)(([^/]*[-_])?(caches?|latents)|cache[-_][^/]*|latent)/.*\.(np[yz]|arrow|pt|bin|pkl)$", re.I | re.S)
+"""What trainers have computed of the files, in the folders in which they keep it."""
+NAMED_MASK = re.compile(r"(.+?)[-_. ](?:masklabel|mask|matte|alpha)(?:[-_. ]?\d+)?|mask[-_. ](.+)", re.I | re.S)
+MASK_FOLDER = re.compile(
+    r"(^|/)(?!(no|with|without)[-_ ])(([^/]*[-_ ])?(masks?|mattes?)([-_ ][^/]*)?|annotations|segmentations?)/", re.I
+)
 PROBED = 8
 """If so many of the masks of a folder look like masks, the others are not opened."""
 
@@ -54,28 +59,63 @@ def remedy_of(name: str) -> str:
     return REMEDIES.get(".nii" if lower.endswith(".nii.gz") else lower[lower.rfind(".") :], "")
 
 
-def why_unread(tree: Tree, path: Path, beside: bool) -> str:
+def why_unread(tree: Tree, path: Path, stems: Container[Path]) -> str:
     """Why a file that is no image or video by its name may hold some, with what to do; '' for a side file.
 
     Args:
-        beside: whether an image or a video of its name is read, as beside a camera's raw file or a cache of latents.
+        stems: paths of the images and videos without their endings. A camera's raw file beside its JPEG is a side file.
     """
     name, ending = tree.name(path), path.suffix.lower()
     if tree.is_member(path) and is_archive(name):
         return "an archive inside an archive: unpack the outer one"
-    if ending in KNOWN or CACHES.search(name) or (beside and (ending in ARRAYS or remedy_of(name).startswith("convert"))):
+    known = (
+        ending in KNOWN or (ending == ".gz" and Path(path.stem).suffix.lower() in KNOWN) or name.lower().endswith(CHECKPOINTS)
+    )
+    # An archive that is still a file has no member that may hold footage.
+    if (
+        known
+        or is_archive(name)
+        or CACHES.search(name)
+        or (path.with_suffix("") in stems and remedy_of(name).startswith("convert"))
+    ):
+        return ""
+    if ending in (*ARRAYS, *TENSORS) and is_beside(path, stems):
         return ""
     if ending in ARRAYS:
         return "an array inside an archive: unpack the archive" if tree.is_member(path) else ""
     if remedy := remedy_of(name):
         return f"a format that is not read: {remedy}"
+    if ending in TENSORS or path.name.startswith("data_batch"):
+        return "a pickle or a dump: save its images or videos as files" if OF_PIXELS.search(path.stem) else ""
     with suppress(OSError, ClipError):
-        if ending == ".parquet":
-            return "a table with files in it: read it with kind: parquet" if _holds_bytes(tree, path) else ""
         if tree.is_member(path) or path.is_file():  # opening a pipe would wait for ever
             with open_content(tree.content(path)) as content:
-                return "it begins like an image or a video: correct its ending" if FOOTAGE.match(content.read(132)) else ""
+                start = content.read(132)
+            if ending == ".parquet" and start.startswith(_POINTER_START):
+                return _POINTER
+            if ending == ".parquet" and _holds_bytes(tree, path):
+                return "a table with files in it: read it with kind: parquet"
+            if FOOTAGE.match(start):
+                return "it begins like an image, a video or an archive: correct its ending, or unpack it"
     return ""
+
+
+def is_beside(path: Path, stems: Container[Path]) -> bool:
+    """Whether a file belongs to an image or a video: a.npz, a.png.npz and a_0512x0512_sdxl.npz do to a.png."""
+    starts = {path.stem, *(path.stem[: found.start()] for found in re.finditer(r"(?<=.)[._]", path.stem))}
+    return any(path.parent / start in stems for start in starts)
+
+
+def may_hold_footage(name: str, member: Member) -> bool:
+    """Whether a member of an archive that is no image or video by its name may hold some."""
+    ending = Path(name).suffix.lower()
+    if ending in (*ARRAYS, ".parquet") or is_archive(name) or remedy_of(name):
+        return True
+    if ending in TENSORS or "data_batch" in name:
+        return bool(OF_PIXELS.search(Path(name).stem))
+    with suppress(ClipError):
+        return ending not in KNOWN and bool(FOOTAGE.match(bytes_of(member)))
+    return False
 
 
 def _holds_bytes(tree: Tree, path: Path) -> bool:
@@ -114,8 +154,8 @@ def _looks_like_mask(place: Place) -> bool:
 
     for frame in glimpses(place):
         pixels = frame[:: 1 + len(frame) // 128, :: 1 + frame.shape[1] // 128].reshape(-1, 3).astype(int)
-        counts = np.sort(np.unique(pixels // 8 @ [1024, 32, 1], return_counts=True)[1])
-        extreme = np.mean(abs(pixels.mean(axis=1) - 128) > 104)
-        grey = np.ptp(pixels, axis=1).max() <= 12
-        return bool((grey and extreme >= 0.5) or counts[-16:].sum() >= 0.99 * len(pixels))
+        if len(np.unique(pixels @ [65536, 256, 1])) <= 16:
+            return True
+        black, white = (np.mean(abs(pixels.mean(axis=1) - end) < 24) for end in (0, 255))
+        return bool(np.ptp(pixels, axis=1).max() <= 12 and min(black, white) > 0 and black + white >= 0.5)
     return False

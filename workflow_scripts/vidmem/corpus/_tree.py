@@ -5,6 +5,7 @@ from __future__ import annotations
 import fnmatch
 import re
 from collections.abc import Callable, Iterable, Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -49,11 +50,12 @@ class Tree:
     A member of an archive has the path that it would have if the archive were a folder. No such path is opened.
 
     Args:
-        matters: whether a member with this name is footage, or may hold some. An archive without any stays a file.
+        matters: whether a member, with its name, is footage, or may hold some. An archive without any stays a file.
 
     Attributes:
         root: the folder that names are relative to.
         entries: files, members and problems, sorted by the parts of their paths.
+        excluded: the files that `exclude` names.
         most_gb: the key max_unpacked_gb.
         included: whether the key `include` names a relative path.
 
@@ -61,7 +63,7 @@ class Tree:
         VidmemError: the path is no folder, archive or array, or may not be entered.
     """
 
-    def __init__(self, source: Mapping[str, Any], matters: Callable[[str], bool]) -> None:
+    def __init__(self, source: Mapping[str, Any], matters: Callable[[str, Member], bool]) -> None:
         path, excluded = Path(source["path"]), matcher(source.get("exclude", ()))
         packed = is_packed(path) and path.is_file()
         self.root, self.most_gb = path.parent if packed else path, source.get("max_unpacked_gb", UNPACKED_GB)
@@ -70,9 +72,13 @@ class Tree:
         if not packed and found and found[0].path == path:
             raise VidmemError("a folder", found[0].problem or "a file", f"{path} (source {source['name']})")
         self._skipped = len(self.root.parts)
-        kept = (entry for entry in found if not excluded(self.name(entry.path)))
-        opened = (inner for entry in kept for inner in self._opened(entry, matters))
-        self.entries = [entry for entry in opened if entry.path not in self._members or not excluded(self.name(entry.path))]
+        self.entries, self.excluded = list[Entry](), list[Path]()
+        for entry in found:
+            for inner in [entry] if (gone := excluded(self.name(entry.path))) else self._opened(entry, matters):
+                if gone or (inner.path in self._members and excluded(self.name(inner.path))):
+                    self.excluded.append(inner.path)
+                else:
+                    self.entries.append(inner)
 
     def name(self, path: Path) -> str:
         """A path relative to the root."""
@@ -96,11 +102,17 @@ class Tree:
         archive, name = self._members[path]
         return open_archive(archive, self.most_gb).members[name]
 
+    def size(self, path: Path) -> int:
+        """Bytes of a file or a member; 0 if it is gone."""
+        with suppress(OSError, ClipError):
+            return self.member(path).size if path in self._members else path.stat().st_size
+        return 0
+
     def content(self, path: Path) -> File:
         """A file, or the bytes of a member. Raises ClipError if these cannot be read."""
         return bytes_of(self.member(path)) if path in self._members else path
 
-    def _opened(self, entry: Entry, matters: Callable[[str], bool]) -> list[Entry]:
+    def _opened(self, entry: Entry, matters: Callable[[str, Member], bool]) -> list[Entry]:
         path = entry.path
         if entry.problem or not is_archive(path.name) or path.name.startswith(ATTRIBUTES) or self.is_hidden(path):
             return [entry]
@@ -109,7 +121,7 @@ class Tree:
         except ClipError as error:
             return [Entry(path, f"{UNREAD}: {error.reason}", error.status)]
         rest = [Entry(path, f"{UNREAD}: {damage}", "undecodable")] if damage else []
-        if not any(map(matters, members)):
+        if not any(map(matters, members, members.values())):
             return rest or [entry]
         self._members |= {path / name: (path, name) for name in members}
         return rest + [Entry(path / name) for name in sorted(members, key=lambda name: name.split("/"))]

@@ -85,7 +85,7 @@ class FolderCaptions:
         if beside := self._text_beside(path):
             return self._read(beside, beside.with_suffix("") == path.with_suffix("") and beside.suffix.lower() == ".txt")
         if listed := self.listed.get(key_of(path)):
-            return _Caption(*first_caption(listed))
+            return _Caption(*first_caption(listed), "metadata")
         if path in self._stated:
             return self._stated[path]
         image = preview or path
@@ -115,7 +115,21 @@ class FolderCaptions:
         if beside := self.texts.get(folder) or (inside[0] if len(inside) == 1 and not listed.text else None):
             self.files.add(beside)
             return self._read(beside, True)
+        if not listed.text and (described := folder.parent / f"{folder.name}.json") in self._objects:
+            with contextlib.suppress(ClipError):
+                listed = _Caption(*first_caption(stated_caption(json_of(self._content(described)))))
+            self.files |= {described} if listed.text else set()
         return listed if listed.text else self._of(first)
+
+    @cached_property
+    def _objects(self) -> set[Path]:
+        return {path for path in self._all if path.suffix == ".json"}
+
+    def _of_array(self, path: Path) -> _Caption:
+        """Caption of all items of an array, from a text beside it."""
+        if beside := self._text_beside(path):
+            self.files.add(beside)
+        return self._read(beside, True) if beside else self._of(path) if self.how == "filename" else _Caption()
 
     @cached_property
     def _texts_in(self) -> Mapping[Path, list[Path]]:

@@ -95,6 +95,7 @@ def _row_item(source: dict, row: dict, where: str, path: str, identity: str) -> 
         "copies": copies,
         "noticed": row.get("noticed", ""),
     }
+    about["_read_as"] = (row["_further"],) if "_further" in row else ()
     about["packaged"] = row["path"].startswith("package:")
     return make_item(source, row["path"], path, start, crop, split, identity=identity, **about)
 

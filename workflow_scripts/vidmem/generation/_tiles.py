@@ -20,8 +20,8 @@ PROBED = 200
 """If so many of the files of a folder are no grids, the others are not opened."""
 RARE = 0.7
 """Strength that up to four tiles need where less than a third of the files of a size clearly have their layout."""
-TIMES = (0.0, 0.5, 1.5)
-"""Seconds of the frames of a video that are looked at. The first may be black."""
+TIMES = (0.0, 0.5, 1.5, 3.5, 7.5)
+"""Seconds of the frames of a video that are looked at. The later ones count if the first has seams, or is black in part."""
 
 
 class Tile(NamedTuple):
@@ -58,7 +58,7 @@ def tiles_of(places: Sequence[Place], model: Mapping[str, Any]) -> dict[Place, l
 def _look(place: Place, grid: str) -> dict[str, Any]:
     """Size of a file's frames, and the layouts that it may have."""
     from ..corpus._contents import glimpses
-    from ..corpus._grids import Layout, even_spans, layouts_of, shown
+    from ..corpus._grids import DARK, Layout, even_spans, layouts_of, shown
 
     frames = glimpses(place)
     if not frames:
@@ -72,7 +72,7 @@ def _look(place: Place, grid: str) -> dict[str, Any]:
         layouts = [Layout(even_spans(height, rows), even_spans(width, columns), 1.0)]
     else:
         layouts = layouts_of(frames)
-        if layouts or frames[0].std() < 16:
+        if layouts or frames[0].std() < 16 or (frames[0][::8, ::8] < DARK).mean() > 0.3:
             layouts = layouts_of(frames := glimpses(place, TIMES) or frames)
     told = [
         {"spans": one[:2], "sure": one.is_sure, "alone": _stands_alone(one), "shown": shown(frames, one)} for one in layouts[:8]

@@ -90,7 +90,8 @@ def list_made(name: str, model: dict) -> list[Made]:
         return _made(name, *listed, samples.setdefault(_prompt_id(listed[1]), {}))
 
     made = list(each_made(rows, make, model["path"]))
-    tiles = tiles_of([one.item.place for one in made if not one.item.problem], model)
+    unsplit = matcher(model.get("unsplit", ()))
+    tiles = tiles_of([one.item.place for one in made if not one.item.problem and not unsplit(one.file)], model)
     made = [part for one in made for part in _split(one, tiles.get(one.item.place, []), samples)]
     if not made:
         stray = stray_files(name, model)
@@ -222,6 +223,7 @@ def _list_rows(path: Path, exclude: Iterable[str] = ()) -> Iterator[tuple[str, d
                 raise VidmemError("the image or video that the model was given", cells["input"], f"{path}, line {line}")
         cells["prompt"] = checked_text(cells["prompt"])[0] or cells["prompt"]  # without a mark, else a prompt has two ids
         item = Item("", "", "folder", parse_place(str(path.parent / cells["path"])), noticed=cells.get("noticed", ""))
+        item = replace(item, _read_as=(cells["_further"],)) if "_further" in cells else item
         yield f"{path}, line {line}", cells | {"line": str(line)}, item
 
 

@@ -20,6 +20,7 @@ def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tup
     """
     stated = [model.get("read_as", {}) for model in now["models"].values()]
     marks = {side: sorted({mark for own in stated for mark in own.get(side, ())}) for side in ("training", "generated")}
+    marks["training"] = [mark for mark in marks["training"] if mark != "metadata"]  # only `vidmem audit` lost that of samples
     if not any(marks.values()) or any("read_as" in model for model in before["models"].values()):
         return before, ""
     known = [model["prompts"] for model in now["models"].values()]

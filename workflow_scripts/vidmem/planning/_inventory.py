@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import os
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from itertools import islice
 from pathlib import Path
 
@@ -13,7 +14,7 @@ from ..analysis._text import on_one_line, short_name
 from ..config import Config
 from ..corpus._archives import open_archive
 from ..corpus._contents import content_at
-from ..corpus._folders import FORKED, NO_FOOTAGE, PREVIEW
+from ..corpus._folders import FORKED, NO_FOOTAGE, PREVIEW, SIDE_FILES
 from ..corpus._guesses import spread
 from ..corpus._pictures import COMPOSITED, SCALED, Look
 from ..corpus._places import MEMBER, parse_part
@@ -21,7 +22,7 @@ from ..corpus._recording import Recording
 from ..corpus._side_files import HIDDEN, MASK
 from ..corpus._tree import UNREAD, is_hidden
 from ..corpus.decode import read_image
-from ..corpus.files import _POINTER, check_file
+from ..corpus.files import check_file
 from ..corpus.item import Item, _names_image
 from ..corpus.layouts import is_still
 from ..corpus.listing import LISTED_FILES, listed_items
@@ -36,7 +37,7 @@ CAPTIONS = {
     "caption_files": "from .caption or .json files (caption_extension)", "caption_lines": "of several lines (caption_lines)",
     "caption_lists": "from lists", "embedded_prompts": "from image metadata",
 }  # fmt: skip
-IGNORED = {MASK: "masks (include)", PREVIEW: "previews of videos (include)", FORKED: "hidden files"}
+IGNORED = {MASK: "mask", PREVIEW: "video preview", HIDDEN: "hidden image"}
 
 
 def inventory(config: Config) -> list[str]:
@@ -52,7 +53,7 @@ def inventory(config: Config) -> list[str]:
         if model["kind"] == "files":
             with suppress(VidmemError):
                 side = [item for item in listed_items(_as_source(name, model)) if item.problem] if _is_folder(model) else []
-                made = [one.item for one in list_made(name, model) if not one.item.problem]
+                made = [replace(one.item, name=one.file) for one in list_made(name, model) if not one.item.problem]
                 lines += _folder("Samples", model, made + side, "prompt")
         elif changed := n_changed(model["prompts"]["file"], model["prompts"]["columns"]):
             told = f"comments and options such as --n and --w are left out of {_some(changed, 'line')} (prompts.columns)"
@@ -76,8 +77,8 @@ def _bytes(size: int) -> str:
 
 
 def _folder(title: str, keys: Config, items: Sequence[Item], caption: str) -> list[str]:
-    pointers = {item.place for item in items if not item.problem and _is_pointer(item)}
-    read = [item for item in items if not item.problem and item.place not in pointers]
+    items = [item if item.problem else replace(item, problem=_fault_of(item)) for item in items]
+    read = [item for item in items if not item.problem]
     still = {item.place: is_still(item) for item in read}
     images, videos = ([item for item in read if still[item.place] == wanted] for wanted in (True, False))
     captioned = sum(bool(item.caption) for item in read)
@@ -85,9 +86,10 @@ def _folder(title: str, keys: Config, items: Sequence[Item], caption: str) -> li
     first = f" (its first {LISTED_FILES:,} files)" * (len(items) == LISTED_FILES)
     lines = {
         "read as": "; ".join([*_guesses(read, videos, caption), *_looks(images, Look.of(keys))]),
-        "left out by exclude": ", ".join(_first([_path(pattern) for pattern in keys.get("exclude", ())])),
+        "not split": ", ".join(_first([_path(pattern) for pattern in keys.get("unsplit", ())])),
+        "left out": ", ".join(_first([_path(pattern) for pattern in keys.get("exclude", ())])),
         "ignored": _ignored(item for item in items if item.problem),
-        "NOT READ": "; ".join([*_unread(items), *[f"{_some(len(pointers), 'file')}, each {_POINTER}"] * bool(pointers)]),
+        "NOT READ": "; ".join(_unread(items)),
     }
     told = [f"  {label}: {text}" for label, text in lines.items() if text]
     return [f"{title} {_path(keys['path'])}{first}: {', '.join(found)}", *told]
@@ -97,12 +99,13 @@ def _first(texts: Sequence[str]) -> list[str]:
     return [*texts[:NAMED], *[f"and {len(texts) - NAMED:,} more"] * (len(texts) > NAMED)]
 
 
-def _is_pointer(item: Item) -> bool:
+def _fault_of(item: Item) -> str:
+    """Why a file cannot be read, as far as its size and its first bytes tell; '' if they tell nothing."""
     try:
         check_file(Path(item.place.file))
     except ClipError as error:
-        return error.reason == _POINTER
-    return False
+        return error.reason
+    return ""
 
 
 def _duration(videos: Sequence[Item]) -> str:
@@ -118,6 +121,10 @@ def _duration(videos: Sequence[Item]) -> str:
     return f" ({'about ' * (len(videos) > TIMED)}{seconds / length:,.1f} {unit})"
 
 
+def _such_as(name: str, key: str = "") -> str:
+    return f", such as {_path(name)}" + f" ({key})" * bool(key)
+
+
 def _guesses(read: Sequence[Item], videos: Sequence[Item], caption: str) -> Iterator[str]:
     marked = defaultdict[str, list[Item]](list)
     for item in read:
@@ -125,18 +132,19 @@ def _guesses(read: Sequence[Item], videos: Sequence[Item], caption: str) -> Iter
             marked[mark].append(item)
     if joined := [item for item in videos if {"frames", "arrays"} & {*item._read_as}]:
         rates = " or ".join(f"{rate:g}" for rate in sorted({parse_part(item.place.part)[1] for item in joined}))
-        yield f"{_some(len(joined), 'video')} of single frames, at {rates} Hz (sequences, frame_rate)"
+        yield f"{_some(len(joined), 'video')} of single frames at {rates} Hz{_such_as(joined[0].name, 'sequences, frame_rate')}"
     if animated := sum(_names_image(item.place) for item in videos):
-        yield _some(animated, "animated image")
+        yield f"{_some(animated, 'animated image')} as video"
     if tiles := marked["grids"]:
-        yield f"{_some(len(tiles), 'tile')} of {_some(len({item.place for item in tiles}), 'grid')} (grid)"
+        grids = _some(len({item.place for item in tiles}), "grid")
+        yield f"{_some(len(tiles), 'tile')} of {grids}{_such_as(tiles[0].name.rpartition(' (')[0], 'grid')}"
     for kind in ("archive", "array"):
         if inside := marked[f"{kind}s"]:
-            yield f"{len(inside):,} from {_some(len({item.place.file for item in inside}), kind)}"
+            yield f"{_some(len(inside), 'item')} in {_some(len({item.place.file for item in inside}), kind)}"
     yield from (f"{_some(len(marked[mark]), caption)} {words}" for mark, words in CAPTIONS.items() if marked[mark])
     if named := marked["folder_names"]:
-        repeats = ", ".join(_first([str(copies) for copies in sorted({item.copies for item in named})]))
-        yield f"{len(named):,} in folders that name their repeats, {repeats} (repeats)"
+        example = _such_as(f"{named[0].copies} for {named[0].name}", "repeats")
+        yield f"repeats of {_some(len(named), 'item')} from the names of folders{example}"
 
 
 def _looks(images: Sequence[Item], look: Look) -> Iterator[str]:
@@ -159,27 +167,32 @@ def _size(item: Item) -> int:
 
 
 def _ignored(items: Iterable[Item]) -> str:
-    """Side files by type, the largest types first."""
-    counts, sizes = Counter[str](), Counter[str]()
+    """Side files by type: first the images and videos, each type with an example, and then the largest other types."""
+    kinds = defaultdict[str, list[Item]](list)
     for item in items:
         kind = next((words for start, words in IGNORED.items() if item.problem.startswith(start)), "")
-        if item.problem.startswith((NO_FOOTAGE, HIDDEN)):
-            ending = on_one_line(Path(item.name).suffix.lower(), 12) or "without an ending"
-            kind = "hidden files" + " (include)" * (item.problem == HIDDEN) if is_hidden(item.name) else ending
+        if item.problem.startswith((NO_FOOTAGE, FORKED)):
+            ending = on_one_line(Path(item.name).suffix.lower(), 12) or "other"
+            kind = "hidden file" if is_hidden(item.name) else f"{ending} file"
         if kind:
-            counts[kind] += 1
-            sizes[kind] += _size(item)
-    told = [f"{counts[kind]:,} {kind}: {_bytes(size)}" for kind, size in sizes.most_common()]
-    rest = sizes.most_common()[2 * NAMED :]
-    others = f"{sum(counts[kind] for kind, _ in rest):,} others: {_bytes(sum(size for _, size in rest))}"
-    return "; ".join([*told[: 2 * NAMED], *[others] * bool(rest)])
+            kinds[kind].append(item)
+    sizes = {kind: sum(map(_size, own)) for kind, own in kinds.items()}
+    order = sorted(kinds, key=lambda kind: (kind not in IGNORED.values(), -sizes[kind]))
+    shown, rest = order[: 2 * NAMED], order[2 * NAMED :]
+    told = [
+        f"{_some(len(kinds[kind]), kind)} of {_bytes(sizes[kind])}"
+        + _such_as(kinds[kind][0].name, "include") * (kind in IGNORED.values())
+        for kind in shown
+    ]  # fmt: skip
+    others = f"{_some(sum(len(kinds[kind]) for kind in rest), 'more file')} of {_bytes(sum(sizes[kind] for kind in rest))}"
+    return "; ".join([*told, *[others] * bool(rest)])
 
 
 def _unread(items: Sequence[Item]) -> list[str]:
     """The files that count against coverage, by their cause."""
     causes = defaultdict[str, list[Item]](list)
     for item in items:
-        if item.problem and not item.problem.startswith((*IGNORED, NO_FOOTAGE, HIDDEN)):
+        if item.problem and not item.problem.startswith(SIDE_FILES):
             causes[item.problem.removeprefix(f"{UNREAD}: ")].append(item)
     told = []
     for cause, own in causes.items():

@@ -1,7 +1,7 @@
-"""Keys that follow from what the folders hold: no file is on two sides of an audit, and a corpus of images has no videos.
+"""Keys that follow from what the folders hold: no file is on two sides, a corpus of images has no videos, copies stay whole.
 
 A key is added only where it changes a listing, so that all other finished jobs keep their parameters.
-Standard library only, unless numbered images have to be opened.
+Standard library only, unless a guess has to look at pixels.
 """
 
 from __future__ import annotations
@@ -24,6 +24,7 @@ from ..corpus.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES
 from ..corpus.own_layouts import PATH
 from ..errors import VidmemError
 from ..generation.supplied_clips import _as_source, _is_folder
+from ._collages import copied_collages
 
 FOOTAGE = IMAGE_SUFFIXES | VIDEO_SUFFIXES
 SIDES = ("training data", "held-out data", "samples")
@@ -138,6 +139,12 @@ def settle(config: Config) -> tuple[Added, list[str]]:
                 notices.append(f"The list of samples {side.path} names {told}. They will match themselves.")
         if _has_unwanted_videos(config, name, corpus, side.keys | added.get(name, {})):
             added.setdefault(name, {})["sequences"] = "never"
+    kept = {name: side.keys | added.get(name, {}) for name, (_, side) in sides.items()}
+    for name, (corpus, side) in sides.items():
+        if side.rank == 2 and not side.keys.keys() & {"grid", "unsplit"}:
+            sources = [kept[other] for other, (own, one) in sides.items() if own == corpus and one.rank == 0]
+            if whole := copied_collages(name, kept[name], sources) if sources else []:
+                added.setdefault(name, {})["unsplit"] = whole
     return added, notices
 
 

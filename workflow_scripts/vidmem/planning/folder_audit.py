@@ -5,7 +5,8 @@ from __future__ import annotations
 import argparse
 import os
 import re
-from collections.abc import Iterable, Sequence
+import sys
+from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -31,28 +32,32 @@ def _positive(text: str) -> float:
     return float(text)
 
 
-def _levels(text: str) -> str | list[float]:
-    if text in ("auto", "full"):
+def _shaped(pattern: str, expected: str) -> Callable[[str], str]:
+    def checked(text: str) -> str:
+        if not re.fullmatch(pattern, text):
+            raise argparse.ArgumentTypeError(f"expected {expected}, got {text}")
         return text
-    if not re.fullmatch(r"-?\d+(\.\d+)?,-?\d+(\.\d+)?", text):
-        raise argparse.ArgumentTypeError(f"expected auto, full or LOW,HIGH, got {text}")
-    return [float(end) for end in text.split(",")]
+
+    return checked
+
+
+def _levels(text: str) -> str | list[float]:
+    _shaped(r"auto|full|-?\d+(\.\d+)?,-?\d+(\.\d+)?", "auto, full or LOW,HIGH")(text)
+    return [float(end) for end in text.split(",")] if "," in text else text
 
 
 def _truth(text: str) -> bool:
-    if text not in ("true", "false"):
-        raise argparse.ArgumentTypeError(f"expected true or false, got {text}")
-    return text == "true"
+    return _shaped("true|false", "true or false")(text) == "true"
 
 
 _READING: dict[str, dict[str, Any]] = {
     "sequences": {"choices": ["auto", "always", "never"]},
     "frame_rate": {"type": _positive},
-    "grid": {},
+    "grid": {"type": _shaped(r"auto|none|[1-9]\d?x[1-9]\d?", "auto, none, or rows and columns such as 1x3")},
     "transparency": {"choices": ["white", "black", "stored"]},
     "levels": {"type": _levels},
     "caption_lines": {"choices": ["all", "first"]},
-    "caption_extension": {},
+    "caption_extension": {"type": _shaped(r"\.\w+", "an ending such as .caption")},
     "repeats": {"type": _truth},
     "max_unpacked_gb": {"type": _positive},
     "include": {"action": "append"},
@@ -91,6 +96,9 @@ def write_audit(words: Sequence[str]) -> tuple[Path, list[str]]:
     _check_same(file, stored, settings)
     asked = [word.partition("coverage=")[2] for word in others if word.removeprefix("--config=").startswith("coverage=")]
     settings = _follow_folders(settings, given, stored, asked[-1] if asked else "")
+    options = (*settings["corpora"]["training"]["sources"], *settings["models"].values())
+    if kept := sorted({key for own in options for key in own.keys() & _READING if getattr(given, key) is None}):
+        print(f"These keys of {file} still hold: {', '.join(kept)}. Delete them there to have them guessed.", file=sys.stderr)
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
     return file, others
@@ -150,6 +158,10 @@ def _follow_folders(settings: dict[str, Any], given: argparse.Namespace, stored:
     """
     corpus, made = settings["corpora"]["training"], list[Item]()
     training = _footage(corpus["sources"][0] | {"path": str(given.training), "captions": "sidecar"})
+    # The workflow leaves a folder of another side out of the training data.
+    top, others = given.training.resolve(), [folder.resolve() for folder in (*given.generated, given.held_out) if folder]
+    for inner in (folder for folder in others if top in folder.parents):
+        training = [item for item in training if not Path(item.place.file).resolve().is_relative_to(inner)]
     for (name, model), folder in zip(settings["models"].items(), given.generated, strict=True):
         made += (own := _footage(_as_source(name, model) | {"path": str(folder)}))
         if stored.get("models", {}).get(name, {}).get("captions") != "sidecar" and not any(item.caption for item in own):
