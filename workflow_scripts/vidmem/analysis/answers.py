@@ -15,7 +15,7 @@ from ..features.statistics import Interval
 from ._unusable import cause_of
 
 REPLAYS, NO_EVIDENCE, INCONCLUSIVE, UNDEFINED = "replays", "no evidence", "inconclusive", "not defined"
-WORDS = {REPLAYS: REPLAYS, NO_EVIDENCE: NO_EVIDENCE, INCONCLUSIVE: "cannot tell", UNDEFINED: UNDEFINED}
+WORDS = {REPLAYS: "memorized", NO_EVIDENCE: NO_EVIDENCE, INCONCLUSIVE: INCONCLUSIVE, UNDEFINED: UNDEFINED}
 """Answer -> its words in a summary."""
 ANSWERS = tuple(WORDS)
 

@@ -16,7 +16,7 @@ from ._text import on_one_line
 from ._unusable import unusable_sentences
 from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS, difference_interval, percent
 
-SHOWN = {"content": "pictures", "motion": "movement", REGIONS: "parts of pictures"}
+SHOWN = {"content": "content", "motion": "motion", REGIONS: "regions"}
 """Kind of a verdict -> what people see of it."""
 WIDTH, LABEL, CELL = 80, 23, 27
 """Columns of the table, of the name of a model, and of an answer."""
