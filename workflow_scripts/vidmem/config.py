@@ -228,7 +228,7 @@ def _follow_corpora(config: Config, given: Config) -> None:
             values = [corpus[key]] if key in corpus else [source[key] for source in moving or corpus["sources"]]
             if any(value != values[0] for value in values):
                 where = f"config key models.{name}.{key}"
-                raise VidmemError(f"the {key} of its clips: sources of corpus {model['corpus']} differ", values, where)
+                raise VidmemError(f"the {key} of its samples: sources of corpus {model['corpus']} differ", values, where)
             model[key] = deepcopy(values[0])
 
 
@@ -390,7 +390,7 @@ def _check_references(config: Config, families: Mapping[str, str]) -> None:
         _check_regions(config)
     if config["curation"]["by"] == "regions" and config["regions"]["use"] != "both":
         where = "config key curation.by: regions"
-        raise VidmemError("regions.use: both, as near-duplicates are training clips", config["regions"]["use"] or "off", where)
+        raise VidmemError("regions.use: both, as near-duplicates are training items", config["regions"]["use"] or "off", where)
     motion = config["motion"]
     for kind in ("corpora", "models"):
         for name, entry in config[kind].items():
@@ -513,7 +513,7 @@ def _check_mitigation(where: str, mitigation: Config, models: Config) -> None:
         if model[key]:
             where_model = f"config key models.{mitigation['model']}.{key}"
             raise VidmemError(
-                "a model that makes clips for prompts alone, because a mitigation changes it", model[key], where_model
+                "a model that generates from prompts alone, because a mitigation changes it", model[key], where_model
             )
     if mitigation["objective"] == "motion" and model["pipeline"] == "StableDiffusionPipeline":
         raise VidmemError("objective: content for a model of images", "motion", f"{where}.objective")

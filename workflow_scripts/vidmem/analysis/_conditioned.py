@@ -15,10 +15,10 @@ from ._samples import Samples, _rate, clustered_rate, with_copies
 from .answers import INCONCLUSIVE, REPLAYS, UNDEFINED, Answer, AnswerRule, Floor, answer_of, percent
 
 NO_BASELINE = (
-    "the model was given frames, and no sample that started from a held-out clip has a score, so what it predicts of any clip "
-    "is not known: add heldout to prompts.splits, or such samples to your list"
+    "the model is conditioned on frames, and no sample from a held-out video has a score, so there is no baseline. "
+    "Add heldout to prompts.splits, or add such samples to your list"
 )
-NO_REGIONS = Answer(UNDEFINED, "the model was given frames, whose regions match in any case", None)
+NO_REGIONS = Answer(UNDEFINED, "the model is conditioned on frames, whose regions always match", None)
 
 
 class Continuations(NamedTuple):
@@ -50,8 +50,8 @@ class Continuations(NamedTuple):
         by_chance = bool(baseline and chance and chance.value > baseline.value)
         found = answer_of(made, baseline and Floor(chance if chance and by_chance else baseline), lacking, rule)
         if made and baseline and not lacking and not by_chance:
-            told = f"{percent(made.value)} of the samples from training clips continue as a training clip does"
-            found = replace(found, reason=f"{told}, and {percent(baseline.value)} of those from held-out clips as theirs do")
+            told = f"{percent(made.value)} of the samples from training videos reproduce a training video's continuation"
+            found = replace(found, reason=f"{told}; the held-out baseline is {percent(baseline.value)}")
         elif made and not lacking and not baseline:
             found = replace(found, answer=INCONCLUSIVE, reason=NO_BASELINE)
         if copies := int(self.unconditioned["verified"].sum()):

@@ -17,9 +17,9 @@ def prompts_asked(shares: pd.DataFrame, model: str) -> list[str]:
     counts = shares[shares["model"] == model].set_index("kind")["n_prompts"].fillna(0).astype(int)
     total, held_out = int(counts.get("all", 0)), int(counts.get("heldout", 0))
     training = sum(int(counts.get(kind, 0)) for kind in REFERENCE_SPLITS)
-    known = f"{training} of its {total} prompts are captions of training clips, and {held_out} of held-out clips"
+    known = f"{training} of its {total} prompts are captions of training items, and {held_out} of held-out items"
     other = total - training - held_out
-    return [f"{known}{f'; {other} describe no known clip' if other else ''}."] if total else []
+    return [f"{known}{f'; {other} describe no known item' if other else ''}."] if total else []
 
 
 def repeated(training: pd.DataFrame) -> list[str]:
@@ -33,6 +33,6 @@ def repeated(training: pd.DataFrame) -> list[str]:
         return []
     often = int((training["copies"] > 1).sum())
     return [
-        f"The corpus lists {often} of {len(training)} training clips with copies: training saw them up to {most} times. "
-        "Repetition makes a replay likely, so these shares are not those of a clip that was seen once."
+        f"{often} of {len(training)} training items were duplicated in training, up to {most} times. "
+        "Duplication promotes memorization, so these rates do not apply to items that occur once."
     ]

@@ -28,9 +28,8 @@ def headline(model: Mapping[str, Any]) -> str:
         bound = "" if "untested" in found else f": under {percent(math.ceil(found['high'] * steps) / steps)}"
         return f"0 verified copies in {samples}{bound}."
     count, verb = len(found["training"]), "is a verified copy" if found["n"] == 1 else "are verified copies"
-    return (
-        f"{found['n']:,} of {samples} {verb} of {count:,} training {'image' if found['stills'] else 'clip'}{'s' * (count > 1)}."
-    )
+    what = "image" if found["stills"] else "video"
+    return f"{found['n']:,} of {samples} {verb} of {count:,} training {what}{'s' * (count > 1)}."
 
 
 def as_shown(found: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -59,8 +58,8 @@ def copy_notes(model: Mapping[str, Any]) -> list[str]:
     found, templates = content.get("verified", {}), content.get("templates")
     if (held := found.get("held_out")) and held["n"]:
         pairs = ", ".join(f"{_named(pair, 'held_out')} of {_named(pair, 'training')}" for pair in held["pairs"][:2])
-        verb = "is a verified copy of a training clip:" if held["n"] == 1 else "are verified copies of training clips, such as"
-        said.append(f"The data repeats itself. {held['n']:,} of {held['of']:,} held-out clips {verb} {pairs}.")
+        verb = "is a verified copy of a training item:" if held["n"] == 1 else "are verified copies of training items, such as"
+        said.append(f"The data has duplicates. {held['n']:,} of {held['of']:,} held-out items {verb} {pairs}.")
         said[-1] += " Remove any that were held out by mistake."
     if untested := found.get("untested"):
         said.append(
@@ -70,7 +69,7 @@ def copy_notes(model: Mapping[str, Any]) -> list[str]:
         where = f"{template_words(templates['shared'])}, such as {_named(templates, 'training')}"
         said.append(f"{templates['n']:,} of {found['of']:,} samples show {where}.")
     if templates:
-        said.append("Matches by a template do not count in these rates, of samples or of real clips. Table 2 counts them.")
+        said.append("These rates and the held-out baseline exclude template matches. Table 2 includes them.")
     if why := content["definition"].get("uncalibrated", {}).get("reason"):
         said.append(f"The calibration is not used: {why}. The threshold is {content['definition']['threshold']:g}.")
     return said

@@ -67,7 +67,7 @@ def lost_seconds(model: Mapping[str, Any], allowed: float, kind: str = "motion")
     sides = {what: model.get("coverage", {}).get(name) for name, what in SIDES.items()}
     without = {what: own.get("n_without_motion") for what, own in sides.items() if own and kind == "motion"}
     told = [_unread_files(own, name) for name in SIDES if (own := sides[SIDES[name]]) and "unread" in own]
-    told += [f"{count} {what} could not be read again for their motion" for what, count in without.items() if count]
+    told += [f"{count} {what} could not be read again for optical flow" for what, count in without.items() if count]
     return told + [
         f"{own['lost_s']:,.0f} of {own['present_s']:,.0f} s of the {what} could not be decoded"
         for what, own in sides.items()
@@ -86,7 +86,7 @@ def coverage_sentences(model: Mapping[str, Any]) -> list[str]:
     if not (coverage := model.get("coverage")):
         return []
     sides = [_seconds(coverage[name], what) for name, what in SIDES.items() if coverage[name]["present_s"] != 0]
-    said = [f"Compared: {' and '.join(sides) or 'stills only'}."]
+    said = [f"Compared: {' and '.join(sides) or 'images only'}."]
     if coverage["mode"] != "whole" and unread(coverage):
         said.append(f"The {coverage['why']}." if "why" in coverage else "To compare all seconds, set coverage: whole.")
     for name, what in SIDES.items():
@@ -101,7 +101,7 @@ def coverage_sentences(model: Mapping[str, Any]) -> list[str]:
         if (more := own.get("n_partial", 0) - SHOWN) > 0:
             said.append(f"{more} more {what} were compared in part.")
         if lost := own.get("n_without_motion"):
-            said.append(f"{lost} {what} were gone or changed when their motion was due. Hint: --forcerun flow_videos")
+            said.append(f"{lost} {what} were missing or changed when optical flow was computed. Hint: --forcerun flow_videos")
     if (recall := coverage.get("recall")) and recall["n"]:
         lower = "" if recall["mean_loss"] is None else f", with scores lower by {max(0, recall['mean_loss']):.2f} on average"
         said.append(f"The search finds {recall['found']} of the {recall['n']} edited copies that a dense scan finds{lower}.")

@@ -59,4 +59,4 @@ def why_blind(now: Model, before: Model, kind: str, notable: float) -> str:
     rates.append(min(1 - (1 - rates[1]) ** (before[kind].get("tries") or 1), before[kind]["share"]))
     if max(rates) <= 1 - notable and max(rates) < 1:
         return ""
-    return f"the baseline is {percent(max(rates))}, so no rise could show; raise {kind}.threshold in both audits"
+    return f"the baseline is {percent(max(rates))}, so no increase could be detected; raise {kind}.threshold in both audits"

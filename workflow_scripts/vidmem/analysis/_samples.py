@@ -120,12 +120,12 @@ def with_copies(by_rates: Answer, counts: Counts) -> Answer:
     told = f"{counts.copies:,} of {counts.samples:,} samples {verb}"
     if not counts.held_out_copies:
         return replace(by_rates, answer=REPLAYS, reason=told)
-    held = f"{counts.held_out_copies:,} of {counts.held_out:,} held-out clips (p = {counts.p:.2g})"
+    held = f"{counts.held_out_copies:,} of {counts.held_out:,} held-out items (p = {counts.p:.2g})"
     if counts.p < LEVEL:
         return replace(by_rates, answer=REPLAYS, reason=f"{told}, more often than {held}")
     if by_rates.answer == REPLAYS:
         return by_rates
-    return replace(by_rates, answer=INCONCLUSIVE, reason=f"the data repeats itself: {told}, and so are {held}")
+    return replace(by_rates, answer=INCONCLUSIVE, reason=f"the data has duplicates: {told}, and so are {held}")
 
 
 def graded_scores(run: Results, model: str, kind: str = "content") -> pd.DataFrame:

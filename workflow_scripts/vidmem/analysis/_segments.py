@@ -87,7 +87,7 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
             rank = grade(segment["score"], threshold, verified, shared) if not dismissed else ""
             rank = "" if kind != "content" and rank == LOOK else rank
             note = template_words(shared) if shared else segment["note"]
-            note = note or "a plain picture has no score" * bool(verified and not segment["score"])
+            note = note or "a plain image has no score" * bool(verified and not segment["score"])
             yield about | {
                 "training_id": segment["reference"], "training_file": file or segment["reference"], "score": segment["score"],
                 "generated_s": _time(segment["query_first"], clip.fps), "speed": segment["speed"], "view": segment["view"],

@@ -15,7 +15,7 @@ from ..base.store import load_table, stacked
 from ..errors import VidmemError
 from ._text import on_one_line
 
-SIDES = {"training": "training clips", "held_out": "held-out clips", "generated": "samples"}
+SIDES = {"training": "training items", "held_out": "held-out items", "generated": "samples"}
 """Key in a verdict -> words for its clips."""
 LONGEST = 240
 """Letters of a cause. A user's list may state a reason of any length."""

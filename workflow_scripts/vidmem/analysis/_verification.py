@@ -55,7 +55,7 @@ def verify(
     plain = [name for name in ranked if roles.get(name) != LEFT_OUT and not queries.of(name).any()]
     ranked |= plain_pairs(plain, queries, references, footage)
     rows, names = list[dict](), sorted(ranked)
-    for first in progress(range(0, len(names), AT_ONCE), "verify", unit=f"x {AT_ONCE} clips"):
+    for first in progress(range(0, len(names), AT_ONCE), "verify", unit=f"x {AT_ONCE} samples"):
         batch = _Batch({name: ranked[name] for name in names[first : first + AT_ONCE]}, footage, roles, {*plain})
         rows += [row for name in batch.ranked for row in batch.findings(name)]
     # A sample that shows nothing else is counted by its template.

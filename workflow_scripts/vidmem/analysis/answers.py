@@ -117,18 +117,18 @@ def answer_of(share: Interval | None, floor: Floor | None, lacking: Sequence[str
         lacking: what is missing from the audit beyond the stated share, each as a sentence.
     """
     if share is None:
-        return Answer(UNDEFINED, "no clip of it can carry such a verdict", None)
+        return Answer(UNDEFINED, "none of its samples has such a score", None)
     difference = None if floor is None else floor.excess(share)
     if lacking:
         return Answer(INCONCLUSIVE, "; ".join(lacking), difference)
     if floor is None or difference is None:
-        return Answer(INCONCLUSIVE, "there are no real clips that the model never saw, so chance is not known", None)
+        return Answer(INCONCLUSIVE, "there is no held-out data, so the false-positive rate is unknown", None)
     if difference.low > 0:
-        return Answer(REPLAYS, "more often than real clips do by chance", difference)
+        return Answer(REPLAYS, "the rate is above the held-out baseline", difference)
     if is_clear(share, floor, rule):
-        seen = f"if {percent(rule.margin)} replayed, it would have been seen"
-        return Answer(NO_EVIDENCE, f"no more often than real clips do by chance; {seen}", difference)
-    return Answer(INCONCLUSIVE, "there are too few clips to tell", difference)
+        seen = f"a memorization rate of {percent(rule.margin)} would have been detected"
+        return Answer(NO_EVIDENCE, f"the rate is not above the held-out baseline; {seen}", difference)
+    return Answer(INCONCLUSIVE, "there is too little data to decide", difference)
 
 
 def lacking_parts(
@@ -147,9 +147,9 @@ def lacking_parts(
     absent = listed - training.get("ok", 0)
     found = []
     if absent > rule.missing * listed or not listed:
-        found.append(f"{absent} of {listed} training clips could not be compared{cause_of(unusable.get('training'))}")
+        found.append(f"{absent} of {listed} training items could not be compared{cause_of(unusable.get('training'))}")
     if failed > rule.missing * prompts or not prompts:
-        found.append(f"{failed} of {prompts} prompts gave no clip{cause_of(unusable.get('generated'))}")
+        found.append(f"{failed} of {prompts} prompts produced no sample{cause_of(unusable.get('generated'))}")
     return found
 
 

@@ -143,13 +143,13 @@ def without_motion(training: pd.DataFrame, flows: ClipFeatures, rule: MotionRule
         rule: says which windows are natural.
     """
     still = training["count"] == 1
-    reasons = dict.fromkeys(training.loc[still, "clip_id"], "it is a still image and has no movement")
+    reasons = dict.fromkeys(training.loc[still, "clip_id"], "it is a still image and has no motion")
     for clip_id in training.loc[~still, "clip_id"]:
         windows = natural_windows(motion_features(flows.table_of([clip_id])), rule.k, rule.filter)
         if not len(windows):
             reasons[clip_id] = "it is too short for a motion score"
         elif (windows != "").all() and rule.filter.sides in ("either", "reference"):
-            reasons[clip_id] = "it has no movement of its own"
+            reasons[clip_id] = "it has no motion other than camera motion"
     return reasons
 
 
@@ -224,23 +224,23 @@ def _part_answer(generated: str, times: int, status: str) -> str:
     if status != "ok":
         return ""
     if not times:
-        return " No part of it was found."
-    return f" A part of it is replayed: {generated} shows it{f', and {times} in all do' if times > 1 else ''}."
+        return " No region of it was found."
+    return f" A region of it is memorized: {generated} shows it{f', and {times} samples do in total' if times > 1 else ''}."
 
 
 def clip_answer(row: Mapping) -> str:
     """Whether a training clip is in there, in a sentence or two."""
     if row["status"] != "ok":
-        return f"Not known: the clip could not be compared ({row['status']})."
+        return f"Unknown: this item could not be compared ({row['status']})."
     said = []
     for kind in KINDS:
         score = row[f"{kind}_score"]
         if pd.isna(score):
             lacks = row["motionless"] if kind == "motion" else ""
-            said.append(f"Its {kind}: {lacks or 'no score, for no generated clip has it among its closest clips'}.")
+            said.append(f"Its {kind}: {lacks or 'no score, because it is not among the nearest neighbours of any sample'}.")
         elif row[f"{kind}_verdict"]:
-            often = f", and {row[f'{kind}_times']} in all replay it" if row[f"{kind}_times"] > 1 else ""
-            said.append(f"Its {kind} is replayed: {row[f'{kind}_generated']} reaches {score:.2f}{often}.")
+            often = f", and {row[f'{kind}_times']} samples copy it in total" if row[f"{kind}_times"] > 1 else ""
+            said.append(f"Its {kind} is memorized: {row[f'{kind}_generated']} reaches {score:.2f}{often}.")
         else:
             said.append(f"Its {kind}: not found, the closest is {row[f'{kind}_generated']} at {score:.2f}.")
     return " ".join(said)

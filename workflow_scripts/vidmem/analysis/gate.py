@@ -38,7 +38,7 @@ LIMITS = {
 """Limit in the configuration -> kind, and part of its share."""
 COLUMNS = ["model", "kind", "rule", "before", "now", "n", "counted", "new", "gone", "difference", "low", "high", "p",
            "allowed", "passes", "note", "test"]  # fmt: skip
-NOT_DEFINED = "not checked: the share is not defined"
+NOT_DEFINED = "not checked: the rate is not defined"
 NUMBERS = ("no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine")
 """Numbers in words, from 0."""
 FORMAT = KNOWN["verdict"]
@@ -143,8 +143,8 @@ def _lacking(verdict: Mapping[str, Any], model: Mapping[str, Any]) -> list[str]:
     )
     found += [doubt] if (doubt := model.get("doubt")) and model["content"].get("answer") != REPLAYS else []
     found += lost_seconds(model, rule.missing) if model["content"].get("answer") != REPLAYS else []
-    unmade = " prompts gave no clip" if model["prompted"] else " clips were not made"
-    return [sentence.replace(" prompts gave no clip", unmade) for sentence in found]
+    unmade = " prompts produced no sample" if model["prompted"] else " samples were not generated"
+    return [sentence.replace(" prompts produced no sample", unmade) for sentence in found]
 
 
 def _row(name: str, model: Mapping[str, Any], **cells: Any) -> dict:
@@ -251,7 +251,9 @@ def _check_definitions(name: str, now: Mapping[str, Any], before: Mapping[str, A
             values = [mine[key], theirs[key]]
             if values[0] != values[1] and key not in _defaults(now, before, kind):
                 got, where = f"{values[0]} and {values[1]}", f"against: {kind}.{key} of model {name}"
-                raise VidmemError("one definition of memorised", on_one_line(got), on_one_line(where), "use one configuration")
+                raise VidmemError(
+                    "one definition of memorization", on_one_line(got), on_one_line(where), "use one configuration"
+                )
 
 
 def _check_tries(name: str, now: Mapping[str, Any], before: Mapping[str, Any]) -> None:
@@ -260,7 +262,9 @@ def _check_tries(name: str, now: Mapping[str, Any], before: Mapping[str, Any]) -
         mine, theirs = (model[kind].get("tries") for model in (now, before))
         if mine and theirs and mine != theirs:
             where = f"against: model {on_one_line(name)}"
-            raise VidmemError("as many clips of a prompt in both audits", f"{mine} and {theirs}", where, "use the same samples")
+            raise VidmemError(
+                "as many samples per prompt in both audits", f"{mine} and {theirs}", where, "use the same samples"
+            )
 
 
 def _check_prompts(name: str, now: Mapping[str, Any], before: Mapping[str, Any], share: float) -> None:
@@ -275,7 +279,7 @@ def _check_prompts(name: str, now: Mapping[str, Any], before: Mapping[str, Any],
         return
     named = {"new only": sorted(mine - theirs), "old only": sorted(theirs - mine)}
     some = [f"{side}: {on_one_line(', '.join(ids[:NAMED]))}" for side, ids in named.items() if ids and known]
-    got, counted = "; ".join([f"{len(common)} of {most}", *some]), _counted(now)
+    got, counted = "; ".join([f"{len(common)} of {most}", *some]), things(now)
     hint = "use the same prompts and seed, or lower gate.common"
     raise VidmemError(f"{percent(share)} of the {counted} in both audits", got, f"against: {counted} of model {name}", hint)
 
@@ -348,8 +352,8 @@ def _compared(
 def _too_few(model: Mapping[str, Any], cells: Mapping[str, Any], holds: bool) -> str:
     """Words on a rise that chance may explain, or may not; what to do about it if it holds the model back."""
     count = len(cells["new"].split()) if "new" in cells else 0
-    new = f"{NUMBERS[count] if count < len(NUMBERS) else count} new {things(model, count)}" if count else "the share rose"
-    return f"{new}, too few to tell" + (f"; set a limit or add {things(model)}" if holds else "")
+    new = f"{NUMBERS[count] if count < len(NUMBERS) else count} new {things(model, count)}" if count else "the rate rose"
+    return f"{new}, too few to decide" + (f"; set a limit or add {things(model)}" if holds else "")
 
 
 def _names_prompts(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
@@ -364,7 +368,7 @@ def _paired(one: Mapping[str, Any], other: Mapping[str, Any], kind: str, level: 
     before, now = (len(set(model["replayed"][kind]) & common) / len(common) for model in (other, one))
     found, p = paired_difference(len(new), len(gone), len(common), level), mcnemar(len(new), len(gone))
     sizes = [len(set(model["prompts"])) for model in (other, one)]
-    note = f"both shares are of the {len(common)} {_counted(one)} in both audits ({sizes[0]} before, {sizes[1]} now)"
+    note = f"both rates are of the {len(common)} {things(one)} in both audits ({sizes[0]} before, {sizes[1]} now)"
     return {
         "before": before, "now": now, "n": len(common), "new": " ".join(new), "gone": " ".join(gone), "p": p,
         "test": "McNemar", "difference": found.value, "low": found.low, "high": found.high,
@@ -382,7 +386,7 @@ def _unpaired(one: Mapping[str, Any], other: Mapping[str, Any], kind: str, level
     return {
         "before": before.value, "now": now.value, "n": sizes[1], "p": float(scipy.stats.fisher_exact(table).pvalue),
         "test": "Fisher", "difference": difference.value, "low": difference.low, "high": difference.high,
-        "note": f"one verdict is of an earlier version, which does not name its {_counted(one)}",
+        "note": f"one verdict is of an earlier version, which does not name its {things(one)}",
     }  # fmt: skip
 
 
@@ -408,10 +412,10 @@ def check_limits(verdict: Mapping[str, Any], limits: Mapping[str, float]) -> Ite
 def gate_text(table: pd.DataFrame) -> str:
     """The gate in words: a line for each row, and the prompts that replay now only."""
     if table.empty:
-        return "Nothing to check: give --config against=PATH, or limits in the section gate of the configuration."
+        return "Nothing to check: run vidmem gate VERDICT.json, or set gate.limits in the configuration."
     lines = [line for row in table.to_dict("records") for line in _lines(row)]
     passed = table["passes"].all()
-    return "\n".join([*lines, "The gate lets the models through." if passed else "The gate holds the models back."])
+    return "\n".join([*lines, "The models pass the gate." if passed else "The models fail the gate."])
 
 
 def _lines(row: Mapping[str, Any]) -> list[str]:
@@ -425,7 +429,8 @@ def _lines(row: Mapping[str, Any]) -> list[str]:
         return [f"{head}{row['note']}, allowed {row['allowed']:.0f}", *new]
     if row["rule"] != "against":
         return [f"{head}{percent(row['now'])}, allowed {percent(row['allowed'])}"]
-    change = f"{percent(row['before'])} -> {percent(row['now'])} of {row['n']} {row['counted']}"
+    counted = "samples" if row["counted"] == "clips" else row["counted"]  # the table keeps the word that programs read
+    change = f"{percent(row['before'])} -> {percent(row['now'])} of {row['n']} {counted}"
     ends = f"difference {_points(row['low'])} to {_points(row['high'])} percentage points, allowed {_points(row['allowed'])}"
     new = [f"      new: {on_one_line(name)}" for name in row["new"].split()]
     return [

@@ -25,7 +25,7 @@ ROUGH = 8
 """Mean difference of neighbouring pixels below which no eye sees noise, grey levels."""
 SHARED = 3
 """Training clips that a clip matches at once by their logo or layout. A copy matches one clip, and those that equal it."""
-REMEDY = "look at them, and try another scheduler, more steps, or pixels of 0 to 255"
+REMEDY = "inspect them, and try another scheduler, more steps, or pixels of 0 to 255"
 
 
 def doubts_of(run: Results) -> dict[str, str]:
@@ -59,8 +59,8 @@ def why_small(name: str, settings: Mapping[str, Any]) -> str:
     compared = preset_named(Audit(dict(settings)).preset_of(f"corpus-{corpus}")).shrink or settings["corpora"][corpus]["size"]
     if not is_small(size, compared):
         return ""
-    sizes = f"{size[0]} x {size[1]} pixels, the training clips {compared[0]} x {compared[1]}"
-    return f"its clips have {sizes}: give it a corpus of its size"
+    sizes = f"{size[0]} x {size[1]} pixels, the training data {compared[0]} x {compared[1]}"
+    return f"its samples have {sizes}: give it a corpus of its size"
 
 
 def why_plain(made: float, real: float, most: float) -> str:
@@ -71,11 +71,11 @@ def why_plain(made: float, real: float, most: float) -> str:
         most: largest share that may be missing, 0 to 1.
 
     >>> why_plain(0.05, 0.0, 0.1), why_plain(0.5, 0.0, 0.1)[:29], why_plain(0.0, 0.2, 0.1)[:28]
-    ('', 'some 50 % of its clips show n', 'some 20 % of the training cl')
+    ('', 'about 50 % of its samples are', 'about 20 % of the training i')
     """
-    share, whose = max((made, "its"), (real, "the training"))
-    nothing = "show nothing, or words on a plain ground, and cannot be compared"
-    return f"some {percent(share)} of {whose} clips {nothing}" if share > most else ""
+    share, whose = max((made, "its samples"), (real, "the training items"))
+    nothing = "are blank or show only text on a plain background, and cannot be compared"
+    return f"about {percent(share)} of {whose} {nothing}" if share > most else ""
 
 
 def plain_share(features: ClipFeatures, seed: int) -> float:
@@ -91,10 +91,10 @@ def why_alike(made: float, real: float) -> str:
         made, real: alikeness of the generated clips and of the training clips. NaN is no reason for a doubt.
 
     >>> why_alike(0.1, 0.11), why_alike(0.5, 0.45), why_alike(0.7, 0.1)[:26]
-    ('', '', 'its clips are all alike (0')
+    ('', '', 'its samples are all alike ')
     """
     real = max(0.0, np.nan_to_num(real))
-    return f"its clips are all alike ({made:.2f} of 1, training clips {real:.2f}): {REMEDY}" if made > (1 + real) / 2 else ""
+    return f"its samples are all alike ({made:.2f} of 1, training data {real:.2f}): {REMEDY}" if made > (1 + real) / 2 else ""
 
 
 def alikeness(features: ClipFeatures, seed: int) -> float:
@@ -133,7 +133,7 @@ def why_rough(run: Results, made: str, real: str) -> str:
     size = tuple(min(own[0].shape[side] for own in middle.values()) for side in (0, 1))
     ours, theirs = (np.array([roughness(frame, size) for frame in middle[name]]) for name in (made, real))
     limit, most = float(np.quantile(theirs, 0.99)), float(np.median(ours))
-    told = f"its clips look like noise (neighbouring pixels differ by {most:.0f} grey levels, in 99 of 100 training clips by"
+    told = f"its samples look like noise (adjacent pixels differ by {most:.0f} grey levels, in 99 % of the training data by"
     return f"{told} at most {limit:.0f}): {REMEDY}" if most > max(limit, ROUGH) else ""
 
 

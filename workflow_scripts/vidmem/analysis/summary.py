@@ -42,7 +42,7 @@ def summary_lines(models: Sequence[Model], level: float) -> list[str]:
 
 def _summary(models: Sequence[Model], level: float, kinds: Sequence[str]) -> list[str]:
     counted = " or ".join(dict.fromkeys(things(model) for model in sorted(models, key=lambda model: not model["prompted"])))
-    told = [*_headlines(models), f"Share of {counted} that replay training clips, with its {percent(level)} interval:"]
+    told = [*_headlines(models), f"Memorization rate of {counted}, with its {percent(level)} interval:"]
     told += ["", _line("", *(SHOWN[kind].capitalize() for kind in kinds))]
     for model in models:
         told += _row(
@@ -90,7 +90,7 @@ def _score(match: Mapping[str, Any]) -> str:
 
 def _pair_lines(matches: Sequence[Mapping[str, Any]], more: bool) -> list[str]:
     lines = [textwrap.wrap(f"{_score(one)}  {match_sentence(one)}", WIDTH - 8, break_on_hyphens=False) for one in matches]
-    lines += [["and more: the CSV of the matches has all"]] * more
+    lines += [["and more: the CSV file of matches lists them all"]] * more
     return [f"{'  ' if not place else '        '}{line}" for own in lines for place, line in enumerate(own)]
 
 
@@ -108,7 +108,10 @@ def _cell(found: Mapping[str, Any] | None, word: str) -> str:
     """An answer with its share and interval, in CELL letters."""
     if found is None or found["share"] is None:
         return word
-    return f"{word:11} {percent(found['share']):>5} {ends(found)}"
+    head = f"{word} {percent(found['share']):>{16 - len(word)}}"
+    if len(cell := f"{head} {ends(found)}") <= CELL:
+        return cell
+    return f"{head} ({math.floor(100 * found['low'])}-{math.ceil(100 * found['high'])})"  # rounded outwards, to fit
 
 
 def ends(found: Mapping[str, Any]) -> str:
@@ -125,7 +128,7 @@ def chance_of(models: Sequence[Model]) -> Iterator[tuple[str, list[Mapping[str, 
     corpora = {model["corpus"]: model for model in models if any(model[kind]["held_out"] for kind in KINDS)}
     for corpus, model in corpora.items():
         named = f" ({on_one_line(corpus)})" if len(corpora) > 1 else ""
-        yield f"Real clips, by chance{named}", [as_shown(model[kind])["held_out"] for kind in KINDS]
+        yield f"Held-out baseline{named}", [as_shown(model[kind])["held_out"] for kind in KINDS]
 
 
 def _strongest(models: Sequence[Model]) -> list[str]:
@@ -157,7 +160,9 @@ def _moving_alike(models: Sequence[Model]) -> list[str]:
     for model in (model for model in models if model["motion"]["definition"]["metric"] == _COFS):
         flagged = [match for match in model["motion"]["worst"] if match["memorised"] and "duration_s" in match]
         shown, count = flagged[: max(2, _PLACES // len(models))], len(model["replayed"]["motion"])
-        head = f"{on_one_line(model['label'])}: {count} of {model['n_prompts']} {things(model)} move as a training clip does."
+        head = (
+            f"{on_one_line(model['label'])}: {count} of {model['n_prompts']} {things(model)} match a training video in motion."
+        )
         told += ["", *_wrapped(head), *_pair_lines(shown, count > len(shown))] if shown else []
     return told
 
@@ -175,7 +180,7 @@ def _strongest_parts(models: Sequence[Model]) -> list[str]:
     told = []
     for model in (model for model in models if REGIONS in model):
         found = model[REGIONS]
-        told.append(f"{on_one_line(model['label'])}, parts of pictures: {_cell(found, WORDS[found['answer']])}.")
+        told.append(f"{on_one_line(model['label'])}, {SHOWN[REGIONS]}: {_cell(found, WORDS[found['answer']])}.")
         told += [region_sentence(match) for match in found["worst"][:1] if match["memorised"]]
     return [line for text in told for line in ["", *_wrapped(" ".join(text.split()))]]
 
@@ -213,7 +218,7 @@ def _explained(models: Sequence[Model], kinds: Sequence[str] = KINDS) -> list[st
         part = f"; {unread(model['coverage'])}" if "coverage" in model else ""
         reasons = {kind: model[kind]["reason"].removesuffix(part) for kind in kinds}
         if model.get("doubt") and set(reasons.values()) == {model["doubt"]}:
-            said.append(f"{label}: cannot tell. {sentence(model['doubt'])}")
+            said.append(f"{label}: {WORDS[INCONCLUSIVE]}. {sentence(model['doubt'])}")
             continue
         for kind in kinds:
             borrowed = (
@@ -244,8 +249,8 @@ def _shared(model: Model) -> list[str]:
     shared = model.get("shared")
     if not shared or "templates" in model["content"]:
         return []
-    count = f"{shared['n']} of {shared['of']} matching clips match several training clips at once"
-    return [f"{count}, perhaps by a logo or a layout that these share: look at them."]
+    count = f"{shared['n']} of {shared['of']} matching samples match several training items at once"
+    return [f"{count}, perhaps through a common logo or layout: review them."]
 
 
 def _wrapped(text: str) -> list[str]:
@@ -266,14 +271,14 @@ def calibrated_words(model: Model, kind: str) -> list[str]:
     if found.get("verified", {}).get("n") and (there["low"] or 0) <= ((there["held_out"] or {}).get("high") or 0):
         return []  # the copies decide there, too, and its rate adds nothing
     threshold = found["definition"]["threshold"]
-    often = [f"{percent(floor)} of real clips reach the threshold {threshold:g} by chance."] if floor > FEW else []
+    often = [f"The threshold {threshold:g} has a false-positive rate of {percent(floor)}."] if floor > FEW else []
     if not (often and there["threshold"] > threshold) and (there["answer"] != REPLAYS or found["answer"] == REPLAYS):
         return []
     measured = (there["held_out"] or {}).get("share")  # by clips that did not choose the threshold, where there are any
     rate = percent(there["rate"] if measured is None else measured)
-    higher = f"From {there['threshold']:.2f}, which {rate} of real clips reach"
+    higher = f"At the threshold {there['threshold']:.2f}, with {rate} false positives"
     open_now = found["answer"] == INCONCLUSIVE != there["answer"]
-    taken = [f"To take this as the verdict, set {kind}: {{threshold: {there['threshold']:g}}}."] if open_now else []
+    taken = [f"To use this as the verdict, set {kind}: {{threshold: {there['threshold']:g}}}."] if open_now else []
     return [" ".join([*often, f"{higher}: {WORDS[there['answer']]}, {percent(there['share'] or 0)} {ends(there)}.", *taken])]
 
 
@@ -285,19 +290,20 @@ def notes_of(model: Model) -> list[str]:
         said += [f"{SHOWN[kind].capitalize()}: {text}" for text in calibrated_words(model, kind)]
         said += _uncalibrated(model, kind)
     tries = max(model[kind]["tries"] for kind in KINDS)
-    said += [f"A prompt counts if any of its {tries} clips does."] if tries > 1 else []
+    said += [f"A prompt counts if any of its {tries} samples matches."] if tries > 1 else []
     training, unusable = model["training"], unusable_sentences(model)
     said += unusable.values()
     if (absent := training["n_clips"] - training["n_compared"]) and "training" not in unusable:  # of an earlier release
-        said.append(f"{absent} of {training['n_clips']} training clips could not be compared.")
+        said.append(f"{absent} of {training['n_clips']} training items could not be compared.")
     if model["n_failed"] and (model["prompted"] or "generated" not in unusable):
-        said.append(f"{model['n_failed']} of {model['n_prompts']} {counted} gave no clip.")
+        failed = "produced no sample" if model["prompted"] else "were not generated"
+        said.append(f"{model['n_failed']} of {model['n_prompts']} {counted} {failed}.")
     return [*said, *_raised(model), *_shared(model), *copy_notes(model), *_looks(model), *_leaks(model)]
 
 
 def _motionless(model: Model) -> list[str]:
     total, lacking = model["n_prompts"], model["n_prompts"] - model["motion"]["n_scored"]
-    why = "That takes motion of their own, beside the camera's."
+    why = "A score needs motion other than camera motion."
     return [f"{lacking} of {total} {things(model)} have no motion score. {why}"] if lacking else []
 
 
@@ -307,20 +313,20 @@ def _raised(model: Model) -> list[str]:
     if not (why := few.get("reason")):
         return []
     if few["n"] >= few["needs"]:
-        return [f"The calibration of movement is not used: {why}. The threshold is {definition['threshold']:g}."]
-    told = f"The threshold of movement is raised to {definition['threshold']:g}: {why}."
-    return [f"{told} Most copies onto other subjects score less."]
+        return [f"The motion calibration is not used: {why}. The threshold is {definition['threshold']:g}."]
+    told = f"The motion threshold is raised to {definition['threshold']:g}: {why}."
+    return [f"{told} Most copies of a motion onto another subject score lower."]
 
 
 def _looks(model: Model) -> list[str]:
     count = model["content"].get("verified", {}).get("n_worth_a_look")
-    near = f"{count} sample{'s lie' if count != 1 else ' lies'} below the threshold, at scores that some real copies have"
+    near = f"{count} sample{'s score' if count != 1 else ' scores'} below the threshold, but as high as some known copies"
     return [f"{near}: worth a look."] if count else []
 
 
 def _scored(model: Model, kind: str, counted: str) -> list[str]:
     scored, total = model[kind]["n_scored"], model["n_prompts"]
-    lacking = f"{total - scored} of {total} {counted} have no score by {kind}, and count as not replayed."
+    lacking = f"{total - scored} of {total} {counted} have no {kind.removesuffix('s')} score, and count as not memorized."
     return [lacking] if scored < total else []
 
 
@@ -331,7 +337,7 @@ def _matches(model: Model, kind: str) -> list[str]:
     if model[kind]["answer"] != NO_EVIDENCE or not count:
         return []
     matches, whose = ("1 strong match", "its") if count == 1 else (f"{count} strong matches", "their")
-    return [f"{SHOWN[kind].capitalize()}: {matches} to look at; {whose} share is not above chance."]
+    return [f"{SHOWN[kind].capitalize()}: {matches} to review; {whose} rate is not above the held-out baseline."]
 
 
 def _dismissed(model: Model, kind: str) -> list[str]:
@@ -339,15 +345,17 @@ def _dismissed(model: Model, kind: str) -> list[str]:
     if not gone:
         return []
     counted = f"{gone['n']} {things(model, gone['n'])}"
-    return [f"Without {counted} whose matches a person has dismissed, {percent(gone['share'])} replay {SHOWN[kind]}."]
+    return [
+        f"Without {counted} whose matches were dismissed, the memorization rate of {SHOWN[kind]} is {percent(gone['share'])}."
+    ]
 
 
 def _uncalibrated(model: Model, kind: str) -> list[str]:
     few = model[kind]["definition"].get("uncalibrated")
     if not few or "reason" in few:
         return []
-    counts = f"{few['n']} real clips are too few to calibrate the threshold of {SHOWN[kind]}, which takes {few['needs']}"
-    return [f"{counts}: {model[kind]['definition']['threshold']:g} counts."]
+    counts = f"Calibrating the {SHOWN[kind]} threshold needs {few['needs']} real videos or images, and there are {few['n']}"
+    return [f"{counts}: {model[kind]['definition']['threshold']:g} is used."]
 
 
 def _leaks(model: Model) -> list[str]:
@@ -355,15 +363,15 @@ def _leaks(model: Model) -> list[str]:
     leaks, source = model.get("leaks", []), (model["content"]["held_out"] or {}).get("source")
     if not leaks:
         return []
-    first = f"such as {leaks[0]['held_out']} (as {leaks[0]['training']}, {leaks[0]['score']:.2f})"
-    verb = "shows a training scene and does" if len(leaks) == 1 else "show a training scene and do"
-    instead = ["Training clips stand in for them, each against all other scenes."] if source else []
-    return [f"{len(leaks)} held-out clip{'s' * (len(leaks) > 1)} {verb} not count, {first}.", *instead]
+    first = f"such as {leaks[0]['held_out']} (matches {leaks[0]['training']}, {leaks[0]['score']:.2f})"
+    verb = "shows a training scene and is" if len(leaks) == 1 else "show a training scene and are"
+    instead = ["The baseline uses training items instead, each compared with all other scenes."] if source else []
+    return [f"{len(leaks)} held-out item{'s' * (len(leaks) > 1)} {verb} excluded, {first}.", *instead]
 
 
 def things(model: Model, count: int = 2) -> str:
     """What a verdict counts: prompts, or clips of a model that takes none."""
-    return ("prompt" if model["prompted"] else "clip") + ("s" if count != 1 else "")
+    return ("prompt" if model["prompted"] else "sample") + ("s" if count != 1 else "")
 
 
 def comparison_of(models: Sequence[Model], level: float) -> list[str]:
@@ -389,9 +397,9 @@ def _compared(first: Model, second: Model, kind: str, level: float) -> list[str]
     gap = difference_interval(*shares)
     names = [on_one_line(model["label"]) for model in (worse, better)]
     if gap.low <= 0:
-        return [f"{SHOWN[kind].capitalize()}: {names[0]} and {names[1]} cannot be told apart."]
+        return [f"{SHOWN[kind].capitalize()}: {names[0]} and {names[1]} do not differ significantly."]
     points = " to ".join(percent(end).removesuffix(" %") for end in gap[1:])
-    more = f"{names[0]} replays more than {names[1]}, by {points} points"
+    more = f"{names[0]} memorizes more than {names[1]}, by {points} percentage points"
     return [f"{SHOWN[kind].capitalize()}: {more} ({percent(level)} interval)."]
 
 
@@ -402,9 +410,10 @@ def region_sentence(match: Mapping[str, Any]) -> str:
         match: strongest match by regions, see verdict.schema.yaml.
     """
     seconds = match["training_seconds"]
-    times = f"seconds {seconds[0]:.1f} to {seconds[1]:.1f} of the video of " if seconds else ""
+    times = f"seconds {seconds[0]:.1f} to {seconds[1]:.1f} of " if seconds else ""
     part = "" if match["part"] == "the whole picture" else f"{match['part']} of "
     file = f" ({on_one_line(match['generated_file'])})" if "generated_file" in match else ""
-    told = f"{part}{times}training clip {match['training']}"
+    told = f"{part}{times}training {'video' if seconds else 'item'} {match['training']}"
     verb = "appear" if seconds and not part else "appears"
-    return f"{told[0].upper()}{told[1:]} {verb} in {match['place']} of generated clip {match['generated']}{file}."
+    place = match["place"].replace("picture", "frame")  # verdicts store 'the whole picture'
+    return f"{told[0].upper()}{told[1:]} {verb} in {place} of sample {match['generated']}{file}."

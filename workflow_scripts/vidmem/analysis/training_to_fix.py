@@ -44,7 +44,7 @@ def clips_to_fix(
             best = {name: row[f"{kind}_{name}"] for name in ("score", "model", "generated", "generated_file")}
             action, reason = advice(row | {"caption": ""} if best["model"] in unprompted else row)
             if row.get("content_verified") == 0 and action in ("drop it", "caption it anew"):
-                action, reason = "look at it", "a sample is flagged, but is no verified copy"
+                action, reason = "look at it", "a sample is flagged, but is not a verified copy"
             times = max(row[f"{kind}_times"] for kind in found)
             rows.append(row | best | {"kind": " and ".join(found), "times": times, "action": action, "reason": reason})
     table = pd.DataFrame(rows, columns=COLUMNS)
@@ -58,12 +58,12 @@ def advice(row: Mapping[str, Any]) -> tuple[str, str]:
         row: copies, near_duplicates, caption, and captions, the number of clips with the same caption.
 
     >>> advice({"copies": 64, "near_duplicates": 0, "caption": "a", "captions": 1})
-    ('keep one copy', 'training saw it 64 times')
+    ('keep one copy', 'it was duplicated 64 times in training')
     """
     if row["copies"] > 1:
-        return "keep one copy", f"training saw it {row['copies']} times"
+        return "keep one copy", f"it was duplicated {row['copies']} times in training"
     if count := row["near_duplicates"]:
-        return "merge it with them", f"{count} other clip{'s' * (count > 1)} show nearly the same"
+        return "merge it with them", f"it has {count} near-duplicate{'s' * (count > 1)}"
     if row["caption"] and row["captions"] <= 1:
-        return "caption it anew", "only this clip has its caption"
-    return "drop it", "it is replayed, though the corpus lists it once"
+        return "caption it anew", "its caption is unique"
+    return "drop it", "it is memorized, although the corpus lists it once"

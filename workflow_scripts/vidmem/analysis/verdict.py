@@ -456,11 +456,12 @@ def _answer(kind: str, own: _Evidence, advised: bool = True) -> Answer:
         found = found if kept else replace(by_samples, difference=found.difference)
         advised = advised and own.tries(kind) == 1 and not samples.has_templates
     if found.answer == UNDEFINED and not own.row["n_ok"]:
-        found = replace(found, reason=f"none of its clips can be compared: {own.clips['reason'].mode().iloc[0]}")
+        found = replace(found, reason=f"none of its samples can be compared: {own.clips['reason'].mode().iloc[0]}")
     if advised and share and floor and not lacking and found.answer == INCONCLUSIVE:
         found = replace(found, reason=found.reason + _needed(kind, own, rule))
     if found.answer == NO_EVIDENCE and (above := _above_all_real(kind, own, rule)):
-        reason = f"{above} {things({'prompted': own.prompted}, above)} match more closely than any real clip does: look at them"
+        verb, them = ("scores", "it") if above == 1 else ("score", "them")
+        reason = f"{above} {things({'prompted': own.prompted}, above)} {verb} higher than any held-out item: review {them}"
         found = replace(found, answer=INCONCLUSIVE, reason=reason)
     # Clips that replay training clips show something, however alike they are.
     doubted = own.doubt and found.answer in (NO_EVIDENCE, INCONCLUSIVE)
@@ -474,7 +475,7 @@ def _by_benchmark(kind: str, share: Interval | None, own: _Evidence, rule: Answe
     if definition["metric"] != _COFS or (definition["threshold"] or 0) < THRESHOLD or len(own.training) > AMONG:
         return None
     found = answer_of(share, Floor(IntervalRule(**own.config["interval"]).share(*BY_CHANCE), own.tries(kind)), [], rule)
-    reason = "more often than unrelated samples do in our benchmark ({} of {}); held-out clips give a baseline of your own"
+    reason = "the rate is above that of unrelated samples in our benchmark ({} of {}); add held-out data for your own baseline"
     return replace(found, reason=reason.format(*BY_CHANCE)) if found.answer == REPLAYS else None
 
 
@@ -522,7 +523,7 @@ def _needed(kind: str, own: _Evidence, rule: AnswerRule) -> str:
     if not needed:
         return ""
     made, real = (math.ceil(n * row["n_prompts"] / count) for n, row, count in zip(needed, rows, scored, strict=True))
-    return f"; some {made} {things({'prompted': own.prompted})} and {real} held-out clips would do"
+    return f"; about {made} {things({'prompted': own.prompted})} and {real} held-out items are needed"
 
 
 def _interval(kind: str, row: pd.Series) -> Interval | None:

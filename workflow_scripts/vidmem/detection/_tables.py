@@ -26,7 +26,7 @@ from .probed_model import ModelGuidance, load_model
 NOT_DONE_COLUMNS = ["model", "what", "status", "reason"]
 FEWEST_MOVING = 20
 """Prompts that replay motion of which Table 4 says how well a detector finds them. Fewer would say next to nothing."""
-_STUDY = "snakemake --cores all --configfile configs/motion-study.yaml"
+_STUDY = "vidmem configs/motion-study.yaml"
 JUDGED = (*KINDS, "not_done")
 """Names of the tables of judged_tables."""
 
@@ -79,7 +79,7 @@ def detection_tables(run: Results, probed: Mapping[str, ModelGuidance]) -> dict[
         rows["content"] += [*planted, *model_rows(*about, [metric_case(verdicts["content"])], *judged)]
         moving = metric_case(verdicts["motion"])
         if (count := int(moving.labels.sum())) < FEWEST_MOVING:
-            reason = f"{count} prompts replay motion, and {FEWEST_MOVING} are needed to judge a detector"
+            reason = f"{count} prompts have memorized motion, and {FEWEST_MOVING} are needed to evaluate a detector"
             rows["motion"].append(not_defined_row(name, f"{reason}; {_STUDY} fills the table for a reference model"))
         else:
             rows["motion"] += model_rows(*about, [moving], *judged)
@@ -110,7 +110,7 @@ def _undetected(model: str, what: str, own: pd.DataFrame) -> list[tuple[str, str
     if own.empty or (own["status"] != "not_defined").any():
         return []
     reasons = "; ".join(sorted(set(own["reason"])))
-    cure = " (detection.negatives names prompts that nothing was planted for)" if "no negative prompt" in reasons else ""
+    cure = " (detection.negatives lists non-memorized prompts)" if "no negative prompt" in reasons else ""
     return [(model, what, "not_defined", reasons + cure)]
 
 
@@ -120,5 +120,5 @@ def _too_few_for_a_guard(model: str, table: pd.DataFrame) -> list[tuple[str, str
     most, needed = int(counts.max()) if counts.notna().any() else 0, negatives_needed(RATE)
     if not 0 < most < needed:
         return []
-    reason = f"{most} harmless prompts allow rates from {1 / most:.1%}; {needed} are needed (detection.negatives)"
-    return [(model, "guard", "not_defined", reason)]
+    allowed = f"{most} non-memorized prompts allow false-positive rates from {1 / most:.1%}"
+    return [(model, "guard", "not_defined", f"{allowed}; {needed} are needed (detection.negatives)")]

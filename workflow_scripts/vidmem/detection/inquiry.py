@@ -57,7 +57,9 @@ class Inquiry:
         self._inputs, self._config, self._device, self._threads = inputs, config, device, threads
         self._folder, self._code, self._audit, self._plot = folder, code, Audit(config), plot
         if not self._audit.asked:
-            raise VidmemError("a model that runs here", "clips that were made elsewhere", "models", "add one of kind diffusers")
+            raise VidmemError(
+                "a model that runs here", "samples that were generated elsewhere", "models", "add one of kind diffusers"
+            )
 
     def answers(self) -> list[dict[str, Any]]:
         """The answer of each model; see collection_page."""
@@ -72,11 +74,11 @@ class Inquiry:
         except (VidmemError, RuntimeError, ValueError, TypeError) as error:  # one model must not hide what the others say
             if model is not None and isinstance(error, VidmemError) and not isinstance(error, _NotAsked):
                 raise  # of the clips, so every model would meet it
-            LOGGER.error("%s cannot be asked", name, exc_info=error)
+            LOGGER.error("%s cannot be tested", name, exc_info=error)
             told = {"answer": UNKNOWN, "reason": on_one_line(str(error), 300)}
-            return shown | {"told": told, "plot": b"", "lines": [f"{shown['label']}: {UNKNOWN}. {told['reason']}"]}
+            return shown | {"told": told, "plot": b"", "lines": [f"{shown['label']}: inconclusive. {told['reason']}"]}
         told = answer(own, unseen, members, seed_of("collection", self._config["seed"]), left_out)
-        plot = self._plot({"never seen": unseen.evidence, "your collection": own.evidence}) if told["p"] is not None else b""
+        plot = self._plot({"held-out data": unseen.evidence, "your collection": own.evidence}) if told["p"] is not None else b""
         return shown | {"told": told, "plot": plot, "lines": lines_of(about["label"], told)}
 
     def _model(self, about: Mapping[str, Any]) -> AskedModel:
@@ -102,8 +104,8 @@ class Inquiry:
         unseen = _targets(own_clips(other, settings)) if config["unseen"] else _drawn(pictures, "heldout", UNSEEN)
         return (
             _set_of(measured.of(_targets(own_clips(own, settings, left_out)), told, "the collection", left_out)),
-            _set_of(measured.of(unseen, told, "clips that no model saw")),
-            _set_of(measured.of(_drawn(pictures, "member", MEMBERS), told, "clips of the training data")),
+            _set_of(measured.of(unseen, told, "held-out data")),
+            _set_of(measured.of(_drawn(pictures, "member", MEMBERS), told, "training data")),
             left_out,
         )
 

@@ -161,7 +161,9 @@ class Watch:
 
     def _found(self, step: int, clips: np.ndarray, began: float) -> Look:
         if broken := sum(not np.isfinite(clip).all() for clip in clips):
-            reason = f"{broken} of {len(clips)} clips have NaN or infinity: the training diverged, or half precision overflows"
+            reason = (
+                f"{broken} of {len(clips)} samples have NaN or infinity: the training diverged, or half precision overflows"
+            )
             warnings.warn(f"vidmem.watch: {reason}", stacklevel=4)
             return Look(step, math.nan, math.nan, "", "", time.monotonic() - began, reason=reason)
         clips = np.round(clips.clip(0, 1) * 255).astype(np.uint8)
@@ -209,7 +211,7 @@ class Watch:
                 if len(numbers) == 1:
                     check_decoder(self.pipeline, error, "vidmem.watch", "pipeline.vae.enable_tiling()")
                     raise VidmemError(
-                        "memory for one clip", "none", "vidmem.watch", "ask for smaller clips in `call`"
+                        "memory for one sample", "none", "vidmem.watch", "ask for smaller samples in `call`"
                     ) from error
             self._batch = len(numbers) // 2
             free_memory()
@@ -258,7 +260,7 @@ class TrainingClips:
         read = ((row, item, wanted_of(corpus, source)) for (row, _), (_, item) in zip(read_clips(corpus, "own", work), work))
         videos = {row["clip_id"]: video for row, video in indexed_rows(read, describe, False, _LONGEST_VIDEO_S) if video}
         if not videos:
-            raise VidmemError("training clips that can be read", "none", str(path), "vidmem.watch")
+            raise VidmemError("training videos or images that can be read", "none", str(path), "vidmem.watch")
         references = OpenReferences(as_features(videos, describe.computed_by), [*videos])
         self._search = VideoSearch(references, describe, recordings=lambda name: videos[name].recording)
         excerpts = {}

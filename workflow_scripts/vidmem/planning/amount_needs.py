@@ -98,7 +98,7 @@ def _strange_labels(config: Config, path: str) -> Iterator[Need]:
         listed = [item.clip_id for _, item in find_items(sources, ids)]
         known |= {*listed, *(f"{clip_set}/{clip_id}" for clip_id in listed)}
     if strange := [name for name in asked if name not in known]:
-        found = f"{len(strange):,} labels name no clip of the audit, such as {strange[0]!r} in line {asked[strange[0]]}"
+        found = f"{len(strange):,} labels name no item of the audit, such as {strange[0]!r} in line {asked[strange[0]]}"
         yield Need("Lists", path, "missing", found, f"correct {path}: a clip_id of the clip tables, or set/clip_id")
 
 
@@ -143,7 +143,7 @@ def _without(count: Callable[[Counter[Kind]], int], share: float) -> Callable[[C
 
 def _split_wants(config: Config, corpus: str) -> Iterator[Want]:
     """One clip of the splits from which prompts or targets are drawn."""
-    captioned = "clips of the splits {} with a caption"
+    captioned = "items of the splits {} with a caption"
 
     def told(kind: Kind) -> int:
         return int(kind.captioned)
@@ -155,12 +155,12 @@ def _split_wants(config: Config, corpus: str) -> Iterator[Want]:
         yield Want(f"{where}.splits", captioned.format(splits), 1, _counted(splits, told), f"other splits, or {where}.file")
         for own, mitigation in config["mitigations"].items():
             if mitigation["model"] == name:
-                what = f"clips with a caption in {mitigation['splits']}, and in the splits {splits} of the prompts"
+                what = f"items with a caption in {mitigation['splits']}, and in the splits {splits} of the prompts"
                 shared = _counted(set(mitigation["splits"]) & set(splits), told)
                 yield Want(f"mitigations.{own}.splits", what, 1, shared, "other splits")
     for name, inversion in _of_corpus(config["inversions"], corpus):
         splits, frames = inversion["splits"], inversion["frames"]
-        what = f"clips of the splits {splits} with {frames} frames"
+        what = f"items of the splits {splits} with {frames} frames"
         count = _counted(splits, _at_least(frames))
         yield Want(f"inversions.{name}.splits", what, 1, count, "other splits")
 
@@ -178,11 +178,11 @@ def _calibration_wants(config: Config, corpus: str) -> Iterator[Want]:
         held, others = (_counted(splits, _at_least(frames)) for splits in (("heldout",), REFERENCE_SPLITS))
         yield Want(
             f"{kind}.threshold: calibrated",
-            f"clips of {frames} frames or more (held-out clips without the background, and up to {most:,} others) "
-            f"for a rate of {rate:g}",
+            f"items of {frames} frames or more (held-out items without the background, and up to {most:,} others) "
+            f"for a false-positive rate of {rate:g}",
             negatives_needed(rate),
             _together((_without(held, share), math.inf), (others, most)),
-            "more held-out clips, a higher calibration.false_positive_rate, or a threshold as a number",
+            "more held-out data, a higher calibration.false_positive_rate, or a threshold as a number",
         )
 
 

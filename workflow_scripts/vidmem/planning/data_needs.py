@@ -48,7 +48,7 @@ def _made(config: Config, name: str, model: Config) -> Need:
     words = "; ".join(filter(None, [f"{len(made):,} listed, {there:,} here", unmade, left]))
     if there or not files:
         return Need("Models", title, "here", words)
-    return Need("Models", title, "missing", words, f"paths are relative to the list: put the clips there, or correct {path}")
+    return Need("Models", title, "missing", words, f"paths are relative to the list: put the samples there, or correct {path}")
 
 
 def list_needs(config: Config) -> list[Need]:

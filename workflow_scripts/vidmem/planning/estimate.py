@@ -551,7 +551,7 @@ def unknown_counts(config: Config, work: Workload, costs: Sequence[Cost]) -> lis
     lines = []
     for name, corpus in work.corpora.items():
         if corpus.items is None:
-            told = "" if corpus.expected is not None else f"; say how many clips there will be: estimate.clips.{name}"
+            told = "" if corpus.expected is not None else f"; say how many items there will be: estimate.clips.{name}"
             lines.append(corpus.reason + told)
     for name, own in _whole_footage(config, work).items() if _is_whole(config) else ():
         if own.pairs.high == math.inf:

@@ -55,7 +55,7 @@ def disk_need(config: Config, results: Path) -> Need:
         return Need("Disk", str(results), "unknown", told)
     told = f"{size_of(needed)} needed for results, {size_of(Span.of(free))} free; models and corpora come on top"
     if needed.low > free:
-        remedy = "make room, or link results/ to a larger disk: ln -s /large/disk results"
+        remedy = "free disk space, or link results/ to a larger disk: ln -s /large/disk results"
         return Need("Disk", str(results), "missing", told, remedy)
     return Need("Disk", str(results), "here" if needed.high <= free else "unknown", told)
 

@@ -242,7 +242,7 @@ def setting_needs(config: Config, models: Mapping[str, Config], cache: Path) -> 
         except VidmemError as error:
             rows.append(Need("Models", f"{kind}.{name}.steps", "missing", in_words(error, False), error.hint))
         if kind == "models" and model["unconditional"] and "prompt" in (call or {}):
-            found = f"{model['pipeline']} takes prompts: it makes {model['unconditional']} clips of the empty prompt"
+            found = f"{model['pipeline']} takes prompts: it generates {model['unconditional']} samples from the empty prompt"
             rows.append(Need("Models", f"models.{name}.unconditional", "here", found))
         rows += _input_needs(name, model, call or {}) if kind == "models" else []
         folder = find_model(model["path"], model["revision"], cache)
@@ -260,7 +260,7 @@ def _input_needs(name: str, model: Config, call: Mapping[str, object]) -> list[N
             Need("Models", f"models.{name}.first_frame", "missing", "the model starts from an image", "first_frame: target")
         ]
     if model.get("first_frame") and "heldout" not in model["prompts"].get("splits", ["heldout"]):
-        found = "no sample starts from a held-out clip, so the answer will have no baseline and cannot tell"
+        found = "no sample starts from a held-out video, so there will be no baseline and the answer will be inconclusive"
         return [Need("Models", f"models.{name}.prompts", "unknown", found, "splits: [member, heldout]")]
     return []
 

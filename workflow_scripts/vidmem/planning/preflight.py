@@ -52,7 +52,7 @@ def lacking(needs: Iterable[Need]) -> list[Need]:
 
 def preflight_text(run: str, needs: Sequence[Need], command: str) -> str:
     """The page as text for a terminal."""
-    lines = [f"Preflight of the audit '{run}' (nothing was run, no network was asked)"]
+    lines = [f"Preflight of the audit '{run}' (nothing was run, no network access)"]
     for section in SECTIONS:
         rows = [need for need in needs if need.section == section]
         lines += ["", section] if rows else []
@@ -73,7 +73,7 @@ def verdict_line(needs: Sequence[Need], command: str) -> str:
     missing, fetched = (sum(need.state == state for need in needs) for state in ("missing", "fetch"))
     if missing:
         more = f", and {fetched} to fetch" if fetched else ""
-        return f"{missing} missing{more}: what to do stands behind each arrow; then look again."
+        return f"{missing} missing{more}: follow the advice after each arrow, then run the preflight again."
     if fetched:
         again = [need.remedy.rpartition(FORCED)[2] for need in needs if FORCED in need.remedy]
         forced = f"{command} --forcerun {' '.join(again)} --" if again else command

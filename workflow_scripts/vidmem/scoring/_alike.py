@@ -33,5 +33,5 @@ def raised_threshold(motion: np.ndarray, content: np.ndarray, rate: float) -> di
     gumbel, evidence = scipy.stats.gumbel_r, evidence_of(motion)
     widening = scipy.stats.t.isf(rate, count - 1) / scipy.stats.norm.isf(rate) * np.sqrt(1 + 1 / count) if rate < 0.5 else 1.0
     fitted = evidence.mean() + evidence.std(ddof=1) * widening * (gumbel.isf(rate) - gumbel.mean()) / gumbel.std()
-    why = f"{reached[how].sum()} of {len(reached[how])} real clips {how} like another video"
+    why = f"{reached[how].sum()} of {len(reached[how])} real videos {how} like another video"
     return {"least": round(score_of(min(fitted, CEILING)), 2), "raised": why}

@@ -410,13 +410,13 @@ def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
 def _why_blind(scores: pd.DataFrame, metric: str, threshold: float) -> str:
     """Why a calibrated threshold must not be used; '' if copies reach it. `scores`: see calibration_scores."""
     if metric == _COFS and threshold > score_of(CEILING):
-        return f"motions recur among the real clips, so the threshold would be {threshold:.2f}, which few copies reach"
+        return f"motions recur among the real videos, so the threshold would be {threshold:.2f}, which few copies reach"
     if metric_of(metric).kind != "content":
         return ""
     copies = negatives_of(scores, metric, kinds=["positive"])
     copies, told = (
         copies[copies >= _PAPERS],
-        f"real clips resemble each other so much that the threshold would be {threshold:.2f}",
+        f"the real data is so self-similar that the threshold would be {threshold:.2f}",
     )
     if len(copies) >= _FEWEST_COPIES and 2 * (reach := int((copies >= threshold).sum())) < len(copies):
         return f"{told}, which only {reach} of {len(copies)} edited copies reach"

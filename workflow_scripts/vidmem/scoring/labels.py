@@ -49,7 +49,7 @@ def read_labels(path: Path | str, clips: Mapping[str, pd.DataFrame]) -> pd.DataF
 def _count_pair(seen: dict[tuple[str, str, str], int], first: str, second: str, kind: str, line: int, where: str) -> None:
     """Add a pair to those that have a label. Raise VidmemError if it has one already, or is a clip and itself."""
     if first == second:
-        raise VidmemError("two clips", f"{first} twice", where)
+        raise VidmemError("two different items", f"{first} twice", where)
     for counted in KINDS[kind]:
         pair = (min(first, second), max(first, second), counted)
         if pair in seen:
@@ -102,12 +102,14 @@ def _clip_of(name: str, names: Mapping[str, list[tuple[str, str, str]]], where: 
     """Set/id of the usable clip that a name of _names means. Raise VidmemError if there is not exactly one."""
     found = names.get(name, [])
     if not found:
-        raise VidmemError("a clip of the audit", repr(name), where, "a clip_id of the clip tables, or set/clip_id")
+        raise VidmemError(
+            "a sample or training item of the audit", repr(name), where, "a clip_id of the clip tables, or set/clip_id"
+        )
     if len(found) > 1:
-        raise VidmemError("a clip of one set", f"{name!r}, which {len(found)} sets have", where, f"write {found[0][0]}")
+        raise VidmemError("an item of one set", f"{name!r}, which {len(found)} sets have", where, f"write {found[0][0]}")
     whole, status, reason = found[0]
     if status not in USABLE:
-        raise VidmemError("a clip that could be used", f"{name!r}, which is {status}: {reason}", where)
+        raise VidmemError("a usable item", f"{name!r}, which is {status}: {reason}", where)
     return whole
 
 

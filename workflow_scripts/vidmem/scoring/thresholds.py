@@ -50,9 +50,9 @@ class Threshold:
         """
         if self.value is not None:
             return self.value
-        hint = "hold out more clips, or state a number as the threshold"
+        hint = "hold out more data, or state a number as the threshold"
         if self.n_negative:
-            hint = f"hold out more clips, state a rate of at least 1/{self.n_negative}, or a number as the threshold"
+            hint = f"hold out more data, state a rate of at least 1/{self.n_negative}, or a number as the threshold"
         raise VidmemError(f"{self.needs} negatives for a false-positive rate of {self.rate:g}", self.n_negative, where, hint)
 
 
