@@ -9,46 +9,44 @@ additionalProperties: false
 required: [run, corpora, models]
 properties:
   run:
-    description: Name of the audit. All its results lie under results/<run>/.
+    description: Name of the audit. Results go to results/<run>/.
     $ref: "#/$defs/slug"
   preset: {$ref: sections/preset.yaml}
   seed:
-    description: Number that every random stream is derived from.
+    description: Seed of all random streams.
     type: integer
     minimum: 0
     default: 0
   device:
-    description: auto takes CUDA if the job was given a GPU and torch can compute on it. cuda stops the job that finds none.
+    description: auto uses CUDA if the job was given a working GPU. cuda fails without one.
     enum: [auto, cpu, cuda]
     default: auto
   coverage:
     description: >-
-      whole searches all of every video, on both sides. windows compares only the first frames of each (corpora.<name>.frames),
-      and so does an audit without this key. docs/reference/methods/whole-videos.md has the method.
+      whole searches every video in full, on both sides (docs/reference/methods/whole-videos.md). windows, the default,
+      compares only the first corpora.<name>.frames frames.
     enum: [whole, windows]
   longest_video_s:
     expert: true
-    description: Seconds that are read of a whole video; 14400 if not given. The answer names every longer video.
+    description: Maximum seconds read per video, 14400 by default. Longer videos are reported.
     type: number
     exclusiveMinimum: 0
   shards:
-    description: Number of pieces that each corpus is cut into, by a hash of the clip id. A change recomputes everything.
+    description: Shards per corpus, assigned by a hash of the clip id. A change recomputes everything.
     type: integer
     minimum: 1
     maximum: 4096
     default: 2
   sample_shards:
     expert: true
-    description: >-
-      Number of pieces of generated and mitigated clips, controls, inversions, look-ups and index parts. null takes the
-      number of shards, but at most 16.
+    description: Shards of samples, controls, inversions, searches and the index. null means shards, capped at 16.
     type: [integer, "null"]
     minimum: 1
     maximum: 4096
     default: null
   weights:
     expert: true
-    description: Files that replace fetched weights, by name of the weights (see docs/reference/files.md).
+    description: Local files that replace downloaded weights (docs/reference/files.md).
     type: object
     default: {}
     propertyNames:
@@ -57,13 +55,11 @@ properties:
       type: object
       additionalProperties: false
       properties:
-        path: {type: string, minLength: 1, description: File on this machine.}
-        sha256: {type: string, pattern: "^[0-9a-f]{64}$", description: Expected hash of the file. It replaces the pinned hash.}
+        path: {type: string, minLength: 1, description: Local file.}
+        sha256: {type: string, pattern: "^[0-9a-f]{64}$", description: "Expected hash, replacing the pinned one."}
   obtain:
     expert: true
-    description: >-
-      How to get files that are not on this machine, by their path. Each value is a command or the address of a page.
-      snakemake preflight prints it, and no other rule depends on it.
+    description: A command or URL for obtaining each missing file, by path. Only vidmem preflight reads it.
     type: object
     default: {}
     additionalProperties: {type: string, minLength: 1, maxLength: 400}
@@ -77,8 +73,8 @@ properties:
   gpus:
     expert: true
     description: >-
-      With all, a new audit takes at least a shard for each GPU that it is given, and describes frames on them
-      (sscd-288-gpu). It keeps this layout in later runs.
+      With all, a new audit uses at least one shard per GPU and computes descriptors there (sscd-288-gpu). Later runs keep
+      this layout.
     enum: [all]
   motion: {$ref: sections/motion.yaml}
   regions: {$ref: sections/regions.yaml}
@@ -93,29 +89,21 @@ properties:
   report: {$ref: sections/report.yaml}
   gate: {$ref: sections/gate.yaml}
   against:
-    description: >-
-      Verdict of another run (results/<run>/verdict.json) that `snakemake gate` compares with. It is given on the command
-      line: --config against=PATH.
+    description: The verdict.json that `vidmem gate` compares with. The command sets it.
     type: string
     default: ""
   clip:
-    description: >-
-      Video or image that `snakemake find` looks up in the corpora and among the generated clips. It is given on the command
-      line: --config clip=PATH.
+    description: Video or image that `vidmem find` searches for in the corpora and samples. The command sets it.
     type: string
     default: ""
   collection:
     expert: true
-    description: >-
-      Folder or list of clips for which `snakemake collection` tells whether the models were trained on them. It is given on
-      the command line: --config collection=PATH.
+    description: Folder or list of clips that `vidmem collection` tests by dataset inference. The command sets it.
     type: string
     default: ""
   unseen:
     expert: true
-    description: >-
-      Folder or list of clips of the same kind that no model saw, for `snakemake collection`. Without it, the held-out clips of
-      the corpus serve.
+    description: Folder or list of comparable non-members for `vidmem collection`. Defaults to the held-out clips.
     type: string
     default: ""
   estimate: {$ref: sections/estimate.yaml}
@@ -128,28 +116,28 @@ $defs:
       A short name of lower-case letters, digits and hyphens. It must not read as a missing value, such as nan or null.
     pattern: "^(?!(nan|null|none|na)$)[a-z0-9][a-z0-9-]{0,47}$"
   label:
-    description: Name in figures. It has no dollar sign, because that would start a formula.
+    description: Name in figures. A dollar sign would start a formula and is not allowed.
     type: string
     pattern: "^[^$\\x00-\\x1f]{1,80}$"
   descriptor:
-    description: Preprocessing and network of SSCD. Scores of different presets cannot be compared.
+    description: SSCD network and preprocessing. Scores of different presets are not comparable.
     enum: [sscd-288, sscd-288-gpu, sscd-160, sscd-320, sscd-distilled-288, sscd-distilled-160, sscd-mixup-288, sscd-mixup-320,
            sscd-mixup-224-half, sscd-large-288, sscd-large-32, sscd-large-256, sscd-large-320]
   threshold:
     description: >-
-      A match with at least this score counts as a copy. 'calibrated' takes the threshold whose false-positive rate on the
-      corpus is calibration.false_positive_rate.
+      Minimum score of a copy. 'calibrated' picks the threshold whose false-positive rate on the corpus is
+      calibration.false_positive_rate.
     type: [number, string]
     minimum: 0
     maximum: 1
     pattern: "^calibrated$"
     default: 0.5
   samples:
-    description: A prompt counts as memorised if any of its samples is memorised, or only if every sample is.
+    description: Whether any or every sample must be memorized for a prompt to count as memorized.
     enum: [any, every]
     default: any
   size:
-    description: Height and width of the frames in pixels.
+    description: Frame height and width in pixels.
     type: array
     minItems: 2
     maxItems: 2
@@ -157,56 +145,54 @@ $defs:
     default: [256, 256]
   fit:
     description: >-
-      How frames reach the size. crop cuts the centre to the aspect ratio first, stretch does not. Choose what was done to
-      the training clips of the model.
+      Resizing: crop centre-crops to the aspect ratio first, stretch does not. Match the model's training preprocessing.
     enum: [crop, stretch]
     default: crop
   max_damaged:
     expert: true
     description: >-
-      A clip with a larger share of damaged frames is undecodable. Frames count as damaged from a packet that cannot be
-      decoded to the next key frame.
+      Maximum fraction of damaged frames in a decodable clip. Damage lasts from a corrupt packet to the next key frame.
     type: number
     minimum: 0
     maximum: 1
     default: 0.25
   sequences:
-    description: Whether numbered images are one video. With auto, as without the key, they are if they continue each other.
+    description: Whether numbered images form one video. With auto, the default, they do if they are continuous.
     enum: [auto, always, never]
   frame_rate:
-    description: Rate in Hz of videos that are numbered images or arrays. Without it, the rate is guessed.
+    description: Frame rate in Hz of image sequences and arrays. Guessed by default.
     type: number
     exclusiveMinimum: 0
     maximum: 1000
   transparency:
-    description: What lies behind transparent parts, white without the key. stored keeps the hidden colours.
+    description: Background of transparent pixels, white by default. stored keeps the hidden colours.
     enum: [white, black, stored]
   levels:
     description: >-
-      Black and white of images with more than 8 bits: two numbers, full for all 16 bits, or auto. auto, as without the
-      key, stretches a small range.
+      Black and white levels of images above 8 bits: two numbers, full (all 16 bits) or auto. auto, the default, stretches a
+      narrow range.
     type: [string, array]
     pattern: "^(auto|full)$"
     items: {type: number}
     minItems: 2
     maxItems: 2
   caption_lines:
-    description: Lines of a text that are the caption, all without the key.
+    description: Lines of a text file used as the caption, all by default.
     enum: [all, first]
   caption_extension:
-    description: Ending of the texts with captions. Without it, .txt goes before .caption.
+    description: Extension of caption files. By default .txt precedes .caption.
     type: string
     pattern: "^\\.\\w+$"
   max_unpacked_gb:
-    description: Gigabytes that a compressed file may unpack to, 20 without the key.
+    description: Maximum unpacked size of a compressed file, 20 GB by default.
     type: number
     exclusiveMinimum: 0
   include:
-    description: Patterns of files that are read although they seem to be masks, previews, caches or hidden.
+    description: Patterns of files to read even if they look like masks, previews, caches or hidden files.
     type: array
     items: {type: string, minLength: 1}
   exclude:
-    description: Patterns of files and folders that are left out, such as *.7z or /val.
+    description: Patterns of files and folders to skip, such as *.7z or /val.
     type: array
     items: {type: string, minLength: 1}
   splits:
@@ -221,28 +207,28 @@ $defs:
     pattern: "^[A-Za-z][A-Za-z0-9]*$"
   place:
     description: >-
-      Folder of the model, or name of a hub repository. A checkpoint of a training, and a single file of weights, also need
-      a base. run/checkpoint-* audits all checkpoints. A model with a checkpoint has none.
+      Model folder or Hub repository. A training checkpoint or a single weights file also needs base. run/checkpoint-* audits
+      all checkpoints. Omit it with the key checkpoint.
     type: string
     minLength: 1
   revision:
     description: >-
-      A commit of 40 hex digits, as the hub's page of commits shows it, because branches and tags move. If a hub repository
-      has none here, its newest commit is looked up once and kept. A folder has none.
+      A Hub commit of 40 hex digits, because branches and tags move. By default the newest commit is resolved once and kept. A
+      folder has none.
     type: [string, "null"]
     pattern: "^[0-9a-f]{40}$"
     default: null
   base:
-    description: Saved model that a training began from, as a folder or a hub repository. Then path is what the training saved.
+    description: Base model of a fine-tune, as a folder or Hub repository. path is then the training output.
     type: string
     minLength: 1
   weight_name:
-    description: File of the weights. If not given, the one that diffusers or peft would write.
+    description: Weights file. Defaults to the name that diffusers or peft writes.
     type: [string, "null"]
     pattern: "^[^/]+\\.safetensors$"
     default: null
   components:
-    description: Parts of the pipeline that lie elsewhere, by name, such as motion_adapter.
+    description: Pipeline components stored elsewhere, such as motion_adapter.
     type: object
     default: {}
     propertyNames: {pattern: "^[a-z][a-z0-9_]*$"}
@@ -251,10 +237,10 @@ $defs:
       additionalProperties: false
       required: [path]
       properties:
-        path: {type: string, minLength: 1, description: "Folder of the part, or name of a hub repository."}
+        path: {type: string, minLength: 1, description: Folder or Hub repository.}
         revision: {$ref: "#/$defs/revision"}
   adapters:
-    description: Adapters (LoRA and others) that are merged into the model, as diffusers or peft saved them.
+    description: Adapters (LoRA and others) to merge, as saved by diffusers or peft.
     type: array
     default: []
     items:
@@ -262,13 +248,13 @@ $defs:
       additionalProperties: false
       required: [path]
       properties:
-        path: {type: string, minLength: 1, description: "Folder or file of the adapter, or name of a hub repository."}
+        path: {type: string, minLength: 1, description: "Folder, file or Hub repository."}
         revision: {$ref: "#/$defs/revision"}
         weight_name: {$ref: "#/$defs/weight_name"}
-        scale: {type: number, minimum: -100, maximum: 100, default: 1, description: Strength of the adapter.}
+        scale: {type: number, minimum: -100, maximum: 100, default: 1, description: Adapter strength.}
         component: {expert: true, $ref: "#/$defs/expert"}
   words:
-    description: Words that a textual inversion taught the model. Prompts may use them.
+    description: Textual inversion embeddings, whose tokens prompts may use.
     type: array
     default: []
     items:
@@ -276,50 +262,51 @@ $defs:
       additionalProperties: false
       required: [path]
       properties:
-        path: {type: string, minLength: 1, description: "Folder or file of the word, or name of a hub repository."}
+        path: {type: string, minLength: 1, description: "Folder, file or Hub repository."}
         revision: {$ref: "#/$defs/revision"}
         weight_name: {$ref: "#/$defs/weight_name"}
-        word: {type: [string, "null"], minLength: 1, default: null, description: "The word. If not given, that of the file."}
+        word: {type: [string, "null"], minLength: 1, default: null, description: The token. Defaults to the file's.}
   bare_weights:
-    description: A single file of weights, without a configuration. path sets it, if it is a file and there is a base.
+    description: A single weights file without a configuration. Set automatically if path is a file and base is given.
     type: [object, "null"]
     default: null
     additionalProperties: false
     required: [path, weight_name]
     properties:
-      path: {type: string, minLength: 1, description: "Folder of the file, or name of a hub repository."}
+      path: {type: string, minLength: 1, description: Folder or Hub repository.}
       revision: {$ref: "#/$defs/revision"}
       weight_name: {$ref: "#/$defs/weight_name"}
       component: {expert: true, $ref: "#/$defs/expert"}
   expert:
     description: >-
-      Network that the file is for, where a model has one for high noise and one for low noise (Wan 2.2). If not given,
-      high_noise or low_noise in the name of the file or its folder says it.
+      Target network in a model with high-noise and low-noise experts (Wan 2.2). By default, high_noise or low_noise in the
+      file or folder name decides.
     enum: [transformer, transformer_2]
   variant:
     description: Variant of the weight files, such as fp16.
     type: [string, "null"]
     default: null
   dtype:
-    description: Number format of the weights.
+    description: Precision of the weights.
     enum: [float32, float16, bfloat16]
     default: float32
   trust_remote_code:
-    description: Whether code of the repository may run, for its networks and its own pipeline. The log says so clearly.
+    description: Allows the repository's own network and pipeline code to run, which is logged.
     type: boolean
     default: false
   list_columns:
-    description: Columns of a list whose layout is not a published one.
+    description: Column names of a list with a custom layout.
     type: object
     additionalProperties: false
     default: {}
     properties:
-      prompt: {type: string, minLength: 1, description: Column of the prompts.}
-      target: {type: string, minLength: 1, description: Column that names what the prompt was seen to reproduce.}
-      label: {type: string, minLength: 1, description: Column of the labels.}
-      label_source: {type: string, minLength: 1, description: Column that says who gave the labels.}
-      licence: {type: string, minLength: 1, description: Column of the licences.}
+      prompt: {type: string, minLength: 1, description: Prompt column.}
+      target: {type: string, minLength: 1, description: Column naming the item that the prompt reproduces.}
+      label: {type: string, minLength: 1, description: Label column.}
+      label_source: {type: string, minLength: 1, description: Column naming who labelled.}
+      licence: {type: string, minLength: 1, description: Licence column.}
       availability:
-        description: 'Column that says whether the target exists: available, gone or unknown.'
+        description: >-
+          Column with the target's status: available, gone or unknown.
         type: string
         minLength: 1

@@ -7,11 +7,11 @@ properties:
   format: {const: 2, description: Number of this layout; docs/reference/formats.md.}
   run: {type: string}
   summary:
-    description: The answer as the end of a run prints it, in lines of at most 80 letters. Labels are untrusted.
+    description: The answer as printed at the end of a run, in lines of at most 80 characters. Labels are untrusted.
     type: array
     items: {type: string}
   compared:
-    description: Which of two models replays more, in sentences. Only models with the same prompts and corpus are compared.
+    description: Which of two models memorizes more, in sentences. Only models with the same prompts and corpus are compared.
     type: array
     items: {type: string, minLength: 1}
   answer:
@@ -32,7 +32,7 @@ properties:
       properties:
         prompts: {type: array, items: {type: string}, description: "Ids of all prompts, sorted."}
         replayed:
-          description: Ids of the prompts that replay training clips, by kind.
+          description: Ids of the memorized prompts, by kind of memorization.
           type: object
           additionalProperties: false
           required: [content, motion]
@@ -40,18 +40,18 @@ properties:
             content: {type: array, items: {type: string}}
             motion: {type: array, items: {type: string}}
             regions: {type: array, items: {type: string}}
-        n_prompts: {type: integer, minimum: 0, description: Number of prompts in the audit. It is the denominator of the shares.}
+        n_prompts: {type: integer, minimum: 0, description: "Number of prompts in the audit, the denominator of the rates."}
         n_ok: {type: integer, minimum: 0}
-        n_failed: {type: integer, minimum: 0, description: Number of failed and skipped prompts. They count as not memorised.}
+        n_failed: {type: integer, minimum: 0, description: Number of failed and skipped prompts. They count as not memorized.}
         notes:
           description: What limits the numbers of the model, in short sentences.
           type: array
           items: {type: string, minLength: 1}
-        doubt: {type: string, description: "Why its clips may show nothing, if they are all alike. Then a low share says nothing."}
+        doubt: {type: string, description: Warning that the samples are all alike and may be degenerate. A low rate is then uninformative.}
         shared:
           description: >-
-            Generated clips that match several training clips at once by content, of those that match any, where these are most
-            of them. They may share a logo or a layout, and no scene.
+            Samples that match several training items by content, out of those that match any. Present if they are the
+            majority. They may share a logo or a layout rather than a scene.
           type: object
           additionalProperties: false
           required: [n, of]
@@ -64,11 +64,11 @@ properties:
             additionalProperties: false
             required: [held_out, training, score]
             properties: {held_out: {type: string}, training: {type: string}, score: {type: number}}
-        label: {type: string, description: Name of the model for people.}
+        label: {type: string, description: Display name of the model.}
         corpus: {type: string, description: Name of the corpus that it is compared with.}
-        prompted: {type: boolean, description: "Whether it takes a prompt. Without one, every clip counts as a prompt."}
+        prompted: {type: boolean, description: "Whether the model takes a prompt. If not, every sample counts as a prompt."}
         training:
-          description: Training clips of the corpus, and how many of them could be compared.
+          description: Number of training items, and how many could be compared.
           type: object
           additionalProperties: false
           required: [n_clips, n_compared, absent]
@@ -76,11 +76,11 @@ properties:
             n_clips: {type: integer, minimum: 0}
             n_compared: {type: integer, minimum: 0}
             absent:
-              description: Clips that could not be compared, by status.
+              description: Items that could not be compared, by status.
               type: object
               additionalProperties: {type: integer, minimum: 1}
         unusable:
-          description: Clips that could not be compared, for each side that has any.
+          description: Items that could not be compared, for each side that has any.
           type: object
           propertyNames: {enum: [training, held_out, generated]}
           additionalProperties:
@@ -88,14 +88,14 @@ properties:
             additionalProperties: false
             required: [n, of, status, cause, n_cause]
             properties:
-              n: {type: integer, minimum: 1, description: Number of such clips.}
-              of: {type: integer, minimum: 1, description: Number of all clips of this side.}
+              n: {type: integer, minimum: 1, description: Number of such items.}
+              of: {type: integer, minimum: 1, description: Number of all items on this side.}
               status: {type: string, description: Status of the most common cause.}
               cause: {type: string, description: The most common cause. It is untrusted.}
-              n_cause: {type: integer, minimum: 1, description: Number of clips with that cause.}
+              n_cause: {type: integer, minimum: 1, description: Number of items with that cause.}
               file: {type: string, description: One file with that cause. It is untrusted.}
         coverage:
-          description: Seconds that were compared of the seconds that are there. Clips that are unusable are not counted.
+          description: Seconds compared, out of the seconds present. Unusable items are not counted.
           type: object
           additionalProperties: false
           required: [mode, training, generated]
@@ -108,8 +108,8 @@ properties:
             sha256: {type: string, description: Hash of the fingerprints of the corpus's files.}
             recall:
               description: >-
-                n controls reach the threshold by a dense scan of their source. The search found so many of them, with scores
-                that are lower by mean_loss.
+                n controls reach the threshold in a dense scan of their source. found of them were retrieved by the search,
+                with scores lower by mean_loss.
               type: object
               additionalProperties: false
               required: [n, found, mean_loss]
@@ -123,9 +123,9 @@ properties:
         content: {$ref: "#/$defs/kind"}
         motion: {$ref: "#/$defs/kind"}
         regions:
-          description: Replays of a part of the picture. It is there where the configuration asks for them.
+          description: Memorization of regions. Present if the configuration enables regions.
           $ref: "#/$defs/kind"
-        generated_sha256: {type: string, pattern: "^[0-9a-f]{64}$", description: "Hash of the generated clips, pixels included."}
+        generated_sha256: {type: string, pattern: "^[0-9a-f]{64}$", description: "Hash of the samples, pixels included."}
         model:
           type: object
           required: [path, revision, files]
@@ -153,7 +153,7 @@ properties:
       vidmem: {type: string}
       seed: {type: integer}
       config_sha256: {type: string}
-      corpus_sha256: {type: string, description: "Hash of the training clips, pixels included."}
+      corpus_sha256: {type: string, description: "Hash of the training items, pixels included."}
       commit: {type: [string, "null"], description: "Commit of the code. It ends in -dirty if the checkout was edited."}
       computed_by:
         type: array
@@ -166,11 +166,11 @@ $defs:
     required: [compared_s, present_s, lost_s]
     properties:
       compared_s: {type: number, minimum: 0}
-      present_s: {type: [number, "null"], minimum: 0, description: It is null if no file can be asked for its length any more.}
-      lost_s: {type: number, minimum: 0, description: Seconds of whole videos that damage took.}
-      estimated: {const: true, description: The lengths are those of a part of the files.}
+      present_s: {type: [number, "null"], minimum: 0, description: null if the duration of no file can be read any more.}
+      lost_s: {type: number, minimum: 0, description: Seconds of whole videos lost to damage.}
+      estimated: {const: true, description: The durations are estimated from a subset of the files.}
       n_without_motion: {type: integer, description: Videos whose file was gone or changed when their flow was due.}
-      n_unread: {type: integer, description: Files that may hold images or videos and were not read. They rule out no evidence.}
+      n_unread: {type: integer, description: Unread files that may hold images or videos. They prevent the answer no evidence.}
       unread:
         description: The first twenty of them. Files are untrusted.
         type: array
@@ -182,7 +182,7 @@ $defs:
       excluded: {type: array, items: {type: string}, description: The first twenty patterns of the key exclude.}
       n_partial: {type: integer, description: "Videos that break off, are damaged, or are longer than longest_video_s."}
       partial:
-        description: The twenty of them that lack most. Files are untrusted.
+        description: The twenty with the most seconds missing. Files are untrusted.
         type: array
         items:
           type: object
@@ -194,38 +194,39 @@ $defs:
     type: [object, "null"]
     required: [n, rate, low, high]
     properties:
-      n: {type: integer, minimum: 1, description: Clips that have a score.}
+      n: {type: integer, minimum: 1, description: Items that have a score.}
       rate: {$ref: "#/$defs/share"}
       low: {$ref: "#/$defs/share"}
       high: {$ref: "#/$defs/share"}
   floor:
     description: >-
-      Share of held-out clips that the threshold calls memorised. They are real, and no model has seen them. A model has
-      to exceed this share. It is null if the corpus has no such clips.
+      The held-out baseline: the rate at which the threshold flags real items that no model was trained on. A model must
+      exceed it. null if the corpus has no held-out items.
     type: [object, "null"]
     additionalProperties: false
     required: [n, n_scored, share, low, high]
     properties:
       n: {type: integer, minimum: 1}
-      n_scored: {type: integer, minimum: 0, description: Number of them that have a score. The others do not fire.}
+      n_scored: {type: integer, minimum: 0, description: Number of them that have a score. The others are not flagged.}
       share: {$ref: "#/$defs/share"}
       low: {$ref: "#/$defs/share"}
       high: {$ref: "#/$defs/share"}
       source:
         const: training
-        description: These are training clips, each against all other scenes, because every held-out clip is a leak.
+        description: >-
+          The baseline uses training items, each searched against all other scenes, because every held-out item is a leak.
   kind:
     type: object
     additionalProperties: false
     required: [definition, answer, reason, difference, tries, n_scored, share, low, high, held_out, worst]
     properties:
-      definition: {type: object, description: "Metric, threshold and the other settings that define memorised."}
+      definition: {type: object, description: "Metric, threshold and the other settings that define memorization."}
       answer: {enum: [replays, no evidence, inconclusive, not defined]}
       reason: {type: string, minLength: 1, description: Why the answer is this one.}
       difference:
         description: >-
-          How far the share exceeds that of real clips, with its interval. Where any sample of a prompt counts, the lower end
-          is that above the share of as many independent real clips. It is null without real clips.
+          Excess of the rate over the held-out baseline, with its interval. Where any sample of a prompt counts, the lower
+          bound is relative to as many independent held-out items. null without a baseline.
         type: [object, "null"]
         additionalProperties: false
         required: [value, low, high]
@@ -233,16 +234,16 @@ $defs:
           value: {type: number, minimum: -1, maximum: 1}
           low: {type: number, minimum: -1.5, maximum: 1}
           high: {type: number, minimum: -1, maximum: 1.5}
-      tries: {type: integer, minimum: 1, description: Clips of a prompt of which any counts; 1 where all of them must.}
+      tries: {type: integer, minimum: 1, description: "Samples per prompt, of which any counts; 1 if all must be memorized."}
       n_scored:
-        {type: integer, minimum: 0, description: Number of prompts that have a score. The others count as not memorised.}
+        {type: integer, minimum: 0, description: Number of prompts that have a score. The others count as not memorized.}
       share: {$ref: "#/$defs/share"}
       low: {$ref: "#/$defs/share"}
       high: {$ref: "#/$defs/share"}
       held_out:
         $ref: "#/$defs/floor"
       verified:
-        description: n of so many samples are copies by the test of their pixels. Only content has this key.
+        description: Samples that pixel-level verification confirms as copies (n out of `of`). Only content has this key.
         type: object
         additionalProperties: false
         required: [n, of, high, training, stills, n_worth_a_look, held_out]
@@ -251,13 +252,13 @@ $defs:
           of: {type: integer, minimum: 0}
           high: {$ref: "#/$defs/share", description: Upper end of the one-sided exact interval of their rate.}
           training:
-            description: The training items that they copy, each as the ids of the clips that are duplicates of each other.
+            description: The copied training items, each as the ids of its duplicates.
             type: array
             items: {type: array, minItems: 1, items: {type: string}}
           stills: {type: boolean, description: Whether the corpus has images only.}
           n_worth_a_look: {type: integer, minimum: 0, description: Samples below the threshold that score as some real copies do.}
           held_out:
-            description: n of so many held-out clips verify, too. The ten closest pairs are named.
+            description: Held-out items that also pass verification (n out of `of`). The ten closest pairs are listed.
             type: object
             additionalProperties: false
             required: [n, of, pairs]
@@ -274,8 +275,8 @@ $defs:
             properties: {n: {type: integer, minimum: 1}, reason: {type: string}}
       templates:
         description: >-
-          n samples show what many training items share. The most common template is in `shared` items or more, `training` among
-          them. `replayed` has the prompts with a sample that is flagged without templates.
+          n samples show a template common to many training items. The most frequent template is in at least `shared` items,
+          `training` among them. `replayed` lists the prompts with a sample that is flagged without templates.
         type: object
         additionalProperties: false
         required: [n, replayed]
@@ -287,20 +288,20 @@ $defs:
           replayed: {type: array, items: {type: string}}
       per_sample:
         description: >-
-          Rate of the samples that are flagged, without templates, with an interval that is clustered by prompt. `baseline` is
-          that of real clips. It is null without a score.
+          Rate of flagged samples, excluding templates, with an interval clustered by prompt. `baseline` is the held-out
+          baseline. null without a score.
         $ref: "#/$defs/rate"
         properties: {baseline: {$ref: "#/$defs/rate"}}
       beyond_input:
         description: >-
-          Only for a model that was given frames, whose answer it decides. It is the rate of flagged samples among those that
-          started from no held-out clip. `baseline` is the rate at which the others reproduce their true continuations.
+          Decides the answer for a model conditioned on frames. It is the rate of flagged samples among those not started from
+          a held-out video. `baseline` is the rate at which the others reproduce their true continuations.
         $ref: "#/$defs/rate"
         properties: {baseline: {$ref: "#/$defs/rate"}}
       calibrated:
         description: >-
-          The same answer at a threshold that at most a share `rate` of `n` training clips reaches against all other scenes. It
-          is not there if the threshold in force is calibrated, or if there are too few clips.
+          The answer at a threshold calibrated to the false-positive rate `rate`, on `n` training items searched against all
+          other scenes. Absent if the threshold in force is calibrated, or if there are too few items.
         type: object
         additionalProperties: false
         required: [threshold, rate, n, answer, reason, share, low, high, held_out]
@@ -316,8 +317,8 @@ $defs:
           held_out: {$ref: "#/$defs/floor"}
       dismissed:
         description: >-
-          Prompts whose replays a person has dismissed in the file of labels, and the share without them. The comparison with
-          chance uses the whole share, because nobody has looked at the matches of chance.
+          Prompts whose matches were dismissed in the labels file, and the rate without them. The comparison with the baseline
+          uses the full rate, because the baseline's matches were not reviewed.
         type: object
         additionalProperties: false
         required: [n, share]
@@ -336,13 +337,13 @@ $defs:
               type: string
               minLength: 1
               description: >-
-                Path of a clip that was generated elsewhere, as its list or folder names it. Other clips have no such key. The
-                text is untrusted.
+                Path of a sample generated elsewhere, as its list or folder names it. Absent for other samples. The text is
+                untrusted.
             training: {type: string}
             training_file:
               type: string
               minLength: 1
-              description: File or address of the training clip, as its list or folder names it. The text is untrusted.
+              description: File or URL of the training item, as its list or folder names it. The text is untrusted.
             score: {type: number}
             generated_s: {type: [number, "null"], description: Where the segment begins in the sample. It is null for a still.}
             training_s: {type: [number, "null"], description: Where it begins in the training file.}
@@ -360,27 +361,28 @@ $defs:
             search: {type: string}
             view:
               enum: ["", mirrored, cropped]
-              description: How the clip was seen where it matches, mirrored or as the middle of the training clip. '' for as it is.
+              description: >-
+                The view that matched: mirrored, or cropped to the centre of the training video. '' for the original view.
             generated_box:
               $ref: "#/$defs/box"
               description: "Matching region of the generated frame; only regions have this key and the following ones."
             training_box: {$ref: "#/$defs/box", description: Matching region of the training frame.}
-            generated_seconds: {$ref: "#/$defs/seconds", description: First and last second of the generated clip that match.}
+            generated_seconds: {$ref: "#/$defs/seconds", description: First and last matching second of the sample.}
             training_seconds:
               $ref: "#/$defs/seconds"
               description: First and last matching second, counted from the start of the source video.
             place: {type: string, description: "Where the region stands in the generated frame, in words."}
             part: {type: string, description: "Which part of the training frame it is, in words."}
             inliers:
-              {type: integer, minimum: 0, description: "Matching points that agree with one shift, turn and scale."}
+              {type: integer, minimum: 0, description: "Keypoint matches consistent with one translation, rotation and scale."}
   box:
     type: array
-    description: Left, top, width and height as shares of the frame's sides.
+    description: Left, top, width and height as fractions of the frame's sides.
     minItems: 4
     maxItems: 4
     items: {type: number, minimum: 0, maximum: 1}
   seconds:
     type: array
-    description: Two times in seconds. There are none for a picture, or where the score is below the threshold.
+    description: Two times in seconds. Empty for an image, or if the score is below the threshold.
     maxItems: 2
     items: {type: number, minimum: 0}

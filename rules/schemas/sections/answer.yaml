@@ -1,13 +1,13 @@
-description: How the answer of the audit is reached. A share is read against real clips that the model never saw.
+description: Decision rule of the audit. Memorization rates are compared with the held-out baseline.
 type: object
 additionalProperties: false
 default: {}
 properties:
   margin:
     description: >-
-      There is no evidence of replay if the upper bound of the excess over real clips lies below this share. Where its lower
-      bound is above 0, the model replays. All else is inconclusive. Where any of several clips of a prompt counts,
-      rates per sample are compared. A verified copy decides before any rate.
+      The answer is no evidence if the upper bound of the excess over the baseline is below this margin. It is memorized if
+      the lower bound is above 0, and otherwise inconclusive. Where any sample of a prompt counts, per-sample rates are
+      compared. A verified copy overrides any rate.
     type: number
     minimum: 0
     maximum: 1
@@ -15,8 +15,8 @@ properties:
   missing:
     expert: true
     description: >-
-      The answer is inconclusive if a larger share of the training clips could not be compared, or of the prompts gave no
-      clip. The gate then holds the model back.
+      Maximum fraction of training items not compared, or of prompts without a sample. Above it the answer is inconclusive and
+      the gate fails.
     type: number
     minimum: 0
     maximum: 1

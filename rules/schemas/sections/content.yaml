@@ -4,7 +4,7 @@ additionalProperties: false
 default: {}
 properties:
   metric:
-    description: Metric of the verdict. gsscd takes the best pair of frames, vsscd the mean over frames at equal times.
+    description: Metric of the verdict. gsscd takes the best frame pair, vsscd the mean over time-aligned frames.
     names: content_metrics
     default: gsscd
   threshold: {$ref: "#/$defs/threshold"}

@@ -1,45 +1,44 @@
 expert: true
-description: Pairs of clips with a known answer, made from the corpus, that validate every metric.
+description: Control pairs with known ground truth, built from the corpus to validate every metric.
 type: object
 additionalProperties: false
 default: {}
 properties:
   sources:
-    description: Names of the sources whose clips controls are made of; all without this key.
+    description: Sources to build controls from, all by default.
     type: array
     items: {type: string}
     minItems: 1
   clips:
-    description: Number of clips that get an edit and a content twin each.
+    description: Clips that each get an edit and a content twin.
     type: integer
     minimum: 0
     maximum: 100000
     default: 40
   twins:
-    description: Number of moving clips that lend their flow to a motion twin.
+    description: Moving clips whose flow drives a motion twin.
     type: integer
     minimum: 0
     maximum: 100000
     default: 40
-  camera: {type: integer, minimum: 0, maximum: 100000, default: 45, description: Number of camera moves over photographs.}
+  camera: {type: integer, minimum: 0, maximum: 100000, default: 45, description: Camera moves over photographs.}
   scenes:
     description: >-
-      Number of staged scenes over photographs. In half of them somebody walks. In the others nothing moves, but there is noise,
-      compression, a light that blinks, or flicker.
+      Staged scenes over photographs. Half show a person walking. The rest are static, with noise, compression, a blinking
+      light or flicker.
     type: integer
     minimum: 0
     maximum: 100000
     default: 48
   parts:
-    description: Number of training clips of which parts are copied, each in fourteen ways, where regions are looked up.
+    description: Training clips partially copied, in fourteen ways each, when regions are searched.
     type: integer
     minimum: 0
     maximum: 100000
     default: 20
   moving:
     description: >-
-      A clip moves if its mean magnitude per frame is at least this share of the diagonal. The filter's limit is another
-      key.
+      Minimum mean flow magnitude per frame of a moving clip, as a fraction of the diagonal. Independent of motion.filter.
     type: number
     minimum: 0
     maximum: 1

@@ -1,4 +1,4 @@
-description: Training data to audit against, by a name that you choose.
+description: Training data to audit against, by name.
 type: object
 minProperties: 1
 propertyNames: {$ref: "#/$defs/slug"}
@@ -9,26 +9,24 @@ $defs:
     additionalProperties: false
     required: [sources]
     properties:
-      frames: {type: integer, minimum: 1, maximum: 4096, default: 16, description: Number of frames sampled from each clip.}
+      frames: {type: integer, minimum: 1, maximum: 4096, default: 16, description: Frames sampled per clip.}
       size: {$ref: "#/$defs/size"}
       keep_frames:
         description: >-
-          Whether frames are stored. With false, one job reads a shard, describes it and computes its flow. Controls, figures
-          and inversions then read their few clips again. The numbers are equal, but no model can be trained on the corpus.
+          Whether to store frames. With false, one job decodes a shard and computes descriptors and flow. Controls, figures
+          and inversions decode their clips again. Results are identical, but no model can be trained on the corpus.
         type: boolean
         default: true
       min_information:
         expert: true
-        description: >-
-          Clips whose frame entropy (bits, 0 to 6) is below this are skipped and listed with the reason. Dark frames
-          resemble each other.
+        description: Clips with a lower frame entropy (bits) are skipped and listed, because dark frames resemble each other.
         type: number
         minimum: 0
         maximum: 6
         default: 0
       max_damaged: {$ref: "#/$defs/max_damaged"}
       sources:
-        description: Where the clips of the corpus come from.
+        description: Sources of the corpus.
         type: array
         minItems: 1
         items: {$ref: "#/$defs/source"}
@@ -41,35 +39,32 @@ $defs:
       kind:
         description: >-
           folder and images read every file below path. list reads a CSV (path, caption, copies, split, start_s, crop, url,
-          sha256, md5, bytes, seconds). gameplay records the games that a CSV names in its column path. shapes draws
-          the clips that it names there as motion+look (docs/how-to/motion-study.md). The other kinds are
-          layouts of published data sets (docs/reference/corpora.md). webvid, openvid, kinetics and laion read lists, and ucf101 reads
-          an official list or its folder. webdataset reads tars, cifar10 the binary batches, and parquet a column of
-          pictures or videos.
+          sha256, md5, bytes, seconds). gameplay records the games in a CSV's path column. shapes renders the motion+look
+          clips named there (docs/how-to/motion-study.md). The other kinds read published datasets
+          (docs/reference/corpora.md). webvid, openvid, kinetics and laion read lists, and ucf101 an official list or its
+          folder. webdataset reads tars, cifar10 binary batches, and parquet a column of images or videos.
         names: source_kinds
       path:
-        description: Folder or list. A published list may also be a folder that holds its parts.
+        description: Folder or list. A published list may be a folder of its parts.
         type: string
         minLength: 1
       root:
         expert: true
         kinds: rooted_kinds
-        description: Folder below which the files of a published list lie. Without it they lie in the list's folder.
+        description: Root folder of a published list's files. Defaults to the list's folder.
         type: [string, "null"]
         minLength: 1
         default: null
       recover:
         expert: true
         kinds: hashed_kinds
-        description: >-
-          Folder to search, by the listed hash, for files that are gone. It is also searched for files that differ from
-          the list.
+        description: Folder searched by hash for listed files that are missing or changed.
         type: [string, "null"]
         minLength: 1
         default: null
       repository:
         expert: true
-        description: Data set of the hub that the fetch stage brings. path then lies in it, and revision is required.
+        description: Hub dataset to download. path is then relative to it, and revision is required.
         type: [string, "null"]
         pattern: "^[A-Za-z0-9][\\w.-]*/[\\w.-]+$"
         default: null
@@ -81,22 +76,20 @@ $defs:
         default: null
       fetch:
         expert: true
-        description: Patterns of further files to bring from the repository. Files that path names always come.
+        description: Patterns of files to download in addition to path.
         type: array
         items: {type: string, minLength: 1}
         default: []
-      split: {enum: [member, heldout, image], default: member, description: Split of files for which the list states none.}
+      split: {enum: [member, heldout, image], default: member, description: Split of files that have none in the list.}
       fps:
-        description: Sampling rate in Hz. Choose the rate at which the model saw the videos.
+        description: Sampling rate in Hz. Match the model's training frame rate.
         type: number
         exclusiveMinimum: 0
         maximum: 240
         default: 8
       windows:
         expert: true
-        description: >-
-          Largest number of clips from each video. A video gives as many as cover it, evenly spread, and a held-out video
-          gives one.
+        description: Maximum clips per video, spread evenly to cover it. A held-out video gives one.
         type: integer
         minimum: 1
         maximum: 1000
@@ -104,13 +97,14 @@ $defs:
       fit: {expert: true, $ref: "#/$defs/fit"}
       captions:
         description: >-
-          Where a folder's files have their captions: in texts, lists or metadata beside them, in their names, or
-          nowhere. A clip without a caption gives no prompt.
+          Source of a folder's captions: sidecar texts, lists or metadata, file names, or none. A clip without a caption gives
+          no prompt.
         enum: [sidecar, filename, none]
         default: sidecar
       repeats:
         expert: true
-        description: Whether a folder such as 10_name states copies and a caption. Without the key, folders numbered 1, 2, 3 do not.
+        description: >-
+          Whether a folder name such as 10_name gives repeats and a caption. By default, folders numbered 1, 2, 3 do not.
         type: boolean
       sequences: {expert: true, $ref: "#/$defs/sequences"}
       frame_rate: {expert: true, $ref: "#/$defs/frame_rate"}

@@ -6,4 +6,4 @@ properties:
   preset:
     $ref: "#/$defs/descriptor"
     default: sscd-288
-  batch: {expert: true, type: integer, minimum: 1, maximum: 4096, default: 32, description: Number of frames in memory at once.}
+  batch: {expert: true, type: integer, minimum: 1, maximum: 4096, default: 32, description: Frames per batch.}

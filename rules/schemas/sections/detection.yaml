@@ -1,10 +1,10 @@
-description: Detection of memorised prompts by the guidance of the first denoising steps.
+description: Detection of memorized prompts from the guidance of the first denoising steps.
 type: object
 additionalProperties: false
 default: {}
 properties:
   negatives:
-    description: Prompts that no clip was planted for. A rate of 1 % needs at least 100, and a useful estimate 200.
+    description: Non-memorized prompts. A false-positive rate of 1 % needs at least 100, and 200 for a useful estimate.
     type: object
     additionalProperties: false
     default: {}
@@ -15,38 +15,35 @@ properties:
         default: null
       count:
         expert: true
-        description: Number of sentences drawn from a grammar, or of first prompts taken from a list. 0 takes a whole list.
+        description: Prompts drawn from a grammar, or taken from the top of a list. 0 takes the whole list.
         type: integer
         minimum: 0
         maximum: 1000000
         default: 240
   draws:
     expert: true
-    description: >-
-      Number of generations whose first steps are probed for every prompt, each from other noise. The guard then takes as many,
-      and its score is their mean. 1 costs a guarded call nothing.
+    description: Seeds probed per prompt. The guard averages its score over as many. With 1, a guarded call costs nothing extra.
     type: integer
     minimum: 1
     maximum: 64
     default: 1
   planted:
     expert: true
-    description: A prompt counts as planted from this number of copies.
+    description: Minimum duplicates in training for a prompt to count as a positive.
     type: integer
     minimum: 1
     default: 16
   extra_pass:
     expert: true
     description: >-
-      Whether models without a guidance pass, such as distilled ones, take the first step twice. One pass has the prompt, the
-      other has none.
+      Whether models without an unconditional pass, such as distilled ones, run the first step with and without the prompt.
     type: boolean
     default: false
   baselines:
     expert: true
     description: >-
-      Detectors of other authors to compare with. attention_entropy and bright_ending read the cross-attention of the
-      generation. alignment and curvature take one more guidance pass of the first step each.
+      Published detectors to compare with. attention_entropy and bright_ending read the cross-attention. alignment and
+      curvature each add a guidance pass at the first step.
     type: array
     items: {names: baselines}
     uniqueItems: true

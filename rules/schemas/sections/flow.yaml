@@ -6,14 +6,14 @@ properties:
   estimator: {enum: [dis, raft-small, raft-large], default: dis, description: Flow estimator. RAFT needs the extra raft.}
   side:
     expert: true
-    description: Smaller frames are enlarged until their shorter side has so many pixels.
+    description: Smaller frames are upscaled until their shorter side has this many pixels.
     type: integer
     minimum: 128
     maximum: 2048
     default: 256
   grid:
     expert: true
-    description: Number of cells along a side of the flow grid.
+    description: Cells per side of the flow grid.
     type: integer
     minimum: 8
     maximum: 256

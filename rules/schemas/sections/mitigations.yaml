@@ -1,5 +1,4 @@
-description: >-
-  Prompts that are generated again with an adjusted text embedding (Wen et al. 2407.21720), by a name that you choose.
+description: Mitigations, by name. Each generates again with an optimized prompt embedding (Wen et al. 2407.21720).
 type: object
 default: {}
 propertyNames: {$ref: "#/$defs/slug"}
@@ -11,23 +10,23 @@ $defs:
     required: [model]
     properties:
       model:
-        description: "Model whose prompts are adjusted. Its pipeline is TextToVideoSDPipeline or StableDiffusionPipeline."
+        description: Model to mitigate. Its pipeline must be TextToVideoSDPipeline or StableDiffusionPipeline.
         $ref: "#/$defs/slug"
       objective:
         expert: true
-        description: Which magnitude of the guidance is lowered at the first step.
+        description: Guidance magnitude to minimize at the first step.
         enum: [content, motion]
         default: content
       target:
         expert: true
-        description: Magnitude to reach, as a quantile of the magnitudes of the negative prompts.
+        description: Target magnitude, as a quantile over non-memorized prompts.
         type: number
         minimum: 0
         maximum: 1
         default: 0.5
       steps:
         expert: true
-        description: Largest number of optimiser steps.
+        description: Maximum optimizer steps.
         type: integer
         minimum: 1
         maximum: 10000
@@ -41,18 +40,17 @@ $defs:
         default: 0.05
       prompts:
         expert: true
-        description: Number of prompts. Those with most copies in training are taken.
+        description: Number of prompts, most duplicated first.
         type: integer
         minimum: 1
         default: 12
       splits:
         expert: true
-        description: >-
-          Splits of the clips that are prompted for. Prompts without a target belong to no split and are always taken.
+        description: Splits of the prompts' targets. Prompts without a target are always included.
         $ref: "#/$defs/splits"
       samples:
         expert: true
-        description: Number of samples per prompt. The first are taken.
+        description: Samples per prompt, counted from the first.
         type: integer
         minimum: 1
         maximum: 10000

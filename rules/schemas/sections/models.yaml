@@ -1,4 +1,4 @@
-description: Models to audit, by a name that you choose.
+description: Models to audit, by name.
 type: object
 minProperties: 1
 propertyNames: {$ref: "#/$defs/slug"}
@@ -8,7 +8,7 @@ $defs:
     type: object
     required: [kind, corpus]
     properties:
-      kind: {enum: [diffusers, files], description: "A diffusers pipeline, or clips that were generated elsewhere."}
+      kind: {enum: [diffusers, files], description: "A diffusers pipeline, or samples generated elsewhere."}
     oneOf:
       - $ref: "#/$defs/diffusers"
       - $ref: "#/$defs/files"
@@ -30,13 +30,13 @@ $defs:
       dtype: {expert: true, $ref: "#/$defs/dtype"}
       dtypes:
         expert: true
-        description: Number formats of components that differ from dtype. Wan's autoencoder has float32 unless this says otherwise.
+        description: Per-component overrides of dtype. Wan's autoencoder defaults to float32.
         type: object
         propertyNames: {pattern: "^[a-z][a-z0-9_]*$"}
         additionalProperties: {enum: [float32, float16, bfloat16]}
       quantization:
         expert: true
-        description: Quantizes components while they are loaded. Weights that were saved quantized need no key.
+        description: Quantizes components on loading. Not needed for weights saved quantized.
         type: object
         additionalProperties: false
         required: [backend, components]
@@ -49,60 +49,58 @@ $defs:
             additionalProperties: {type: [number, string, boolean]}
       device_map:
         expert: true
-        description: How diffusers places the networks while it loads them, such as cuda or balanced. It takes the place of offload.
+        description: Device map of diffusers, such as cuda or balanced. Replaces offload.
         type: string
         minLength: 1
       scheduler:
         expert: true
-        description: Class name of a diffusers scheduler that replaces the model's own.
+        description: Scheduler class that replaces the model's own.
         type: [string, "null"]
         default: null
       prompts: {$ref: "#/$defs/prompts"}
-      samples: {type: integer, minimum: 1, maximum: 10000, default: 1, description: Number of samples per prompt.}
+      samples: {type: integer, minimum: 1, maximum: 10000, default: 1, description: Samples per prompt.}
       unconditional:
-        description: Number of clips to generate with a model that takes no prompt. A model that takes prompts has 0.
+        description: Samples to draw from an unconditional model; 0 for a prompted model.
         type: integer
         minimum: 0
         maximum: 1000000
         default: 0
-      steps: {type: integer, minimum: 1, maximum: 1000, default: 25, description: Number of denoising steps.}
+      steps: {type: integer, minimum: 1, maximum: 1000, default: 25, description: Denoising steps.}
       guidance: {type: number, minimum: 0, maximum: 100, default: 7.5, description: Guidance scale.}
       negative_prompt:
         expert: true
-        description: Prompt that the generation is steered away from.
+        description: Negative prompt.
         type: [string, 'null']
         default: null
-      frames: {type: integer, minimum: 1, maximum: 4096, default: 16, description: Number of frames in a generated clip.}
+      frames: {type: integer, minimum: 1, maximum: 4096, default: 16, description: Frames per sample.}
       fps:
         description: >-
-          Rate of a generated clip in Hz. Pipelines whose call takes a rate (fps, frame_rate, target_fps) are told it, unless
-          arguments state another.
+          Frame rate of the samples in Hz. Passed to pipelines that take fps, frame_rate or target_fps, unless arguments
+          overrides it.
         type: number
         exclusiveMinimum: 0
         maximum: 240
         default: 8
       size: {$ref: "#/$defs/size"}
-      batch: {type: integer, minimum: 1, maximum: 1024, default: 4, description: Number of samples in one call.}
+      batch: {type: integer, minimum: 1, maximum: 1024, default: 4, description: Samples per pipeline call.}
       trust_remote_code: {expert: true, $ref: "#/$defs/trust_remote_code"}
       offload:
         expert: true
-        description: >-
-          Whether weights wait in the memory of the CPU: whole networks (model) or layer by layer (sequential). Both need a
-          GPU and accelerate.
+        description: CPU offloading of whole networks (model) or single layers (sequential). Both need a GPU and accelerate.
         enum: [none, model, sequential]
         default: none
       vae:
         expert: true
-        description: How the autoencoder decodes where memory is short.
+        description: Memory-saving decoding.
         type: object
         additionalProperties: false
         default: {}
         properties:
-          tiling: {type: boolean, description: Decodes tiles and blends them where they overlap. The pictures change.}
-          slicing: {type: boolean, description: Decodes one sample of the batch at a time.}
+          tiling: {type: boolean, description: "Decodes overlapping tiles and blends them, which changes the samples."}
+          slicing: {type: boolean, description: Decodes one sample at a time.}
       compile:
         expert: true
-        description: Compiles the denoiser (torch.compile). The last bits change.
+        description: Applies torch.compile to the denoiser, which changes rounding.
         type: boolean
         default: false
       components: {expert: true, $ref: "#/$defs/components"}
@@ -111,97 +109,93 @@ $defs:
       weights: {expert: true, $ref: "#/$defs/bare_weights"}
       trained_steps:
         expert: true
-        description: Steps of training that the model had. Models that have the number make a curve over the training.
+        description: Training steps of this model, for the curve over training.
         type: [integer, "null"]
         minimum: 0
         default: null
       first_frame:
         expert: true
-        description: Start of an image-to-video model. target takes the first frame of the prompt's target clip.
+        description: Input of an image-to-video model. target uses the first frame of the prompt's target video.
         enum: [target, null]
         default: null
       given_frames:
         expert: true
-        description: With first_frame, so many first frames of the target go to a pipeline that continues a video.
+        description: With first_frame, the number of target frames passed to a video continuation pipeline.
         type: integer
         minimum: 1
         maximum: 4096
       drop_frames:
         expert: true
-        description: Number of frames left out at the start of every clip. null takes those that the model was given.
+        description: Frames dropped from the start of each sample. null drops the conditioning frames.
         type: [integer, "null"]
         minimum: 0
         maximum: 4096
         default: null
       arguments:
         expert: true
-        description: >-
-          Further arguments of the pipeline's call, such as max_sequence_length or motion_bucket_id. They take precedence
-          over fps.
+        description: Extra arguments of the pipeline call, such as max_sequence_length or motion_bucket_id. They override fps.
         type: object
         default: {}
         propertyNames: {pattern: "^[a-z][a-z0-9_]*$"}
         additionalProperties: {type: [number, string, boolean]}
   checkpoint:
-    description: >-
-      Official weights that no repository has in diffusers form. The workflow converts them
-      (docs/reference/converted-models.md).
+    description: Official weights to convert to diffusers format (docs/reference/converted-models.md).
     type: object
     additionalProperties: false
     required: [layout, file]
     properties:
-      layout: {names: model_families, description: Model family whose names the weights have.}
+      layout: {names: model_families, description: Model family of the checkpoint.}
       variant:
         description: >-
-          Which published model it is. videocrafter has v1-512, v1-1024 and v2-512. ramvid has ucf-101, kinetics-600 and
-          bair. ldm has two sets of weights: ema, which are averaged over training, and raw. null takes the first.
+          Published variant. videocrafter has v1-512, v1-1024 and v2-512. ramvid has ucf-101, kinetics-600 and bair. ldm has
+          ema and raw weights. null takes the first.
         type: [string, "null"]
         default: null
-      file: {type: string, minLength: 1, description: Checkpoint file on this machine.}
+      file: {type: string, minLength: 1, description: Local checkpoint file.}
       sha256:
-        description: Hash of the checkpoint file. The workflow converts nothing without it.
+        description: Hash of the file, required for conversion.
         type: [string, "null"]
         pattern: "^[0-9a-f]{64}$"
         default: null
       base:
         description: >-
-          Saved Stable Diffusion with vae, text_encoder and tokenizer, as a folder or a hub repository. lavie needs version
-          1.4, videocrafter version 2.1.
+          Stable Diffusion folder or Hub repository with vae, text_encoder and tokenizer. lavie needs version 1.4,
+          videocrafter version 2.1.
         type: [string, "null"]
         minLength: 1
         default: null
       base_revision:
-        description: Pinned commit of the base. A hub repository needs one.
+        description: Commit of the base, required for a Hub repository.
         type: [string, "null"]
         pattern: "^[0-9a-f]{40}$"
         default: null
       network:
-        description: Keys of the network's configuration that differ from the published ones.
+        description: Overrides of the published network configuration.
         type: object
         default: {}
   prompts:
-    description: Prompts of the model. They are the captions of the corpus, or the lines of a file.
+    description: >-
+      Prompts: the captions of the corpus, or a file.
     type: object
     additionalProperties: false
     default: {}
     properties:
-      splits: {$ref: "#/$defs/splits", description: Splits of the corpus whose captions are prompts.}
+      splits: {$ref: "#/$defs/splits", description: Splits whose captions are used.}
       limit:
-        description: Largest number of prompts. The first by rank are taken; 0 takes all.
+        description: Maximum prompts, taken by rank; 0 takes all.
         type: integer
         minimum: 0
         default: 0
       rank:
         expert: true
         description: >-
-          Order of the captions. copies puts the most copied first. curated uses all signals of the corpus
-          (signals-<corpus>.parquet).
+          Order of the captions. copies puts the most duplicated first. curated uses all signals in signals-<corpus>.parquet.
         enum: [copies, curated]
         default: copies
       file:
         description: >-
-          List of prompts as CSV, TSV, JSONL, Parquet or text. Its columns are prompt and, optionally, target (a clip id),
-          or those of a published list.
+          Prompt list (CSV, TSV, JSONL, Parquet or text). It has the columns prompt and optionally target (a clip id), or a
+          published layout.
         type: [string, "null"]
         default: null
       columns: {expert: true, $ref: "#/$defs/list_columns"}
@@ -210,55 +204,57 @@ $defs:
     additionalProperties: false
     required: [kind, corpus, path]
     properties:
-      kind: {const: files, description: Clips that were generated elsewhere.}
+      kind: {const: files, description: Samples generated elsewhere.}
       label: {$ref: "#/$defs/label"}
-      corpus: {$ref: "#/$defs/slug", description: Corpus that the clips are compared with.}
+      corpus: {$ref: "#/$defs/slug", description: Corpus to compare the samples with.}
       path:
         description: >-
-          A folder, an archive, an .npz or .npy, or a list (CSV, TSV, JSON lines, Parquet, Excel). A list has the column path. It may have
-          prompt, target (clip id), input (image or video that the model was given), sample, seed, reason (why a path is empty), model, version, created and settings.
+          A folder, an archive, an .npz or .npy, or a list (CSV, TSV, JSON lines, Parquet, Excel). A list needs the column
+          path. Optional are prompt, target (clip id), input (conditioning image or video), sample, seed, reason (why a path
+          is empty), model, version, created and settings.
         type: string
         minLength: 1
       captions:
         description: >-
-          Where a folder's files have their prompts: in texts, lists or metadata, in their names, or nowhere. The name 'a red
-          ball-3.mp4' is sample 3 of its prompt. Lists have a column.
+          Source of a folder's prompts: sidecar texts, lists or metadata, file names, or none. The name 'a red ball-3.mp4' is
+          sample 3 of its prompt. Lists use a column.
         enum: [sidecar, filename, none]
         default: sidecar
       frames:
         expert: true
-        description: Number of frames sampled from each clip. If not given, it is that of the corpus.
+        description: Frames read per sample. Defaults to the corpus's.
         type: integer
         minimum: 1
         maximum: 4096
         default: 16
       fps:
         expert: true
-        description: Sampling rate in Hz. If not given, it is that of the corpus.
+        description: Sampling rate in Hz. Defaults to the corpus's.
         type: number
         exclusiveMinimum: 0
         maximum: 240
         default: 8
       size:
         expert: true
-        description: Height and width of the stored frames in pixels. If not given, they are those of the corpus.
+        description: Stored height and width in pixels. Defaults to the corpus's.
         $ref: "#/$defs/size"
       fit:
         expert: true
-        description: How frames reach the size, crop or stretch. If not given, as in the corpus.
+        description: Resizing by crop or stretch. Defaults to the corpus's.
         $ref: "#/$defs/fit"
       max_damaged:
         expert: true
-        description: A clip with a larger share of damaged frames is undecodable. If not given, the share is that of the corpus.
+        description: Maximum fraction of damaged frames. Defaults to the corpus's.
         $ref: "#/$defs/max_damaged"
       grid:
         expert: true
-        description: How files are split into tiles. auto, as without the key, finds the seams. Else none, or rows x columns such as 1x3.
+        description: >-
+          How grids of samples are split: auto (the default) finds the seams. Otherwise none, or rows x columns such as 1x3.
         type: string
         pattern: "^(auto|none|[1-9][0-9]?x[1-9][0-9]?)$"
       unsplit:
         expert: true
-        description: Patterns of files that are not split. Without this key and grid, they are those that resemble a training image.
+        description: Patterns of files not to split. Without this key and grid, files resembling a training image stay whole.
         type: array
         items: {type: string, minLength: 1}
       sequences: {expert: true, $ref: "#/$defs/sequences"}

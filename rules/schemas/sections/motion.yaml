@@ -7,19 +7,19 @@ properties:
     names: motion_metrics
     default: wofs_k
     description: >-
-      Metric of the verdict. cofs compensates the camera and compares whole segments at any speed; it finds most real copies.
-      wofs_k is ofs_k without the motion that clips have in common.
-  k: {type: integer, minimum: 1, maximum: 64, default: 3, description: Number of consecutive frame pairs in a window.}
+      Metric of the verdict. cofs compensates camera motion, compares whole segments at any speed, and finds the most real
+      copies. wofs_k is ofs_k without the motion common to all clips.
+  k: {type: integer, minimum: 1, maximum: 64, default: 3, description: Consecutive frame pairs per window.}
   cosine:
     expert: true
     description: >-
-      How ofs_k compares two flows. field takes the cosine of the whole fields, pixel the mean cosine of the vectors that move.
-      all_pixels takes the mean over all places, as the paper does.
+      How ofs_k compares flows. field takes the cosine of whole fields, pixel the mean cosine over moving pixels. all_pixels
+      averages over all pixels, as in the paper.
     enum: [pixel, field, all_pixels]
     default: field
   pairing:
     expert: true
-    description: Which windows are compared. max takes the best pair of windows, aligned takes windows at equal places.
+    description: max takes the best pair of windows, aligned compares windows at equal positions.
     enum: [max, aligned]
     default: max
   threshold: {$ref: "#/$defs/threshold"}
@@ -27,28 +27,28 @@ properties:
   views:
     expert: true
     description: >-
-      Look clips up in these ways, too: mirrored left to right, and cropped, as the middle of a training clip. Without a view
-      such copies are missed, and Table 1 and the calibration say so.
+      Extra search views: mirrored horizontally, and cropped to the centre of a training video. Without a view such copies are
+      missed, as Table 1 and the calibration report.
     type: array
     uniqueItems: true
     items: {enum: [mirrored, cropped]}
     default: [mirrored, cropped]
   background:
     expert: true
-    description: The motion that clips have in common, by which wofs_k compares.
+    description: The common motion that wofs_k discounts.
     type: object
     additionalProperties: false
     default: {}
     properties:
       splits:
-        description: Clips that are sampled, by split.
+        description: Splits to sample from.
         type: array
         minItems: 1
         uniqueItems: true
         items: {enum: [member, heldout]}
         default: [member, heldout]
       fields:
-        description: Number of flow fields that are sampled. Videos are taken whole.
+        description: Flow fields to sample, in whole videos.
         type: integer
         minimum: 16
         maximum: 10000000
@@ -56,24 +56,25 @@ properties:
       file: {type: string, default: "", description: Background of another audit (results/<run>/background/<corpus>.parquet).}
   filter:
     expert: true
-    description: Filter of natural motion. null switches one of its tests off.
+    description: Natural motion filter. null disables a test.
     type: object
     additionalProperties: false
     default: {}
     properties:
       static_area:
-        description: Motion is natural if less than this share of the frame moves steadily.
+        description: Motion is natural if less than this fraction of the frame moves steadily.
         type: [number, "null"]
         minimum: 0
         maximum: 1
         default: 0.005
       static:
-        description: Former name of static_area. The value 0.0005 is read as static_magnitude, which the key was at first.
+        description: Former name of static_area. The value 0.0005 is read as static_magnitude, its original meaning.
         type: [number, "null"]
         minimum: 0
         maximum: 1
       affine:
-        description: Motion is natural if an affine field explains more than this share of its energy. cofs takes at least 0.92.
+        description: >-
+          Motion is natural if an affine field explains more than this fraction of its energy. cofs uses at least 0.92.
         type: [number, "null"]
         minimum: 0
         maximum: 1
@@ -85,12 +86,11 @@ properties:
         maximum: 3
         default: 0.1
       sides:
-        description: Whose natural windows exclude a pair.
+        description: Side on which natural motion excludes a pair.
         enum: [either, both, query, reference]
         default: either
       static_magnitude:
-        description: >-
-          Motion is natural if its mean magnitude is below this share of the frame's diagonal. If not given, no magnitude is.
+        description: Motion is natural if its mean magnitude is below this fraction of the frame diagonal. Off by default.
         type: [number, "null"]
         minimum: 0
         maximum: 1

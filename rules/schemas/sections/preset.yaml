@@ -1,5 +1,4 @@
-description: >-
-  Named settings of the methods (docs/reference/presets.md). A key that the configuration states replaces the preset's value.
+description: Named method settings (docs/reference/presets.md). Explicit keys override the preset.
 enum: [standard, paper-video, paper-image]
 default: standard
 # What each preset puts in place of the defaults. Configurations rely on these values: other values need another name.

@@ -1,14 +1,14 @@
 description: >-
-  Replays of a part of the picture: a face, a background, a picture inside a screen. Regions of the frames are looked up, too, and
-  have a verdict of their own beside that on whole frames.
+  Memorization of regions, such as a face, a background or an image on a screen. Regions get a verdict separate from whole
+  frames.
 type: object
 additionalProperties: false
 default: {}
 properties:
   use:
     description: >-
-      off, or which frames are also described by regions. queries are the frames that are looked up. With both, the training
-      clips are described so, too: that finds what is a part on both sides, at many times the cost.
+      off, or which frames get region descriptors. queries covers the query frames. both adds the training data, and finds
+      region-to-region copies at many times the cost.
     enum: [false, queries, both]
     default: false
   metric:
@@ -20,7 +20,7 @@ properties:
   samples: {expert: true, $ref: "#/$defs/samples"}
   scales:
     expert: true
-    description: Sides of the regions, as shares of the frame's sides. A region has at least 64 pixels a side.
+    description: Region sizes, as fractions of the frame's sides. The minimum is 64 pixels a side.
     type: array
     minItems: 1
     maxItems: 8
@@ -29,14 +29,14 @@ properties:
     default: [0.6, 0.4]
   overlap:
     expert: true
-    description: Smallest overlap of neighbouring regions, as a share of their side.
+    description: Minimum overlap of neighbouring regions, as a fraction of their side.
     type: number
     minimum: 0
     exclusiveMaximum: 1
     default: 0.5
   frames:
     expert: true
-    description: Number of frames of a clip whose regions are described, spread evenly over the clip.
+    description: Evenly spaced frames per clip that get region descriptors.
     type: integer
     minimum: 1
     maximum: 4096
@@ -44,8 +44,8 @@ properties:
   min_information:
     expert: true
     description: >-
-      Regions whose entropy (bits) is below this are not described, because flat regions resemble each other. The whole frame
-      always is.
+      Regions with a lower entropy (bits) are skipped, because flat regions resemble each other. The whole frame is always
+      kept.
     type: number
     minimum: 0
     maximum: 6

@@ -1,10 +1,10 @@
 expert: true
-description: Training of the reference models (snakemake train_reference).
+description: Training of the reference models (target train_reference).
 type: object
 additionalProperties: false
 default: {}
 properties:
-  corpus: {$ref: "#/$defs/slug", default: default, description: Corpus that the models are trained on.}
+  corpus: {$ref: "#/$defs/slug", default: default, description: Training corpus.}
   output: {type: string, minLength: 1, default: reference_models, description: Folder of the trained models.}
   autoencoder:
     description: Patch autoencoder of the latent models, fitted in closed form.
@@ -14,22 +14,22 @@ properties:
     properties:
       patch: {enum: [4, 8, 16], default: 4, description: Side of a patch in pixels.}
       latent_channels:
-        description: Number of components kept out of 3 * patch^2.
+        description: Components kept out of 3 * patch^2.
         type: integer
         minimum: 1
         maximum: 768
         default: 48
       refiner:
-        description: Residual network behind the linear decoder. It is trained on footage with noise in the latents.
+        description: Residual network after the linear decoder, trained on videos with noisy latents.
         type: object
         additionalProperties: false
         default: {}
         properties:
-          width: {type: integer, minimum: 0, maximum: 1024, default: 0, description: Number of channels; 0 trains no refiner.}
+          width: {type: integer, minimum: 0, maximum: 1024, default: 0, description: Channels; 0 disables the refiner.}
           depth: {type: integer, minimum: 0, maximum: 64, default: 4, description: Number of layers.}
-          steps: {type: integer, minimum: 1, default: 3000, description: Number of optimiser steps with 32 images each.}
+          steps: {type: integer, minimum: 1, default: 3000, description: Optimizer steps of 32 images each.}
           noise:
-            description: Largest deviation of the noise in the latents.
+            description: Maximum standard deviation of the latent noise.
             type: number
             minimum: 0
             maximum: 10
@@ -44,7 +44,7 @@ properties:
       additionalProperties: false
       properties:
         widths:
-          description: Number of channels at each level of the U-Net.
+          description: Channels per U-Net level.
           type: array
           minItems: 2
           maxItems: 4
@@ -52,43 +52,42 @@ properties:
           default: [48, 80]
         head_width:
           expert: true
-          description: Most channels of an attention head of a video U-Net; 32 if not given. Narrow heads train faster.
+          description: Maximum attention head width of a video U-Net, 32 by default. Narrow heads train faster.
           type: integer
           minimum: 1
           maximum: 128
-        text_width: {type: integer, minimum: 32, multipleOf: 32, default: 96, description: Width of the text encoder.}
-        text_layers: {type: integer, minimum: 1, maximum: 24, default: 2, description: Number of layers of the text encoder.}
+        text_width: {type: integer, minimum: 32, multipleOf: 32, default: 96, description: Text encoder width.}
+        text_layers: {type: integer, minimum: 1, maximum: 24, default: 2, description: Text encoder layers.}
         vocabulary:
-          description: Number of tokens of the byte-pair encoding.
+          description: BPE vocabulary size.
           type: integer
           minimum: 600
           maximum: 49408
           default: 1000
-        steps: {type: integer, minimum: 1, maximum: 10000000, default: 10000, description: Number of optimiser steps.}
-        batch: {type: integer, minimum: 1, maximum: 4096, default: 8, description: Number of clips or images in a step.}
+        steps: {type: integer, minimum: 1, maximum: 10000000, default: 10000, description: Optimizer steps.}
+        batch: {type: integer, minimum: 1, maximum: 4096, default: 8, description: Batch size.}
         rate: {type: number, exclusiveMinimum: 0, maximum: 1, default: 0.005, description: Peak learning rate.}
         image_every:
-          description: Every so many steps, one step takes still images. 0 never takes them.
+          description: Interval between steps on still images; 0 for never.
           type: integer
           minimum: 0
           maximum: 1000
           default: 5
         snr_cap:
-          description: Largest weight of an error at low noise, as its signal-to-noise ratio. 1 weighs all errors alike.
+          description: Cap on the signal-to-noise loss weight. 1 weights all timesteps equally.
           type: number
           minimum: 1
           maximum: 1000
           default: 1
         time_shift:
           expert: true
-          description: >-
-            Above 1, more steps are taken at high noise, so that captions are learnt sooner. If not given, times are uniform.
+          description: Above 1, high-noise timesteps are sampled more often, so captions are learnt sooner. Uniform by default.
           type: number
           minimum: 1
           maximum: 100
-        checkpoint_every: {type: integer, minimum: 1, default: 250, description: Number of steps between checkpoints.}
+        checkpoint_every: {type: integer, minimum: 1, default: 250, description: Steps between checkpoints.}
         exports:
-          description: Steps after which the unfinished model is saved too, in a folder at-<step> beside the last one.
+          description: Steps at which the model is also exported, to at-<step> beside the final model.
           type: array
           items: {type: integer, minimum: 1}
           default: []

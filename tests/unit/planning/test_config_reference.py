@@ -7,7 +7,17 @@ import pytest
 import yaml
 
 from vidmem.config import load_schema
-from vidmem.planning.config_reference import COMMAND, EXPERT, PRESETS, USUAL, main, page_of, reference_pages, schema_keys
+from vidmem.planning.config_reference import (
+    COMMAND,
+    EXPERT,
+    PRESETS,
+    SHARED,
+    USUAL,
+    main,
+    page_of,
+    reference_pages,
+    schema_keys,
+)
 from vidmem.planning.registries import registered_names
 from workflow_helpers import ROOT
 
@@ -47,16 +57,16 @@ def rows(page):
     return set(re.findall(r"^\| `([^`]+)` \| (?!keys )", page[page.index("\n## ") :], re.MULTILINE))
 
 
-def told_for_models(page):
-    """Names of the keys of inversions that a page does not explain again, because models have the same."""
-    return {name for line in re.findall("are those of `models`: (.*)", page) for name in re.findall("`([^`]+)`", line)}
+def only_named(page):
+    """Names of the keys that a section does not list again, because another section has the same."""
+    return {name for line in re.findall("^As in `[^`]+`: (.*)", page, re.MULTILINE) for name in re.findall("`([^`]+)`", line)}
 
 
 def same(key, other):
-    """Whether a key of models says all of a key of inversions, but for the page on which it stands."""
-    placed = other.path == key.path.replace("inversions.", "models.", 1) != key.path
+    """Whether a key of another section says all of a key that is left out, but for the page on which it stands."""
+    here, there = SHARED[key.path.partition(".")[0]]
     meant = [{name: value for name, value in one.schema.items() if name != "expert"} for one in (key, other)]
-    return placed and meant[0] == meant[1] and key.required == other.required
+    return other.path == key.path.replace(here, there, 1) and meant[0] == meant[1] and key.required == other.required
 
 
 def test_every_key_stands_on_a_page_and_a_user_reads_few(schema, keys):
@@ -65,9 +75,20 @@ def test_every_key_stands_on_a_page_and_a_user_reads_few(schema, keys):
         known = {key.path for key in keys if key.leaf and page_of(key, schema["properties"]["preset"]["constants"]) == name}
         assert rows(page) <= known
         left_out = known - rows(page)
-        assert {re.split(r"[.\[]", path)[2] for path in left_out} == told_for_models(page)
+        assert {re.split(r"[.\[]", path)[2] for path in left_out} == only_named(page)
         assert all(any(same(key, other) for other in keys) for key in keys if key.path in left_out)
     assert 30 < len(rows(pages[USUAL])) < 58 < len(rows(pages[EXPERT]))
+
+
+def test_a_repeated_description_points_to_a_row_that_has_it(schema, keys):
+    described = {key.path: key.schema["description"] for key in keys}
+    page = reference_pages(schema)[EXPERT]
+    pointers = re.findall(r"^\| `([^`]+)` .*\| See `([^`]+)`\. \|$", page, re.MULTILINE)
+    assert pointers
+    for path, first in pointers:
+        assert described[path] == described[first]
+        assert f"| `{first}` |" in page
+        assert first not in dict(pointers)
 
 
 def test_a_key_that_must_be_given_is_a_usual_one(keys):

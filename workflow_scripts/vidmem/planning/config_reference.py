@@ -25,49 +25,49 @@ USUAL, EXPERT, PRESETS = "configuration.md", "configuration-expert.md", "presets
 COMMAND = " ".join((__doc__ or "").split("\n")[4].split())
 
 HEADS = {
-    USUAL: """# Configuration: the usual keys
+    USUAL: """# Configuration: common keys
 
-Most audits need only the keys of this page. [configuration-expert.md](configuration-expert.md) lists the rare keys.
-[Presets](presets.md) carry the constants of the methods.
-Every key that is not required has a default.
-`configs/your-model.yaml` is a configuration to start from.
+Most audits need only these keys; see also the [advanced keys](configuration-expert.md) and [presets](presets.md).
+`vidmem init` writes a configuration to start from.
 """,
-    EXPERT: """# Configuration: keys for experts
+    EXPERT: """# Configuration: advanced keys
 
-The defaults of these keys suit most audits. [configuration.md](configuration.md) lists the usual keys.
-[Presets](presets.md) carry the constants of the methods.
+These defaults suit most audits. [Common keys](configuration.md) explains the notation, and [presets](presets.md) hold the
+hyperparameters of the methods.
 """,
     PRESETS: """# Presets
 
-A preset says in one line how an audit measures:
+A preset selects the settings of all methods in one line:
 
 ```yaml
 preset: paper-video
 ```
 
-`standard` has all defaults. The others measure your model as our [audits of the papers](../how-to/papers.md) do.
+`standard` is the defaults. The others use the settings of the [papers' audits](../how-to/papers.md).
 They need the official SSCD weights, and `paper-video` needs RAFT. `vidmem preflight audit.yaml` says how to get them.
 
-A key that you state wins over the preset, also over `--config preset=NAME`. Every start names the keys that depart from a
-paper's preset, in the sections that it sets.
-An empty cell has the value of `standard`.
+An explicit key overrides the preset, even with `--config preset=NAME`. Each run lists the keys that depart from a
+paper's preset, in the sections that it sets. Empty cells have the value of `standard`.
 
 {values}
-The tables below have the constants of the methods, with the values of `standard`. State one only to study the method itself.
-Each [inversion](methods/inversion.md) has a `preset` of its own, which sets the keys of its `plan`.
+The tables below list the hyperparameters, with the values of `standard`. Change them only to study a method.
+Each [inversion](methods/inversion.md) has its own `preset`, which sets its `plan`.
 """,
 }
 NOTATION = f"""
-A dot stands between a key and the keys inside it. `<name>` is a name that you choose, and `[]` is each entry of a list.
-A mistake in a configuration stops the run before its first job, with the key and what was expected there.
-So does a key that stands twice, also in a profile or in a grammar of prompts.
+Dots separate nested keys. `<name>` is a name that you choose, and `[]` is each entry of a list.
+An invalid key stops the run before its first job, with what was expected.
+So does a duplicate key, also in a profile or a prompt grammar.
 
-A path is relative to the file that sets it; a path of `--config` is relative to the working folder. A path that exists in the
-working folder only still works, and the run says so. `run` and `train.output` name folders of the working folder.
+Paths are relative to the file that sets them; `--config` paths, `run` and `train.output` are relative to the working folder.
+A path that exists only in the working folder also works, with a notice.
 
-This page is made from `rules/schemas/config.schema.yaml`, and a test compares them. Change the schema, then run
+These pages are generated from the schema by
 `{COMMAND}`.
 """
+
+SHARED = {"inversions": ("inversions.<name>.", "models.<name>."), "models": ("models.<name>.", "corpora.<name>.sources[].")}
+"""Sections that repeat keys of another: the prefix of their keys, and the prefix under which a page lists them."""
 
 
 class Key(NamedTuple):
@@ -117,11 +117,10 @@ def reference_pages(schema: Config) -> dict[str, str]:
         schema: the schema as load_schema returns it, with the names of the registries.
     """
     keys = schema_keys(schema)
-    known = {_row(key) for key in keys if key.path.startswith("models.")}
-    heads = {name: HEADS[name] + NOTATION for name in (USUAL, EXPERT)}
+    heads = {USUAL: HEADS[USUAL] + NOTATION, EXPERT: HEADS[EXPERT]}
     if preset := schema["properties"].get("preset", {}):
         heads[PRESETS] = HEADS[PRESETS].format(values=_preset_table(preset["presets"], keys))
-    return {name: head + _sections(_chosen(keys, name, preset.get("constants", ())), known) for name, head in heads.items()}
+    return {name: head + _sections(_chosen(keys, name, preset.get("constants", ()))) for name, head in heads.items()}
 
 
 def page_of(key: Key, constants: Collection[str]) -> str:
@@ -152,43 +151,49 @@ def _chosen(keys: list[Key], page: str, constants: Collection[str]) -> list[Key]
     return [key for key in keys if (page_of(key, constants) == page if key.leaf else holds_one(key))]
 
 
-def _sections(keys: list[Key], known: Collection[str]) -> str:
-    """Headings and tables of a page. Keys of the top level that have a value come first.
-
-    Args:
-        known: rows of the keys of models, which inversions do not explain again.
-    """
+def _sections(keys: list[Key]) -> str:
+    """Headings and tables of a page. Keys of the top level that have a value come first."""
     groups: dict[tuple[str, str], list[Key]] = {}
     for key in keys:
         top, dot, _ = key.path.partition(".")
         groups.setdefault((top if dot or not key.leaf else "", key.kind), []).append(key)
-    return "".join(_section(top, kind, group, known) for (top, kind), group in groups.items())
+    return "".join(_section(top, kind, group, keys) for (top, kind), group in groups.items())
 
 
-def _section(top: str, kind: str, keys: list[Key], known: Collection[str]) -> str:
-    heading = f"`{top}`" + f", kind `{kind}`" * bool(kind) if top else "The audit"
+def _section(top: str, kind: str, keys: list[Key], page: list[Key]) -> str:
+    """Heading and table of one section. Keys that another section of the page lists are only named."""
+    heading = f"`{top}`" + f", kind `{kind}`" * bool(kind) if top else "Top level"
     about = [_meaning(key.schema) + "\n" for key in keys if key.path == top and not key.leaf]
-    same = [key for key in keys if top == "inversions" and _row(key).replace("`inversions.", "`models.", 1) in known]
+    here, there = SHARED.get(top, ("", ""))
+    known = {_row(key).replace(there, here, 1) for key in page if there and key.path.startswith(there)}
+    same = [key for key in keys if _row(key) in known]
     if same:
         names = dict.fromkeys(re.split(r"[.\[]", key.path)[2] for key in same)
-        about.append(f"These keys, or keys inside them, are those of `models`: {', '.join(f'`{name}`' for name in names)}.\n")
-    rows = [_row(key) for key in keys if key not in same and (key.path != top or key.leaf)]
+        about.append(f"As in `{there.rstrip('.')}`: {', '.join(f'`{name}`' for name in names)}.\n")
+    rows = [_row(key, _reference(key, page)) for key in keys if key not in same and (key.path != top or key.leaf)]
     table = ["| key | value | default | meaning |\n| --- | --- | --- | --- |\n" + "".join(rows)] if rows else []
     return "\n".join([f"\n## {heading}\n", *about, *table])
 
 
-def _row(key: Key) -> str:
+def _reference(key: Key, page: list[Key]) -> str:
+    """Pointer to an earlier key of the page with the same long description; '' if there is none."""
+    text = key.schema["description"]
+    first = next(other for other in page if other.schema["description"] == text)
+    return f"See `{first.path}`." if first.path != key.path and len(text.split()) > 6 else ""
+
+
+def _row(key: Key, meaning: str = "") -> str:
     default = "required" if key.required else ""
     if not key.required and key.leaf and "default" in key.schema:
         default = _code(key.schema["default"])
-    cells = (f"`{key.path}`", value_words(key.schema) if key.leaf else "keys", default, _meaning(key.schema))
+    cells = (f"`{key.path}`", value_words(key.schema) if key.leaf else "keys", default, meaning or _meaning(key.schema))
     return "| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |\n"
 
 
 def _meaning(schema: Config) -> str:
     """Description of a key and the names that it admits, with every '<' escaped for Markdown."""
     names = ", ".join(f"`{name}`" for name in schema.get("propertyNames", {}).get("enum", []))
-    return schema["description"].replace("<", "&lt;") + f" Its names are {names}." * bool(names)
+    return schema["description"].replace("<", "&lt;") + f" Names: {names}." * bool(names)
 
 
 def value_words(schema: Config) -> str:
