@@ -1,10 +1,10 @@
-# The default audit: two small reference models whose training data is known, on a laptop CPU, in minutes.
-# docs/reference/configuration.md lists the usual keys and their defaults, and leads to the others.
+# The default audit: two small reference models with known training data. It takes minutes on a laptop CPU.
+# docs/reference/configuration.md lists the keys and their defaults.
 run: default
 seed: 0
 device: auto
 shards: 2
-sample_shards: 1  # more shards of few clips would take longer to start than to run
+sample_shards: 1  # with so few samples, more shards would cost more to start than to run
 
 corpora:
   default:
@@ -14,7 +14,7 @@ corpora:
       - {name: gameplay, kind: gameplay, path: configs/default/gameplay.csv, fps: 15, fit: stretch}
       - {name: film, kind: list, path: configs/default/film.csv, fps: 12.5}
       - {name: photographs, kind: list, path: configs/default/photographs.csv, split: image}
-      # Every other game that has one player and is no sequel of a game above. They only say what chance does.
+      # All other single-player games that are not sequels of a game above. They serve only as the held-out baseline.
       - {name: unseen, kind: gameplay, path: configs/default/unseen.csv, fps: 15, fit: stretch}
 
 models:
@@ -24,9 +24,9 @@ models:
     corpus: default
     pipeline: TextToVideoSDPipeline
     path: reference_models/text-to-video
-    prompts: {splits: [member, heldout, image], limit: 96}  # all captions but those of unseen games
+    prompts: {splits: [member, heldout, image], limit: 96}  # all captions except those of unseen games
     samples: 2
-    steps: 5  # 10 steps and another solver say the same: docs/reference/benchmarks.md
+    steps: 5  # 10 steps and another solver give similar results: docs/reference/benchmarks.md
     guidance: 1.5
     frames: 8
     fps: 15
@@ -45,7 +45,7 @@ models:
     size: [32, 32]
     batch: 48
 
-# How far from the prior must the start noise be for a model to reproduce an image? configs/invmm-factors.yaml has the full study.
+# InvMM: how far from the prior must the initial noise be to reproduce an image? configs/invmm-factors.yaml has the full study.
 inversions:
   pixels: &pixels
     corpus: default
@@ -78,10 +78,10 @@ inversions:
     frames: 8
     splits: [member, heldout]
     images_each: 1
-    slots: 2  # four clips at once would need 0.4 GiB more
+    slots: 2  # four videos at once would need 0.4 GiB more
     plan: {steps: 30, batch: 4, check_every: 15, sampler_steps: 10}
 
-# Does an adjusted prompt embedding (Wen et al.) keep the most copied prompts from replaying their clips, and what does it cost?
+# Mitigation (Wen et al.): does an optimized prompt embedding stop memorization of the most duplicated videos, and at what cost?
 mitigations:
   content: &adjusted
     model: reference-text
@@ -95,7 +95,7 @@ mitigations:
 descriptors: {preset: sscd-160}
 flow: {estimator: dis, side: 256, grid: 64}
 
-# What counts as memorised is yours to state.
+# These thresholds define what counts as memorized.
 content: {metric: gsscd, threshold: 0.5, samples: any}
 motion:
   metric: wofs_k
@@ -107,7 +107,7 @@ motion:
   views: [mirrored, cropped]
   filter: {static_area: 0.005, affine: 0.65, entropy: 0.1, sides: either}
 
-# Prompts that no clip was planted for: their first denoising step says what the magnitudes of harmless prompts are.
+# Non-memorized prompts: their first denoising step gives the baseline of guidance magnitudes.
 detection:
   negatives: {file: configs/default/negative_prompts.yaml, count: 240}
   baselines: [attention_entropy, bright_ending]

@@ -1,5 +1,5 @@
-# Does google/ddpm-cifar10-32 hold pictures that CIFAR-10 has several times more firmly? docs/results/ddpm-cifar10 says how to run it.
-# ../data/cifar10-repeated/pictures.csv lists twelve training pictures; its column copies counts their near-duplicates in the training data.
+# Does google/ddpm-cifar10-32 memorize duplicated CIFAR-10 images more strongly? See docs/results/ddpm-cifar10.
+# ../data/cifar10-repeated/pictures.csv lists twelve training images; its column copies counts their near-duplicates in training.
 run: ddpm-cifar10-inversions
 sample_shards: 2
 
@@ -10,7 +10,7 @@ corpora:
     sources:
       - {name: repeated, kind: list, path: ../data/cifar10-repeated/pictures.csv, captions: none}
 
-models:  # every configuration has one; the target inversion does not ask it
+models:  # required, but unused by the target inversion
   ddpm:
     kind: diffusers
     corpus: repeated

@@ -1,5 +1,5 @@
-# A public model against its real training data: google/ddpm-cifar10-32 and CIFAR-10. docs/results/ddpm-cifar10 has what it found.
-# CIFAR-10 as Parquet, with a column of pictures, such as that of the hub: train.parquet and test.parquet in ../data/cifar10.
+# A public model against its training data: google/ddpm-cifar10-32 and CIFAR-10. Results: docs/results/ddpm-cifar10.
+# It needs CIFAR-10 as Parquet with an image column, as on the Hub: train.parquet and test.parquet in ../data/cifar10.
 run: ddpm-cifar10
 shards: 2
 
@@ -19,7 +19,7 @@ models:
     pipeline: DDPMPipeline
     path: google/ddpm-cifar10-32
     revision: 267b167dc01f0e4e61923ea244e8b988f84deb80
-    scheduler: DDIMScheduler  # with its own scheduler, so few steps make noise
+    scheduler: DDIMScheduler  # the model's own scheduler yields noise at so few steps
     unconditional: 1000
     steps: 20
     frames: 1

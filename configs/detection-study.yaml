@@ -1,6 +1,6 @@
-# Which detector finds planted prompts? A second reference model, trained with another seed on another split of the same clips.
-#   snakemake --cores all train_reference --configfile configs/detection-study.yaml     # the second model, which is not shipped
-# docs/results/detection has what one run found, and the commands that follow. What was chosen on the shipped model is measured here.
+# Which detector finds memorized prompts? It uses a second reference model, trained with another seed and split of the same videos.
+#   vidmem configs/detection-study.yaml -- train_reference     # trains the second model, which is not shipped
+# Choices tuned on the shipped model are evaluated here. Results and further commands: docs/results/detection.
 run: detection-study
 seed: 1
 shards: 2
@@ -20,8 +20,8 @@ corpora:
       - {name: film, kind: list, path: detection-study/film.csv, fps: 12.5}
       - {name: photographs, kind: list, path: detection-study/photographs.csv, split: image}
 
-# Half of the unplanted prompts are sentences of the grammar of the default audit, half are of another grammar. They are generated,
-# too: some replay a clip that was planted for another prompt.
+# Half of the negative prompts come from the default audit's grammar, half from another. They are sampled too,
+# because some reproduce a video that was duplicated under another prompt.
 models:
   second: &second
     kind: diffusers

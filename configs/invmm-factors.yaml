@@ -1,6 +1,6 @@
-# What an inversion score depends on: training steps, copies, samplers, conditioning; and memorization against membership.
-#   snakemake --cores all inversion --configfile configs/invmm-factors.yaml
-# docs/results/invmm-factors has the tables and figures of one run.
+# What an inversion score depends on: training steps, duplication, samplers, conditioning; and memorization versus membership.
+#   vidmem configs/invmm-factors.yaml -- inversion
+# Results: docs/results/invmm-factors.
 run: invmm-factors
 seed: 0
 shards: 2
@@ -26,7 +26,7 @@ models:
     size: [32, 32]
     batch: 16
 
-# text-to-image: the caption recalls what was seen often whatever the noise; without it the noise has to tell.
+# text-to-image: a caption recalls a duplicated image from any noise; without the caption, the noise must encode it.
 inversions:
   text-caption: &text
     corpus: default
@@ -46,7 +46,7 @@ inversions:
   guidance-2: {<<: *guided, study: {factor: guidance, level: 2.0}, plan: {scales: [2.0]}}
   guidance-4: {<<: *guided, study: {factor: guidance, level: 4.0}, plan: {scales: [4.0]}}
 
-  # Two seeds each, the same budget of steps: what testing the prior and refining do to the cost, the score and its spread.
+  # How the prior check and refinement affect cost, score and spread, with two seeds each and equal step budgets.
   preset-small: &seeded
     {<<: *text, mode: empty, images_each: 2, seeds: 2, study: {factor: preset, level: small}}
   preset-calibrated: {<<: *seeded, preset: calibrated, plan: {steps: 300}, study: {factor: preset, level: calibrated}}
@@ -77,10 +77,10 @@ inversions:
   sampler-ddim-50: {<<: *sampled, plan: {sampler_steps: 50}, study: {factor: sampler, level: DDIM 50}}
   sampler-ddpm-50: {<<: *sampled, plan: {sampler: DDPMScheduler, sampler_steps: 50}, study: {factor: sampler, level: DDPM 50}}
   sampler-euler-20: {<<: *sampled, plan: {sampler: EulerDiscreteScheduler, sampler_steps: 20}, study: {factor: sampler, level: Euler 20}}
-  # Ten times the cost of a test: fewer images, and no level of the study, whose levels are compared on images they share.
+  # A test costs ten times as much, so this has fewer images. It is not a study level, because levels need the same images.
   sampler-ddim-200: {<<: *sampled, images_each: 1, plan: {sampler_steps: 200}, study: {}}
 
-  # Clips: the divergence over channels, frames and pixels, the acceptance on frames in their order.
+  # Videos: the KL divergence spans channels, frames and pixels; the acceptance test compares frames in order.
   clips:
     corpus: default
     pipeline: TextToVideoSDPipeline

@@ -1,14 +1,14 @@
-# Table 4: does the motion magnitude find prompts that replay a motion under a new look? docs/how-to/motion-study.md has the results.
-#   snakemake --cores all --configfile configs/motion-study.yaml
+# Table 4: does the motion magnitude detect memorized motion under a new appearance? Results: docs/how-to/motion-study.md.
+#   vidmem configs/motion-study.yaml
 #   python benchmarks/motion_study.py results/motion-study
-# The weights are shipped. The target train_reference makes them again.
+# The weights are shipped. The target train_reference retrains them.
 run: motion-study
 seed: 0
 shards: 2
 sample_shards: 1
 
-# Of 96 captions, 32 have one motion under 12 looks, and 16 have one look under 6 motions.
-# 16 have 6 clips that share nothing, and 32 are held out.
+# Of 96 captions, 32 have one motion in 12 appearances, and 16 have one appearance with 6 motions.
+# 16 have 6 unrelated videos, and 32 are held out.
 corpora:
   shapes:
     frames: 8

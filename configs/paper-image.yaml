@@ -1,8 +1,8 @@
-# The inversion paper's audit (InvMM, arXiv 2405.05846) with the constants of its official code: DDPM on CIFAR-10, latent
-# diffusion on CelebA-HQ and FFHQ, Stable Diffusion 1.4, 2.1 and 3.5. And what the text-guided ones generate for the 500 prompts.
-# What it needs and how to get it:   snakemake --cores 1 --configfile configs/paper-image.yaml -- preflight
-# What it costs:                     snakemake --cores 1 --configfile configs/paper-image.yaml -- estimate
-# Which file is which table or figure, and what differs from the paper: docs/how-to/papers.md.
+# The audit of the InvMM paper (arXiv 2405.05846), with the official hyperparameters: DDPM on CIFAR-10, latent diffusion on
+# CelebA-HQ and FFHQ, and Stable Diffusion 1.4, 2.1 and 3.5. The text-to-image models are also sampled on the 500 prompts.
+# Requirements:   vidmem preflight configs/paper-image.yaml
+# Cost:           vidmem estimate configs/paper-image.yaml
+# docs/how-to/papers.md maps tables and figures to files, and lists the differences from the paper.
 run: paper-image
 seed: 0
 device: cuda
@@ -65,7 +65,7 @@ models:
     guidance: 4.5
     batch: 8
 
-# float32: the official code's loss weighs an error at the last noise level by 24,780 (DDPM) or 214 (docs/reference/methods).
+# float32, because the official loss weights the last noise level by 24,780 (DDPM) or 214 (docs/reference/methods).
 inversions:
   # The authors inverted an EMA checkpoint of their own training; this is the published model of the same data.
   ddpm-cifar10:
@@ -83,8 +83,8 @@ inversions:
     label: LDM, CelebA-HQ
     corpus: celeba-hq
     pipeline: LDMPipeline
-    # The official checkpoints, the denoiser averaged over training as in the authors' sampling; variant: raw is what InvMM's code
-    # measures. Not CompVis/ldm-celebahq-256: its file states no scale of the codes, and diffusers takes another model's.
+    # The official checkpoints with EMA weights, as the authors sample them; InvMM's code measures variant: raw.
+    # CompVis/ldm-celebahq-256 is unsuitable: it has no scaling_factor, so diffusers assumes another model's.
     checkpoint: &official
       layout: ldm
       variant: ema
@@ -113,7 +113,7 @@ inversions:
     size: [512, 512]
     images_each: 100
     slots: 2
-  # The weights that the official code inverted (v2-1_512-ema-pruned, 512 px) in diffusers form; a mirror, as above.
+  # The weights that the official code inverted (v2-1_512-ema-pruned, 512 px) in diffusers format; a mirror, as above.
   sd-2-1-inverted:
     <<: *text
     label: Stable Diffusion 2.1, 512 px
@@ -130,7 +130,7 @@ inversions:
     preset: sd3
     slots: 1
 
-# The preset for what the models generate. The inversions have that of the official code: its largest network at 32, 256 and 320 pixels.
+# The preset for the samples. The inversions follow the official code: the largest SSCD network at 32, 256 and 320 pixels.
 descriptors: {preset: sscd-mixup-320, batch: 64}
 content: {metric: gsscd, threshold: 0.5, samples: any}
 detection: {negatives: {file: ../data/laion/unmemorized_laion_prompts.csv, count: 500}}

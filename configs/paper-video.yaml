@@ -1,7 +1,7 @@
 # The video paper's audit (arXiv 2410.21669): ModelScope, LaVie and VideoCrafter on WebVid-10M and LAION, RaMViD on UCF-101.
-# What it needs and how to get it:   snakemake --cores 1 --configfile configs/paper-video.yaml -- preflight
-# What it costs:                     snakemake --cores 1 --configfile configs/paper-video.yaml -- estimate
-# Which file is which table or figure, and what differs from the paper: docs/how-to/papers.md.
+# Requirements:   vidmem preflight configs/paper-video.yaml
+# Cost:           vidmem estimate configs/paper-video.yaml
+# docs/how-to/papers.md maps tables and figures to files, and lists the differences from the paper.
 run: paper-video
 seed: 0
 device: cuda
@@ -13,29 +13,29 @@ corpora:
   webvid-laion:
     frames: 16
     size: [256, 256]
-    # 8 Hz as ModelScope's and LaVie's own scripts write clips; VideoCrafter is told 28 Hz. At what rates they saw videos in
-    # training we found nowhere.
+    # 8 Hz, at which the ModelScope and LaVie scripts write videos; VideoCrafter is conditioned on 28 Hz.
+    # Their training frame rates are unknown.
     sources:
       - {name: webvid, kind: webvid, path: ../data/webvid/data/train/partitions, root: ../data/webvid/videos}
-      # Never trained on: thresholds are calibrated, and scores normalised, against it.
+      # Held out: used to calibrate thresholds and normalize scores.
       - {name: webvid-val, kind: webvid, path: ../data/webvid/data/val/partitions, root: ../data/webvid/videos, split: heldout}
-      # Images that Stable Diffusion is known to reproduce; all three models began as one of it or were trained on its data.
+      # Images that Stable Diffusion is known to memorize; all three models were initialized from it or trained on its data.
       - {name: laion, kind: laion, path: ../data/laion/images, split: image}
   ucf101:
     frames: 16
     size: [64, 64]
     sources:
-      # RaMViD's loader takes consecutive frames from a random start: the rate is that of the files, and every part is seen.
+      # RaMViD's loader takes consecutive frames from a random start, so it trains on all of each video at the native frame rate.
       - {name: ucf101, kind: ucf101, path: ../data/ucf101/ucfTrainTestlist/trainlist01.txt, root: ../data/ucf101/UCF-101, fps: 25}
 
 models:
-  # Prompted twice: with the captions of WebVid most prone to trigger memorization, and with the 500 prompts of LAION.
+  # Two prompt sets: the WebVid captions most likely to trigger memorization, and the 500 LAION prompts.
   modelscope: &modelscope
     kind: diffusers
     label: ModelScope
     corpus: webvid-laion
     pipeline: TextToVideoSDPipeline
-    # Its older name is damo-vilab.
+    # Formerly under damo-vilab.
     path: ali-vilab/text-to-video-ms-1.7b
     revision: 8227dddca75a8561bf858d604cc5dae52b954d01
     dtype: float16
@@ -56,7 +56,7 @@ models:
     label: LaVie
     corpus: webvid-laion
     pipeline: LaViePipeline
-    # The network in diffusers' form, filled from the official file, whose digest is yours to state: sha256sum data/models/lavie_base.pt
+    # Converted from the official file. Fill in its hash: sha256sum data/models/lavie_base.pt
     checkpoint:
       layout: lavie
       file: ../data/models/lavie_base.pt
@@ -98,7 +98,7 @@ models:
     guidance: 12.0
     frames: 16
     fps: 8
-    # The network is told 28, as in the official script, at whatever rate the clips are stored. arguments: {fps: ...} tells another.
+    # The network is conditioned on 28 fps, as in the official script, whatever the stored rate. arguments: {fps: ...} overrides it.
     size: [320, 512]
     batch: 4
   videocrafter-laion:
@@ -112,7 +112,7 @@ models:
     pipeline: RaMViDPipeline
     checkpoint: {layout: ramvid, variant: ucf-101, file: ../data/models/ramvid-ucf101.pt, sha256: null}
     unconditional: 2000
-    # The respacing that the official README shows, a quarter of the cost. steps: 1000 is the sampler as trained.
+    # The respacing of the official README, at a quarter of the cost. steps: 1000 is the sampler as trained.
     steps: 250
     frames: 16
     fps: 25
@@ -132,7 +132,7 @@ motion:
   views: []
   filter: {static_area: null, static_magnitude: 0.0005, affine: null, entropy: 1.0}
 detection: {negatives: {file: ../data/laion/unmemorized_laion_prompts.csv, count: 500}}
-# 171 million frames: docs/how-to/large-corpus.md. The certificate says what recall the index has; below 0.95 the run stops.
+# 171 million frames: docs/how-to/large-corpus.md. The run measures the index's recall, and stops below 0.95.
 search: {method: index, index: "IVF16384,PQ128x4", parameters: nprobe=4096, train: 1000000, gpu: true}
 controls: {clips: 500, twins: 500, camera: 500}
 curation:

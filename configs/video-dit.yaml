@@ -1,7 +1,7 @@
-# Today's video transformers against OpenVid-1M: CogVideoX, LTX-Video, Wan 2.1, HunyuanVideo, Mochi 1, Latte.
-# None of them says what it was trained on: a match is evidence, its absence none. Name your own corpus where you know better.
-# What it needs and how to get it:   snakemake --cores 1 --configfile configs/video-dit.yaml -- preflight
-# What it costs:                     snakemake --cores 1 --configfile configs/video-dit.yaml -- estimate
+# Video diffusion transformers against OpenVid-1M: CogVideoX, LTX-Video, Wan 2.1, HunyuanVideo, Mochi 1, Latte.
+# None discloses its training data, so a match is evidence but its absence is not. Use a better corpus if you know one.
+# Requirements:   vidmem preflight configs/video-dit.yaml
+# Cost:           vidmem estimate configs/video-dit.yaml
 run: video-dit
 seed: 0
 device: cuda
@@ -13,12 +13,12 @@ corpora:
   openvid:
     frames: 16
     size: [256, 256]
-    # One rate for all: 8 Hz is that of CogVideoX and Latte, 16 of Wan, 24 of LTX-Video and HunyuanVideo, 30 of Mochi; 16 is
-    # within a factor of two of each. A corpus of its own at a model's rate compares flows more closely.
+    # One frame rate for all: CogVideoX and Latte use 8 Hz, Wan 16, LTX-Video and HunyuanVideo 24, and Mochi 30. 16 is
+    # within a factor of two of each. A separate corpus at a model's own frame rate compares flows more accurately.
     sources:
       - {name: openvid, kind: openvid, path: ../data/openvid/data/train/OpenVid-1M.csv, root: ../data/openvid/videos, fps: 16}
 
-# Sizes, frames, steps and guidance of the model cards' examples; fps is the rate at which the models were trained.
+# Sizes, frames, steps and guidance follow the model cards' examples; fps is the training frame rate.
 models:
   cogvideox: &transformer
     kind: diffusers
@@ -58,7 +58,7 @@ models:
     frames: 81
     fps: 16
     size: [480, 832]
-  # Guidance is an input of its network: there is no second pass to read magnitudes from (detection.extra_pass makes one).
+  # Guidance-distilled: there is no unconditional pass to read magnitudes from (detection.extra_pass adds one).
   hunyuan:
     <<: *transformer
     label: HunyuanVideo
