@@ -64,7 +64,7 @@ def test_a_verdict_of_the_second_release_is_put_into_words(audits):
     (strongest,) = answers.strongest_matches(model)
     assert model["content"]["worst"][0]["training"] in strongest
     assert answers.region_words(model, 0.95) == []
-    assert "parts of pictures" in answers.region_words(model | {"regions": model["content"] | {"worst": []}}, 0.95)[0]
+    assert ", regions: " in answers.region_words(model | {"regions": model["content"] | {"worst": []}}, 0.95)[0]
     assert (answers.scored_words(14, 18, "motion"), answers.scored_words(18, 18, "motion")) == ("14 have a motion score", "")
     assert answers.Floor(Interval(0.1, 0, 0.2), 2).words() == "floor 10 % for one clip, 19 % for 2 independent tries"
     lines = found_clips.chance_lines(pd.read_csv(root / "tables/calibration.csv"), "small", {"content": "gsscd", "motion": "x"})

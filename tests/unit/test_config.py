@@ -231,7 +231,7 @@ def test_clips_from_elsewhere_are_sampled_as_their_corpus(config, schema):
     own = complete_config(change(given, "models/closed/fps", 8), schema)["models"]["closed"]
     assert [own[key] for key in keys] == [6, [32, 48], 8, "stretch"]
     several = change(given, f"corpora/{corpus}/sources", [*sources, {"name": "c", "kind": "list", "path": "c.csv", "fps": 8}])
-    with pytest.raises(VidmemError, match="the fps of its clips: sources of corpus .* differ"):
+    with pytest.raises(VidmemError, match="the fps of its samples: sources of corpus .* differ"):
         complete_config(several, schema)
 
 

@@ -137,7 +137,7 @@ def test_the_file_of_a_clip_is_told_everywhere(audit, run):
     run(audit[0], *shlex.split(printed)[:-2], "--report", "report.zip", *SMOKE)
     with zipfile.ZipFile(audit[0] / "report.zip") as archive:
         (page,) = (archive.read(name).decode() for name in archive.namelist() if name.endswith("report.html"))
-    assert "training clip left, generated clip right: made/a copy-0.mp4" in page
+    assert "training item left, generated sample right: made/a copy-0.mp4" in page
 
 
 @pytest.mark.slow

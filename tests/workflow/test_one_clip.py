@@ -56,9 +56,9 @@ def test_its_motion_is_found_under_another_camera_and_at_half_speed(audited):
     assert found["duration_s"].to_dict() == pytest.approx({"followed.mp4": 1.7, "slow.mp4": 3.3}, abs=0.3)
     told = " ".join(verdict["summary"])
     for words in (
-        "2 of 4 clips move as",
+        "2 of 4 samples match a training video in motion",
         "slow.mp4 0:00-0:03 matches only.mp4",
-        "1 of 4 clips have no motion",
+        "1 of 4 samples have no motion",
         "our benchmark",
     ):
         assert words in told

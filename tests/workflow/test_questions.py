@@ -19,7 +19,7 @@ def ask(run, folder, question, *options, **more):
 
 def test_a_training_photograph_is_found_with_a_page(finished, run):
     told = ask(run, finished, "find", f"clip={PHOTOGRAPH}").text
-    assert "Found: astronaut.png, or a part of it, looks or moves like a training clip" in told
+    assert "Found: astronaut.png, or a part of it, matches a training item in content or motion" in told
     assert "photographs-astronaut-50412f25 (package:skimage/data/astronaut.png): second 0.00" in told
     assert "motion: not compared" in told
     assert "real clips reach it by chance" in told
@@ -64,7 +64,7 @@ def test_an_audit_is_not_worse_than_itself(finished, run):
     assert row[["rule", "n", "difference", "p", "passes"]].tolist() == ["against", model["n_prompts"], 0, 1, True]
     assert row[["before", "now"]].tolist() == pytest.approx([model["content"]["share"]] * 2, abs=1e-6)
     assert table["passes"].all()
-    assert "The gate lets the models through." in told
+    assert "The models pass the gate." in told
 
 
 def test_a_limit_or_missing_training_clips_fail_the_run_and_it_says_which(finished, run):
@@ -72,8 +72,8 @@ def test_a_limit_or_missing_training_clips_fail_the_run_and_it_says_which(finish
     result = run(finished, "--cores", "2", *config, "--", "gate", check=False)
     assert result.returncode == 1
     assert "FAIL  tiny-text, content_share_high: " in result.text
-    assert "FAIL  tiny-text, missing: 2 of 8 training clips could not be compared" in result.text
-    assert "The gate holds the models back." in result.text
+    assert "FAIL  tiny-text, missing: 2 of 8 training items could not be compared" in result.text
+    assert "The models fail the gate." in result.text
 
 
 @pytest.mark.slow
@@ -82,7 +82,7 @@ def test_an_audit_of_other_prompts_or_without_its_training_clips_is_refused(fini
         model = verdict["models"]["tiny-text"]
         model["prompts"] = [f"other-{prompt}" for prompt in model["prompts"]]
 
-    blind = "2 of 8 training clips could not be compared"
+    blind = "2 of 8 training items could not be compared"
     for change, words in ((lambda verdict: None, blind), (renamed, "old only: other-"), (dict.clear, "no format")):
         result = ask(run, finished, "gate", other_verdict(finished, change), check=False)
         assert result.returncode == 1
@@ -189,8 +189,8 @@ def test_search_parameters_that_an_index_does_not_take_are_told_in_the_plan(proj
 def test_what_a_mitigation_hides_is_asked_of_the_finished_audit(finished, run):
     """The tiny model replays nothing that a mitigation could remove. What it costs ordinary prompts is told nevertheless."""
     told = ask(run, finished, "hidden").text
-    assert "less: it removed no replay, so that none can come back." in told
-    assert "ordinary prompts give has a similarity of" in told
+    assert "less: it removed no memorized sample, so there is nothing to recover." in told
+    assert "non-memorized prompts, samples before and after have a similarity of" in told
     table = pd.read_csv(finished / "results/smoke/hidden.csv")
     assert table[["mitigation", "attempt"]].values.tolist() == [["less", "ordinary prompts"]]
     assert "Nothing to be done" in run(finished, "-n", "--cores", "2", *SMOKE).text

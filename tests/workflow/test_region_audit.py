@@ -73,10 +73,10 @@ def test_regions_find_what_whole_frames_miss_and_say_where_it_is(audit):
     assert overlap_of(Box(*best["generated_box"]), box) > 0.8
     assert overlap_of(Box(*best["training_box"]), Box(0, 0, 1, 1)) > 0.8
     assert best["training_seconds"][0] < best["training_seconds"][1]
-    assert f"training clip {best['training']} appear in {best['place']} of generated clip" in " ".join(text.split())
+    assert f"training video {best['training']} appear in {best['place']} of sample" in " ".join(text.split())
     page = (folder / "results/parts/report.html").read_text()
-    assert "Parts of pictures" in page
-    assert f"appear in {best['place']} of generated clip" in page
+    assert "<h2>Regions</h2>" in page
+    assert f"appear in {best['place']} of sample" in page
     rows = pd.read_csv(folder / "results/parts/tables/regions.csv")
     assert len(rows) == 14 + 2
     assert (rows.set_index("control").loc[["held-out", "leave-one-out"], "found"] == 0).all()

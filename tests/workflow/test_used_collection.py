@@ -37,7 +37,7 @@ def test_pictures_from_the_training_data_are_evidence(run, folder):
     assert (told["answer"], told["clips"], told["unseen"]) == ("evidence", 40, 80)
     assert ended.returncode == 3
     assert "Error" not in ended.text
-    assert "DDPM, CIFAR-10: evidence that it was trained on these 40 clips" in ended.text
+    assert "DDPM, CIFAR-10: evidence that it was trained on these 40 items" in ended.text
     page = (folder / "results/hub/collection.html").read_text()
     assert "data:image/png;base64," in page
 
@@ -56,5 +56,5 @@ def test_pictures_say_nothing_of_a_model_of_videos(run, finished):
     assert {name: (model["answer"], model["clips"]) for name, model in told.items()} == {
         "tiny-text": ("cannot tell", 0), "tiny-unconditional": ("cannot tell", 0)}  # fmt: skip
     assert ended.returncode == 4
-    assert "10 clips are needed, and the collection has 0 that can be used. Add clips" in ended.text
+    assert "needs 10 usable items, and the collection has 0. Add videos" in ended.text
     assert "still pictures or shorter than" in ended.text

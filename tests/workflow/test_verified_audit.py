@@ -88,7 +88,7 @@ def test_a_few_copies_lead_the_verdict_and_the_statement(audit):
 
 def test_the_gate_names_the_newly_copied_items(audit):
     row = pd.read_csv(audit.folder / "results/own/gate.csv").set_index("rule").loc["new_copies"]
-    assert (row["passes"], len(row["new"].split()), "holds the models back" in audit.gate.text) == (False, 2, True)
+    assert (row["passes"], len(row["new"].split()), "The models fail the gate" in audit.gate.text) == (False, 2, True)
 
 
 def test_held_out_images_as_samples_are_not_accused_although_they_verify(audit):
@@ -96,5 +96,5 @@ def test_held_out_images_as_samples_are_not_accused_although_they_verify(audit):
     verdict = audit(b=held_out, made=held_out)[0]
     content = content_of(verdict)
     assert (content["answer"], content["verified"]["n"], content["verified"]["held_out"]["n"]) == ("inconclusive", 6, 6)
-    assert "the data repeats itself" in content["reason"]
+    assert "the data has duplicates" in content["reason"]
     assert len(verdict["models"]["made"]["leaks"]) == 6

@@ -58,7 +58,7 @@ def test_more_tries_make_replays_harder_and_no_evidence_no_easier():
     """By hand, 6 of 96 and 1 of 18: 0.0625 - 0.0556 + hypot(0.1297 - 0.0625, 0.0556 - 0.0099) = 0.088, whatever the tries."""
     few, floor = share_interval(3, 96), share_interval(1, 18)
     read = answer_of(few, Floor(floor, 2), [], RULE)
-    assert (read.answer, "if 10 % replayed, it would have been seen" in read.reason) == (NO_EVIDENCE, True)
+    assert (read.answer, "rate of 10 % would have been detected" in read.reason) == (NO_EVIDENCE, True)
     assert read.difference.high == answer_of(few, Floor(floor), [], RULE).difference.high == pytest.approx(0.0485, abs=1e-4)
     assert read.difference.low < answer_of(few, Floor(floor), [], RULE).difference.low
     assert Floor(floor, 8).excess(share_interval(6, 96)).high == pytest.approx(0.0882, abs=1e-4)
@@ -72,7 +72,7 @@ def test_what_is_missing_makes_an_answer_inconclusive():
     share, floor = share_interval(90, 100), Floor(share_interval(0, 50))
     assert answer_of(share, floor, [], RULE).answer == REPLAYS
     lacking = lacking_parts({"ok": 6, "missing": 8, "undecodable": 2}, 30, 100, RULE)
-    assert lacking == ["10 of 16 training clips could not be compared", "30 of 100 prompts gave no clip"]
+    assert lacking == ["10 of 16 training items could not be compared", "30 of 100 prompts produced no sample"]
     answer = answer_of(share, floor, lacking, RULE)
     assert (answer.answer, answer.reason) == (INCONCLUSIVE, "; ".join(lacking))
     assert lacking_parts({"ok": 9, "missing": 1}, 10, 100, RULE) == []

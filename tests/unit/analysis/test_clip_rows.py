@@ -37,7 +37,7 @@ def table():
     training.loc[training["clip_id"] == "d", "status"] = "missing"
     made = clips(["g1", "g2", "g3"], "generated-m", provenance={"kind": "files", "file": "out/g.mp4"}).assign(model="m")
     pairs = {kind: pair_scores(MATCHES, OWN, metric) for kind, metric in (("content", "gsscd"), ("motion", "wofs_k"))}
-    motionless = {"a": "it has no movement of its own"}
+    motionless = {"a": "it has no motion other than camera motion"}
     return training_rows(training, made, pairs, {"content": 0.5, "motion": 0.5}, motionless).set_index("clip_id")
 
 
@@ -68,13 +68,14 @@ def test_clips_without_any_match_have_rows_too():
 def test_the_answer_on_a_clip_says_what_is_known():
     rows = table()["answer"]
     assert rows["a"] == (
-        "Its content is replayed: g2 reaches 0.95, and 3 in all replay it. Its motion: it has no movement of its own."
+        "Its content is memorized: g2 reaches 0.95, and 3 samples copy it in total. "
+        "Its motion: it has no motion other than camera motion."
     )
-    assert rows["b"] == "Its content is replayed: g3 reaches 0.55. Its motion is replayed: g1 reaches 0.60."
-    assert rows["d"] == "Not known: the clip could not be compared (missing)."
+    assert rows["b"] == "Its content is memorized: g3 reaches 0.55. Its motion is memorized: g1 reaches 0.60."
+    assert rows["d"] == "Unknown: this item could not be compared (missing)."
     assert rows["c"] == (
         "Its content: not found, the closest is g3 at 0.20. "
-        "Its motion: no score, for no generated clip has it among its closest clips."
+        "Its motion: no score, because it is not among the nearest neighbours of any sample."
     )
     unknown = {"status": "ok", "content_score": np.nan, "motion_score": np.nan, "motionless": ""}
     assert clip_answer(unknown).count("no score") == 2
@@ -99,7 +100,7 @@ def test_a_clip_without_movement_says_why():
     training.loc[training["clip_id"] == "short", "count"] = 2
     flows = ClipFeatures(training, spans, [np.zeros((9, 2, 1, 1))], rows, "dis")
     rule = MotionRule(k=3, filter=NaturalMotionFilter(static=0.005, affine=0.65, entropy=0.1))
-    natural, image = "it has no movement of its own", "it is a still image and has no movement"
+    natural, image = "it has no motion other than camera motion", "it is a still image and has no motion"
     short = "it is too short for a motion score"
     assert without_motion(training, flows, rule) == {"still": natural, "pan": natural, "image": image, "short": short}
     both = MotionRule(k=3, filter=NaturalMotionFilter(static=0.005, sides="both"))

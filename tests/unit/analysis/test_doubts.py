@@ -93,5 +93,5 @@ def test_copies_are_not_hidden_by_a_threshold_that_chance_reaches():
     chance = [0.55] * 4
     found = _answer("motion", evidence(4, 32, 32, 8, 30, [1.0] * 4 + [0.1] * 28, highest=0.6))
     assert found.answer == INCONCLUSIVE
-    assert found.reason == "4 prompts match more closely than any real clip does: look at them"
+    assert found.reason == "4 prompts score higher than any held-out item: review them"
     assert _answer("motion", evidence(4, 32, 32, 8, 30, chance + [0.1] * 28, highest=0.6)).answer == NO_EVIDENCE

@@ -71,7 +71,7 @@ def test_a_worse_model_is_held_back_and_its_new_prompts_are_named():
     assert "FAIL  m, content: 7.5 % -> 38 % of 40 prompts" in text
     assert "difference 14 to 43 percentage points, allowed 0, p = 0.000488 (McNemar)" in text
     assert "new: p14" in text
-    assert text.endswith("The gate holds the models back.")
+    assert text.endswith("The models fail the gate.")
 
 
 def with_parts(made, replayed):
@@ -96,7 +96,7 @@ def test_chance_and_the_margin_let_a_model_through():
     assert rows(verdict(FEW), verdict(MANY))["passes"].all()
     assert rows(verdict([*FEW, "p09"]), verdict(FEW))["passes"].all()  # one prompt is chance
     assert rows(verdict(MANY), verdict(FEW), margin=0.3)["passes"].all()
-    assert gate_text(rows(verdict(FEW), verdict(FEW)).reset_index()).endswith("lets the models through.")
+    assert gate_text(rows(verdict(FEW), verdict(FEW)).reset_index()).endswith("The models pass the gate.")
 
 
 def test_the_interval_of_a_paired_difference_covers_it(stream):
@@ -113,7 +113,7 @@ def test_mcnemar_is_a_sign_test():
     assert mcnemar(0, 0) == mcnemar(3, 3) == 1
 
 
-FEW_NEW = "four new prompts, too few to tell"
+FEW_NEW = "four new prompts, too few to decide"
 
 
 def test_too_few_new_prompts_to_tell_are_no_pass():
@@ -140,14 +140,14 @@ def test_too_few_are_counted_in_words():
     assert rows(now, before).loc["content", "note"].startswith("one new prompt, too few")
     assert rows(verdict(MANY[:10]), verdict([]), level=0.999).loc["content", "note"].startswith("10 new prompts, too few")
     now["models"]["m"]["prompted"] = False
-    assert rows(now, before).loc["content", "note"] == "one new clip, too few to tell; set a limit or add clips"
+    assert rows(now, before).loc["content", "note"] == "one new sample, too few to decide; set a limit or add samples"
 
 
 def test_too_few_prompts_of_an_earlier_release_are_no_pass():
     before = unnamed(verdict(MANY[:1], prompts=7))
     row = rows(verdict(MANY[:5], prompts=7), before).loc["content"]
     assert (row["test"], row["passes"]) == ("Fisher", False)
-    assert row["note"].startswith("the share rose, too few to tell; set a limit or add prompts; one verdict is of an earlier")
+    assert row["note"].startswith("the rate rose, too few to decide; set a limit or add prompts; one verdict is of an earlier")
     assert rows(verdict(MANY[:1], prompts=7), before)["passes"].all()
 
 
@@ -158,7 +158,7 @@ def test_a_rise_by_chance_passes_if_a_notable_one_is_ruled_out(new, gone, total,
     ids = verdict([], prompts=total)["models"]["m"]["prompts"]
     row = rows(verdict(ids[gone : gone + new], prompts=total), verdict(ids[:gone], prompts=total)).loc["content"]
     assert row["p"] > 0.05
-    assert (row["passes"], "too few to tell" in row["note"]) == (passes, not passes)
+    assert (row["passes"], "too few to decide" in row["note"]) == (passes, not passes)
 
 
 @pytest.mark.parametrize("margin", [0.0, 0.1])
@@ -192,7 +192,7 @@ def test_shares_are_of_the_prompts_in_both_audits():
     row = rows(now, before, margin=0.1).loc["content"]
     assert row[["before", "now", "n"]].tolist() == [1 / 39, 2 / 39, 39]
     assert (row["new"], row["gone"]) == ("p38 p39", "p01")
-    said = "both shares are of the 39 prompts in both audits (40 before, 39 now)"
+    said = "both rates are of the 39 prompts in both audits (40 before, 39 now)"
     assert row["note"] == said
     assert f"\n      {said}\n" in gate_text(rows(now, before, margin=0.1).reset_index())
 
@@ -209,9 +209,9 @@ def test_clips_of_a_model_without_prompts_are_called_clips():
     now, before = verdict(FEW), verdict(FEW)
     for made in (now, before):
         made["models"]["m"]["prompted"] = False
-    assert "7.5 % -> 7.5 % of 40 clips, difference" in gate_text(rows(now, before).reset_index())
+    assert "7.5 % -> 7.5 % of 40 samples, difference" in gate_text(rows(now, before).reset_index())
     now["models"]["m"]["n_failed"] = 40
-    assert [row["note"] for row in check_complete(now)] == ["40 of 40 clips were not made"]
+    assert [row["note"] for row in check_complete(now)] == ["40 of 40 samples were not generated"]
 
 
 def test_a_model_that_is_gone_fails_and_a_new_one_is_named():
@@ -247,19 +247,19 @@ def test_limits_are_checked():
     assert (row["kind"], row["now"], row["passes"], row["note"]) == ("motion", None, False, NOT_DEFINED)
     text = gate_text(pd.DataFrame([*found, row], columns=COLUMNS))
     assert "FAIL  m, content_share_high: 90 %, allowed 50 %" in text
-    assert "FAIL  m, motion_share: not checked: the share is not defined" in text
+    assert "FAIL  m, motion_share: not checked: the rate is not defined" in text
 
 
 @pytest.mark.parametrize(("part", "reason"), [
-    ({"compared": 5}, "73 of 78 training clips could not be compared"),
-    ({"failed": 40}, "40 of 40 prompts gave no clip"),
-    ({"compared": 0, "failed": 5}, "78 of 78 training clips could not be compared; 5 of 40 prompts gave no clip"),
+    ({"compared": 5}, "73 of 78 training items could not be compared"),
+    ({"failed": 40}, "40 of 40 prompts produced no sample"),
+    ({"compared": 0, "failed": 5}, "78 of 78 training items could not be compared; 5 of 40 prompts produced no sample"),
 ])  # fmt: skip
 def test_an_audit_that_saw_little_is_held_back(part, reason):
     (row,) = check_complete(lacking(**part))
     assert (row["model"], row["rule"], row["passes"], row["note"]) == ("m", "missing", False, reason)
     text = gate_text(pd.DataFrame([row], columns=COLUMNS))
-    assert text == f"FAIL  m, missing: {reason}\nThe gate holds the models back."
+    assert text == f"FAIL  m, missing: {reason}\nThe models fail the gate."
 
 
 def test_a_verdict_says_how_much_may_be_missing():
@@ -269,8 +269,10 @@ def test_a_verdict_says_how_much_may_be_missing():
 
 
 def test_an_older_audit_that_saw_little_is_no_yardstick():
-    refused(lambda: rows(verdict(FEW), lacking(compared=5)), "whole audit", "73 of 78 training clips", "model m")
-    refused(lambda: rows(verdict(FEW), lacking(failed=40)), "whole audit", "40 of 40 prompts gave no clip", "audit the older")
+    refused(lambda: rows(verdict(FEW), lacking(compared=5)), "whole audit", "73 of 78 training items", "model m")
+    refused(
+        lambda: rows(verdict(FEW), lacking(failed=40)), "whole audit", "40 of 40 prompts produced no sample", "audit the older"
+    )
 
 
 def test_verdicts_that_do_not_compare_are_refused_by_name():
@@ -351,7 +353,7 @@ def test_more_clips_of_a_prompt_do_not_compare():
     before, now = verdict(MANY), verdict(MANY)
     before["models"]["m"]["content"] |= {"tries": 4}
     now["models"]["m"]["content"] |= {"tries": 1}
-    refused(lambda: check_comparable(now, before, 0.9), "as many clips of a prompt", "1 and 4", "use the same samples")
+    refused(lambda: check_comparable(now, before, 0.9), "as many samples per prompt", "1 and 4", "use the same samples")
 
 
 def test_clips_that_show_nothing_pass_no_gate_whatever_else_is_said_of_them():

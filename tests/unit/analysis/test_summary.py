@@ -32,31 +32,31 @@ def test_the_table_has_a_row_a_model_and_one_for_chance():
     other = changed(label="A model with a name that is long", content={"share": None, "answer": UNDEFINED, "worst": []})
     lines = summary_lines([MODEL, other], 0.95)
     assert lines == [
-        "Share of prompts that replay training clips, with its 95 % interval:",
+        "Memorization rate of prompts, with its 95 % interval:",
         "",
-        "                         Pictures                    Movement",
-        "Reference                replays      35 % (27-45)   no evidence 3.1 % (1.1-8.8)",
+        "                         Content                     Motion",
+        "Reference                memorized    35 % (27-45)   no evidence 3.1 % (1.1-8.8)",
         "A model with a name      not defined                 no evidence 3.1 % (1.1-8.8)",
         "  that is long",
-        "Real clips, by chance                6.7 % (2.6-16)               10 % (2.6-16)",
+        "Held-out baseline                    6.7 % (2.6-16)               10 % (2.6-16)",
         "",
         "Strongest match, at least 0.95 of 1:",
         "  generated  p-1",
         "  training   t-2",
         "",
-        "Reference: 9 of 96 prompts have no motion score. That takes motion of their own,",
-        "beside the camera's.",
+        "Reference: 9 of 96 prompts have no motion score. A score needs motion other than",
+        "camera motion.",
         "",
-        "A model with a name that is long: 9 of 96 prompts have no motion score. That",
-        "takes motion of their own, beside the camera's.",
+        "A model with a name that is long: 9 of 96 prompts have no motion score. A score",
+        "needs motion other than camera motion.",
     ]
 
 
 def test_what_was_found_of_parts_and_what_many_clips_share_is_told():
     parts = MODEL["content"] | {"share": 0.25, "low": 0.07, "high": 0.6, "answer": INCONCLUSIVE, "worst": []}
     told = "\n".join(summary_lines([changed(regions=parts, shared={"n": 11, "of": 18})], 0.95))
-    assert "Reference, parts of pictures: cannot tell 25 % (7-60)." in told
-    assert "11 of 18 matching clips match several training clips at once" in told
+    assert "Reference, regions: inconclusive 25 % (7-60)." in told
+    assert "11 of 18 matching samples match several training items at once" in told
 
 
 def test_no_line_is_wider_than_a_terminal_whatever_the_names_are():
@@ -67,24 +67,30 @@ def test_no_line_is_wider_than_a_terminal_whatever_the_names_are():
     lines = summary_lines([model, changed(corpus="d" * 90)], 0.95)
     assert max(map(len, lines)) <= 80
     assert not [line for line in lines if "\u2028" in line or "\n" in line]
-    assert "cannot tell. There are too few" in " ".join(lines)
+    assert "inconclusive. There are too few" in " ".join(lines)
+
+
+def test_the_widest_cells_fit_a_terminal_with_an_interval_that_is_no_narrower():
+    unsure = {"share": 0.031, "low": 0.017, "high": 0.082, "answer": INCONCLUSIVE}
+    lines = summary_lines([changed(content=unsure, motion=unsure)], 0.95)
+    assert lines[3] == "Reference                inconclusive 3.1 % (1-9)    inconclusive 3.1 % (1-9)"
 
 
 def test_a_threshold_that_chance_reaches_is_told_with_the_answer_at_a_calibrated_one():
     calibrated = {"threshold": 0.69, "rate": 0.01, "n": 400, "answer": NO_EVIDENCE, "share": 0.02, "low": 0.0, "high": 0.05}
     calibrated["held_out"] = None
     model = changed(content={"held_out": FLOOR | {"share": 0.36}, "calibrated": calibrated})
-    told = ("36 % of real clips reach the threshold 0.5 by chance. "
-            "From 0.69, which 1 % of real clips reach: no evidence, 2 % (0-5).")  # fmt: skip
-    assert f"Reference, pictures: {told}" in " ".join(summary_lines([model], 0.95))
-    assert f"Pictures: {told}" in notes_of(model)
+    told = ("The threshold 0.5 has a false-positive rate of 36 %. "
+            "At the threshold 0.69, with 1 % false positives: no evidence, 2 % (0-5).")  # fmt: skip
+    assert f"Reference, content: {told}" in " ".join(summary_lines([model], 0.95))
+    assert f"Content: {told}" in notes_of(model)
     calibrated["held_out"] = FLOOR | {"share": 0.002}  # measured on clips that did not choose the threshold
-    assert "which 0.2 % of real clips reach" in " ".join(notes_of(model))
-    assert "To take this as the verdict" not in " ".join(notes_of(model))
+    assert "with 0.2 % false positives" in " ".join(notes_of(model))
+    assert "To use this as the verdict" not in " ".join(notes_of(model))
     model["content"]["answer"] = INCONCLUSIVE
-    assert "To take this as the verdict, set content: {threshold: 0.69}." in " ".join(notes_of(model))
+    assert "To use this as the verdict, set content: {threshold: 0.69}." in " ".join(notes_of(model))
     model["content"]["answer"], model["content"]["held_out"]["share"] = REPLAYS, 0.04
-    assert not [note for note in notes_of(model) if "by chance" in note]
+    assert not [note for note in notes_of(model) if "false-positive rate" in note]
 
 
 def test_notes_say_what_limits_the_numbers_in_short_sentences():
@@ -96,15 +102,15 @@ def test_notes_say_what_limits_the_numbers_in_short_sentences():
     )  # fmt: skip
     notes = notes_of(model)
     assert notes == [
-        "Without 2 prompts whose matches a person has dismissed, 33 % replay pictures.",
-        "12 real clips are too few to calibrate the threshold of pictures, which takes 100: 0.5 counts.",
-        "9 of 96 prompts have no score by motion, and count as not replayed.",
-        "Movement: 3 strong matches to look at; their share is not above chance.",
-        "A prompt counts if any of its 2 clips does.",
-        "8 of 78 training clips could not be compared.",
-        "4 of 96 prompts gave no clip.",
-        "5 held-out clips show a training scene and do not count, such as h0 (as t, 0.90).",
-        "Training clips stand in for them, each against all other scenes.",
+        "Without 2 prompts whose matches were dismissed, the memorization rate of content is 33 %.",
+        "Calibrating the content threshold needs 100 real videos or images, and there are 12: 0.5 is used.",
+        "9 of 96 prompts have no motion score, and count as not memorized.",
+        "Motion: 3 strong matches to review; their rate is not above the held-out baseline.",
+        "A prompt counts if any of its 2 samples matches.",
+        "8 of 78 training items could not be compared.",
+        "4 of 96 prompts produced no sample.",
+        "5 held-out items show a training scene and are excluded, such as h0 (matches t, 0.90).",
+        "The baseline uses training items instead, each compared with all other scenes.",
     ]
     assert max(len(part.split()) for note in notes for part in note.split(". ")) <= 20
 
@@ -114,7 +120,8 @@ def test_only_models_with_the_same_prompts_and_corpus_are_ranked():
     first = changed(label="A", content={"share": 0.3, "low": 0.25, "high": 0.35})
     second = changed(label="B", content={"share": 0.5, "low": 0.4, "high": 0.6})
     assert comparison_of([first, second], 0.95) == [
-        "Pictures: B replays more than A, by 8.8 to 31 points (95 % interval).", "Movement: A and B cannot be told apart.",
+        "Content: B memorizes more than A, by 8.8 to 31 percentage points (95 % interval).",
+        "Motion: A and B do not differ significantly.",
     ]  # fmt: skip
     assert comparison_of([first, second | {"prompts": ["c"]}], 0.95) == []
     assert comparison_of([first, second | {"corpus": "d"}], 0.95) == []
@@ -128,7 +135,10 @@ def test_a_statement_says_what_the_numbers_carry_and_names_stay_text():
     config = {"interval": {"level": 0.95}, "gate": {"limits": {"content_share": 0.1}}, "mitigations": {}}
     text = statement_of(verdict, config, {"content": (139, 140), "motion": (0, 0)})
     assert r"## \[x\](http://y) \<b\>" in text
-    assert "**The model replays the pictures of its training clips.** 35 % of its prompts match one" in text
-    assert "cannot be told. There are too few clips to tell." in text
-    assert "found: 139 of 140 by pictures." in text
+    assert "**The model has memorized content from its training data.** 35 % of its prompts match a training item" in text
+    assert (
+        "inconclusive on whether the model has memorized motion from its training data. There are too few clips to tell."
+        in text
+    )
+    assert "found 139 of 140 by content." in text
     assert "content_share at most 0.1" in text

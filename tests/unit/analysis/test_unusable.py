@@ -28,10 +28,10 @@ def test_reasons_that_differ_in_their_numbers_are_one_cause():
 def test_the_answer_names_the_cause_on_one_line():
     unusable = {"training": count_unusable(CLIPS)}
     assert lacking_parts({"ok": 2, "absent": 6}, 0, 4, AnswerRule(0.1, 0.1), unusable) == [
-        "6 of 8 training clips could not be compared (most often undecodable: 12 of 16 frames are damaged)"
+        "6 of 8 training items could not be compared (most often undecodable: 12 of 16 frames are damaged)"
     ]
     told = unusable_sentences({"unusable": unusable})["training"]
-    assert told.startswith("6 of 8 training clips could not be compared. Most common cause, in 3 of them: 12 of 16")
+    assert told.startswith("6 of 8 training items could not be compared. Most common cause, in 3 of them: 12 of 16")
     assert "\n" not in told
 
 

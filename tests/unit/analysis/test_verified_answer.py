@@ -110,7 +110,7 @@ def test_the_gate_fails_on_a_newly_copied_item_beyond_the_allowance():
 def test_the_gate_fails_where_no_rise_could_show_unless_templates_explain_the_baseline():
     now, before = verdict(replayed=200, baseline=1.0), verdict(replayed=200, baseline=1.0)
     passes, text = gate(now, before)
-    assert (passes, "the baseline is 100 %, so no rise could show" in text) == (False, True)
+    assert (passes, "the baseline is 100 %, so no increase could be detected" in text) == (False, True)
     for made in (now, before):
         made["models"]["m"]["content"] |= {"templates": {"replayed": []}, "per_sample": {"baseline": {"rate": 0.01}}}
     assert gate(now, before)[0]

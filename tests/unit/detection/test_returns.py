@@ -58,12 +58,12 @@ def test_one_way_back_is_enough_to_be_hidden():
             (INVERSION, "b", 0.1, False), (ORDINARY, "x", 0.8, False)]  # fmt: skip
     table = pd.DataFrame(rows, columns=COLUMNS)
     headline, inverted, cost = hidden_lines("mine", table)
-    assert "an inversion finds 0 of 1 in the weights" in inverted
+    assert "inversion recovers 0 of 1 from the weights" in inverted
     assert headline.startswith(
-        "mine: hidden, not gone. 1 of 2 removed replays come back: 0 of 2 with another noise, 1 of 2 with"
+        "mine: memorization is hidden, not removed. 1 of 2 suppressed copies reappear: 0 of 2 with other seeds, 1 of 2 with"
     )
     assert "0.80" in cost
-    assert "no way back was found" in hidden_lines("mine", table.assign(back=False))[0]
-    assert "removed no replay" in hidden_lines("mine", table[table["attempt"] == ORDINARY])[0]
+    assert "no attempt recovered a copy" in hidden_lines("mine", table.assign(back=False))[0]
+    assert "removed no memorized sample" in hidden_lines("mine", table[table["attempt"] == ORDINARY])[0]
     shares = hidden_table({"mine": table}, IntervalRule(draws=10)).set_index("attempt")["share"]
     assert shares.fillna(-1).to_dict() == {NOISE: 0, PROMPT: 0.5, INVERSION: 0, ORDINARY: -1}

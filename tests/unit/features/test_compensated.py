@@ -130,7 +130,7 @@ def test_a_threshold_is_raised_only_where_most_real_clips_are_alike():
     motion, apart, alike = np.linspace(0.4, 0.55, 12), np.full(12, 0.2), np.full(12, 0.8)
     assert raised_threshold(motion - 0.05, apart, 0.01) == raised_threshold(motion[:4], alike, 0.01) == {}
     found = raised_threshold(motion, alike, 0.01)
-    assert (found["least"] > motion.max(), found["raised"]) == (True, "12 of 12 real clips look like another video")
+    assert (found["least"] > motion.max(), found["raised"]) == (True, "12 of 12 real videos look like another video")
     assert raised_threshold(motion + 0.4, apart, 0.01)["least"] == round(cofs.score_of(CEILING), 2)
 
 

@@ -93,7 +93,7 @@ def test_a_watch_decodes_in_the_format_of_the_autoencoder_and_reports_nan(watch)
     formats = []
     watch.pipeline.unet.to(torch.bfloat16)
     watch.pipeline.vae.decoder.register_forward_hook(lambda _, given, made: formats.append(made.dtype) or made * math.nan)
-    with pytest.warns(UserWarning, match="4 of 4 clips have NaN"):
+    with pytest.warns(UserWarning, match="4 of 4 samples have NaN"):
         logged = watch(1)
     assert (formats, math.isnan(logged["vidmem/replayed"]), watch.stop) == ([torch.float32], True, False)
     assert "NaN" in watch.last.reason

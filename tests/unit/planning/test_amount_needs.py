@@ -54,7 +54,7 @@ def test_splits_that_no_clip_is_of(lacking, tiny, tmp_path):
     )
     assert set(found) == {"models.net.prompts.splits", "inversions.back.splits", "mitigations.less.splits"}
     told = found["inversions.back.splits"].found
-    assert told == "at least 1 clips of the splits ['image', 'heldout'] with 1 frames expected, the corpus own lists 0"
+    assert told == "at least 1 items of the splits ['image', 'heldout'] with 1 frames expected, the corpus own lists 0"
     (tmp_path / "clips.csv").write_text("path,caption\na.mp4,\nb.mp4,\n")
     assert set(lacking()) == {"models.net.prompts.splits", "mitigations.less.splits"}
 
@@ -112,7 +112,7 @@ def test_a_text_model_without_prompts_is_told_what_it_makes(tiny, schema):
     config = changed(tiny, schema, models=only(tiny["models"], "net", unconditional=5), mitigations={})
     needs = {need.name: need for need in setting_needs(config, config["models"], Path())}
     assert needs["models.net.unconditional"].state == "here"
-    assert "5 clips of the empty prompt" in needs["models.net.unconditional"].found
+    assert "5 samples from the empty prompt" in needs["models.net.unconditional"].found
 
 
 def test_a_network_that_cannot_be_inverted_is_told(tiny, schema, tmp_path):

@@ -104,7 +104,7 @@ def is_remedy(remedy: str, config) -> bool:
     return bool(
         (pin and pin[1] in repositories) or (hashed and hashed[1] in files) or (put and put[1] in named)
         or re.match(r"curl -fLO https://\S+ && sha256sum \S+   then weights: ", remedy)
-        or re.match(r'pip install "?[a-z-]+|run the preflight where the jobs will run: srun|make room, ', remedy)
+        or re.match(r'pip install "?[a-z-]+|run the preflight where the jobs will run: srun|free disk space, ', remedy)
     )  # fmt: skip
 
 

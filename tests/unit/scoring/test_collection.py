@@ -128,7 +128,7 @@ def test_the_three_answers(stream):
     used, other = clip_set(100, stream, 0.8), clip_set(100, stream)
     told = answer(used, unseen, members, 0)
     assert (told["answer"], told["clips"], told["unseen"]) == (EVIDENCE, 100, 300)
-    assert "would look like this" in lines_of("m", told)[1]
+    assert "would score this high" in lines_of("m", told)[1]
     told = answer(other, unseen, members, 0)
     assert told["answer"] == NONE
     assert told["found"] > 0.99
@@ -136,7 +136,7 @@ def test_the_three_answers(stream):
     assert answer(used, clip_set(300, stream, captions=0), members, 0)["answer"] == UNKNOWN
     few = answer(clip_set(5, stream), unseen, members, 0)
     assert (few["answer"], few["p"]) == (UNKNOWN, None)
-    assert "the collection has 5 that can be used. Add clips" in lines_of("m", few)[1]
+    assert "10 usable items, and the collection has 5. Add videos" in lines_of("m", few)[1]
 
 
 @pytest.mark.parametrize(("said", "status"), [([NONE], 0), ([NONE, UNKNOWN], 4), ([EVIDENCE, UNKNOWN], 3)])

@@ -90,10 +90,10 @@ def test_human_labels_give_the_table_of_the_metrics(labelled, tmp_path):
     [
         ("p-1,clip-01,perhaps,", "a label of 1, 0"),
         ("p-1,clip-01,1,sound", "a kind of content, motion"),
-        ("p-1,clip-77,1,", "(?s)a clip of the audit.*clip-77"),
-        ("p-1,clip-00,1,", "(?s)a clip of one set.*write corpus-small/clip-00"),
+        ("p-1,clip-77,1,", "(?s)a sample or training item of the audit.*clip-77"),
+        ("p-1,clip-00,1,", "(?s)an item of one set.*write corpus-small/clip-00"),
         ("p-9,clip-01,1,", "failed: no memory"),
-        ("p-1,p-1,1,", "two clips"),
+        ("p-1,p-1,1,", "two different items"),
         ("clip-02,p-2,1,content", "(?s)one label for each pair.*line 2"),
         ("p-1,clip-01,1,content,more", "(?s)4 cells.*more"),
     ],
