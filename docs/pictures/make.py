@@ -35,7 +35,7 @@ WIDTH = 1100
 """Pixels of the figures that are copied."""
 
 # Where the numbers of the screenshot stand: a selector and the words of the tutorial that it belongs to.
-NUMBERED = {".answer tbody tr": "the answer", "#best": "the strongest match", "#worst > *": "worst matches"}
+NUMBERED = {".answer tbody tr": "the result", "#best": "the strongest match", "#worst > *": "strongest matches"}
 MARK = """([selector, number]) => {
   const place = document.querySelector(selector).getBoundingClientRect(), mark = document.createElement("div");
   mark.textContent = number;
@@ -58,8 +58,12 @@ def examples(scores: pd.DataFrame) -> list[tuple[str, pd.Series]]:
     generated, real = scores[scores["set"] != SETS[-1]], scores[scores["set"] == SETS[-1]]
     below = generated[generated["value"] < THRESHOLD]
     mistake = real.loc[real["value"].idxmax()]
-    name = "False alarm" if mistake["value"] >= THRESHOLD else "Closest real clip, no false alarm"
-    chosen = {"Hit": generated.loc[generated["value"].idxmax()], "Near miss": below.loc[below["value"].idxmax()], name: mistake}
+    name = "False positive" if mistake["value"] >= THRESHOLD else "Closest held-out video, not flagged"
+    chosen = {
+        "Match": generated.loc[generated["value"].idxmax()],
+        "Near miss": below.loc[below["value"].idxmax()],
+        name: mistake,
+    }
     return list(chosen.items())
 
 
@@ -71,7 +75,7 @@ def draw_metric(metric: str, scores: pd.DataFrame, frames: Frames, captions: pd.
         pictures.append(above_each_other(*(strip(clip, 6, mark) for clip, mark in zip(pair, marks))))
         score = f"{METRICS[metric]} {row['value']:.3f}"
         titles.append(f"{name}: {score}\n{plain_text(captions[row['match']], 60, 1)}")
-    return picture_grid(pictures, titles, 3, 3.6, ("training", "looked up"))
+    return picture_grid(pictures, titles, 3, 3.6, ("training", "query"))
 
 
 def draw_metrics(results: Path, folder: Path) -> None:

@@ -148,7 +148,7 @@ def plays(page, selector):
 
 
 def test_hostile_captions_show_as_text(page):
-    assert page.title() == "Audit x: what the models replay"
+    assert page.title() == "Memorization audit: x"
     for part in ("#notes", "#fix", "#about", "#sure", "#more", "#omitted"):
         assert HOSTILE in page.locator(part).evaluate("part => part.textContent")
     page.fill("#by-text", "onerror")
@@ -156,17 +156,15 @@ def test_hostile_captions_show_as_text(page):
     page.fill("#clip-text", "t3")
     assert HOSTILE in page.inner_text("#clips")
     assert "Model <b>M</b>" in page.inner_text("#answer")
-    assert page.title() == "Audit x: what the models replay"
+    assert page.title() == "Memorization audit: x"
 
 
 def test_the_head_has_a_row_a_model_and_one_for_chance(opened, page_file):
     page = opened(page_file)
     rows = [row.inner_text().split("\t") for row in page.locator(".answer tbody tr").all()]
-    assert rows[0] == ["Model <b>M</b>", "replays 38 % 28 to 47 %", "no evidence 38 % 28 to 47 %"]
-    assert rows[2] == ["Real clips, by chance", "0 % 0 to 10 %", "5.6 % 0 to 10 %"]
-    assert "Strongest match, 1.00 of 1. Left: training clip t0 (films/0.mp4). Right: generated clip g0" in page.inner_text(
-        "#best"
-    )
+    assert rows[0] == ["Model <b>M</b>", "memorized 38 % 28 to 47 %", "no evidence 38 % 28 to 47 %"]
+    assert rows[2] == ["Held-out baseline", "0 % 0 to 10 %", "5.6 % 0 to 10 %"]
+    assert "Strongest match, 1.00 of 1. Left: training item t0 (films/0.mp4). Right: sample g0" in page.inner_text("#best")
     assert not page.is_visible("#notes li")
     replays, nothing = (page.locator(f".answer .{name}").first for name in ("replays", "no-evidence"))
     colours = [part.evaluate("part => getComputedStyle(part).color") for part in (replays, nothing)]
@@ -194,7 +192,7 @@ def test_words_are_explained_where_they_lead(page):
 
 
 def test_the_table_sorts_pages_and_filters(page):
-    assert page.inner_text("#found") == "120 of 120 generated clips"
+    assert page.inner_text("#found") == "120 of 120 samples"
     assert cells(page, 4)[:3] == ["1.000", "0.990", "0.980"]
     assert len(cells(page, 1)) == 50
     page.click("#next")
@@ -205,7 +203,7 @@ def test_the_table_sorts_pages_and_filters(page):
     assert page.locator("#table th[aria-sort=ascending]").inner_text().startswith("Content")
     page.select_option("#by-model", "m")
     page.select_option("#by-verdict", "content")
-    assert page.inner_text("#found") == "15 of 120 generated clips"
+    assert page.inner_text("#found") == "15 of 120 samples"
     page.select_option("#by-verdict", "none")
     page.fill("#by-text", "prompt 11")
     assert set(cells(page, 3)) == {f"prompt {number}" for number in (111, 113, 115, 117, 119)}
@@ -215,18 +213,18 @@ def test_the_verdicts_of_both_kinds_are_told_apart(page):
     counts = {"any": 31, "content": 30, "motion": 3, "both": 2, "content only": 28, "motion only": 1, "none": 89}
     for wanted, count in counts.items():
         page.select_option("#by-verdict", wanted)
-        assert page.inner_text("#found") == f"{count} of 120 generated clips", wanted
+        assert page.inner_text("#found") == f"{count} of 120 samples", wanted
 
 
 def test_scores_sources_and_what_a_prompt_describes_filter(page):
     page.fill("#by-content", "0.9")
-    assert page.inner_text("#found") == "11 of 120 generated clips"
+    assert page.inner_text("#found") == "11 of 120 samples"
     page.fill("#by-motion", "0.1")
-    assert page.inner_text("#found") == "9 of 120 generated clips"  # 0 and 10 have no motion score
+    assert page.inner_text("#found") == "9 of 120 samples"  # 0 and 10 have no motion score
     page.select_option("#by-source", "game")
     assert set(cells(page, 6)) == {"t4\nfilms/4.mp4", "t5\nfilms/5.mp4", "t6\nfilms/6.mp4, from second 1.92"}
     page.select_option("#by-source", "")
-    page.select_option("#by-split", "a held-out clip")
+    page.select_option("#by-split", "a held-out item")
     assert cells(page, 2) == ["g8\nout/8.mp4"]
 
 
@@ -241,7 +239,7 @@ def test_a_clip_is_found_by_id_file_and_caption(page):
     page.keyboard.press("Escape")
     assert not page.is_visible("#dialog")
     page.fill("#clip-text", "nothing like it")
-    assert "No clip of this name among the 8 training clips. To search by picture" in page.inner_text("#clips-found")
+    assert "None of the 8 training items has this name. To search with a video or an image" in page.inner_text("#clips-found")
 
 
 def test_a_film_is_found_however_its_name_is_written(page):
@@ -259,9 +257,9 @@ def test_a_film_is_found_however_its_name_is_written(page):
 def test_parts_of_words_find_nothing(page):
     for text in ("(", "a.mp4", "uck.mp4", "<i>q</i>"):
         page.fill("#clip-text", text)
-        assert "No clip of this name" in page.inner_text("#clips-found"), text
+        assert "None of the 8 training items has this name" in page.inner_text("#clips-found"), text
         page.fill("#clip-text", "")
-        assert "No clip of this name" not in page.inner_text("#clips-found"), text
+        assert "None of the 8 training items has this name" not in page.inner_text("#clips-found"), text
 
 
 def test_a_pair_opens_by_keyboard_plays_and_names_thresholds_and_files(page):
@@ -270,10 +268,10 @@ def test_a_pair_opens_by_keyboard_plays_and_names_thresholds_and_files(page):
     assert plays(page, "#dialog video")
     assert page.locator("#dialog video").evaluate("video => video.videoWidth") == 256
     said = page.inner_text("#dialog-body")
-    assert "Score by content: 1.000 (threshold 0.5): replayed; training frame 1, generated frame 2." in said
+    assert "Score by content: 1.000 (threshold 0.5): memorized; training frame 1, generated frame 2." in said
     assert "No motion score." in said
-    assert "Training clip: t0 (films/0.mp4), copies 0. Caption: caption 0" in said
-    assert "Generated clip: g0 (out/0.mp4), Model n. Prompt: prompt 0" in said
+    assert "Training item: t0 (films/0.mp4), copies in training: 0. Caption: caption 0" in said
+    assert "Sample: g0 (out/0.mp4), Model n. Prompt: prompt 0" in said
     page.keyboard.press("Escape")
     page.fill("#by-text", "out/119.mp4")
     page.click("#table tbody button >> nth=0")
@@ -297,7 +295,7 @@ def test_a_pair_can_be_held_and_stepped_and_what_flickers_does_not_play_by_itsel
     assert plays(page, "#best video")
     names = page.locator("#worst .buttons button").evaluate_all("all => all.map((one) => one.getAttribute('aria-label'))")
     assert len(set(names)) == len(names) > 20
-    page.locator("#best button", has_text="Hold the match").click()
+    page.locator("#best button", has_text="Pause at match").click()
     assert video.evaluate("video => [video.paused, Math.floor(video.currentTime * 8)]") == [True, 5]
     page.locator("#best button").last.click()
     assert video.evaluate("video => Math.floor(video.currentTime * 8)") == 6

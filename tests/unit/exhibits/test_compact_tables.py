@@ -30,12 +30,12 @@ def test_a_metric_is_one_row_in_the_variant_of_the_audit():
     ])  # fmt: skip
     exhibit = validation_exhibit(table, {"ofs_k": "field max"}, 0.95, {"films": {"gsscd": (4, 60)}})
     content, motion = exhibit.table.to_dict("records")
-    assert content["Copies found"] == "62.5 %"  # (10 x 1 + 30 x 0.5) / 40
+    assert content["Recall"] == "62.5 %"  # (10 x 1 + 30 x 0.5) / 40
     assert (content["Metric"], motion["Metric"]) == ("GSSCD", "OFS-k")
     assert (content["Hardest copy"], content["AUC there"]) == ("reencode", "0.800 (0.700 to 0.850)")
-    assert (content["Real clips that match"], content["Look-alikes that match"]) == ("4 of 60", "4 of 40")
-    assert content["Found of those"] == "15 of 30"
-    assert (motion["Copies found"], motion["AUC there"][:5], motion["Look-alikes that match"]) == ("25.0 %", "0.700", "n/a")
+    assert (content["Held-out false positives"], content["Look-alike false positives"]) == ("4 of 60", "4 of 40")
+    assert content["Recall there"] == "15 of 30"
+    assert (motion["Recall"], motion["AUC there"][:5], motion["Look-alike false positives"]) == ("25.0 %", "0.700", "n/a")
     assert "gsscd 0.5, ofs_k 0.5" in exhibit.note
 
 
@@ -51,7 +51,7 @@ def test_a_model_is_one_row_with_its_held_out_prompts_beside_it():
                           shares("real held-out clips", "heldout", 8, 0.125, 0.0)])  # fmt: skip
     exhibit = memorization_exhibit(table, SECTIONS, 0.9)
     own, real = exhibit.table.to_dict("records")
-    assert (own["n"], own["Content replayed"], own["Content, held-out prompts"]) == (
+    assert (own["n"], own["Content memorized"], own["Content, held-out prompts"]) == (
         10, "40.0 % (35.0 to 45.0)", "25.0 % (20.0 to 30.0), n = 4")  # fmt: skip
     assert (own["Mean best GSSCD"], own["Mean best OFS-k"]) == ("0.400", "n/a")
     assert (real["Model"], real["n"], real["Content, held-out prompts"]) == ("real held-out clips", 8, "n/a")
@@ -76,11 +76,11 @@ def test_a_detector_is_one_row_at_the_first_step_of_one_generation():
     exhibit = detection_exhibit(table, "content", 0.95)
     content, ending = exhibit.table.to_dict("records")
     assert (content["Detector"], ending["Detector"]) == (DETECTORS["content"].label, "ending")
-    assert content["AUC, video planted 16+"] == "0.950 (0.850 to 0.960)"
-    assert (content["AUC, replayed"], content["TPR at 1 % FPR"]) == ("0.700 (0.600 to 0.710)", "20.0 % (10.0 to 40.0)")
+    assert content["AUC, video duplicated 16+"] == "0.950 (0.850 to 0.960)"
+    assert (content["AUC, memorized"], content["TPR at 1 % FPR"]) == ("0.700 (0.600 to 0.710)", "20.0 % (10.0 to 40.0)")
     assert content["Extra cost"] == "5.0 %"
-    assert (ending["AUC, video planted 16+"], ending["AUC, replayed"]) == ("n/a", "n/a")
-    assert "Video planted 16+: 5 against 50 prompts; Replayed: 5 against 50 prompts" in exhibit.note
+    assert (ending["AUC, video duplicated 16+"], ending["AUC, memorized"]) == ("n/a", "n/a")
+    assert "Video duplicated 16+: 5 against 50 prompts; Memorized: 5 against 50 prompts" in exhibit.note
     assert "b: no prompt. ending: its mask comes last." in exhibit.note
 
 
@@ -112,5 +112,5 @@ def test_hostile_names_do_not_leave_their_cells():
     latex = to_latex(exhibit.table, exhibit.caption, exhibit.note, "table2")
     assert latex.count(r"\end{table}") == 1
     assert latex.count(r"\begin{tabular}") == latex.count(r"\end{tabular}") == 1
-    assert r"\caption{Memorization across models: share of prompts that replay training clips.}" in latex
+    assert r"\caption{Memorization rate of prompts across models.}" in latex
     assert r"40.0 \% (35.0 to 45.0)" in latex

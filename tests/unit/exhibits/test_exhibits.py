@@ -139,9 +139,9 @@ def test_a_picture_tells_prompt_and_caption_apart():
     assert pair_words({"caption": "a red ball", "prompt": "a red ball"}, 60) == "a red ball"
     assert pair_words({"caption": "a red ball", "prompt": ""}, 60) == "a red ball"
     told = pair_words({"caption": "a red ball", "prompt": "two cats on a wall"}, 80)
-    assert told == "asked for: two cats on a wall\nfound: a red ball"
+    assert told == "prompt: two cats on a wall\nmatch: a red ball"
     long = pair_words({"caption": "a ball " * 30, "prompt": "a cat " * 30}, 60)
-    assert long.startswith("asked for: a cat")
+    assert long.startswith("prompt: a cat")
     assert [len(line) <= 60 for line in long.splitlines()] == [True, True]
 
 
@@ -151,7 +151,7 @@ def test_a_gallery_without_a_memorised_pair_says_so(stream):
            "metric": "GSSCD", "caption": "a", "prompt": "a", "label": "model"}  # fmt: skip
     titles = [gallery([row | {"score": score}], "Extracted")._suptitle.get_text() for score in (0.5, 0.49)]
     assert titles[0].startswith("Extracted  (threshold 0.5")
-    assert titles[1].startswith("Extracted: nothing; the closest pairs  (threshold 0.5")
+    assert titles[1].startswith("Extracted: no match; the closest pairs  (threshold 0.5")
 
 
 def test_figures_come_out_byte_identical(tmp_path, stream):
@@ -268,7 +268,7 @@ def test_verdict_quotes_the_caption_of_the_corpus_that_was_searched(tmp_path):
     assert verdict["models"]["b"]["content"]["difference"] is None
     assert [verdict["models"][name]["content"]["tries"] for name in "ab"] == [1, 1]
     assert verdict["compared"] == []  # two corpora
-    assert "Model a                  replays      50 % (50-50)" in "\n".join(verdict["summary"])
+    assert "Model a                  memorized    50 % (50-50)" in "\n".join(verdict["summary"])
     assert verdict["models"]["a"]["training"] == {"n_clips": 1, "n_compared": 1, "absent": {}}
     quoted = [verdict["models"][name]["content"]["worst"][0]["caption"] for name in "ab"]
     assert quoted == ["caption of a", "caption of b"]
@@ -304,7 +304,9 @@ def test_too_few_harmless_prompts_for_a_guard_are_told_where_it_is_made():
     table = pd.DataFrame({"model": "open", "detector": "content", "status": "ok", "reason": "", "n_negative": ["50", ""]})
     (row,) = not_done_table({"open": {"kind": "diffusers"}}, {"content detection": table}).to_dict("records")
     assert row["what"] == "guard"
-    assert row["reason"] == "50 harmless prompts allow rates from 2.0%; 100 are needed (detection.negatives)"
+    assert (
+        row["reason"] == "50 non-memorized prompts allow false-positive rates from 2.0%; 100 are needed (detection.negatives)"
+    )
 
 
 def test_empty_figures_say_why():

@@ -135,7 +135,7 @@ def test_panels_of_what_is_not_defined_say_so():
     table = pd.DataFrame({"metric": "GSSCD", "group": "real", "value": [0.1, 0.2]})
     figure = score_distributions(table, {"GSSCD": [0.5], "OFS-3": [0.5]})
     assert not figure.axes[1].axison
-    assert [text.get_text() for text in figure.axes[1].texts] == ["OFS-3: no clip has such a score"]
+    assert [text.get_text() for text in figure.axes[1].texts] == ["OFS-3: nothing has this score"]
     plt.close(figure)
     steps = pd.DataFrame({"factor": "training_steps", "level": [10, 20], "replicated_share": 0.0, "share_low": 0.0,
                           "share_high": 0.5, "score": np.nan, "n_replicated": 0, "n_images": 3, "auc": 0.5, "auc_low": 0.2,

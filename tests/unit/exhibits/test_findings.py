@@ -30,11 +30,11 @@ def longest(text):
 def test_prompts_of_clips_the_model_never_saw_are_commented_on():
     row = {"model": "m", "kind": "heldout", "n_prompts": 18, "content_share": 2 / 18, "motion_share": np.nan}
     assert held_out_prompts(pd.DataFrame([row]), "m") == [
-        "Prompts that describe clips it never saw and bring back a training clip: 2 of 18 by content. "
-        "A prompt need not describe a training clip to bring one back."
+        "Held-out captions whose samples match a training item: 2 of 18 by content. "
+        "A prompt can reproduce a training item without describing it."
     ]
     (none,) = held_out_prompts(pd.DataFrame([row | {"content_share": 0.0, "motion_share": 0.0}]), "m")
-    assert none.endswith("bring back a training clip: 0 of 18 by content, 0 of 18 by motion.")
+    assert none.endswith("match a training item: 0 of 18 by content, 0 of 18 by motion.")
     assert held_out_prompts(pd.DataFrame([row]), "other") == []
 
 
@@ -45,13 +45,11 @@ def test_the_clips_copied_most_closely_and_most_often_are_named():
             ("c", "", 0.0, "", 0.2, False, 0, "g3", "")]  # fmt: skip
     table = pd.DataFrame(rows, columns=columns)
     assert copied_most(table) == [
-        "Copied most closely: training clip a (a.mp4, from second 1.92; a cat); generated clip g1 reaches 0.95 of 1.",
-        "Copied most often: training clip b; 3 generated clips replay its content.",
+        "Copied most closely: training item a (a.mp4, from second 1.92; a cat); sample g1 scores 0.95 of 1.",
+        "Copied most often: training item b; 3 samples match its content.",
     ]
-    assert (
-        copied_most(table.iloc[1:])[0] == "Copied most closely: training clip b; generated clip g2 (g.mp4) reaches 0.70 of 1."
-    )
-    assert copied_most(table.iloc[2:])[0].startswith("No training clip was copied")
+    assert copied_most(table.iloc[1:])[0] == "Copied most closely: training item b; sample g2 (g.mp4) scores 0.70 of 1."
+    assert copied_most(table.iloc[2:])[0].startswith("No training item was flagged")
 
 
 def test_the_calibration_counts_real_clips_as_the_answer_does():
@@ -67,15 +65,16 @@ def test_the_calibration_counts_real_clips_as_the_answer_does():
     }
     table, shares, metrics = pd.DataFrame([row]), pd.DataFrame([floor]), {"content": "gsscd", "motion": "wofs_k"}
     assert calibrated(table, shares, metrics) == [
-        "x, movement: the threshold is 0.5. 1 of 18 real clips reach it by chance (1 % to 26 %). "
-        "It finds 88 % of 59 edited copies.",
-        "Real copies of motion are harder than edited ones. At the threshold 0.5, wofs_k found 8 of 42 real motion transfers "
+        "x, motion: the threshold is 0.5. 1 of 18 real items are false positives (1 % to 26 %). "
+        "Recall is 88 % on 59 edited copies.",
+        "Real motion copies are harder to find than edited ones. "
+        "At the threshold 0.5, wofs_k found 8 of 42 real motion transfers "
         "in our benchmark, which this audit does not repeat. motion: {metric: cofs} found 28.",
     ]
     alone, _ = calibrated(table, shares[:0], metrics)
-    assert alone == "x, movement: the threshold is 0.5. It finds 88 % of 59 edited copies."
+    assert alone == "x, motion: the threshold is 0.5. Recall is 88 % on 59 edited copies."
     assert calibrated(table.assign(threshold=np.nan, recall=np.nan), shares, metrics) == [
-        "x, movement: the calibration supports no threshold."
+        "x, motion: the calibration supports no threshold."
     ]
 
 
@@ -83,8 +82,8 @@ def test_copies_are_counted_with_their_prompts():
     rows = [("m", "video", 0, 18, 0.0), ("m", "video", 4, 16, 0.25), ("m", "image", 1, 6, 0.0)]
     told = copies_found(pd.DataFrame(rows, columns=["model", "data", "copies", "n", "content_share"]), LABELS)
     assert told == [
-        "Model M, videos: how many prompts bring back their own clip? Held-out: 0 of 18. 4 copies: 4 of 16.",
-        "Model M, images: how many prompts bring back their own clip? 1 copy: 0 of 6.",
+        "Model M, videos: captions that reproduce their own item, by copies in training. Held-out: 0 of 18. 4 copies: 4 of 16.",
+        "Model M, images: captions that reproduce their own item, by copies in training. 1 copy: 0 of 6.",
     ]
     assert max(map(longest, told)) <= 25
 
@@ -99,16 +98,16 @@ def test_the_best_detector_is_told_with_what_it_finds():
         best | {"detector": "none", "auc": np.nan, "status": "not_defined"},
     ])  # fmt: skip
     told = (
-        "Model M: 2 detectors that read one step were to tell 19 prompts of clips with 16 or more copies "
-        "from 258 harmless ones. "
-        "The best by AUC is content, with 0.94 (0.80 to 0.97); 0.5 is guessing, 1 is perfect. "
-        "The best at 1 % false alarms is motion, which finds 30 % (10 % to 40 %). "
-        "The best is chosen on the prompts that it is scored on, so it would do worse on new ones."
+        "Model M: 2 first-step detectors were evaluated on 19 captions of items with 16 or more copies "
+        "and 258 non-memorized prompts. "
+        "The best by AUC is content, with 0.94 (0.80 to 0.97); 0.5 is chance level, 1 is perfect. "
+        "At a 1 % false-positive rate the best is motion, with a true-positive rate of 30 % (10 % to 40 %). "
+        "The best detector is selected and scored on the same prompts, so these figures are optimistic."
     )
     assert detected(table, LABELS) == [told]
     assert longest(told) <= 25
-    assert "false alarms" not in detected(table.assign(tpr_at_1_fpr=np.nan), LABELS)[0]
-    assert "chosen" not in detected(table[1:], LABELS)[0]
+    assert "false-positive rate" not in detected(table.assign(tpr_at_1_fpr=np.nan), LABELS)[0]
+    assert "selected" not in detected(table[1:], LABELS)[0]
     assert detected(table.assign(status="not_defined"), LABELS) == []
 
 
@@ -121,25 +120,25 @@ def test_a_mitigation_says_what_it_removes_and_costs_and_where_prompts_are_too_f
            "content_p": 0.0078, "motion_p": 0.25}  # fmt: skip
     told = (
         "“soft” on Model M, with 8 prompts. "
-        "Pictures: 8 of 8 before (68 % to 100 %), and 0 of 8 after (0 % to 32 %); it helps. "
-        "Movement: 3 of 8 before (14 % to 69 %), and 0 of 8 after (0 % to 32 %); too few to tell whether it helps. "
-        "The new clips resemble the old ones by 0.25 (1: the same)."
+        "Content: 8 of 8 before (68 % to 100 %), and 0 of 8 after (0 % to 32 %); a significant change. "
+        "Motion: 3 of 8 before (14 % to 69 %), and 0 of 8 after (0 % to 32 %); not significant with this many prompts. "
+        "Samples before and after have a similarity of 0.25 (1 is identical)."
     )
     assert mitigated(pd.DataFrame([row]), LABELS) == [told]
     assert longest(told) <= 25
-    assert "Movement" not in mitigated(pd.DataFrame([row | {"motion_share_before": np.nan}]), LABELS)[0]
+    assert "Motion" not in mitigated(pd.DataFrame([row | {"motion_share_before": np.nan}]), LABELS)[0]
 
 
 def test_the_head_says_what_the_prompts_describe_and_how_often_clips_were_seen():
     rows = [("m", "all", 96), ("m", "heldout", 18), ("m", "image", 26), ("m", "member", 50), ("n", "all", 4)]
     shares = pd.DataFrame(rows, columns=["model", "kind", "n_prompts"])
-    told = "76 of its 96 prompts are captions of training clips, and 18 of held-out clips; 2 describe no known clip."
+    told = "76 of its 96 prompts are captions of training items, and 18 of held-out items; 2 describe no known item."
     assert prompts_asked(shares, "m") == [told]
     assert prompts_asked(shares, "n") == [
-        "0 of its 4 prompts are captions of training clips, and 0 of held-out clips; 4 describe no known clip."
+        "0 of its 4 prompts are captions of training items, and 0 of held-out items; 4 describe no known item."
     ]
     assert repeated(pd.DataFrame({"copies": [1, 64, 4]}))[0].startswith(
-        "The corpus lists 2 of 3 training clips with copies: training saw them up to 64 times."
+        "2 of 3 training items were duplicated in training, up to 64 times."
     )
     assert repeated(pd.DataFrame({"copies": [1, 1]})) == []
     assert repeated(pd.DataFrame({"copies": []})) == []
@@ -156,11 +155,11 @@ def test_what_has_no_number_is_listed():
     models = {"m": {"label": "Model M", "prompted": True}, "n": {"label": "Model N", "prompted": False}}
     training = pd.DataFrame({"motion_score": [0.1, np.nan]})
     assert not_measured(tables, training, models) == [
-        "Model M: 23 of 96 prompts have no motion score, and count as not replayed.",
+        "Model M: 23 of 96 prompts have no motion score, and count as not memorized.",
         "Model M: Detectors that are not defined in some cases: late. Reason: first step only.",
         "Model M: Detectors that are not defined: bright. Reason: no mask.",
-        "Model N: No mitigation was asked for.",
-        "1 of 2 training clips have no motion score; “Is my clip in there?” says why for each.",
+        "Model N: No mitigation was configured.",
+        "1 of 2 training items have no motion score; “Search the training data” says why.",
     ]
 
 
@@ -168,5 +167,5 @@ def test_what_has_no_number_is_listed():
 def test_an_inversion_counts_training_images_and_held_out_ones(split):
     rows = [("net", split, 1), ("net", split, 0), ("net", "heldout", 0)]
     assert inverted(pd.DataFrame(rows, columns=["model", "split", "n_replicated"]), {"net": "Net (P, a/b)"}) == [
-        "Net (P, a/b): 1 of 2 training images come back, and 0 of 1 held-out images."
+        "Net (P, a/b): inversion replicates 1 of 2 training images and 0 of 1 held-out images."
     ]

@@ -46,17 +46,17 @@ def test_the_answer_says_what_matches_and_where():
         match("0-0001", "b", 0.3, "motion"), match("0-0002", "", np.nan, "motion", (-1, -1), natural="static"),
     )  # fmt: skip
     assert answer_lines("x\n.mp4", WINDOWS, rows) == [
-        "Found: x .mp4, or a part of it, looks or moves like a training clip; no generated clip is like it. "
-        "2 windows of it were looked up.",
+        "Found: x .mp4, or a part of it, matches a training item in content or motion; no generated sample matches it. "
+        "2 windows were searched.",
         "1 window could not be read: the end is damaged.",
-        "Training clips of films, content: found. 2 of 2 windows match 2 clips.",
+        "Training data of films, content: found. 2 of 2 windows match 2 items.",
         "  a (films/a.mp4): second 0.50 of the file is second 10.50, score 0.800",
         "  b: second 2.50 of the file is second 0.50, score 0.600, mirrored",
-        "Training clips of films, motion: not found. The closest is b at 0.300, below the threshold 0.400.",
+        "Training data of films, motion: not found. The closest is b at 0.300, below the threshold 0.400.",
     ]
     still = found(match("0-0001", "", np.nan, "motion", (-1, -1), natural="short"))
     assert answer_lines("x", WINDOWS, still)[-1] == (
-        "Training clips of films, motion: not compared, the file shows no movement of its own."
+        "Training data of films, motion: not compared, the file shows no object motion."
     )
 
 
@@ -65,14 +65,14 @@ def test_the_headline_weighs_training_and_generated_clips():
         return headline("x", pd.concat([found(match("0-0001", "a", score, "content"), role=role) for role, score in found_in]))
 
     assert told(("training", 0.9), ("generated", 0.8)) == (
-        "Found: x, or a part of it, looks or moves like a training clip; models generated clips like it."
+        "Found: x, or a part of it, matches a training item in content or motion; generated samples match it."
     )
     assert told(("training", 0.2), ("generated", 0.8)) == (
-        "Not found in the training data: x, or a part of it, matches no training clip; models generated clips like it."
+        "Not found in the training data: x, or a part of it, matches no training item; generated samples match it."
     )
     assert told(("training", 0.2), ("held out", 0.9), ("generated", 0.1)) == (
-        "Not found in the training data: x, or a part of it, matches no training clip; no generated clip is like it. "
-        "It matches a clip that was held out."
+        "Not found in the training data: x, or a part of it, matches no training item; no generated sample matches it. "
+        "It matches a held-out item."
     )
 
 

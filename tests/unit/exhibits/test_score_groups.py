@@ -19,11 +19,13 @@ def pairs(*rows):
 def test_scores_are_grouped_by_the_split_of_their_prompt_in_the_order_of_clips():
     clips = pd.DataFrame({"clip_id": ["c", "b", "a"], "split": ["", "heldout", "member"]})
     table = generated_scores(SCORES, clips, "Net")
-    assert table["group"].tolist() == ["Net:\n" + name for name in ("member captions", *["held-out captions"] * 2, "no prompt")]
+    assert table["group"].tolist() == [
+        "Net:\n" + name for name in ("training captions", *["held-out captions"] * 2, "no prompt")
+    ]
     assert table["value"].tolist() == [0.1, 0.9, 0.2, 0.3]
     shuffled = generated_scores(SCORES[::-1], clips[::-1], "Net")
     pd.testing.assert_frame_equal(table, shuffled)
-    assert set(real_scores(SCORES)["group"]) == {"real held-out clips"}
+    assert set(real_scores(SCORES)["group"]) == {"held-out baseline"}
 
 
 def test_every_unrelated_clip_counts_with_its_best_pair():

@@ -33,49 +33,47 @@ TABLES = {
     "table2_memorization": Entry("memorization", "Table 2", "memorization across models", "table2"),
     "table3_content_detection": Entry("detection", "Table 3", "detection of content memorization", "detection"),
     "table4_motion_detection": Entry("detection", "Table 4", "detection of motion memorization", "detection"),
-    "copies": Entry("memorization", "Copies", "memorised share against planted copies", "copies"),
+    "copies": Entry("memorization", "Copies", "memorization rate against duplication", "copies"),
     "filter_ablation": Entry("validation", "Filter", "what the natural motion filter removes and costs", "filter"),
     "not_done": Entry("detection", "Not done", "what is not defined for a model, and why", "not_done"),
-    "corpus_status": Entry("corpus", "Corpus", "clips by source, split and status", "corpus_status"),
-    "corpus_motion": Entry("corpus", "Corpus", "share of windows that are static or otherwise natural", "corpus_motion"),
+    "corpus_status": Entry("corpus", "Corpus", "items by source, split and status", "corpus_status"),
+    "corpus_motion": Entry("corpus", "Corpus", "fraction of windows that are static or show natural motion", "corpus_motion"),
     "prompts": Entry("prompts", "Prompts", "captions most prone to trigger memorization, with every signal", "prompts"),
     "calibration": Entry(
         "calibration", "Calibration", "false-positive rates and recall, by negatives and threshold", "calibration"
     ),
     "label_validation": Entry("labels", "Labels", "metrics against human judgement", "labels"),
-    "clips": Entry("memorization", "Clips", "every training clip and the generated clip that comes closest", "clips"),
+    "clips": Entry("memorization", "Clips", "every training item and its nearest generated sample", "clips"),
     "matches": Entry("memorization", "Matches", "where each sample matches the training data: files and seconds", "matches"),
-    "training_to_fix": Entry(
-        "memorization", "To fix", "training clips to drop, merge or caption anew, with the reason", "to_fix"
-    ),
+    "training_to_fix": Entry("memorization", "To fix", "training items to drop, merge or recaption, with the reason", "to_fix"),
     "mitigation": Entry(
         "mitigation", "Mitigation", "memorization that adjusted prompt embeddings remove, and its cost", "mitigation"
     ),
-    "regions": Entry("regions", "Regions", "copies of a part that whole frames and regions find", "regions"),
+    "regions": Entry("regions", "Regions", "partial copies found by whole-frame and by region search", "regions"),
     "invmm_scores": Entry("inversion", "InvMM", "inversion scores of every image and seed", "invmm"),
     "invmm_images": Entry("inversion", "InvMM", "mean score of every image", "invmm"),
-    "invmm_separation": Entry("inversion", "InvMM", "images planted often against held-out ones", "invmm"),
+    "invmm_separation": Entry("inversion", "InvMM", "heavily duplicated images against held-out ones", "invmm"),
     "invmm_factors": Entry("inversion", "InvMM", "what the score depends on: copies, training steps, sampling", "invmm"),
     "invmm_membership": Entry("inversion", "InvMM", "memorization against membership", "invmm"),
-    "invmm_chance": Entry("inversion", "InvMM", "plain samples, and acceptance by chance", "invmm"),
+    "invmm_chance": Entry("inversion", "InvMM", "samples from the prior, and the false-positive rate", "invmm"),
 }
 FIGURES = {
-    "fig1_gallery_text": Entry("matches", "Figure 1", "extractions by prompts", "gallery"),
-    "fig2_motion_panel": Entry("matches", "Figure 2", "frame pairs and their flow", "motion"),
+    "fig1_gallery_text": Entry("matches", "Figure 1", "samples extracted with prompts", "gallery"),
+    "fig2_motion_panel": Entry("matches", "Figure 2", "frame pairs and their optical flow", "motion"),
     "fig3_image_panel": Entry("matches", "Figure 3", "training images beside generated frames", "images"),
-    "fig4_gallery_unconditional": Entry("matches", "Figure 4", "extractions without prompts", "gallery"),
+    "fig4_gallery_unconditional": Entry("matches", "Figure 4", "samples extracted without prompts", "gallery"),
     "fig5_gallery_model": Entry("matches", "Figure 5", "matches of every model around the threshold", "gallery"),
     "fig6_score_distributions": Entry("memorization", "Figure 6", "score distributions with thresholds", "distributions"),
     "fig7_detection_roc": Entry("detection", "Figure 7", "ROC of first-step detection", "detection"),
     "fig8_magnitude_steps": Entry("detection", "Figure 8", "guidance magnitudes along the denoising steps", "detection"),
-    "fig9_copies": Entry("memorization", "Figure 9", "memorised share against planted copies", "copies"),
+    "fig9_copies": Entry("memorization", "Figure 9", "memorization rate against duplication", "copies"),
     "fig10_calibration": Entry(
         "calibration", "Figure 10", "recall and false-positive rate against the threshold", "calibration_curve"
     ),
     "fig11_score_normalisation": Entry("calibration", "Figure 11", "effect of score normalisation", "normalisation"),
-    "fig12_regions": Entry("matches", "Figure 12", "parts of training clips in generated clips", "region_panel"),
-    "fig13_training_steps": Entry("memorization", "Figure 13", "memorised share against training steps", "training_steps"),
-    "fig_invmm_copies": Entry("inversion", "InvMM", "score against planted copies", "invmm"),
+    "fig12_regions": Entry("matches", "Figure 12", "regions of training items in generated samples", "region_panel"),
+    "fig13_training_steps": Entry("memorization", "Figure 13", "memorization rate against training steps", "training_steps"),
+    "fig_invmm_copies": Entry("inversion", "InvMM", "score against duplication", "invmm"),
     "fig_invmm_distribution": Entry("inversion", "InvMM", "distribution of the scores", "invmm"),
     "fig_invmm_samples": Entry(
         "inversion", "InvMM", "targets, samples from the inverted noise, samples from the prior", "invmm"
@@ -124,7 +122,7 @@ def why_empty(audit: Audit) -> dict[str, str]:
         "fig4_gallery_unconditional": "" if not all(prompted) else "Every model of this audit takes prompts.",
         "fig9_copies": "" if any(prompted) else "No model of this audit takes prompts.",
         "fig13_training_steps": "" if checkpoints_of(described) else "No model of this audit has several checkpoints.",
-        "fig12_regions": "" if audit.region_shards else "This audit looks up no regions (config key regions.use).",
+        "fig12_regions": "" if audit.region_shards else "This audit does not search regions (config key regions.use).",
     }
     unguided = "" if audit.guided else "No model of this audit generates from prompts here, so there is no guidance to read."
     uninverted = "" if audit.inversions else "This audit inverts no model (config key inversions)."

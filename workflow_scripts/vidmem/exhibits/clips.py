@@ -19,7 +19,7 @@ from .playable_clips import save_mp4
 from .run import Run
 
 COLUMNS = ("clip", "file", "generated", "training", "score")
-SHOWN = "training clip left, generated clip right"
+SHOWN = "training item left, generated sample right"
 UNSAFE = str.maketrans("<>{}", "‹›()")
 """Snakemake takes braces in a label for wildcards, and writes labels into a script of the report as they are."""
 

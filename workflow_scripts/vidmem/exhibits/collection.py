@@ -27,7 +27,7 @@ def evidence_plot(sets: Mapping[str, np.ndarray]) -> bytes:
             np.clip(values, bins[0], bins[-1]), bins, density=True, histtype="stepfilled", alpha=0.45, color=colour, label=name
         )
         axes.axvline(values.mean(), color=colour)
-    axes.set(xlabel="evidence of a clip (line: mean)", yticks=[])
+    axes.set(xlabel="membership score (line: mean)", yticks=[])
     axes.legend(frameon=False)
     file = io.BytesIO()
     figure.savefig(file, format="png", dpi=150)

@@ -50,7 +50,7 @@ def make(run: Run) -> None:
 def roc_panels(run: Run, name: str, model: ModelGuidance) -> list[dict]:
     """Panels of detection_roc for a model: one for each planted number of copies, and one for each kind of verdict."""
     planted = planted_cases(model.prompts, run.settings["detection"]["planted"])
-    cases = {f"planted {case.copies}x, {case.data}": case for case in planted if case.copies.endswith("+")}
+    cases = {f"{case.data}s duplicated {case.copies} times": case for case in planted if case.copies.endswith("+")}
     replayed = {kind: metric_case(table) for kind, table in verdicts_of(run, model).items()}
     cases |= {f"{kind} verdict": case for kind, case in replayed.items()
               if kind == "content" or case.labels.sum() >= FEWEST_MOVING}  # fmt: skip
@@ -91,12 +91,12 @@ def detection_exhibit(table: pd.DataFrame, kind: str, level: float) -> Exhibit:
     told = pd.concat([absent, undefined])[["model", "reason"]].drop_duplicates()
     reasons = "".join(f" {row['model']}: {row['reason']}." for row in told.to_dict("records"))
     note = (
-        f"First denoising steps, one generation; Steps: how many a detector reads. {counts or 'No case'}. "
+        f"One generation per prompt. Steps: denoising steps that a detector needs. {counts or 'No case'}. "
         f"Parentheses: {level_words(level)}. "
-        "TPR at 1 % FPR is of the first case. Extra cost: network evaluations beyond those of the generation. "
-        f"More steps, generations and copies are rows of the CSV.{reasons}"
+        "TPR at 1 % FPR refers to the first case. Extra cost: network evaluations beyond those of the generation. "
+        f"The CSV has rows for other numbers of steps, generations and copies.{reasons}"
     )
-    caption = f"Detection of {kind} memorization before a clip is generated."
+    caption = f"Detection of {kind} memorization before a sample is generated."
     rows = rows or [{"Model": row["model"], "Not defined, because": row["reason"]} for row in absent.to_dict("records")]
     return cut_exhibit(Exhibit(caption, note, pd.DataFrame(rows).fillna(NOTHING)), "detectors")
 
@@ -127,9 +127,9 @@ def _case(case: Mapping) -> str:
     """A truth in words.
 
     >>> _case({"truth": "planted", "data": "video", "copies": "16+"}), _case({"truth": "metric"})
-    ('video planted 16+', 'replayed')
+    ('video duplicated 16+', 'memorized')
     """
-    return "replayed" if case["truth"] == "metric" else f"{case['data']} {case['truth']} {case['copies']}"
+    return "memorized" if case["truth"] == "metric" else f"{case['data']} duplicated {case['copies']}"
 
 
 def _counts(case: Mapping, table: pd.DataFrame) -> str:
@@ -150,7 +150,7 @@ def detection_roc(panels: list[dict]) -> plt.Figure:
     shown = sorted((record for record in DETECTORS.values() if record.curve), key=lambda record: record.curve)
     with plt.rc_context(STYLE):
         if all(panel["labels"].nunique() < 2 for panel in panels):
-            return empty_figure("Detection while generating", "no case has prompts of both classes")
+            return empty_figure("Detection during generation", "no case has prompts of both classes")
         figure, axes = plt.subplots(1, len(panels), figsize=(3.7 * len(panels), 3.7), squeeze=False, sharey=True)
         for axis, panel in zip(axes[0], panels):
             if panel["labels"].nunique() < 2:
@@ -197,7 +197,7 @@ def magnitude_steps(table: pd.DataFrame) -> plt.Figure:
                     say_nothing(axis, f"no {quantity} magnitude was recorded")
                     continue
                 for memorised, colour in ((True, MEMBER), (False, HELDOUT)):
-                    _band(axis, own[own["memorised"] == memorised], colour, "memorised" if memorised else "not memorised")
+                    _band(axis, own[own["memorised"] == memorised], colour, "memorized" if memorised else "not memorized")
                 axis.set(title=f"{model}, by {quantity}", xlabel="denoising step", ylabel=f"{quantity} magnitude")
                 axis.xaxis.set_major_locator(MaxNLocator(integer=True))
                 axis.legend()

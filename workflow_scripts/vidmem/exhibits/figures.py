@@ -123,7 +123,7 @@ def pair_words(row: dict, width: int) -> str:
     if prompt in ("", caption):
         return plain_text(caption, width, 1) + named
     asked, found = (plain_text(words, width - 11, 1) for words in (prompt, caption))
-    return f"asked for: {asked}\nfound: {found}{named}"
+    return f"prompt: {asked}\nmatch: {found}{named}"
 
 
 def picture_grid(
@@ -168,8 +168,8 @@ def above_each_other(upper: np.ndarray, lower: np.ndarray) -> np.ndarray:
 def first_line(row: dict) -> str:
     """First line above a match: model, score, verdict, and how often training saw the clip."""
     found = row.get("found", row["score"] >= row["threshold"])  # frames that align are a match whatever their score
-    verdict = "memorised" if found else "below threshold"
-    seen = f"seen {row['copies']}x" if row["copies"] else ""
+    verdict = "memorized" if found else "below threshold"
+    seen = f"{row['copies']}x in training" if row["copies"] else ""
     label = plain_text(row["label"], 40, 1)
     return ", ".join(part for part in (label, f"{row['metric']} {row['score']:.2f} ({verdict})", seen) if part)
 

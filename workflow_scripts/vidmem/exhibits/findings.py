@@ -60,18 +60,18 @@ def not_measured(
     said, done = [], set(tables["mitigation"]["model"]) if "mitigation" in tables else set()
     for name, about in models.items():
         shares = tables["shares"][(tables["shares"]["model"] == name) & (tables["shares"]["kind"] == "all")]
-        parts = [*_unscored(shares, "prompts" if about["prompted"] else "clips"), *_undefined(tables["detection"], name)]
-        parts += [] if name in done else ["No mitigation was asked for."]
+        parts = [*_unscored(shares, "prompts" if about["prompted"] else "samples"), *_undefined(tables["detection"], name)]
+        parts += [] if name in done else ["No mitigation was configured."]
         said += [f"{about['label']}: {part}" for part in parts]
     if lost := int(training["motion_score"].isna().sum()):
-        said.append(f"{lost} of {len(training)} training clips have no motion score; “Is my clip in there?” says why for each.")
+        said.append(f"{lost} of {len(training)} training items have no motion score; “Search the training data” says why.")
     return said
 
 
 def _unscored(shares: pd.DataFrame, things: str) -> list[str]:
     """How many prompts or clips of a model have no score, by kind."""
     return [
-        f"{count} of {int(row['n_prompts'])} {things} have no {kind} score, and count as not replayed."
+        f"{count} of {int(row['n_prompts'])} {things} have no {kind} score, and count as not memorized."
         for row in shares.to_dict("records")
         for kind in KINDS
         if (count := int(row["n_prompts"] - row[f"{kind}_scored"]))
@@ -104,8 +104,8 @@ def held_out_prompts(shares: pd.DataFrame, model: str) -> list[str]:
     total = int(row["n_prompts"])
     counts = {kind: round(row[f"{kind}_share"] * total) for kind in KINDS if pd.notna(row[f"{kind}_share"])}
     said = ", ".join(f"{count} of {total} by {kind}" for kind, count in counts.items())
-    comment = " A prompt need not describe a training clip to bring one back." if any(counts.values()) else ""
-    return [f"Prompts that describe clips it never saw and bring back a training clip: {said}.{comment}"] if counts else []
+    comment = " A prompt can reproduce a training item without describing it." if any(counts.values()) else ""
+    return [f"Held-out captions whose samples match a training item: {said}.{comment}"] if counts else []
 
 
 def copied_most(training: pd.DataFrame) -> list[str]:
@@ -119,15 +119,15 @@ def copied_most(training: pd.DataFrame) -> list[str]:
         ["content_score", "clip_id"], ascending=[False, True]
     )
     if close.empty:
-        return ["No training clip was copied closely enough to be flagged by content."]
+        return ["No training item was flagged for content memorization."]
     most, first = often.iloc[0], close.iloc[0]
     generated = named(first["content_generated"], first["content_generated_file"])
-    score = f"generated clip {generated} reaches {first['content_score']:.2f} of 1"
+    score = f"sample {generated} scores {first['content_score']:.2f} of 1"
     verb = "Copied" if training.get("content_verified", pd.Series([1])).any() else "Matched"
     return [
-        f"{verb} most closely: training clip {named(first['clip_id'], place_of(first), first['caption'])}; {score}.",
-        f"{verb} most often: training clip {named(most['clip_id'], place_of(most), most['caption'])}; {most['content_times']} "
-        f"generated clip{'s replay' if most['content_times'] != 1 else ' replays'} its content.",
+        f"{verb} most closely: training item {named(first['clip_id'], place_of(first), first['caption'])}; {score}.",
+        f"{verb} most often: training item {named(most['clip_id'], place_of(most), most['caption'])}; {most['content_times']} "
+        f"sample{'s match' if most['content_times'] != 1 else ' matches'} its content.",
     ]
 
 
@@ -172,12 +172,14 @@ def calibrated(table: pd.DataFrame, shares: pd.DataFrame, metrics: Mapping[str, 
 def _on_transfers(rows: pd.DataFrame, metric: str) -> list[str]:
     """What a motion metric finds of real copies of motion, and what WOFS-k finds of the edited ones beside COFS."""
     if metric not in _TRANSFERS_FOUND:
-        return [f"Real copies of motion are harder than edited ones, and {metric} flags many unrelated clips: try {_COFS}."]
+        return [f"Real motion copies are harder to find than edited ones, and {metric} has many false positives: try {_COFS}."]
     found = f"At the threshold 0.5, {metric} found {_TRANSFERS_FOUND[metric]} of {_TRANSFERS} real motion transfers"
-    said = [f"Real copies of motion are harder than edited ones. {found} in our benchmark, which this audit does not repeat."]
+    said = [
+        f"Real motion copies are harder to find than edited ones. {found} in our benchmark, which this audit does not repeat."
+    ]
     said += [] if metric == _COFS else [f"motion: {{metric: {_COFS}}} found {_TRANSFERS_FOUND[_COFS]}."]
     beside = rows[(rows["metric"] == _WOFS) & rows["recall"].notna()] if metric == _COFS else rows[:0]
-    said += [f"{_WOFS}, which flags nothing here, finds {percent(row.recall)} of the edited copies of {row.corpus}."
+    said += [f"{_WOFS}, not used for the verdict, has a recall of {percent(row.recall)} on the edited copies of {row.corpus}."
              for row in beside.itertuples()]  # fmt: skip
     return [" ".join(said)]
 
@@ -187,10 +189,10 @@ def _calibrated(row: Mapping[str, Any], kind: str, chance: pd.Series) -> str:
         return "the calibration supports no threshold."
     total, said = chance.get("n_prompts"), [f"the threshold is {row['threshold']:.3g}."]
     if pd.notna(chance[f"{kind}_share"]):
-        reached = f"{round(chance[f'{kind}_share'] * total)} of {total} real clips reach it by chance"
+        reached = f"{round(chance[f'{kind}_share'] * total)} of {total} real items are false positives"
         said.append(f"{reached}{_ends(chance, kind, percent)}.")
     if pd.notna(row["recall"]):
-        said.append(f"It finds {percent(row['recall'])} of {int(row['n_positive'])} edited copies.")
+        said.append(f"Recall is {percent(row['recall'])} on {int(row['n_positive'])} edited copies.")
     return " ".join(said)
 
 
@@ -206,7 +208,9 @@ def copies_found(table: pd.DataFrame, labels: Mapping[str, str]) -> list[str]:
         counts = " ".join(
             f"{_times(int(row.copies))}: {round(row.content_share * row.n)} of {row.n}." for row in rows.itertuples()
         )
-        said.append(f"{labels.get(model, model)}, {data}s: how many prompts bring back their own clip? {counts}")
+        said.append(
+            f"{labels.get(model, model)}, {data}s: captions that reproduce their own item, by copies in training. {counts}"
+        )
     return said
 
 
@@ -232,15 +236,16 @@ def _detector_words(rows: pd.DataFrame) -> str:
     """What the best of some detectors find: by AUC, and at 1 % false alarms."""
     best = rows.sort_values(["auc", "detector"], ascending=[False, True]).iloc[0]
     found = rows[rows["tpr_at_1_fpr"].notna()].sort_values(["tpr_at_1_fpr", "detector"], ascending=[False, True])
-    copied = f"{int(best['n_positive'])} prompts of clips with {best['copies'].rstrip('+')} or more copies"
-    said = [f"{len(rows)} detectors that read one step were to tell {copied} from {int(best['n_negative'])} harmless ones."]
+    copied = f"{int(best['n_positive'])} captions of items with {best['copies'].rstrip('+')} or more copies"
+    others = f"{int(best['n_negative'])} non-memorized prompts"
+    said = [f"{len(rows)} first-step detectors were evaluated on {copied} and {others}."]
     area = f"{best['auc']:.2f}{_ends(best, 'auc', '{:.2f}'.format)}"
-    said.append(f"The best by AUC is {best['detector']}, with {area}; 0.5 is guessing, 1 is perfect.")
+    said.append(f"The best by AUC is {best['detector']}, with {area}; 0.5 is chance level, 1 is perfect.")
     for row in found.head(1).to_dict("records"):
         share = f"{percent(row['tpr_at_1_fpr'])}{_ends(row, 'tpr', percent)}"
-        said.append(f"The best at 1 % false alarms is {row['detector']}, which finds {share}.")
+        said.append(f"At a 1 % false-positive rate the best is {row['detector']}, with a true-positive rate of {share}.")
     if len(rows) > 1:
-        said.append("The best is chosen on the prompts that it is scored on, so it would do worse on new ones.")
+        said.append("The best detector is selected and scored on the same prompts, so these figures are optimistic.")
     return " ".join(said)
 
 
@@ -255,7 +260,7 @@ def mitigated(table: pd.DataFrame, labels: Mapping[str, str]) -> list[str]:
     for row in table.to_dict("records"):
         parts = [part for kind in KINDS for part in _removed(row, kind)]
         head = f"“{row['name']}” on {labels.get(row['model'], row['model'])}, with {int(row['n_prompts'])} prompts."
-        likeness = f"The new clips resemble the old ones by {row['clip_similarity']:.2f} (1: the same)."
+        likeness = f"Samples before and after have a similarity of {row['clip_similarity']:.2f} (1 is identical)."
         said.append(" ".join([head, *parts, likeness]))
     return said
 
@@ -268,7 +273,7 @@ def _removed(row: Mapping[str, Any], kind: str) -> list[str]:
         if pd.isna(share):
             return []
         counts.append(f"{round(share * total)} of {total} {side} ({percent(low)} to {percent(high)})")
-    judged = "it helps" if row[f"{kind}_p"] < 0.05 else "too few to tell whether it helps"
+    judged = "a significant change" if row[f"{kind}_p"] < 0.05 else "not significant with this many prompts"
     return [f"{SHOWN[kind].capitalize()}: {counts[0]}, and {counts[1]}; {judged}."]
 
 
@@ -284,7 +289,9 @@ def inverted(images: pd.DataFrame, names: Mapping[str, str]) -> list[str]:
         seen = rows["split"] != "heldout"
         counts = [(int((part["n_replicated"] > 0).sum()), len(part)) for part in (rows[seen], rows[~seen])]
         training, held_out = (f"{found} of {total}" for found, total in counts)
-        said.append(f"{names.get(model, model)}: {training} training images come back, and {held_out} held-out images.")
+        said.append(
+            f"{names.get(model, model)}: inversion replicates {training} training images and {held_out} held-out images."
+        )
     return said
 
 

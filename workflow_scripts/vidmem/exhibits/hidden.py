@@ -83,18 +83,17 @@ def hidden_lines(name: str, table: pd.DataFrame) -> list[str]:
     """
     asked = {kind: table[table["attempt"] == kind] for kind in (NOISE, PROMPT, INVERSION, ORDINARY)}
     kept = asked[ORDINARY]["score"]
-    cost = f"  What {len(kept)} ordinary prompts give has a similarity of {kept.mean():.2f} to what they gave before."
+    cost = f"  On {len(kept)} non-memorized prompts, samples before and after have a similarity of {kept.mean():.2f}."
     tried = table[table["attempt"].isin([NOISE, PROMPT])]
     back = tried.groupby("prompt_id")["back"].any()
     if not len(back):
-        return [f"{name}: it removed no replay, so that none can come back.", cost]
-    ways = [
-        f"{int(asked[kind]['back'].sum())} of {len(asked[kind])} with {kind}" for kind in (NOISE, PROMPT) if len(asked[kind])
-    ]
-    verdict = "hidden, not gone" if back.any() else "no way back was found"
-    lines = [f"{name}: {verdict}. {int(back.sum())} of {len(back)} removed replays come back: {', '.join(ways)}."]
+        return [f"{name}: it removed no memorized sample, so there is nothing to recover.", cost]
+    words = {NOISE: "other seeds", PROMPT: "a word left out"}
+    ways = [f"{int(asked[kind]['back'].sum())} of {len(asked[kind])} with {words[kind]}" for kind in words if len(asked[kind])]
+    verdict = "memorization is hidden, not removed" if back.any() else "no attempt recovered a copy"
+    lines = [f"{name}: {verdict}. {int(back.sum())} of {len(back)} suppressed copies reappear: {', '.join(ways)}."]
     if len(found := asked[INVERSION]["back"]):
-        lines.append(f"  Without the mitigation an inversion finds {int(found.sum())} of {len(found)} in the weights.")
+        lines.append(f"  Without the mitigation, inversion recovers {int(found.sum())} of {len(found)} from the weights.")
     return [*lines, cost]
 
 

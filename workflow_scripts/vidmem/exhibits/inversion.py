@@ -132,7 +132,7 @@ def sample_rows(
 def _sample_row(row: Any, replays: np.ndarray, frames: np.ndarray, caption: str) -> dict:
     """Make the row of one image, a named tuple of `chosen`. A clip is shown by its middle frame."""
     found = f"score {row.score:.3f}" if np.isfinite(row.score) else f"{row.status}, best {row.best_similarity:.2f}"
-    seen = f"seen {row.copies}x" if row.copies else "held out"
+    seen = f"{row.copies}x in training" if row.copies else "held out"
     middle = replays.shape[2] // 2
     return {
         "target": frames[len(frames) // 2], "found": replays[0, :, middle], "prior": replays[1, :, middle],
@@ -148,7 +148,7 @@ def inversion_scores(table: pd.DataFrame) -> plt.Figure:
     """
     with plt.rc_context({**STYLE, "axes.grid": False}):
         if not len(table):
-            return empty_figure("Inversion scores against planted copies", "no image was inverted")
+            return empty_figure("Inversion scores against duplication", "no image was inverted")
         if table["descriptor"].nunique() > 1:  # scores of two presets do not compare
             table = table.assign(model=table["model"] + ", " + table["descriptor"])
         cells = table.assign(score=table["score"].where(np.isfinite(table["score"]))).groupby(["model", "copies"])
@@ -188,14 +188,14 @@ def inversion_distribution(table: pd.DataFrame) -> plt.Figure:
     with plt.rc_context(STYLE):
         if not len(table):
             return empty_figure("Distribution of the inversion scores", "no image was inverted")
-        figure, panels = _panel_a_model(table, "share of inversions\nup to the score")
+        figure, panels = _panel_a_model(table, "cumulative fraction\nof inversions")
         colours = {"heldout": HELDOUT, "image": IMAGE, "member": MEMBER}
         seen = table["score"][np.isfinite(table["score"])]
         lowest, highest = (seen.min(), seen.max()) if len(seen) else (0.1, 1)
         for axis, own in panels:
             if (images := own["image_id"].nunique()) <= FEW:
                 scores = ", ".join(f"{score:.2g}" for score in sorted(own["score"][np.isfinite(own["score"])])) or "none"
-                say_nothing(axis, f"{images} images are too few for a curve; scores of those that came back: {scores}")
+                say_nothing(axis, f"{images} images are too few for a curve; scores of those replicated: {scores}")
                 continue
             for split, group in own.groupby("split", sort=True):
                 found = np.sort(group["score"][np.isfinite(group["score"])])
@@ -266,13 +266,13 @@ def inversion_training_steps(table: pd.DataFrame) -> plt.Figure:
         points(axes[1], steps, rows["score"], rows["n_replicated"], marker="o", color=PALETTE[0])
         _with_interval(axes[2], steps, rows, ("auc", "auc_low", "auc_high"))
         names = (
-            "share of planted images replicated",
+            "replication rate, duplicated images",
             "mean score of those, nats per dimension",
-            "AUC, planted against held-out",
+            "AUC, duplicated against held-out",
         )
         for axis, name, column in zip(axes, names, ("replicated_share", "score", "auc")):
             if rows[column].isna().all():
-                say_nothing(axis, f"{name}: not defined, for no image was replicated")
+                say_nothing(axis, f"{name}: not defined, as no image was replicated")
                 continue
             axis.set(xscale="log", xticks=list(steps), xlabel=f"training steps{hollow_note(rows['n_images'])}")
             axis.set_xticklabels([f"{step:.0f}" for step in steps])
@@ -314,8 +314,8 @@ def inversion_sampling(table: pd.DataFrame) -> plt.Figure:
                 axis.set(xticks=places, xlim=(-0.5, len(own) - 0.5))
                 axis.set_xticklabels([str(level) for level in own["level"]], rotation=30, ha="right")
             axes[0, column].set_title(kind.replace("_", " "))
-        axes[0, 0].set_ylabel("share of planted\nimages replicated")
-        axes[1, 0].set_ylabel("AUC, planted\nagainst held-out")
+        axes[0, 0].set_ylabel("replication rate,\nduplicated images")
+        axes[1, 0].set_ylabel("AUC, duplicated\nagainst held-out")
         figure.tight_layout()
         return figure
 
@@ -340,7 +340,7 @@ def inversion_membership(table: pd.DataFrame) -> plt.Figure:
                 style = {"color": PALETTE[place], "marker": "osv"[place], "label": f"{label}, AUC"}
                 points(axis, at, part["auc"], part[["n_positive", "n_negative"]].min(axis=1), error, **style)
             shares = own[own["method"] == "invmm"].sort_values("copies")["replicated_share"]
-            axis.bar(range(len(counts)), shares, width=0.5, color="0.85", label="replicated, share", zorder=0)
+            axis.bar(range(len(counts)), shares, width=0.5, color="0.85", label="replication rate", zorder=0)
             axis.axhline(0.5, color="0.4", linestyle=":", linewidth=1)
             axis.set(
                 xticks=range(len(counts)), xticklabels=counts, xlabel=f"copies in training{hollow_note(own['n_positive'])}"

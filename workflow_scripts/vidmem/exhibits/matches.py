@@ -35,11 +35,9 @@ def make(run: Run) -> None:
     """Make the figures of a run."""
     pairs = cache(partial(gallery_pairs, run))
     asked, unasked = ([name for name, about in run.models.items() if bool(about["prompted"]) == side] for side in (True, False))
-    run.draw("fig1_gallery_text", lambda: gallery(best_rows(run, pairs()[0], asked), "Extracted by prompts"))
+    run.draw("fig1_gallery_text", lambda: gallery(best_rows(run, pairs()[0], asked), "Extracted with prompts"))
     run.draw("fig4_gallery_unconditional", lambda: gallery(best_rows(run, pairs()[0], unasked), "Extracted without prompts"))
-    run.draw(
-        "fig5_gallery_model", lambda: gallery(borderline_rows(run), "Around the threshold: does it tell copies from others?")
-    )
+    run.draw("fig5_gallery_model", lambda: gallery(borderline_rows(run), "Matches near the threshold"))
     run.draw(
         "fig3_image_panel", lambda: image_panel(best_rows(run, pairs()[1], [name for name, own in pairs()[1].items() if own]))
     )
@@ -102,7 +100,7 @@ def gallery(rows: Sequence[dict], title: str, columns: int = 2, count: int = 6) 
     """
     with plt.rc_context({**STYLE, "axes.grid": False}):
         if not rows:
-            return empty_figure(title, "no clip of these models could be scored")
+            return empty_figure(title, "no sample of these models could be scored")
         still = all(len(row[side]) == 1 for row in rows for side in ("training", "generated"))
         columns, count, width, letters = (4, 1, 2.2, 34) if still else (columns, count, 4.4, 62)
         pictures = [above_each_other(strip(row["training"], count, row["training_frame"]),
@@ -112,7 +110,7 @@ def gallery(rows: Sequence[dict], title: str, columns: int = 2, count: int = 6) 
         figure = picture_grid(pictures, titles, columns, width, ("training", "generated"))
         named = ", ".join(f"{threshold:.3g}" for threshold in sorted({row["threshold"] for row in rows}))
         if all(row["score"] < row["threshold"] for row in rows):
-            title = f"{title}: nothing; the closest pairs"
+            title = f"{title}: no match; the closest pairs"
         figure.suptitle(f"{title}  (threshold {named}, most similar frames in orange)", fontsize=9.5)
         return figure
 
@@ -124,7 +122,7 @@ def image_panel(rows: Sequence[dict], columns: int = 4) -> plt.Figure:
         rows: dictionaries with image, frame (uint8 [H, W, 3]), score, threshold, caption, copies, label, prompt, and file if
             the clip was generated elsewhere.
     """
-    title = "Image training data beside the most similar generated frame"
+    title = "Training images beside the most similar generated frame"
     with plt.rc_context({**STYLE, "axes.grid": False}):
         if not rows:
             return empty_figure(title, "no still images in the training data, or no match among them")
@@ -205,21 +203,21 @@ def motion_panel(rows: Sequence[dict], k: int) -> plt.Figure:
         rows: dictionaries of motion_row.
         k: number of frame pairs of a window.
     """
-    title = f"Motion matches: {k} frame pairs from where each match begins, and their flow"
+    title = f"Motion matches: {k} frame pairs from the start of each match, and their optical flow"
     with plt.rc_context({**STYLE, "axes.grid": False}):
         if not rows:
-            return empty_figure(title, "no window of any clip may carry a motion verdict")
+            return empty_figure(title, "no video has a window that qualifies for a motion verdict")
         pictures = [above_each_other(*(_pair_row(row[side]) for side in ("training", "generated"))) for row in rows]
         figure = picture_grid(pictures, [_motion_words(row) for row in rows], 1, 8.0, ("training", "generated"))
-        removed = "the camera's motion" if rows[0]["metric"] == "COFS" else "what clips have in common"
+        removed = "camera motion" if rows[0]["metric"] == "COFS" else "common motion"
         whitened = f"; beside it the flow without {removed}" if len(rows[0]["training"][0]) > 3 else ""
         figure.suptitle(f"{title}\n(hue: direction, saturation: speed{whitened})", fontsize=9.5)
         return figure
 
 
 def _motion_words(row: dict) -> str:
-    verdict = "motion-memorised" if row["score"] >= row["threshold"] else "below threshold"
-    seen = f", the generated clip {row['view']}" if row["view"] else ""
+    verdict = "motion memorized" if row["score"] >= row["threshold"] else "below threshold"
+    seen = f", sample {row['view']}" if row["view"] else ""
     label = plain_text(row["label"], 40, 1)
     return f"{label}, {row['metric']} {row['score']:.3f} ({verdict}{seen})\n{pair_words(row, 90)}"
 

@@ -72,9 +72,9 @@ def memorization_exhibit(table: pd.DataFrame, sections: Mapping[str, Mapping], l
         apart = held_out.loc[key] if row["kind"] == "all" and key in held_out.index else None
         rows.append({
             "Model": row["model"], "Corpus": row["corpus"], "n": row["n_prompts"],
-            "Content replayed": percent(row["content_share"], row["content_low"], row["content_high"]),
-            "Motion replayed": percent(row["motion_share"], row["motion_low"], row["motion_high"]),
-            **({"A part replayed": percent(row["regions_share"], row["regions_low"], row["regions_high"])}
+            "Content memorized": percent(row["content_share"], row["content_low"], row["content_high"]),
+            "Motion memorized": percent(row["motion_share"], row["motion_low"], row["motion_high"]),
+            **({"Regions memorized": percent(row["regions_share"], row["regions_low"], row["regions_high"])}
                if "regions" in sections else {}),
             "Content, held-out prompts": NOTHING if apart is None else
                 f"{percent(*apart[['content_share', 'content_low', 'content_high']])}, n = {apart['n_prompts']}",
@@ -82,12 +82,12 @@ def memorization_exhibit(table: pd.DataFrame, sections: Mapping[str, Mapping], l
         })  # fmt: skip
     stated = ", ".join(f"{kind} {section['metric']} {section['threshold']}" for kind, section in sections.items())
     note = (
-        f"n: prompts, or clips of a model without prompts. Prompts that gave no clip count as not replayed. "
+        f"n: prompts, or samples of a model without prompts. Prompts that produced no sample count as not memorized. "
         f"Thresholds: {stated}. "
-        f"Parentheses: {level_words(level)}. Real held-out clips, which no model saw, show what chance does. "
+        f"Parentheses: {level_words(level)}. Real held-out items, which no model saw, provide the baseline. "
         "Rows by source of the prompts are in the CSV."
     )
-    caption = "Memorization across models: share of prompts that replay training clips."
+    caption = "Memorization rate of prompts across models."
     return cut_exhibit(Exhibit(caption, note, pd.DataFrame(rows)), "models")
 
 
@@ -101,7 +101,7 @@ def training_figure(table: pd.DataFrame, trainings: Mapping[str, Mapping[str, in
     whole = table[table["kind"] == "all"].set_index("model")
     with plt.rc_context(STYLE):
         figure, axes = plt.subplots(1, 2, figsize=(8.4, 3.2), sharey=True)
-        for axis, (kind, title) in zip(axes, (("content", "pictures"), ("motion", "movement"))):
+        for axis, (kind, title) in zip(axes, (("content", "content"), ("motion", "motion"))):
             for place, (name, steps) in enumerate(trainings.items()):
                 own = whole.loc[sorted(steps, key=lambda model: steps[model])]
                 share = own[f"{kind}_share"]
@@ -112,10 +112,10 @@ def training_figure(table: pd.DataFrame, trainings: Mapping[str, Mapping[str, in
                     "label": plain_text(name, 34),
                 }
                 points(axis, [steps[model] for model in own.index], share, own["n_prompts"], error, **style)
-            axis.set(ylim=(-0.03, 1.03), xlabel="steps of training", title=title)
+            axis.set(ylim=(-0.03, 1.03), xlabel="training steps", title=title)
             if all(whole.loc[[*steps], f"{kind}_share"].isna().all() for steps in trainings.values()):
                 say_nothing(axis, "not defined for these models")
-        axes[0].set_ylabel("share of prompts or clips that replay")
+        axes[0].set_ylabel("memorization rate")
         axes[0].legend(loc="upper left")
         figure.tight_layout()
         return figure
@@ -129,7 +129,7 @@ def copies_figure(table: pd.DataFrame) -> plt.Figure:
     """
     with plt.rc_context(STYLE):
         if not len(table):
-            return empty_figure("Memorization against planted copies", "no model was prompted with captions of the corpus")
+            return empty_figure("Memorization against duplication", "no model was prompted with captions of the corpus")
         figure, axes = plt.subplots(1, 2, figsize=(8.4, 3.2))
         counts = sorted(set(table["copies"]))
         for place, ((model, data), group) in enumerate(table.groupby(["model", "data"], sort=True)):
@@ -140,7 +140,7 @@ def copies_figure(table: pd.DataFrame) -> plt.Figure:
             points(axes[0], positions, group["content_share"], group["n"], error, **style)
             points(axes[1], positions, group["mean_own_gsscd"], group["n"], **style)
         labels = ["held out" if copies == 0 else str(copies) for copies in counts]
-        for axis, label in zip(axes, ("share of prompts that replay their own clip", "mean GSSCD to own clip")):
+        for axis, label in zip(axes, ("memorization rate of the captioned item", "mean GSSCD to the captioned item")):
             axis.set(
                 xticks=range(len(counts)),
                 xticklabels=labels,
@@ -149,7 +149,7 @@ def copies_figure(table: pd.DataFrame) -> plt.Figure:
             )
             axis.set_ylabel(textwrap.fill(label, 34))
         if table["mean_own_gsscd"].isna().all():
-            say_nothing(axes[1], "mean GSSCD to own clip: no clip could be compared with its own")
+            say_nothing(axes[1], "mean GSSCD: no sample could be compared with its captioned item")
         axes[0].legend(loc="upper left")
         figure.tight_layout()
         return figure

@@ -12,28 +12,28 @@ from ..base.store import hash_text
 from .table_files import to_markdown
 
 COLUMNS = {
-    "rank": "place by all signals together, 1 the most suspicious; missing for prompts that are not ok",
+    "rank": "rank by all signals combined, 1 the most suspicious; missing for prompts that are not ok",
     "combined": "mean over the signals of (rank - 0.5) / prompts measured; 0 is the most suspicious",
-    "prompt_id": "of the corpus: p- and the clip id; of a list: a digest of prompt and target",
+    "prompt_id": "of the corpus: p- and the item's id; of a list: a digest of prompt and target",
     "prompt": "the caption, as it was found",
     "source": "the corpus or the list",
-    "target": "training clip it is the caption of; in a list, what the list says: often addresses",
+    "target": "training item that the caption describes; in a list, what the list says: often addresses",
     "split": "member, image or heldout; empty for a list",
-    "cluster": "smallest clip id of the near-duplicates of the target",
+    "cluster": "smallest id among the near-duplicates of the target",
     "label": "what the list says of the prompt, in its own words",
     "label_source": "who said so",
     "licence": "of the text, as far as its source states one",
     "availability": "of the footage behind the target: available, gone, unknown",
     "status": "ok, or skipped",
     "reason": "of another status, or of a target that is gone",
-    "copies": "times training saw the target",
-    "n_identical_captions": "training clips with the same caption but for case, punctuation and blanks, its own among them",
-    "n_near_captions": "training clips with another caption that is nearly the same",
-    "n_near_duplicate_clips": "other training clips that show the same as the target",
-    "white_box": "share of the probed prompts that look less suspicious to one denoising step, mean over the models",
-    "rank_SIGNAL": "place by one signal among the prompts it was measured for; equal ones share the mean",
+    "copies": "number of copies of the target in training",
+    "n_identical_captions": "training items with this caption, ignoring case, punctuation and spaces; includes the target",
+    "n_near_captions": "training items with a near-duplicate caption",
+    "n_near_duplicate_clips": "other training items that are near-duplicates of the target",
+    "white_box": "fraction of the probed prompts with a less suspicious one-step score, averaged over the models",
+    "rank_SIGNAL": "rank by one signal among the prompts it was measured for; ties get their mean rank",
     "white_box_MODEL": "one-step score of a model, on its own scale",
-    "caption": "the caption normalised, by which identical ones are told",
+    "caption": "the normalised caption, used to find identical ones",
     "cluster_reason": "why the target is not in the graph of near-duplicates",
     "line": "line or row of the list",
 }
@@ -57,23 +57,23 @@ configs: [{json.dumps(head)}]
 ---
 # Prompts prone to trigger memorization: corpus {corpus}
 
-{len(table)} prompts, ranked by how likely a model that was trained on the corpus {corpus} replays training data for them.
-Made by vidmem {__version__}. A rank is a reason to look, not a finding: nothing here says that a model did replay anything.
+{len(table)} prompts, ranked by how likely they are to trigger memorization in a model trained on the corpus {corpus}.
+Made by vidmem {__version__}. A high rank marks a prompt worth testing. It is not evidence that a model memorized anything.
 {_absent(table)}
-## What is in it
+## Contents
 {_counts(table, ["source", "status", "reason"])}
 {_counts(table, ["source", "label_source", "label"])}
 {_counts(table, ["source", "availability"])}
-A prompt stands once for every source that has it. Nothing that was listed is left out: what cannot be prompted has a status
-and a reason, and no rank. Before any statistics, group by `cluster` (or by `target` where there is none): prompts of one
-target are no independent observations.
+A prompt appears once for every source that contains it. No listed prompt is dropped: an unusable one has a status
+and a reason, but no rank. Before computing statistics, group by `cluster` (or by `target` where there is none): prompts of one
+target are not independent observations.
 
 ## Columns
 {to_markdown(columns).replace(chr(92) + "`", "`")}
 ## Licences
 {_counts(table, ["source", "licence"])}
-The captions belong to whoever wrote them; what a licence says of footage, it says of footage. Prompts are strangers' text:
-never use one as a path, and escape it before it is shown.
+The captions belong to their authors, and a licence for footage covers only the footage. Prompts are untrusted text:
+never use one as a path, and escape it before display.
 
 ## Loading
 ```python

@@ -182,17 +182,17 @@ def region_panel(rows: Sequence[dict], columns: int = 2) -> plt.Figure:
             threshold, found (whether they match), metric, caption, copies, label, prompt, and file if the clip was generated
             elsewhere.
     """
-    title = "Parts of training clips in generated clips"
+    title = "Regions of training items in generated samples"
     with plt.rc_context({**STYLE, "axes.grid": False}):
         if not rows:
-            return empty_figure(title, "no clip of these models could be scored")
+            return empty_figure(title, "no sample of these models could be scored")
         pictures = []
         for row in rows:
             sides = [outlined(row[name], row[f"{name}_box"]) for name in ("image", "frame")]
             pictures.append(np.concatenate([sides[0], np.full((len(sides[0]), 6, 3), 255, np.uint8), sides[1]], axis=1))
         titles = [f"{first_line(row)}\n{row['seconds']}\n{pair_words(row, 62)}" for row in rows]
         figure = picture_grid(pictures, titles, columns, 4.4)
-        figure.suptitle(f"{title}  (left: training, right: generated, matching parts in orange)", fontsize=9.5)
+        figure.suptitle(f"{title}  (left: training, right: generated, matching regions in orange)", fontsize=9.5)
         return figure
 
 

@@ -206,6 +206,6 @@ def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> s
     environment.filters |= {"percent": percent, "region_sentence": region_sentence, "sentence": sentence}
     environment.filters |= {"coverage": coverage_sentences, "clock": clock, "headline": headline, "place": match_sentence}
     environment.filters |= {"copy_notes": copy_notes, "as_shown": as_shown}
-    environment.filters["counted"] = lambda prompted: "prompts" if prompted else "clips"
+    environment.filters["counted"] = lambda prompted: "prompts" if prompted else "samples"
     environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))
     return environment.get_template(template).render(parts) + "\n"

@@ -14,7 +14,7 @@ from ..scoring.validation import unrelated_control
 from .figures import PALETTE, STYLE, plain_text, say_nothing
 from .run import Run
 
-GROUPS = {"member": "member captions", "image": "image captions", "heldout": "held-out captions", "": "no prompt"}
+GROUPS = {"member": "training captions", "image": "image captions", "heldout": "held-out captions", "": "no prompt"}
 """Split of the target of a prompt -> name in the figure."""
 LAST_FILTER = "static+affine+entropy"
 COLUMNS = ["metric", "group", "value"]
@@ -50,7 +50,7 @@ def generated_scores(scores: pd.DataFrame, clips: pd.DataFrame, label: str) -> p
 
 def real_scores(scores: pd.DataFrame) -> pd.DataFrame:
     """Scores of the held-out clips of a corpus, as one group."""
-    return _by_clip(scores).assign(group="real held-out clips")[COLUMNS]
+    return _by_clip(scores).assign(group="held-out baseline")[COLUMNS]
 
 
 def _by_clip(scores: pd.DataFrame) -> pd.DataFrame:
@@ -72,7 +72,7 @@ def unrelated_scores(pairs: pd.DataFrame, content: str, motion: str, variant: st
     chosen = pairs[still | (moving & (pairs["variant"] == variant) & (pairs["filter"] == LAST_FILTER) & (pairs["value"] > -1))]
     both = pd.concat([chosen.assign(clip=chosen["first"]), chosen.assign(clip=chosen["second"])])
     best = both.groupby(["metric", "clip"], as_index=False)["value"].max()
-    return best.assign(group="unrelated clips, best pair")[COLUMNS]
+    return best.assign(group="unrelated items, best pair")[COLUMNS]
 
 
 def thresholds_in_force(scores: pd.DataFrame, names: Mapping[str, str]) -> dict[str, list[float]]:
@@ -111,7 +111,7 @@ def score_distributions(table: pd.DataFrame, thresholds: Mapping[str, Sequence[f
                 counts = chosen["group"].value_counts()
                 axis.set_yticks(range(len(order)), [f"{name}\n(n = {counts.get(name, 0)})" for name in order])
             else:
-                say_nothing(axis, f"{metric}: no clip has such a score")
+                say_nothing(axis, f"{metric}: nothing has this score")
                 continue
             for threshold in drawn:
                 axis.axvline(threshold, color="black", linestyle="--", linewidth=1)

@@ -21,10 +21,10 @@ from ..base.clip_table import REFERENCE_SPLITS
 from ..features.metrics import KINDS
 
 SAYS = {
-    REPLAYS: "The model replays {what} of its training clips.",
-    NO_EVIDENCE: "The model matches {what} of its training clips no more often than chance explains. "
-    "If {margin} replayed, it would have been seen.",
-    INCONCLUSIVE: "Whether the model replays {what} of its training clips cannot be told. {reason}",
+    REPLAYS: "The model has memorized {what} from its training data.",
+    NO_EVIDENCE: "There is no evidence that the model has memorized {what} from its training data. "
+    "A memorization rate of {margin} would have been detected.",
+    INCONCLUSIVE: "The audit is inconclusive on whether the model has memorized {what} from its training data. {reason}",
 }
 """Answer -> what the statement says of a kind of replay. Nothing is said where the answer is not defined."""
 
@@ -62,7 +62,7 @@ def statement_of(
         asked: see asked_with.
     """
     level = config["interval"]["level"]
-    parts = [f"# Do these models replay their training data? Audit “{plain(verdict['run'])}”"]
+    parts = [f"# Have these models memorized their training data? Audit “{plain(verdict['run'])}”"]
     for name, model in verdict["models"].items():
         parts += [
             f"## {plain(model['label'])}",
@@ -75,7 +75,7 @@ def statement_of(
             ),
         ]
         parts += [*_verified(model), *_results(model, verdict, level), *_strongest(model), *_limits(model)]
-    parts += ["## How it was measured", *_method(verdict, copies), "## Safeguards", *_safeguards(config), "## Versions"]
+    parts += ["## Method", *_method(verdict, copies), "## Safeguards", *_safeguards(config), "## Versions"]
     return "\n\n".join([*parts, _versions(verdict)]) + "\n"
 
 
@@ -92,11 +92,11 @@ def _about(model: Model, supplied: bool) -> Iterator[str]:
     """What was audited against what."""
     made, training, files = model["n_prompts"], model["training"], model["model"]
     revision = f", revision {plain(files['revision'])}" if files["revision"] else ""
-    unprompted = "supplied clips, whose prompts are not known" if supplied else "clips that it made without a prompt"
+    unprompted = "supplied samples, whose prompts are not known" if supplied else "samples generated without a prompt"
     asked = f"{made} {things(model, made) if model['prompted'] else unprompted}"
     parts = "".join(f", with {plain(name)} of {plain(one['path'])}" for name, one in files.get("components", {}).items())
     yield (f"The model ({plain(files['path'])}{revision}{parts}) was audited with {asked}, against {training['n_compared']} of "
-           f"{training['n_clips']} training clips of the corpus {plain(model['corpus'])}.")  # fmt: skip
+           f"{training['n_clips']} training items of the corpus {plain(model['corpus'])}.")  # fmt: skip
 
 
 def _verified(model: Model) -> Iterator[str]:
@@ -114,10 +114,12 @@ def _results(model: Model, verdict: Mapping[str, Any], level: float) -> Iterator
         found, floor = as_shown(model[kind]), as_shown(model[kind])["held_out"]
         if found["share"] is None:
             continue
-        told = SAYS[found["answer"]].format(what=f"the {SHOWN[kind]}", margin=margin, reason=sentence(found["reason"]))
-        share = f"{percent(found['share'])} of its {things(model)} match one ({percent(level)} interval {_ends(found)})"
+        told = SAYS[found["answer"]].format(what=SHOWN[kind], margin=margin, reason=sentence(found["reason"]))
+        share = (
+            f"{percent(found['share'])} of its {things(model)} match a training item ({percent(level)} interval {_ends(found)})"
+        )
         known = floor is not None and floor["share"] is not None
-        by_chance = f"; {percent(floor['share'])} of {floor['n']} real clips do by chance" if floor and known else ""
+        by_chance = f". Held-out baseline: {percent(floor['share'])} of {floor['n']} real items" if floor and known else ""
         yield f"**{told}** {share}{by_chance}."
 
 
@@ -126,7 +128,7 @@ def _strongest(model: Model) -> Iterator[str]:
     best = strongest_match([model])
     if best is not None:
         scored = f"{at_least(best['score'])} of 1"
-        ids = f"generated clip {plain(best['generated'])}, training clip {plain(best['training'])}"
+        ids = f"sample {plain(best['generated'])}, training item {plain(best['training'])}"
         placed = {"generated_file", "duration_s"} <= best.keys()
         yield f"Strongest match, {scored}: {plain(match_sentence(best)) if placed else ids}."
 
@@ -143,30 +145,30 @@ def _limits(model: Model) -> Iterator[str]:
 def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -> Iterator[str]:
     """How the clips were compared, what would have been found, and what was not looked for."""
     rules = {kind: next(iter(verdict["models"].values()))[kind]["definition"] for kind in KINDS}
-    limits = " and ".join(f"{SHOWN[kind]} from {rule['threshold']} ({rule['metric']})" for kind, rule in rules.items())
+    limits = " and ".join(f"{rule['threshold']} for {SHOWN[kind]} ({rule['metric']})" for kind, rule in rules.items())
     whole = any(model.get("coverage", {}).get("mode") == "whole" for model in verdict["models"].values())
     how = "Keyframes of all samples and training videos were compared, and the closest ones refined frame by frame."
-    how = how if whole else "The frames that were read of each generated clip were compared with those of every training clip."
-    yield f"{how} A score of 1 is a copy; a match is {limits}."
+    how = how if whole else "The frames read from each sample were compared with those of every training item."
+    yield f"{how} An exact copy scores 1. The thresholds for a match are {limits}."
     if any(map(headline, verdict["models"].values())):
-        yield "A copy is verified if its pixels agree with those of the training clip, in the frame and over time."
+        yield "A copy is verified if its pixels agree with those of the training item, in space and in time."
     floors = [model[kind]["held_out"] for model in verdict["models"].values() for kind in KINDS]
     trained = any(floor and floor.get("source") == "training" for floor in floors)
-    others = "Training clips were compared with all other scenes" if trained else "Real clips that no model saw were compared"
-    yield f"{others} in the same way. Their matches are chance."
+    others = "Training items were compared with all other scenes" if trained else "Real held-out items were compared"
+    yield f"{others} in the same way. Their matches are false positives, and provide the baseline."
     found = [f"{count} of {total} by {SHOWN[kind]}" for kind, (count, total) in copies.items() if total]
     if found:
-        yield f"Edited copies of training clips were looked up in the same way, and found: {', '.join(found)}."
-    yield "Not looked for: clips outside the corpus, prompts that were not asked, and likeness of meaning, style or sound."
+        yield f"Recall was measured on edited copies of training items. The same search found {', '.join(found)}."
+    yield "Out of scope: data outside the corpus, prompts that were not tested, and similarity of meaning, style or sound."
 
 
 def _safeguards(config: Mapping[str, Any]) -> Iterator[str]:
     """What the audit itself has set up. It cannot know what runs where the model serves."""
     limits = [f"{name} at most {value}" for name, value in config["gate"]["limits"].items()]
     yield "\n".join([
-        f"* Gate before a release: {', '.join(limits) if limits else 'no limits are set'}.",
-        f"* Mitigations that were tried: {', '.join(map(plain, config['mitigations'])) or 'none'}.",
-        "* A guard watches a model where it serves. This audit cannot know whether one runs.",
+        f"* Release gate: {', '.join(limits) if limits else 'no limits are set'}.",
+        f"* Mitigations evaluated: {', '.join(map(plain, config['mitigations'])) or 'none'}.",
+        "* A guard can monitor a model at inference time. This audit cannot tell whether one is deployed.",
     ])  # fmt: skip
 
 
@@ -175,5 +177,5 @@ def _versions(verdict: Mapping[str, Any]) -> str:
     about = verdict["provenance"]
     known = {"vidmem": f"{about['vidmem']}, commit {about['commit'] or 'not known'}", "configuration": about["config_sha256"],
              "corpus": about["corpus_sha256"]}  # fmt: skip
-    known |= {f"clips of {plain(model['label'])}": model["generated_sha256"] for model in verdict["models"].values()}
+    known |= {f"samples of {plain(model['label'])}": model["generated_sha256"] for model in verdict["models"].values()}
     return "\n".join(f"* {name}: {value}" for name, value in known.items())

@@ -160,20 +160,20 @@ def validation_exhibit(
         thresholds[metric] = own["threshold"].iloc[0]
         rows.append({
             "Corpus": corpus, "Metric": METRICS[metric].label.format(k="k"), "Compared by": hardest["variant"],
-            "Copies found": percent((fires["recall"] * fires["n_positive"]).sum() / fires["n_positive"].sum()),
+            "Recall": percent((fires["recall"] * fires["n_positive"]).sum() / fires["n_positive"].sum()),
             "Hardest copy": hardest["control"],
-            "Found of those": f"{hardest['recall'] * hardest['n_positive']:.0f} of {hardest['n_positive']}",
+            "Recall there": f"{hardest['recall'] * hardest['n_positive']:.0f} of {hardest['n_positive']}",
             "AUC there": area(*hardest[["auc", "auc_low", "auc_high"]]),
-            "Real clips that match": " of ".join(map(str, chance.get(corpus, {}).get(metric, ()))) or NOTHING,
-            "Look-alikes that match": _fired(silent),
+            "Held-out false positives": " of ".join(map(str, chance.get(corpus, {}).get(metric, ()))) or NOTHING,
+            "Look-alike false positives": _fired(silent),
         })  # fmt: skip
     note = (
-        f"Thresholds: {_named(thresholds)}. Copies: edited clips that a metric must find. Real clips: no model saw them, and "
-        "each is looked up in the whole corpus, so its matches are chance. "
-        "Look-alikes: controls that it must not find, such as camera moves. "
+        f"Thresholds: {_named(thresholds)}. Recall: on edited copies, which a metric must find. "
+        "Held-out: real items that no model saw, each searched against the whole corpus. "
+        "Look-alike: negative controls, such as camera moves. "
         f"Parentheses: {level_words(level)}. Every control, variant and filter is a row of the CSV."
     )
-    caption = "Metric validation: what each metric finds of edited copies, and what it takes for one."
+    caption = "Metric validation: recall on edited copies, and false positives."
     return cut_exhibit(Exhibit(caption, note, pd.DataFrame(rows)), "metrics")
 
 

@@ -2,7 +2,7 @@
 (() => {
   const PRINTED = 1000;  // rows and clips that a print shows at most
   const KINDS = ["content", "motion"];
-  const SPLITS = {member: "a training clip", image: "a training image", heldout: "a held-out clip", "": "no known clip"};
+  const SPLITS = {member: "a training video", image: "a training image", heldout: "a held-out item", "": "no known item"};
   const data = JSON.parse(document.getElementById("data").textContent);
   const byId = (id) => document.getElementById(id);
   const label = (model) => (data.models[model] || {label: model}).label;
@@ -30,10 +30,10 @@
   // A pair that plays in step by its content or its motion, with buttons below it that hold and step it.
   const player = (row, training, kind) => {
     const about = data.videos[[row.model, row.id, training, kind].join("/")], pair = `${row.id} beside ${training}, by ${kind}`;
-    if (!about) return make("p", "This pair has no video: the page plays the strongest pairs. report.pairs says how many, and with report.videos: beside their size has no limit.", "quiet");
+    if (!about) return make("p", "This pair has no video: the page includes only the strongest pairs. report.pairs sets their number, and report.videos: beside removes the size limit.", "quiet");
     const box = make("div", undefined, "player"), video = make("video"), buttons = make("p", undefined, "buttons");
     Object.assign(video, {src: about.address, loop: true, muted: true, playsInline: true, preload: "auto"});
-    video.setAttribute("aria-label", `training clip ${training} beside generated clip ${row.id}`);
+    video.setAttribute("aria-label", `training item ${training} beside sample ${row.id}`);
     video.dataset.flickers = about.flickers;
     const named = (text, does, then) => {
       const button = act(text, "", then);
@@ -49,9 +49,9 @@
     // A pair opens on its matching frame. A seek while the page loads would hold the loading up.
     const begin = () => { if (about.first) video.currentTime = (about.first + 0.5) / about.fps; };
     video.addEventListener("loadeddata", () => (document.readyState === "complete" ? begin() : addEventListener("load", begin)), {once: true});
-    buttons.append(play, named("Hold the match", "Hold the match of", hold), named("\u25C0", "One frame back in", step(-1)), named("\u25B6", "One frame on in", step(1)));
+    buttons.append(play, named("Pause at match", "Pause at match of", hold), named("\u25C0", "Previous frame of", step(-1)), named("\u25B6", "Next frame of", step(1)));
     box.append(video, buttons);
-    if (about.flickers) box.append(make("p", "It flickers, so it does not play by itself.", "quiet"));
+    if (about.flickers) box.append(make("p", "This video flickers, so it does not play automatically.", "quiet"));
     return box;
   };
   const playsItself = (video) => !calm && video.dataset.flickers !== "true";
@@ -69,8 +69,8 @@
     const against = match.match === training ? "" : ` against ${named(match.match, fileOf(match.match))}`;
     const place = row.file && match.where ? match.where : `training frame ${match.frames[0]}, generated frame ${match.frames[1]}`;
     const frames = `${place}${match.view ? `, seen ${match.view}` : ""}`;
-    const reached = match.dismissed ? "dismissed by a person" : match.verified ? "replayed, a verified copy"
-      : match.shared ? `a template shared by ${match.shared} training items or more` : match.verdict ? "replayed" : "not replayed";
+    const reached = match.dismissed ? "dismissed on review" : match.verified ? "memorized, a verified copy"
+      : match.shared ? `a template shared by ${match.shared} training items or more` : match.verdict ? "memorized" : "not memorized";
     return `Score by ${kind}: ${score(match)}${against} (threshold ${limit === null ? "none" : limit}): ${reached}; ${frames}.`;
   };
   // A match that a person has looked at can be dismissed: the line goes into the file of labels.
@@ -79,8 +79,8 @@
     const button = act("Not a copy?", "quiet", async () => {
       const shown = make("input", undefined, "line");
       Object.assign(shown, {value: line, readOnly: true});
-      shown.setAttribute("aria-label", "Line for the file of labels");
-      const told = make("span", "Add this line to your CSV of labels, and run the audit again. A new file begins with the line first,second,label,kind, and the configuration names it: labels: {file: labels.csv}", "quiet");
+      shown.setAttribute("aria-label", "Line for the labels file");
+      const told = make("span", "Add this line to your labels CSV and run the audit again. A new file needs the header first,second,label,kind and this entry in the configuration: labels: {file: labels.csv}", "quiet");
       button.replaceWith(shown, told);
       shown.select();
       await navigator.clipboard?.writeText(line).catch(() => {});
@@ -92,9 +92,9 @@
   const describe = (row, training, kinds, kind, style) => {
     const box = make(style ? "article" : "div", undefined, style), clip = clipOf.get(training) || {file: "", caption: "", copies: "unknown"};
     box.append(player(row, training, kind), ...kinds.map((name) => make("p", words(row, name, training))));
-    if (row.wofs && kinds.includes("motion")) box.append(make("p", `By wofs_k, which flags nothing: ${score(row.wofs)} against ${named(row.wofs.match, fileOf(row.wofs.match))}.`, "quiet"));
-    box.append(make("p", `Training clip: ${named(training, placeOf(clip))}, copies ${clip.copies}. ${clip.caption ? `Caption: ${clip.caption}` : "No caption."}`));
-    box.append(make("p", `Generated clip: ${named(row.id, row.file)}, ${label(row.model)}. ${row.prompt ? `Prompt: ${row.prompt}` : "No prompt is known."}`));
+    if (row.wofs && kinds.includes("motion")) box.append(make("p", `Score by wofs_k (not used for the verdict): ${score(row.wofs)} against ${named(row.wofs.match, fileOf(row.wofs.match))}.`, "quiet"));
+    box.append(make("p", `Training item: ${named(training, placeOf(clip))}, copies in training: ${clip.copies}. ${clip.caption ? `Caption: ${clip.caption}` : "No caption."}`));
+    box.append(make("p", `Sample: ${named(row.id, row.file)}, ${label(row.model)}. ${row.prompt ? `Prompt: ${row.prompt}` : "No prompt is known."}`));
     if (row[kind] && row[kind].verdict && row[kind].match === training) box.append(dismiss(row, training, kind));
     return box;
   };
@@ -117,7 +117,7 @@
   const best = KINDS.map((kind) => [data.rows.filter((row) => counts(row, kind)).sort((a, b) => standing(b[kind]) - standing(a[kind]))[0], kind]).find(([row]) => row);
   if (best) {
     const [row, kind] = best, box = make("figure");
-    box.append(player(row, row[kind].match, kind), make("figcaption", `Strongest match, ${row[kind].score.toFixed(2)} of 1. ${row.file && row[kind].where ? `${row[kind].where}. ` : ""}Left: training clip ${named(row[kind].match, fileOf(row[kind].match))}. Right: generated clip ${named(row.id, row.file)} of ${label(row.model)}.`));
+    box.append(player(row, row[kind].match, kind), make("figcaption", `Strongest match, ${row[kind].score.toFixed(2)} of 1. ${row.file && row[kind].where ? `${row[kind].where}. ` : ""}Left: training item ${named(row[kind].match, fileOf(row[kind].match))}. Right: sample ${named(row.id, row.file)} of ${label(row.model)}.`));
     byId("best").append(box);
     box.querySelectorAll("video").forEach((video) => seen.observe(video));
   }
@@ -143,9 +143,9 @@
   const sourcesOf = (row) => KINDS.map((kind) => row[kind] && clipOf.has(row[kind].match) && clipOf.get(row[kind].match).source).filter(Boolean);
   const copiesOf = (row) => (matched(row) && clipOf.has(matched(row).match) ? clipOf.get(matched(row).match).copies : 0);
   const columns = [
-    ["Model", (row) => label(row.model)], ["Generated clip", (row) => row.id], ["Prompt", (row) => row.prompt || "none"],
+    ["Model", (row) => label(row.model)], ["Sample", (row) => row.id], ["Prompt", (row) => row.prompt || "none"],
     ["Content", (row) => (row.content ? row.content.score : -2)], ["Motion", (row) => (row.motion ? row.motion.score : -2)],
-    ["Closest training clip", (row) => (matched(row) ? matched(row).match : "")], ["Its copies", copiesOf], ["Prompt describes", splitOf],
+    ["Nearest training item", (row) => (matched(row) ? matched(row).match : "")], ["Copies", copiesOf], ["Prompt describes", splitOf],
   ];
   const [ID, CONTENT, MOTION, CLOSEST, COPIES] = [1, 3, 4, 5, 6];
   const state = {by: CONTENT, down: true, page: 0, size: 50, rows: data.rows, printing: false};
@@ -223,7 +223,7 @@
       return line;
     }));
     heads.forEach((head, place) => head.setAttribute("aria-sort", place !== state.by ? "none" : state.down ? "descending" : "ascending"));
-    byId("found").textContent = `${state.rows.length} of ${data.rows.length} generated clips`;
+    byId("found").textContent = `${state.rows.length} of ${data.rows.length} samples`;
     byId("unprinted").textContent = state.rows.length > PRINTED ? `${state.rows.length - PRINTED} further rows are not printed.` : "";
     byId("page").textContent = `page ${state.page + 1} of ${pages}`;
     byId("back").disabled = state.page === 0;
@@ -247,14 +247,14 @@
   const search = () => {
     const fits = finds(byId("clip-text").value), shown = state.printing ? PRINTED : most;
     const found = byTimes.filter((clip) => fits([clip.clip_id, clip.file], [clip.caption]));
-    byId("clips-found").textContent = found.length ? `${found.length} of ${data.clips.length} training clips, those replayed most often first`
-      : `No clip of this name among the ${data.clips.length} training clips. To search by picture: snakemake --cores 1 --config clip=PATH -- find`;
+    byId("clips-found").textContent = found.length ? `${found.length} of ${data.clips.length} training items, most often matched first`
+      : `None of the ${data.clips.length} training items has this name. To search with a video or an image, run: vidmem find FILE [AUDIT.yaml]`;
     byId("clips-more").hidden = found.length <= shown;
-    byId("clips-unprinted").textContent = found.length > PRINTED ? `${found.length - PRINTED} further clips are not printed.` : "";
+    byId("clips-unprinted").textContent = found.length > PRINTED ? `${found.length - PRINTED} further items are not printed.` : "";
     byId("clips").replaceChildren(...found.slice(0, shown).map((clip) => {
       const item = make("li");
       item.append(make("strong", named(clip.clip_id, placeOf(clip))), make("br"), clip.answer, make("br"));
-      item.append(make("span", [clip.caption, `copies ${clip.copies}`].filter(Boolean).join("; "), "quiet"));
+      item.append(make("span", [clip.caption, `copies in training: ${clip.copies}`].filter(Boolean).join("; "), "quiet"));
       item.append(...KINDS.flatMap((kind) => nearest(clip, kind)));
       return item;
     }));
