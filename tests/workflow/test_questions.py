@@ -22,7 +22,7 @@ def test_a_training_photograph_is_found_with_a_page(finished, run):
     assert "Found: astronaut.png, or a part of it, matches a training item in content or motion" in told
     assert "photographs-astronaut-50412f25 (package:skimage/data/astronaut.png): second 0.00" in told
     assert "motion: not compared" in told
-    assert "real clips reach it by chance" in told
+    assert "real items are false positives" in told
     table = pd.read_csv(finished / "results/smoke/find.csv")
     training = table[(table["role"] == "training") & (table["kind"] == "content")]
     assert (training["score"].iloc[0] > 0.95, training["clip_id"].iloc[0]) == (True, "photographs-astronaut-50412f25")
