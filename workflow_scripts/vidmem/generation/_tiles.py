@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
+import math
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from itertools import product
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from ..corpus._guesses import Guesses, spread
 from ..corpus._places import files_of
 from ..corpus.item import Place
 from ..errors import VidmemError
-
-if TYPE_CHECKING:
-    from ..corpus._grids import Layout
 
 PROBED = 200
 """If so many of the files of a folder are no grids, the others are not opened."""
@@ -75,13 +73,9 @@ def _look(place: Place, grid: str) -> dict[str, Any]:
         if layouts or frames[0].std() < 16 or (frames[0][::8, ::8] < DARK).mean() > 0.3:
             layouts = layouts_of(frames := glimpses(place, TIMES) or frames)
     told = [
-        {"spans": one[:2], "sure": one.is_sure, "alone": _stands_alone(one), "shown": shown(frames, one)} for one in layouts[:8]
+        {"spans": one[:2], "sure": one.is_sure, "strength": one.strength, "shown": shown(frames, one)} for one in layouts[:8]
     ]
     return {"size": [height, width], "layouts": told}
-
-
-def _stands_alone(layout: Layout) -> bool:
-    return layout.is_sure and (layout.strength >= RARE or len(layout.rows) * len(layout.columns) > 4)
 
 
 def _chosen(looks: Mapping[Place, Mapping[str, Any]]) -> dict[Place, list[Tile]]:
@@ -91,7 +85,8 @@ def _chosen(looks: Mapping[Place, Mapping[str, Any]]) -> dict[Place, list[Tile]]
     found = {}
     for place, look in looks.items():
         usual = [one for one in look["layouts"] if 3 * votes[f"{look['size']} {one['spans']}"] >= sizes[str(look["size"])]]
-        if layouts := [one for one in look["layouts"] if one in usual or one["alone"]]:
+        large = [] if usual else [one for one in look["layouts"] if one["sure"] and math.prod(map(len, one["spans"])) > 4]
+        if layouts := [one for one in look["layouts"] if one in usual + large or one["strength"] >= RARE]:
             found[place] = _tiles(layouts[0], *look["size"])
     return found
 
