@@ -22,6 +22,7 @@ if str(SCRIPTS) not in os.environ.get("PYTHONPATH", "").split(os.pathsep):
     os.environ.update(PYTHONPATH=os.pathsep.join(filter(None, [str(SCRIPTS), os.environ.get("PYTHONPATH")])))
 
 from vidmem.audit import LISTED_SHARDS, MODEL_RULES, PLAYED, RECIPES, Audit, generation_keys, inversion_keys, probe_keys
+from vidmem.base._typed_settings import type_settings
 from vidmem.base.allocation import keep_freed_memory
 from vidmem.base.code_digest import PLANNED, digest_files, digest_script
 from vidmem.base.config_paths import Origin, keep_typed, resolve_paths
@@ -80,6 +81,8 @@ try:
     # Snakemake has read them already, and told nobody of a key that stands twice, or which file set a path.
     given = [Origin(Path(file).absolute(), read_strictly(file) or {}) for file in workflow.configfiles]
     keep_typed(config, workflow.config_settings.config_args or [], ("clip", "against", "collection", "unseen"))
+    schema = load_schema(HOME / "rules/schemas/config.schema.yaml", names)
+    type_settings(config, workflow.config_settings.config, schema)
     notices = resolve_paths(config, [*given, Origin(None, workflow.config_settings.config)], Path.cwd())
     notices += translate(config)
     # The jobs of a run take the checkpoints that its start found, though the training may go on.
@@ -93,7 +96,6 @@ try:
         said = NOTICES.read_text(encoding="utf-8").splitlines() if NOTICES.is_file() else []
         print(*(f"{notice}\n" for notice in notices if notice not in said), sep="", end="", file=sys.stderr)
     # The dictionary is changed in place, because Snakemake passes this object to the scripts.
-    schema = load_schema(HOME / "rules/schemas/config.schema.yaml", names)
     completed = complete_config(config, schema, families, official_call)
     if workflow.is_main_process and (late := loose_notices(completed)):
         print(*(f"{notice}\n" for notice in late if notice not in said), sep="", end="", file=sys.stderr)
