@@ -46,7 +46,7 @@ models:
 detection: {negatives: {file: detection-study/unplanted-second.txt, count: 0}}
 
 obtain:
-  ../results/detection-study/models/text-to-video: snakemake --cores all train_reference --configfile configs/detection-study.yaml
+  ../results/detection-study/models/text-to-video: vidmem configs/detection-study.yaml -- train_reference --configfile configs/detection-study.yaml
 
 train:
   corpus: second

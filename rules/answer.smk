@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 from snakemake.common import NOTHING_TO_BE_DONE_MSG
+from vidmem.base.first_look import _BRIEF
 from vidmem.base.identity import hash_text
 from vidmem.exhibits.undrawn import is_drawn
 from vidmem.past._wrong_models import wrong_samples
@@ -69,9 +70,9 @@ def nothing_compared(verdict):
     why, verdict = [], current_verdict(verdict)
     for name, model in verdict["models"].items():
         if model["training"] and not model["training"]["n_compared"]:
-            why.append(f"{name}: no training clip could be read")
+            why.append(f"{name}: no training item could be read")
         elif model["n_failed"] >= model["n_prompts"]:
-            why.append(f"{name}: no prompt gave a clip")
+            why.append(f"{name}: no prompt gave a sample")
     return "; ".join(why) if len(why) == len(verdict["models"]) else ""
 
 
@@ -137,6 +138,13 @@ def closing_message(targets):
     left_out = [f"  left out {root}/tables/not_done.csv  (models generated elsewhere: detection, inversion)"]
     verdict = current_verdict(json.loads(Path(audit.root, "verdict.json").read_text(encoding="utf-8")))
     why, but = nothing_compared(verdict), ", but for figures that could not be drawn" if failed_figures() else ""
+    told = [f"\n{line}" for line in wrong_samples(config, called_as("all"))]
+    if os.environ.get(_BRIEF) and not why and not but:
+        from vidmem.analysis._brief import brief_summary
+
+        files = [("Report", "report.html"), ("Matches", "tables/matches.csv"), ("Verdict", "verdict.json")]
+        places = [f"{what + ':':8} {root}/{name}" for what, name in files if Path(audit.root, name).exists()]
+        return "\n".join(["", *brief_summary(verdict), *told, "", *places])
     return "\n".join(
         [
             "",
@@ -145,13 +153,13 @@ def closing_message(targets):
             f"  matches  {root}/tables/matches.csv  (where each sample matches: files and seconds)",
             f"  figures  {root}/figures/    (PNG, SVG)",
             f"  prompts  {root}/prompts/    (captions by how prone they are to trigger memorization: Parquet and a card)",
-            f"  clips    {root}/clips/      (MP4: training clip left, generated clip right)",
+            f"  clips    {root}/clips/      (MP4: training video left, sample right)",
             f"  verdict  {root}/verdict.json",
             *(left_out if audit.from_files else []),
             f"  report   {called_as()} --report {audit.root}/report.zip",
             "",
             *verdict["summary"],
-            *(f"\n{line}" for line in wrong_samples(config, called_as("all"))),
+            *told,
             *([f"\nOpen {root}/report.html"] if Path(audit.root, "report.html").exists() else []),
         ]
     )
@@ -185,7 +193,13 @@ def add_answers(record):
             logger.info(answer)
         if record.getMessage().endswith("(Rule: write_content)") and set(workflow.dag_settings.targets) != {"content"}:
             text = Path(audit.root, "content.txt").read_text(encoding="utf-8")
-            logger.info(f"\nThe answer on content is there. Motion and the validation are still to be done.\n\n{text}")
+            if not os.environ.get(_BRIEF):
+                logger.info(f"\nThe answer on content is there. Motion and the validation are still to be done.\n\n{text}")
+            elif (
+                " verified cop" in (finding := " ".join(text.partition("\n  ")[0].split()))
+                and "\n\n" not in text[: len(finding)]
+            ):
+                logger.info(f"So far, {finding} See {audit.root}/content.txt")
     if record.msg == NOTHING_TO_BE_DONE_MSG and not workflow.dryrun and set(workflow.dag_settings.targets) == {"content"}:
         record.msg += page_of({"content"})
     if record.msg == NOTHING_TO_BE_DONE_MSG and not workflow.dryrun and asks_for_all(workflow.dag_settings):

@@ -127,7 +127,7 @@ rule write_verdict:
             f"{audit.root}/verdict.json",
             caption="report/verdict.rst",
             category="Verdict",
-            labels={"exhibit": "Verdict", "what": "machine-readable: shares, thresholds, worst matches, provenance"},
+            labels={"exhibit": "Verdict", "what": "machine-readable: rates, thresholds, worst matches, provenance"},
         ),
         f"{audit.root}/statement.md",
     log:

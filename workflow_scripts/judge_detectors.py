@@ -1,5 +1,6 @@
 """Measure how well the detectors find memorization, and list what is not defined for each model."""
 
+from pathlib import Path
 from typing import Any
 
 from vidmem.analysis.results import Results
@@ -10,6 +11,6 @@ from vidmem.detection._tables import judged_tables, probed_models
 if "snakemake" in globals():
     snakemake: Any
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
-    run = Results(f"results/{snakemake.config['run']}", snakemake.input, snakemake.params.settings)
+    run = Results(Path(snakemake.output[0]).parents[2], snakemake.input, snakemake.params.settings)
     for name, table in judged_tables(run, probed_models(run)).items():
         save_table(snakemake.output[name], table)

@@ -21,10 +21,11 @@ def read_corpus(corpus: dict, name: str, listing: KeptListing, shard: int, frame
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     wildcards, params = snakemake.wildcards, snakemake.params
+    lists = Path(snakemake.output.clips).parents[2] / "lists" / wildcards.corpus
     read_corpus(
         params.corpus,
         wildcards.corpus,
-        KeptListing(f"results/{wildcards.run}/lists/{wildcards.corpus}", params.corpus["sources"], params.shards),
+        KeptListing(lists, params.corpus["sources"], params.shards),
         int(wildcards.shard),
         Path(snakemake.output.frames),
         Path(snakemake.output.clips),

@@ -1,5 +1,6 @@
 """Read one shard of a corpus of whole videos: a row for every listed item, and the descriptors of its keyframes."""
 
+from pathlib import Path
 from typing import Any
 
 import cv2
@@ -25,7 +26,8 @@ if "snakemake" in globals():
     cv2.setNumThreads(1)  # its pictures are small, and its threads would spin while the network needs the cores
     params, wildcards, weights = snakemake.params, snakemake.wildcards, snakemake.input.weights
     if not take_from_other_run(snakemake.output, snakemake.output.rows, described_by(params.preset, weights)):
-        listing = KeptListing(f"results/{wildcards.run}/lists/{wildcards.corpus}", params.corpus["sources"], params.shards)
+        lists = Path(snakemake.output.clips).parents[2] / "lists" / wildcards.corpus
+        listing = KeptListing(lists, params.corpus["sources"], params.shards)
         device = device_of_job(snakemake.config["device"], snakemake.resources.get("gpu", 0))
         describe = Describer(params.preset, weights, snakemake.threads, device)
         read_videos(params, wildcards.corpus, listing.items(int(wildcards.shard)), describe, snakemake.output)

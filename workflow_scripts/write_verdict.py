@@ -1,5 +1,7 @@
 """Write the machine-readable verdict of the audit after a check against its schema."""
 
+from pathlib import Path
+
 from vidmem.analysis.rates import shares
 from vidmem.analysis.results import Results
 from vidmem.analysis.verdict import check_verdict, verdict_of
@@ -11,7 +13,7 @@ from vidmem.exhibits.statement import asked_with, copies_of, statement_of
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     settings = snakemake.params.settings
-    run = Results(f"results/{settings['run']}", snakemake.input, settings)
+    run = Results(Path(snakemake.output[0]).parent, snakemake.input, settings)
     verdict = verdict_of(run)
     check_verdict(verdict, workflow_folder() / "rules/schemas/verdict.schema.yaml")
     save_text(snakemake.output[1], statement_of(verdict, settings, copies_of(run), asked_with(run, shares(run))))

@@ -21,11 +21,14 @@ FLOORS = (
     ("analysis",),
     ("detection",),
     ("exhibits", "planning"),
+    ("_api",),
 )
 """Rooms from the ground up; '' is the top of the package. Rooms of one floor do not import each other."""
 TOP = {"__init__", "__main__", "audit", "command", "config", "errors"}
 FACE = {
-    ("command", "base/code_digest"),
+    *(("command", f"base/{name}") for name in ("code_digest", "first_look", "strict_yaml")),
+    *((face, f"_api/{name}") for face in ("command", "__init__") for name in ("arguments", "calls", "results")),
+    ("command", "planning/_folder_options"),
     ("command", "planning/folder_audit"),
     ("__init__", "detection/guard"),
     ("__init__", "detection/watch"),

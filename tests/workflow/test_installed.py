@@ -9,12 +9,7 @@ import sysconfig
 
 import pytest
 import skimage.data
-import yaml
 from PIL import Image
-
-from vidmem.command import snakemake_call
-from vidmem.errors import VidmemError
-from workflow_helpers import ROOT
 
 pytestmark = pytest.mark.slow
 NAMES = ("astronaut", "coffee", "rocket", "chelsea", "camera", "coins")
@@ -66,7 +61,7 @@ def test_folders_of_clips_are_audited_without_a_configuration(installed, tmp_pat
     ended = call(installed, tmp_path, "audit", "--training", "training", "--generated", "made", "--cores", "2")
     assert ended.returncode == 0, ended.stdout[-2000:] + ended.stderr[-2000:]
     assert "$ snakemake --snakefile" in ended.stdout
-    assert "Share of clips that replay training clips" in ended.stdout
+    assert "Memorization rate of samples" in ended.stdout
     model = json.loads((tmp_path / "results/made/verdict.json").read_text())["models"]["made"]
     assert len(model["replayed"]["content"]) == 4
 
@@ -88,6 +83,7 @@ def test_a_new_configuration_is_written_once_and_can_be_planned(installed, tmp_p
     assert call(installed, tmp_path, "init", "--config", "seed=1").returncode == 2
     assert call(installed, tmp_path, "init").returncode == 0
     assert "vidmem preflight audit.yaml" in (tmp_path / "audit.yaml").read_text()
+    assert "data/my-model" in call(installed, tmp_path, "preflight", "audit.yaml").stdout
     again = call(installed, tmp_path, "init")
     assert (again.returncode, "which is there" in again.stderr) == (2, True)
     planned = call(installed, tmp_path, "-n", "--quiet")  # the default audit
@@ -99,54 +95,3 @@ def test_a_home_that_cannot_be_written_is_told(installed, tmp_path, monkeypatch)
     monkeypatch.setenv("HOME", "/proc/nowhere")
     ended = call(installed, tmp_path, "-n")
     assert (ended.returncode, "export XDG_CACHE_HOME=" in ended.stderr, "Traceback" in ended.stderr) == (2, True, False)
-
-
-@pytest.mark.parametrize(("words", "part"), [
-    (["preflight", "mine.yaml"], ["--configfile", "mine.yaml", "--cores", "all", "--", "preflight"]),
-    (["mine.yaml", "--cores", "8", "--resources", "gpu=4"], ["mine.yaml", "--cores", "8", "--resources", "gpu=4"]),
-    (["mine.yaml", "--workflow-profile", "profiles/slurm"], ["--workflow-profile", str(ROOT / "profiles/slurm")]),
-    (["gate", "a b.mp4", "mine.yaml", "--config", "device=cpu"], ["--config", "against=a b.mp4", "device=cpu", "--", "gate"]),
-    (["gate", "a b.mp4", "mine.yaml", "--config=device=cpu"], ["--config", "against=a b.mp4", "device=cpu", "--", "gate"]),
-    (["find", "a b.mp4", "mine.yaml"], ["mine.yaml", "--config", "clip=a b.mp4", "--cores", "all", "--", "find"]),
-])  # fmt: skip
-def test_a_command_is_a_call_of_snakemake(tmp_path, monkeypatch, words, part):
-    monkeypatch.chdir(tmp_path)
-    for name in ("mine.yaml", "a b.mp4"):
-        (tmp_path / name).write_text("run: x")
-    assert snakemake_call(words)[-len(part) :] == part
-
-
-@pytest.mark.parametrize("words", [["adit"], ["find"], ["find", "gone.mp4"], ["audit", "gone.yaml"], ["gate", "--cores"],
-                                   ["audit", "--training", "gone", "--generated", "gone"]])  # fmt: skip
-def test_what_no_command_means_is_told(tmp_path, monkeypatch, words):
-    monkeypatch.chdir(tmp_path)
-    with pytest.raises(VidmemError):
-        snakemake_call(words)
-
-
-def test_folders_of_another_audit_need_another_name(tmp_path, monkeypatch):
-    monkeypatch.chdir(tmp_path)
-    for name in ("clips", "1/samples", "2/samples"):
-        (tmp_path / name).mkdir(parents=True)
-    first = ["audit", "--training", "clips", "--generated", "1/samples"]
-    assert snakemake_call(first)[3] == "results/samples/audit.yaml"
-    assert snakemake_call([*first, "--held-out", "clips"])[3] == "results/samples/audit.yaml"
-    with pytest.raises(VidmemError, match="--name NAME"):
-        snakemake_call(["audit", "--training", "clips", "--generated", "2/samples"])
-    both = snakemake_call([*first, "--generated", "2/samples"])[3]
-    assert list(yaml.safe_load((tmp_path / both).read_text())["models"]) == ["1-samples", "2-samples"]
-
-
-def test_a_question_is_asked_to_the_only_audit(tmp_path, monkeypatch):
-    monkeypatch.chdir(tmp_path)
-    (tmp_path / "a.mp4").write_bytes(b"x")
-    with pytest.raises(VidmemError, match="none that is finished"):
-        snakemake_call(["find", "a.mp4"])
-    for name in ("one", "two"):
-        (tmp_path / "results" / name).mkdir(parents=True)
-        for file in ("audit.yaml", "verdict.json"):
-            (tmp_path / "results" / name / file).write_text("{}")
-        if name == "one":
-            assert "results/one/audit.yaml" in snakemake_call(["find", "a.mp4"])
-    with pytest.raises(VidmemError, match="results/one/audit.yaml, results/two/audit.yaml"):
-        snakemake_call(["find", "a.mp4"])

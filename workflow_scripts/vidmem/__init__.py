@@ -1,4 +1,4 @@
-"""vidmem: measure what a video or image diffusion model memorised of its training data.
+"""vidmem audits a video or image diffusion model for memorization of its training data.
 
 The library computes on arrays and tables; the workflow around it chooses the paths. The library never imports snakemake.
 """
@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from .errors import VidmemError
 from .past import old_names  # noqa: F401 (installs its import hook)
 
 if TYPE_CHECKING:
@@ -14,10 +15,30 @@ if TYPE_CHECKING:
 
     import diffusers
 
+    from ._api.calls import compare, scan
+    from ._api.results import Comparison, Result, load_results
     from .detection.guard import Detector, Guard
     from .detection.watch import Watch
 
-__version__ = "0.1.0"
+__version__ = "0.2.0"
+__all__ = ["Comparison", "Result", "VidmemError", "compare", "guard", "load_pipeline", "load_results", "scan", "watch"]
+
+
+def __getattr__(name: str) -> Any:
+    """Names that need NumPy and pandas are imported when they are first used: every job of the workflow imports this module."""
+    if name in ("compare", "scan"):
+        from ._api import calls
+
+        return getattr(calls, name)
+    if name in ("Comparison", "Result", "load_results"):
+        from ._api import results
+
+        return getattr(results, name)
+    raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+
+
+def __dir__() -> list[str]:
+    return sorted({*globals(), *__all__})
 
 
 def load_pipeline(pipeline: str, path: Path | str) -> diffusers.DiffusionPipeline:
@@ -35,12 +56,12 @@ def load_pipeline(pipeline: str, path: Path | str) -> diffusers.DiffusionPipelin
 def guard(
     pipeline: diffusers.DiffusionPipeline, detector: Detector | Path | str, rate: float = 0.01, action: str = "flag"
 ) -> Guard:
-    """Flag, stop or mitigate generations that replay training data, after their first denoising steps.
+    """Flag, stop or mitigate generations that copy training data, after their first denoising steps.
 
     Args:
         pipeline: pipeline of diffusers that generates.
         detector: a Detector, or the path of results/<run>/detection/<model>.json.
-        rate: share of harmless generations that may be flagged, 0 to 1.
+        rate: false-positive rate on non-memorized prompts, 0 to 1.
         action: 'flag', 'stop', 'mitigate' or 'check'.
 
     Returns:
@@ -52,12 +73,12 @@ def guard(
 
 
 def watch(pipeline: diffusers.DiffusionPipeline, corpus: Path | str, every: int | None = None, **settings: Any) -> Watch:
-    """Look for replays while a model is trained. Call the result after every step of the training.
+    """Check for memorization while a model is trained. Call the result after every step of the training.
 
     Args:
         pipeline: pipeline of diffusers with the networks that are trained.
         corpus: folder or list of the training clips.
-        every: steps from one look to the next; None to look as often as 2 % of the training's time allow.
+        every: steps between evaluations; None for as many as 2 % of the training's time allow.
         settings: see vidmem.detection.watch.Watch.
     """
     from .detection.watch import Watch

@@ -2,67 +2,107 @@
 
 from __future__ import annotations
 
+import json
 import os
+import re
 import shlex
+import shutil
 import subprocess
 import sys
+from argparse import Namespace
 from collections.abc import Sequence
+from itertools import pairwise, takewhile
 from pathlib import Path
+from typing import Any
 
 from platformdirs import user_cache_dir
 
-from . import __version__
+from ._api.arguments import CONFIGURATIONS as CONFIGURATIONS
+from ._api.arguments import COPIES_FOUND, parse
 from .base.code_digest import workflow_folder
+from .base.first_look import _BRIEF
+from .base.strict_yaml import read_strictly
 from .errors import VidmemError
+from .planning._folder_options import OF_MODEL, READING
 
 ASKED = {"find": "clip", "gate": "against", "collection": "collection"}
 """Command that asks for a file or a folder -> key of the configuration that names it."""
 TARGETS = ("content", "preflight", "trial", "estimate", "fetch", "tables", "figures", "hidden", *ASKED)
 """Commands that are targets of the workflow."""
-CONFIGURATIONS = (".yaml", ".yml", ".json")
 CORES = ("-c", "--cores", "-j", "--jobs", "--profile", "--workflow-profile", "--executor", "-e")
 """Options of Snakemake that say how much runs at once."""
-USAGE = """\
-vidmem [audit] [CONFIGURATION.yaml] [options of Snakemake]
-    Audit a model, to the answer. Without a configuration: the default audit.
-vidmem audit --training CLIPS --generated CLIPS [--generated CLIPS ...] [--held-out CLIPS] [--name NAME]
-    Audit clips that were made elsewhere, from folders: one of each model. --held-out has real clips that no model saw.
-    A folder may be a zip, a tar or an .npz. These options override what the inventory says was guessed:
-    --sequences auto|always|never  --frame-rate HZ  --grid auto|none|ROWSxCOLUMNS  --transparency white|black|stored
-    --levels auto|full|LOW,HIGH  --caption-lines all|first  --caption-extension .caption  --repeats true|false
-    --include PATTERN  --exclude PATTERN  --max-unpacked-gb GB
-vidmem content [what vidmem audit takes]    Only the answer on content, and where each sample matches.
-vidmem find CLIP [CONFIGURATION.yaml]       Is this clip, or a part of it, in there?
-vidmem collection CLIPS [CONFIGURATION.yaml] Was a model trained on this folder or list of clips?
-vidmem gate VERDICT.json [CONFIGURATION.yaml]  Does the model replay more than the released one?
-    Without a configuration, these ask the only audit in ./results.
-vidmem preflight | trial | estimate | fetch | tables | figures | hidden [CONFIGURATION.yaml]
-vidmem init [CONFIGURATION.yaml]            Write a commented configuration of your own.
-Results go to ./results. Every call is printed as the Snakemake call that it stands for.
-"""
+USAGE = "vidmem --help lists the commands, and vidmem COMMAND --help their options.\n"
+_OWN_VIEW = ("-n", "--dry-run", "--dryrun", "-q", "--quiet")
+"""Options with which somebody asks for what Snakemake has to say."""
 
 
 def main() -> int:
     """Run the command of this process; return its exit status."""
-    words = sys.argv[1:]
-    if {"-h", "--help", "help"} & set(words[:1] + words[-1:]):
-        print(USAGE, end="")
-        return 0
-    if words == ["--version"]:
-        print(f"vidmem {__version__}")
-        return 0
     try:
-        if words[:1] == ["init"]:
-            if words[2:] or words[-1].startswith("-"):
-                raise VidmemError("at most the name of a file", shlex.join(words[1:]), "vidmem init", "set keys in the file")
-            return write_example(Path(words[1] if len(words) > 1 else "audit.yaml"))
-        call = snakemake_call(words)
-        check_cache()
+        given = parse(sys.argv[1:])
+        if given.command == "init":
+            return write_example(Path(given.file))
+        return _compare(given) if given.command == "compare" else _run(given)
     except VidmemError as error:
         print(error, file=sys.stderr)
         return 2
-    print("$", shlex.join(["snakemake", *call]), flush=True)
-    return subprocess.call([sys.executable, "-m", "snakemake", *call])
+    except SystemExit as end:  # after the help
+        return int(end.code or 0)
+
+
+def _run(given: Namespace) -> int:
+    call = _call(given)
+    check_cache()
+    as_json, shown = getattr(given, "json", False), given.verbose or bool({*_OWN_VIEW} & {*given.rest})
+    stream = sys.stderr if as_json else sys.stdout
+    print("$", shlex.join(["snakemake", *call]), file=stream, flush=True)
+    command, environment = [sys.executable, "-m", "snakemake", *call], os.environ | {_BRIEF: "" if shown else "1"}
+    status = subprocess.call(command, env=environment, **({"stdout": 2} if as_json else {}))  # type: ignore[arg-type]
+    if status or {*_OWN_VIEW[:3]} & {*given.rest} or not (as_json or getattr(given, "fail_on_copies", False)):
+        return status
+    return _end(given, *_answer(_results_of(call), given.command))
+
+
+def _results_of(call: Sequence[str]) -> Path:
+    """Folder of the results of a call of Snakemake."""
+    files = takewhile(lambda word: not word.startswith("-"), call[call.index("--configfile") + 1 :])
+    names = [read_strictly(Path(file)).get("run") for file in files] + [word[4:] for word in call if word.startswith("run=")]
+    starts = [after for word, after in pairwise(call) if word in ("-d", "--directory")]
+    return Path(*starts[-1:], "results", str(next(filter(None, reversed(names)), "default")))
+
+
+def _answer(root: Path, command: str) -> tuple[Any, bool]:
+    """The result of a run as JSON holds it, and whether it has a verified copy."""
+    file = root / ("content.csv" if command == "content" else "verdict.json")
+    if not file.is_file():
+        raise VidmemError("a run that ends in an answer", "no such file", str(file), "leave out targets and --until")
+    if command == "content":
+        from ._api.results import read_matches, records_of
+
+        matches = read_matches(file)
+        return {"matches": records_of(matches)}, bool(matches["verified"].any())
+    verdict = json.loads(file.read_text(encoding="utf-8"))
+    return verdict, any(model["content"]["verified"]["n"] for model in verdict["models"].values())
+
+
+def _end(given: Namespace, result: Any, has_copies: bool) -> int:
+    if given.json:
+        print(json.dumps(result, indent=2))
+    return COPIES_FOUND if given.fail_on_copies and has_copies else 0
+
+
+def _compare(given: Namespace) -> int:
+    from ._api.calls import compare
+    from ._api.results import records_of
+
+    found = compare(given.sample, given.source, fps=given.frame_rate, progress=sys.stderr.isatty(), **_thresholds(given))
+    if not given.json:
+        print(found)
+    return _end(given, vars(found) | {"matches": records_of(found.matches)}, found.verified)
+
+
+def _thresholds(given: Namespace) -> dict[str, Any]:
+    return {name: value for name, value in vars(given).items() if name.endswith("_threshold") and value is not None}
 
 
 def check_cache() -> None:
@@ -83,27 +123,42 @@ def snakemake_call(words: Sequence[str]) -> list[str]:
     Raises:
         VidmemError: an unknown command, or a file that is missing or is none.
     """
-    command, rest = (words[0], list(words[1:])) if words and words[0] in ("audit", *TARGETS) else ("audit", list(words))
-    if rest and not rest[0].startswith("-") and not rest[0].endswith(CONFIGURATIONS) and command not in ASKED:
-        raise VidmemError(f"a command of audit, init, {', '.join(TARGETS)}, or a configuration", rest[0], "vidmem", USAGE)
-    asked = _asked(command, rest)
-    if command in ("audit", "content") and any(word.startswith(("--training", "--generated")) for word in rest):
-        from .planning.folder_audit import write_audit
+    return _call(parse(words))
 
-        file, rest = write_audit(rest)
-        configurations = [str(file)]
-    else:
-        configurations = [word for word in rest if word.endswith(CONFIGURATIONS)]
-        rest = [word for word in rest if word not in configurations]
+
+def _call(given: Namespace) -> list[str]:
+    command, rest, folder = given.command, given.rest, workflow_folder()
+    if command in ("init", "compare"):
+        raise VidmemError("a command that runs the workflow", command, "vidmem")
+    asked = [f"{name.partition('_')[0]}={{threshold: {value}}}" for name, value in _thresholds(given).items()]
+    if command in ASKED:
+        if not (Path(given.subject).is_file() or (command == "collection" and Path(given.subject).is_dir())):
+            raise VidmemError(f"a file after vidmem {command}", given.subject, os.getcwd())
+        asked.append(f"{ASKED[command]}={given.subject}")
+    configurations = [_shipped(path, "configs/") for path in given.configurations]
+    if any(
+        getattr(given, name, None) is not None
+        for name in ("training", "generated", "model", "held_out", "name", *READING, *OF_MODEL)
+    ):
+        from .planning.folder_audit import _write
+
+        own = str(_write(given, rest))
+        configurations = [own, *(path for path in configurations if path != own)]
     for path in configurations:
         if not Path(path).is_file():
             raise VidmemError("a configuration", path, os.getcwd(), "vidmem init writes one")
-    folder = workflow_folder()
-    cores = [] if any(word.split("=")[0] in CORES for word in rest) else ["--cores", "all"]
+    cores = [] if any(word.split("=")[0] in CORES or re.fullmatch(r"-[cj]\w+", word) for word in rest) else ["--cores", "all"]
     files = configurations or [_only_audit(folder) if command in ASKED else _seen(folder / "config.yaml")]
-    rest = [_seen(folder / word) if word.startswith("profiles/") and not Path(word).exists() else word for word in rest]
+    rest = [_shipped(word, "profiles/") for word in rest]
+    targets = [*[command] * (command in TARGETS), *given.targets]
     call = ["--snakefile", _seen(folder / "Snakefile"), "--configfile", *files, *_with_setting(asked, rest, cores)]
-    return [*call, "--", command] if command in TARGETS else call
+    return [*call, "--", *targets] if targets else call
+
+
+def _shipped(word: str, start: str) -> str:
+    """A word, or the path of the package's own file or folder if it names one that is not here."""
+    own = workflow_folder() / word
+    return _seen(own) if word.startswith(start) and not Path(word).exists() and own.exists() else word
 
 
 def _only_audit(folder: Path) -> str:
@@ -126,15 +181,6 @@ def _seen(path: Path) -> str:
     return str(path) if relative.startswith(os.pardir) else relative
 
 
-def _asked(command: str, rest: list[str]) -> list[str]:
-    """The file that a command asks for, as a setting such as clip=FILE; it leaves `rest`."""
-    if command not in ASKED:
-        return []
-    if not rest or not (Path(rest[0]).is_file() or (command == "collection" and Path(rest[0]).is_dir())):
-        raise VidmemError(f"a file after vidmem {command}", rest[0] if rest else "nothing", os.getcwd())
-    return [f"{ASKED[command]}={rest.pop(0)}"]
-
-
 def _with_setting(asked: Sequence[str], rest: Sequence[str], cores: Sequence[str]) -> list[str]:
     """Options with a setting among those of the user: of several `--config`, Snakemake takes the last one only."""
     words = [part for word in rest for part in (word.split("=", 1) if word.startswith("--config=") else [word])]
@@ -152,12 +198,16 @@ def write_example(file: Path) -> int:
     """
     if file.exists():
         raise VidmemError("a new file", f"{file}, which is there", os.getcwd(), "vidmem init OTHER.yaml")
+    data = os.path.relpath("data", file.parent)
+    data = data if data.startswith(".") else f"./{data}"  # else data/my-model would name a repository of the hub
     text = (workflow_folder() / "configs/your-model.yaml").read_text(encoding="utf-8")
-    for target in ("preflight", "estimate"):
-        text = text.replace(f"snakemake --cores 1 --configfile configs/your-model.yaml -- {target}", f"vidmem {target} {file}")
-    text = text.replace("snakemake --cores all --configfile configs/your-model.yaml", f"vidmem {file}")
-    negatives = os.path.relpath(workflow_folder() / "configs/default/negative_prompts.yaml", file.resolve().parent)
-    file.write_text(text.replace("default/negative_prompts.yaml", negatives), encoding="utf-8")
+    text = text.replace("configs/your-model.yaml", str(file)).replace("../data/", f"{data}/")
+    negatives = file.with_name("negative_prompts.yaml")
+    file.parent.mkdir(parents=True, exist_ok=True)
+    if not negatives.exists():
+        shutil.copyfile(workflow_folder() / "configs/default" / negatives.name, negatives)
+    text = re.sub(r"kind: list, path: (\S*clips)\.csv}", r"kind: folder, path: \1}", text)
+    file.write_text(text.replace(f"default/{negatives.name}", negatives.name), encoding="utf-8")
     print(f"Fill in the lines with an arrow in {file}, then: vidmem preflight {file}")
     return 0
 

@@ -151,7 +151,7 @@ def test_without_clips_that_no_model_saw_nothing_is_told(stream):
         told = answer(own, unseen, empty, 0)
         assert (told["answer"], told["clips"], told["unseen"], told["p"]) == (UNKNOWN, len(own), len(unseen), None)
         one = {"label": "m", "told": told, "plot": b"", "lines": lines_of("m", told)}
-        assert "cannot tell" in collection_page("mine", "run", [one])
+        assert "<h2>m: inconclusive</h2>" in collection_page("mine", "run", [one])
 
 
 def test_a_network_that_cannot_be_asked_has_its_reason_on_the_page():

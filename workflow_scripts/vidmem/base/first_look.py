@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import logging
+import os
 import sys
 from collections.abc import Sequence
 from itertools import takewhile
@@ -13,12 +15,21 @@ from .strict_yaml import read_strictly
 OPTIONS = ("--configfile", "--configfiles")
 JOB = "--target-jobs"
 """Option that only the process of a job has."""
+_BRIEF = "VIDMEM_BRIEF"
+"""Variable with which the command `vidmem` asks for progress and the answer only."""
+_ROUTINE = (
+    "Using workflow specific profile", "Using profile", "Assuming unrestricted", "Building DAG", "Using shell", "Provided ",
+    "Rules claiming more threads", "Conda environments: ignored", "Job stats:", "Complete log(s)", "Elapsed time",
+)  # fmt: skip
+"""How the lines begin that Snakemake prints in every run."""
 
 
 def check(words: Sequence[str]) -> None:
     """End the process with a message if a configuration of a command line of Snakemake cannot be read."""
     if JOB in words:
         return  # the main process has looked at them
+    if os.environ.get(_BRIEF):
+        logging.getLogger("snakemake.logging").addFilter(lambda record: not str(record.msg).startswith(_ROUTINE))
     try:
         for path in configurations(words):
             content = read_strictly(path)

@@ -34,19 +34,21 @@ class Lines(logging.Formatter):
         return line if left_out <= 0 else f"{line[: LONGEST // 2]} ... {left_out} characters ... {line[-LONGEST // 2 :]}"
 
 
-def start_logging(path: Path | str, checkout: Path | str, parameters: Mapping) -> None:
+def start_logging(path: Path | str | None, checkout: Path | str, parameters: Mapping) -> None:
     """Write the library's log, warnings and the traceback of a failure to a file. Errors also go to the terminal.
 
     From then on, arrays and tables that the job writes state its recipe: a digest of its parameters.
 
     Args:
-        path: log file of the rule.
+        path: log file of the rule; None for a job that runs in the process of a user, which is left as it is.
         checkout: folder of the running script.
         parameters: snakemake.params.
 
     Raises:
         VidmemError: the imported library is not that of the workflow, but another one that is installed beside it.
     """
+    if path is None:
+        return
     library, expected = Path(__file__).resolve().parents[1], library_of(Path(checkout)).resolve()
     if Path(checkout).is_dir() and library != expected:  # scripts of a git source are in no folder
         raise VidmemError(f"the library of the workflow, {expected}", library, "import vidmem", "unset PYTHONPATH")

@@ -1,0 +1,153 @@
+"""The words of the command, and the configurations that it writes."""
+
+import json
+import sys
+
+import pytest
+import yaml
+
+from checkpoints import save_checkpoint
+from refusals import refused
+from trainer_folders import fill, view
+from vidmem._api.arguments import COMMANDS
+from vidmem.base._typed_settings import type_settings
+from vidmem.command import main, snakemake_call
+from vidmem.config import complete_config
+from vidmem.errors import VidmemError
+from workflow_helpers import ROOT
+
+
+@pytest.mark.parametrize(("words", "part"), [
+    (["preflight", "mine.yaml"], ["--configfile", "mine.yaml", "--cores", "all", "--", "preflight"]),
+    (["mine.yaml", "--cores", "8", "--resources", "gpu=4"], ["mine.yaml", "--cores", "8", "--resources", "gpu=4"]),
+    (["mine.yaml", "--workflow-profile", "profiles/slurm"], ["--workflow-profile", str(ROOT / "profiles/slurm")]),
+    (["gate", "a b.mp4", "mine.yaml", "--config", "device=cpu"], ["--config", "against=a b.mp4", "device=cpu", "--", "gate"]),
+    (["gate", "a b.mp4", "mine.yaml", "--config=device=cpu"], ["--config", "against=a b.mp4", "device=cpu", "--", "gate"]),
+    (["find", "a b.mp4", "mine.yaml"], ["mine.yaml", "--config", "clip=a b.mp4", "--cores", "all", "--", "find"]),
+    (["--cores", "2", "--configfile", "mine.yaml"], ["--configfile", "mine.yaml", "--cores", "2"]),
+    (["--configfile=mine.yaml", "-c2"], ["--configfile", "mine.yaml", "-c2"]),
+    (["--config", "against=v.json", "mine.yaml"], ["mine.yaml", "--cores", "all", "--config", "against=v.json"]),
+    (["mine.yaml", "-R", "a.json", "--", "b.json"], ["mine.yaml", "--cores", "all", "-R", "a.json", "--", "b.json"]),
+    (["mine.yaml", "results/x/verdict.json"], ["mine.yaml", "--cores", "all", "results/x/verdict.json"]),
+    (["configs/motion-study.yaml"], [str(ROOT / "configs/motion-study.yaml"), "--cores", "all"]),
+    (["mine.yaml", "--motion-threshold", ".6", "-C", "seed=1"], ["-C", "motion={threshold: 0.6}", "seed=1"]),
+])  # fmt: skip
+def test_a_command_is_a_call_of_snakemake(tmp_path, monkeypatch, words, part):
+    monkeypatch.chdir(tmp_path)
+    for name in ("mine.yaml", "a b.mp4"):
+        (tmp_path / name).write_text("run: x")
+    assert snakemake_call(words)[-len(part) :] == part
+
+
+@pytest.mark.parametrize("words", [["adit"], ["find"], ["find", "gone.mp4"], ["audit", "gone.yaml"], ["gate", "--cores"],
+                                   ["--content-threshold", "high"], ["audit", "--training", "."], ["--steps", "3"],
+                                   ["audit", "--training", "gone", "--generated", "gone"]])  # fmt: skip
+def test_what_no_command_means_is_told(tmp_path, monkeypatch, words):
+    monkeypatch.chdir(tmp_path)
+    with pytest.raises(VidmemError):
+        snakemake_call(words)
+
+
+def test_folders_of_another_audit_need_another_name(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    for name in ("clips", "1/samples", "2/samples"):
+        (tmp_path / name).mkdir(parents=True)
+    first = ["audit", "--training", "clips", "--generated", "1/samples"]
+    assert snakemake_call(first)[3] == "results/samples/audit.yaml"
+    assert snakemake_call([*first, "--held-out", "clips"])[3] == "results/samples/audit.yaml"
+    with pytest.raises(VidmemError, match="--name NAME"):
+        snakemake_call(["audit", "--training", "clips", "--generated", "2/samples"])
+    both = snakemake_call([*first, "--generated", "2/samples"])[3]
+    assert list(yaml.safe_load((tmp_path / both).read_text())["models"]) == ["1-samples", "2-samples"]
+
+
+def test_a_question_is_asked_to_the_only_audit(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "a.mp4").write_bytes(b"x")
+    with pytest.raises(VidmemError, match="none that is finished"):
+        snakemake_call(["find", "a.mp4"])
+    for name in ("one", "two"):
+        (tmp_path / "results" / name).mkdir(parents=True)
+        for file in ("audit.yaml", "verdict.json"):
+            (tmp_path / "results" / name / file).write_text("{}")
+        if name == "one":
+            assert "results/one/audit.yaml" in snakemake_call(["find", "a.mp4"])
+    with pytest.raises(VidmemError, match="results/one/audit.yaml, results/two/audit.yaml"):
+        snakemake_call(["find", "a.mp4"])
+
+
+def ended(monkeypatch, *words):
+    monkeypatch.setattr(sys, "argv", ["vidmem", *words])
+    return main()
+
+
+@pytest.mark.parametrize("command", COMMANDS)
+def test_every_command_has_its_help(monkeypatch, capsys, command):
+    for words in ([command, "--help"], ["help", command], [command, "help"]):
+        assert ended(monkeypatch, *words) == 0
+        assert capsys.readouterr().out.startswith(f"usage: vidmem {command} ")
+
+
+@pytest.mark.parametrize("file", ["audit.yaml", "configs/mine.yaml"])
+def test_a_new_configuration_has_its_paths_in_the_working_folder(tmp_path, monkeypatch, schema, file):
+    monkeypatch.chdir(tmp_path)
+    assert ended(monkeypatch, "init", file) == 0
+    config = complete_config(yaml.safe_load((tmp_path / file).read_text()), schema)
+    paths = [config["corpora"]["mine"]["sources"][0]["path"], config["models"]["my-model"]["path"]]
+    assert [((tmp_path / file).parent / path).resolve() for path in paths] == [
+        tmp_path / "data/clips",
+        tmp_path / "data/my-model",
+    ]
+    assert (tmp_path / file).with_name(config["detection"]["negatives"]["file"]).is_file()
+
+
+def test_nested_settings_get_the_types_of_their_keys(schema):
+    stated = {
+        "content": {"threshold": "0.6"}, "motion": {"threshold": "calibrated", "filter": {"affine": "null"}},
+        "search": {"gpu": "true"}, "calibration": {"false_positive_rate": "1e-3"},
+        "models": {"m": {"label": "2024", "size": ["64", "96"], "path": "007"}},
+    }  # fmt: skip
+    config = json.loads(json.dumps(stated))
+    config["models"]["m"]["steps"] = "5"  # a mistake in a file stays one
+    type_settings(config, stated, schema)
+    assert config == {
+        "content": {"threshold": 0.6}, "motion": {"threshold": "calibrated", "filter": {"affine": None}},
+        "search": {"gpu": True}, "calibration": {"false_positive_rate": 0.001},
+        "models": {"m": {"label": "2024", "size": [64, 96], "path": "007", "steps": "5"}},
+    }  # fmt: skip
+
+
+def model_of(schema, *words):
+    file = snakemake_call(["audit", "--training", "clips", *words])[3]
+    with open(file) as text:
+        (model,) = complete_config(yaml.safe_load(text), schema)["models"].values()
+    return model
+
+
+@pytest.mark.parametrize(
+    ("pipeline", "expected"),
+    [
+        ("WanPipeline", {"size": [480, 832], "frames": 81, "fps": 16, "steps": 50, "guidance": 5}),
+        ("StableDiffusionPipeline", {"frames": 1, "samples": 2, "unconditional": 0}),
+        ("DDPMPipeline", {"frames": 1, "unconditional": 100}),
+        ("StableVideoDiffusionPipeline", {"first_frame": "target", "size": [576, 1024], "fps": 7}),
+    ],
+)
+def test_a_model_says_its_class_and_its_sizes(tmp_path, monkeypatch, schema, pipeline, expected):
+    monkeypatch.chdir(fill(tmp_path, {"clips/a.png": view(0), "clips/a.txt": "a cat"}))
+    save_checkpoint(pipeline, tmp_path / "net")
+    model = model_of(schema, "--model", "net", *["--frames", "14"] * ("first_frame" in expected))
+    assert {key: model[key] for key in ("pipeline", "path", *expected)} == {
+        "pipeline": pipeline,
+        "path": "../../net",
+        **expected,
+    }
+
+
+def test_options_of_a_model_and_what_is_missing(tmp_path, monkeypatch, schema):
+    monkeypatch.chdir(fill(tmp_path, {"clips/a.png": view(0), "prompts.txt": "a cat", "style.safetensors": b""}))
+    given = ["--model", str(ROOT / "reference_models/text-to-video")]
+    refused(lambda: model_of(schema, *given), "captions", "--prompts")
+    refused(lambda: model_of(schema, "--model", "clips"), "model_index.json", "--adapter")
+    model = model_of(schema, *given, "--prompts", "prompts.txt", "--adapter", "style.safetensors", "--steps", "3")
+    assert (model["size"], model["steps"], model["adapters"][0]["path"]) == ([32, 32], 3, "../../style.safetensors")

@@ -1,0 +1,191 @@
+"""The README's examples run, and Python gives the numbers of the workflow without starting a process."""
+
+import contextlib
+import json
+import os
+import re
+import shlex
+import subprocess
+import sys
+from types import SimpleNamespace
+
+import numpy as np
+import pandas as pd
+import pytest
+import torch
+from PIL import Image
+
+import vidmem
+from long_videos import EDITS, film, seconds, write
+from museum.make import MUSEUM, unpack
+from refusals import refused
+from trainer_folders import fill, view
+from vidmem._api.inputs import many_items
+from vidmem.command import snakemake_call
+from vidmem.corpus.own_layouts import list_folder
+from vidmem.corpus.reading import read_item
+from workflow_helpers import ROOT
+
+FAST = "sscd-distilled-160"
+QUICK = ["--cores", "2", "--config", f"descriptors={{preset: {FAST}}}"]
+HOSTILE = "<img src=x onerror=alert(1)>.mp4"
+
+
+def examples(language):
+    return re.findall(rf"^```{language}\n(.*?)```", (ROOT / "README.md").read_text(), re.M | re.S)
+
+
+def command(folder, *words):
+    environment = os.environ | {"PYTHONPATH": str(ROOT / "workflow_scripts")}
+    return subprocess.run([sys.executable, "-m", "vidmem", *words], cwd=folder, env=environment, capture_output=True, text=True)
+
+
+@pytest.fixture(scope="module")
+def folder(weights, tmp_path_factory):
+    """The files that the README names."""
+    folder = tmp_path_factory.mktemp("readme")
+    (folder / "results").mkdir()
+    (folder / "results/weights").symlink_to(weights)
+    write(folder / "clips/film.mp4", seconds("one", 0, 6))
+    write(folder / "clips" / HOSTILE, film("two"))
+    write(folder / "samples/copy.mp4", EDITS["plain"](seconds("one", 3.5, 5.5)))
+    write(folder / "samples/other.mp4", seconds("two", 0.5, 2.5))
+    write(folder / "samples/new.mp4", seconds("other", 0, 2))
+    return folder
+
+
+@pytest.fixture(scope="module")
+def audited(folder):
+    """The README's first audit, with small descriptors."""
+    line = next(line for block in examples("bash") for line in block.splitlines() if line.startswith("vidmem audit --training"))
+    words = [*shlex.split(line, comments=True)[1:], *QUICK]
+    return words, command(folder, *words)
+
+
+def test_the_command_shows_the_finding_the_rates_and_the_report(audited):
+    ended = audited[1]
+    assert ended.returncode == 0, ended.stderr[-2000:]
+    assert re.search(
+        r"2 of 3 samples are verified copies.*Content +Motion.*Report: +results/samples/report.html", ended.stdout, re.S
+    )
+    assert "copy.mp4 0:00-0:02 matches film.mp4 0:03-0:05" in ended.stdout
+    assert not re.search("Job stats|Building DAG|The threshold|calibrat(ed|ion)", ended.stdout + ended.stderr)
+    assert len(ended.stdout.splitlines()) < 30
+
+
+def test_json_is_all_that_is_printed_and_copies_give_a_status(folder, audited):
+    ended = command(folder, *audited[0], "--json", "--fail-on-copies")
+    assert (ended.returncode, json.loads(ended.stdout)) == (3, vidmem.load_results(folder / "results/samples").verdict)
+
+
+def assert_equal(result, stored):
+    pd.testing.assert_frame_equal(result.matches.drop(columns="model"), stored.matches.drop(columns="model"), check_exact=True)
+    (mine,), (theirs,) = (one.verdict["models"].values() for one in (result, stored))
+    assert {key for key in theirs if mine[key] != theirs[key]} <= {"label", "model", "generated_sha256"}
+
+
+def test_a_scan_of_videos_equals_the_workflow_and_starts_no_process(folder, audited, monkeypatch):
+    monkeypatch.setattr("vidmem.analysis.verdict.code_commit", lambda folder: None)
+    monkeypatch.setattr(subprocess, "Popen", None)
+    result = vidmem.scan(folder / "clips", str(folder / "samples"), descriptors=FAST, progress=False)
+    stored = vidmem.load_results(folder / "results/samples")
+    assert_equal(result, stored)
+    assert list(result.copies["generated_file"].sort_values()) == ["copy.mp4", "other.mp4"]
+    for page in (result._repr_html_(), stored._repr_html_()):
+        assert page.count("data:image/jpeg") == 2 * stored.matches.query("flagged")["generated_id"].nunique()
+        assert HOSTILE not in page
+
+
+def test_a_scan_of_images_equals_the_workflow(weights, run, tmp_path):
+    fill(tmp_path, {f"clips/{name}.png": view(number, 96, 96) for number, name in enumerate("abcd")})
+    fill(tmp_path, {"made/x.png": view(1, 80, 80), "made/y.png": view(5, 96, 96), "held/z.png": view(6, 96, 96)})
+    (tmp_path / "results").mkdir()
+    (tmp_path / "results/weights").symlink_to(weights)
+    with contextlib.chdir(tmp_path):
+        run(tmp_path, *snakemake_call(["audit", "--training", "clips", "--generated", "made", "--held-out", "held", *QUICK]))
+        result = vidmem.scan("clips", "made", "held", descriptors=FAST, progress=False)
+    assert_equal(result, vidmem.load_results(tmp_path / "results/made"))
+    assert result._repr_html_().count("data:image/jpeg") == 2
+
+
+@pytest.mark.slow
+def test_the_python_of_the_readme_runs(folder, audited):
+    names = {}
+    with contextlib.chdir(folder):
+        exec("\n".join(examples("python")), names)
+    assert (names["pair"].verified, names["pair"].training_s) == (True, pytest.approx((3.5, 5.5), abs=0.26))
+    assert set(names["result"].copies["generated_file"]) == {"copy.mp4", "other.mp4"}
+
+
+def test_the_command_of_the_readme_compares(folder):
+    line = next(line for block in examples("bash") for line in block.splitlines() if line.startswith("vidmem compare"))
+    ended = command(folder, *shlex.split(line, comments=True)[1:], "--json", "--fail-on-copies")
+    assert (ended.returncode, json.loads(ended.stdout)["training_s"]) == (3, pytest.approx([3.5, 5.5], abs=0.26))
+
+
+@pytest.mark.slow
+def test_a_model_is_audited_without_a_configuration(folder):
+    (folder / "clips/film.txt").write_text("an astronaut")
+    model = ["--model", str(ROOT / "reference_models/text-to-video"), "--steps", "2", "--frames", "8"]
+    ended = command(folder, "audit", "--training", "clips", *model, *QUICK, "--json")
+    assert ended.returncode == 0, ended.stderr[-2000:]
+    assert json.loads(ended.stdout)["models"]["text-to-video"]["n_ok"] == 1
+
+
+def test_a_comparison_has_the_score_of_the_audit_and_takes_a_pipeline_s_output(folder, audited):
+    found = vidmem.compare(folder / "samples/copy.mp4", folder / "clips/film.mp4", descriptors=FAST, progress=False)
+    row = vidmem.load_results(folder / "results/samples").copies.set_index("generated_file").loc["copy.mp4"]
+    assert (found.verified, found.content, found.training_s[0]) == (
+        True,
+        pytest.approx(row["score"], abs=1e-6),
+        row["training_s"],
+    )
+    output = SimpleNamespace(frames=[[Image.fromarray(frame) for frame in seconds("other", 0, 2)]])
+    other = vidmem.compare(output, folder / "clips/film.mp4", fps=16, descriptors=FAST, progress=False)
+    assert (other.verified, other.content < 0.4) == (False, True)
+
+
+VIDEO = seconds("one", 0, 0.5)
+FORMS = {
+    "bytes": ([VIDEO], 1),
+    "floats in a batch": (np.stack([VIDEO, VIDEO]) / 255, 2),
+    "a tensor of -1 to 1": (SimpleNamespace(frames=torch.tensor(VIDEO).permute(0, 3, 1, 2)[None] / 127.5 - 1), 1),
+    "named PIL frames": ({"a": [Image.fromarray(frame) for frame in VIDEO], "b": VIDEO}, 2),
+    "outputs of two calls": ([SimpleNamespace(frames=[VIDEO, VIDEO]), SimpleNamespace(frames=VIDEO[None])], 3),
+    "images": (SimpleNamespace(images=[Image.fromarray(frame) for frame in VIDEO]), 8),
+}
+
+
+@pytest.mark.parametrize("form", FORMS)
+def test_what_is_in_memory_keeps_its_pixels(tmp_path, form):
+    value, count = FORMS[form]
+    source = {"name": "a", "kind": "folder", "split": "member", "captions": "none"} | many_items(value, tmp_path / "generated")
+    frames = [read_item(item, 8, VIDEO.shape[1:3], 8, "crop").frames for item in list_folder(source)]
+    assert len(frames) == count
+    assert np.array_equal(np.concatenate(frames)[:8], VIDEO)
+
+
+def test_what_cannot_be_compared_is_told(tmp_path):
+    image = view(0)
+    (tmp_path / "empty.mp4").touch()
+    refused(lambda: vidmem.compare(tmp_path / "gone.mp4", image), "nothing there", "gone.mp4")
+    refused(lambda: vidmem.compare(SimpleNamespace(images=[image] * 2), image), "a batch of 2", "vidmem.scan")
+    refused(lambda: vidmem.compare(np.zeros((8, 4, 32, 32), np.float32), image), "decode latents")
+    refused(lambda: vidmem.compare(tmp_path / "empty.mp4", image, descriptors=FAST, progress=False), "empty file", "generated")
+    refused(lambda: vidmem.scan([image], [], progress=False), "at least one", "generated")
+    refused(lambda: vidmem.scan([image], [image], gird="1x3"), "unexpected key 'gird'")
+    refused(lambda: vidmem.load_results(tmp_path), "no verdict.json")
+
+
+@pytest.mark.parametrize("release", ["c2f3d33", "653d54d", "b8fa1d5"])
+def test_the_results_of_a_release_open(tmp_path, release):
+    unpack(MUSEUM / f"audits/{release}.tar.xz", tmp_path)
+    result = vidmem.load_results(tmp_path / "results/museum")
+    assert set(result.matches["model"]) == set(result.verdict["models"])
+    assert result.matches["flagged"].any()
+    assert "data:image/jpeg" in result._repr_html_()
+
+
+def test_all_that_is_offered_is_on_the_page():
+    page = (ROOT / "docs/reference/api.md").read_text()
+    assert [name for name in vidmem.__all__ if not callable(getattr(vidmem, name)) or f"vidmem.{name}" not in page] == []

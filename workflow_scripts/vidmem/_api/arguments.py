@@ -1,0 +1,105 @@
+"""The words of the command `vidmem`. What it does not know is left to Snakemake."""
+
+from __future__ import annotations
+
+import argparse
+import re
+from collections.abc import Sequence
+
+from .. import __version__
+from ..errors import VidmemError
+from ..planning._folder_options import POSITIVE, SCORE, Parser, add_options
+
+CONFIGURATIONS = (".yaml", ".yml", ".json")
+COMMANDS = {
+    "audit": "audit samples or a model against training data; without arguments, run the built-in example",
+    "content": "the same by content only, which is faster",
+    "compare": "compare one sample with one training video or image",
+    "find": "search the training data and the samples of an audit for one file",
+    "collection": "dataset inference: test whether a model was trained on a collection",
+    "gate": "fail if a model memorizes more than a released one",
+    "init": "write a commented configuration",
+    "preflight": "check that all that an audit needs is there",
+    "trial": "generate one sample of each model",
+    "estimate": "estimate the time and storage of an audit",
+    "fetch": "download weights, models and data sets",
+    "tables": "make only the tables",
+    "figures": "make only the figures",
+    "hidden": "test whether mitigations remove memorization or only hide it",
+}
+SUBJECTS = {"find": "FILE", "collection": "FOLDER", "gate": "VERDICT.json"}
+"""Command -> what it asks about."""
+PASSED_ON = """A word that ends in .yaml or .json is a configuration. All other options go to Snakemake, such as --cores 8,
+--resources gpu=4, --workflow-profile profiles/slurm, --config seed=1 or -n. Results go to ./results."""
+TAKE_A_FILE = (
+    "--profile", "--workflow-profile", "--cluster-config", "--report", "--stats", "--forcerun", "-R", "--until", "-U",
+    "--omit-from", "-O", "--prioritize", "-P", "--cleanup-metadata", "--cm",
+)  # fmt: skip
+"""Options of Snakemake whose value may end as a configuration does."""
+COPIES_FOUND = 3
+"""Exit status of --fail-on-copies. A failed job gives 1, and a wrong command 2."""
+
+
+def parser() -> Parser:
+    """The parser of the command, with one for each of COMMANDS."""
+    about = "Audit a video or image diffusion model for memorization of its training data."
+    top = Parser("vidmem", description=about, epilog="`vidmem COMMAND --help` has the options.", allow_abbrev=False)
+    top.add_argument("--version", action="version", version=f"vidmem {__version__}")
+    commands = top.add_subparsers(dest="command", metavar="COMMAND")
+    for name, told in COMMANDS.items():
+        own = commands.add_parser(name, help=told, description=f"{told[0].upper()}{told[1:]}.", allow_abbrev=False)
+        if name == "init":
+            own.add_argument("file", nargs="?", default="audit.yaml", help="the new file (audit.yaml)")
+        elif name == "compare":
+            own.add_argument("sample", help="a generated video or image, or a folder of frames")
+            own.add_argument("source", metavar="training", help="a training video or image, or a folder of frames")
+            own.add_argument("--frame-rate", type=POSITIVE, metavar="HZ", help="rate of a folder of frames")
+        else:
+            own.usage, own.epilog = (
+                f"%(prog)s {f'{SUBJECTS[name]} ' if name in SUBJECTS else ''}[FILE.yaml] [options]",
+                PASSED_ON,
+            )
+            own.add_argument("--verbose", action="store_true", help="also show Snakemake's plan, all files and all notes")
+        if name in SUBJECTS:
+            own.add_argument("subject", metavar=SUBJECTS[name], help="without FILE.yaml, the only audit in ./results is asked")
+        if name in ("audit", "content", "compare"):
+            own.add_argument("--json", action="store_true", help="print the result as JSON, and all else to stderr")
+            own.add_argument("--fail-on-copies", action="store_true", help=f"exit with {COPIES_FOUND} if a copy is verified")
+        if name != "init":
+            for kind in ("content", "motion"):
+                own.add_argument(f"--{kind}-threshold", type=SCORE, metavar="X", help=f"score from which {kind} is flagged")
+        if name in ("audit", "content", "preflight", "trial", "estimate"):
+            add_options(own)
+    return top
+
+
+def parse(words: Sequence[str]) -> argparse.Namespace:
+    """The options of a command line, with `configurations`, Snakemake's other options as `rest`, and `targets`.
+
+    Raises:
+        VidmemError: an unknown command, or a wrong value of an option.
+        SystemExit: the help or the version was asked for, and is printed.
+    """
+    end = words.index("--") if "--" in words else len(words)
+    own, targets = list(words[:end]), list(words[end + 1 :])
+    if "help" in own[:1] + own[-1:]:
+        own = [*(word for word in own[:2] if word in COMMANDS), "--help"]
+    if not own or own[0] not in (*COMMANDS, "-h", "--help", "--version"):
+        own.insert(0, "audit")
+    given, rest = parser().parse_known_args(own)
+    if rest and given.command in ("init", "compare"):
+        raise VidmemError(
+            f"only the arguments of vidmem {given.command}", " ".join(rest), "vidmem", f"vidmem {given.command} --help"
+        )
+    if rest and rest[0] == own[1] and not rest[0].startswith("-") and not rest[0].endswith(CONFIGURATIONS):
+        raise VidmemError(f"a command of {', '.join(COMMANDS)}, or a configuration", rest[0], "vidmem", "vidmem --help")
+    given.configurations, given.rest, given.targets, option = [], [], targets, ""
+    for word in (part for one in rest for part in (one.split("=", 1) if one.startswith("--configfile") else [one])):
+        option = word if word.startswith("-") else option
+        is_value = (option in ("--config", "-C") and "=" in word) or (given.rest[-1:] == [option] and option in TAKE_A_FILE)
+        # An audit of folders writes its own configuration, and a verdict is a target.
+        is_value |= bool(getattr(given, "training", None)) or bool(re.fullmatch(r"results/.*\.json", word))
+        if word not in ("--configfile", "--configfiles"):
+            named = option.startswith("--configfile") or (word.endswith(CONFIGURATIONS) and word != option and not is_value)
+            (given.configurations if named else given.rest).append(word)
+    return given

@@ -1,0 +1,111 @@
+"""Compare two videos, or audit samples against training data, in this process."""
+
+from __future__ import annotations
+
+import sys
+import tempfile
+from collections.abc import Mapping
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from ..analysis._segments import matches_table
+from ..analysis.results import Results
+from ..audit import Audit
+from ..base.code_digest import workflow_folder
+from ..base.store import save_csv
+from ..config import _over, complete_config, load_schema
+from ..errors import VidmemError
+from ..features._compensated import THRESHOLD
+from ..planning import _sides
+from ..planning._inventory import inventory
+from ..planning.folder_audit import _audit_of
+from ..planning.registries import registered_names
+from .inputs import many_items, one_item
+from .jobs import Jobs
+from .results import Comparison, Result, load_results
+
+CONTENT_THRESHOLD = 0.5
+"""Threshold of content where no real clips calibrate one."""
+
+
+def compare(
+    generated: Any, training: Any, *, content_threshold: float = CONTENT_THRESHOLD, motion_threshold: float = THRESHOLD,
+    fps: float | None = None, descriptors: str | None = None, progress: bool = True,
+) -> Comparison:  # fmt: skip
+    """Compare one sample with one training video or image, by content and by motion. All seconds of both are searched.
+
+    Args:
+        generated, training: each a file, a folder of frames, a PIL image, a list of frames, an array or tensor with its
+            channels first or last, or the output of a diffusers pipeline with one sample. Values are 0 to 255, 0 to 1, or
+            -1 to 1.
+        content_threshold, motion_threshold: scores from which a segment is flagged in `matches`.
+        fps: rate in Hz of frames that are no video file. Without it, 24 or more frames have 24 Hz, and fewer have 8 Hz.
+        descriptors: a preset of SSCD, as the key descriptors.preset names it; None for that of an audit.
+        progress: whether a progress bar is shown.
+
+    Raises:
+        VidmemError: an argument is no image or video, or cannot be read.
+    """
+    with tempfile.TemporaryDirectory(prefix="vidmem-") as folder:
+        sides = {
+            name: one_item(value, Path(folder, name)) for name, value in (("training", training), ("generated", generated))
+        }
+        audit = _audit(Path(folder), sides, fps, descriptors, content_threshold, motion_threshold)
+        Jobs(audit).run(False, progress)
+        run = _results(audit)
+        for name, clips in zip(sides, ("corpus-training", "generated-generated")):
+            table = run.clips(clips)
+            if not (table["status"] == "ok").any():
+                raise VidmemError("an image or a video", f"{table['status'].iloc[0]}: {table['reason'].iloc[0]}", name)
+        return Comparison._of(matches_table(run))
+
+
+def scan(
+    training: Any, generated: Any, held_out: Any = None, *, content_threshold: float | None = None,
+    motion_threshold: float | None = None, fps: float | None = None, descriptors: str | None = None, progress: bool = True,
+    **reading: Any,
+) -> Result:  # fmt: skip
+    """Audit samples against training data, as `vidmem audit --training --generated` does, on the CPU and without figures.
+
+    Args:
+        training, generated: each a folder, an archive, a batch as an array, the output of a diffusers pipeline, or a list or
+            a dictionary of what `compare` takes. A list of PIL images is so many images.
+        held_out: real videos or images that the model never saw, in the same forms. They give the baseline.
+        content_threshold, motion_threshold: None to calibrate them on real clips.
+        fps, descriptors: see `compare`.
+        progress: whether the inventory of the folders and a progress bar are shown.
+        reading: keys that say how folders are read, such as grid="1x3" or exclude=["*.7z"].
+
+    Raises:
+        VidmemError: an argument has no image or video, or a key is unknown.
+    """
+    owner = tempfile.TemporaryDirectory(prefix="vidmem-")
+    given = {"training": training, "generated": generated} | ({} if held_out is None else {"held-out": held_out})
+    sides = {name: many_items(value, Path(owner.name, name)) | reading for name, value in given.items()}
+    audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold)
+    added, notices = _sides.settle(audit.config)
+    _sides.add_keys(audit.config, added)
+    print(
+        *(f"{line}\n" for line in (*notices, *(inventory(audit.config) if progress else ()))), sep="", end="", file=sys.stderr
+    )
+    Jobs(audit).run(True, progress)
+    save_csv(Path(audit.root, "tables/matches.csv"), matches_table(_results(audit)))
+    return replace(load_results(audit.root), _owner=owner)
+
+
+def _results(audit: Audit) -> Results:
+    return Results(audit.root, sorted(Path(audit.root).rglob("*")), audit.config)
+
+
+def _audit(
+    folder: Path, sides: Mapping[str, dict[str, Any]], fps: float | None, preset: str | None, *thresholds: float | None
+) -> Audit:
+    """The audit that the command would configure, with one shard and with its results in a folder."""
+    settings = _audit_of({name: keys | ({"frame_rate": fps} if fps is not None else {}) for name, keys in sides.items()})
+    stated = {kind: {"threshold": value} for kind, value in zip(("content", "motion"), thresholds) if value is not None}
+    stated |= {"descriptors": {"preset": preset}} if preset else {}
+    schema = load_schema(workflow_folder() / "rules/schemas/config.schema.yaml", registered_names())
+    audit = Audit(complete_config(_over(settings, stated | {"shards": 1}), schema))
+    audit.root = str(folder / "results" / audit.run)
+    return audit

@@ -1,0 +1,178 @@
+"""What vidmem.compare, vidmem.scan and vidmem.load_results return."""
+
+from __future__ import annotations
+
+import base64
+import html
+import json
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import Any
+
+import cv2
+import numpy as np
+import pandas as pd
+
+from ..analysis._coverage_words import match_sentence
+from ..analysis._segments import COLUMNS, NUMBERS, TEXTS
+from ..analysis.gate import read_verdict
+from ..base.store import CheckedArray, load_csv, load_tables
+from ..corpus._recording import Recording
+from ..errors import ClipError, VidmemError
+
+PAIRS, HEIGHT = 8, 160
+"""Pairs that a notebook shows, and the height of their images in pixels."""
+
+
+@dataclass(frozen=True, eq=False)
+class Comparison:
+    """How a sample compares with a training video or image.
+
+    Attributes:
+        content: best GSSCD of their frames, -1 to 1; None if one of them shows nothing. Copies mostly reach 0.5.
+        motion: best COFS of their optical flow, -1 to 1; None for images, and where only the camera moves.
+        verified: whether their pixels confirm a copy.
+        generated_s, training_s: where the best match by content begins and ends in each, in seconds; None for an image.
+        matches: the matching segments by content and by motion, with the columns of tables/matches.csv.
+    """
+
+    content: float | None
+    motion: float | None
+    verified: bool
+    generated_s: tuple[float, float] | None
+    training_s: tuple[float, float] | None
+    matches: pd.DataFrame = field(repr=False)
+
+    @classmethod
+    def _of(cls, matches: pd.DataFrame) -> Comparison:
+        scored = _strongest_first(matches.dropna(subset="score"))
+        scores = scored.groupby("kind")["score"].max()
+        spans: list[Any] = [None, None]
+        for best in scored[scored["kind"] == "content"].head(1).itertuples():
+            ends = (best.generated_s, best.duration_s), (best.training_s, best.duration_s * best.speed)
+            spans = [None if np.isnan(start) else (round(start, 3), round(start + length, 3)) for start, length in ends]
+        content, motion = (round(float(scores[kind]), 6) if kind in scores else None for kind in ("content", "motion"))
+        return cls(content, motion, bool(matches["verified"].any()), spans[0], spans[1], matches)
+
+    def __str__(self) -> str:
+        lines = ["A verified copy." if self.verified else "No verified copy."]
+        for best in _strongest_first(self.matches).drop_duplicates("kind").sort_values("kind").to_dict("records"):
+            found = f"no score: {best['reason']}" if np.isnan(best["score"]) else f"{best['score']:.2f}  {_sentence(best)}"
+            lines.append(f"{best['kind']:8} {found}")
+        return "\n".join(lines)
+
+
+def _strongest_first(matches: pd.DataFrame) -> pd.DataFrame:
+    return matches.sort_values(["verified", "flagged", "score"], ascending=False, kind="stable")
+
+
+def _sentence(match: dict[str, Any]) -> str:
+    return match_sentence(match | {"generated": match["generated_id"], "training": match["training_id"]})
+
+
+@dataclass(frozen=True, eq=False, repr=False)
+class Result:
+    """A finished audit. A notebook shows its answer and its strongest pairs.
+
+    Attributes:
+        matches: a row for each sample, kind and matching segment, with the columns of tables/matches.csv.
+        verdict: the content of verdict.json: answers, rates with their intervals, and coverage, by model.
+        path: folder of its files. That of vidmem.scan is deleted together with the result.
+    """
+
+    matches: pd.DataFrame
+    verdict: dict[str, Any]
+    path: Path
+    _owner: object = None
+
+    @property
+    def copies(self) -> pd.DataFrame:
+        """The rows of `matches` that are verified copies, the strongest first."""
+        return _strongest_first(self.matches[self.matches["verified"]]).reset_index(drop=True)
+
+    def __repr__(self) -> str:
+        return "\n".join(self.verdict["summary"])
+
+    def _repr_html_(self) -> str:
+        rows = []
+        flagged = _strongest_first(self.matches[self.matches["flagged"]]).drop_duplicates(["model", "generated_id"])
+        for match in flagged.head(PAIRS).to_dict("records"):
+            corpus, middle = self.verdict["models"][match["model"]].get("corpus", "*"), np.nan_to_num(match["duration_s"]) / 2
+            sample = self._image(f"generated-{match['model']}", match["generated_id"], match["generated_s"] + middle)
+            source = self._image(f"corpus-{corpus}", match["training_id"], match["training_s"] + middle * match["speed"])
+            told = html.escape(f"{match['kind']} {match['score']:.2f}, {match['grade']}: {_sentence(match)}")
+            rows.append(f'<tr><td>{sample}</td><td>{source}</td><td style="text-align: left">{told}</td></tr>')
+        table = f"<table><tr><th>Sample</th><th>Training data</th><th></th></tr>{''.join(rows)}</table>" if rows else ""
+        return f"<pre>{html.escape(repr(self))}</pre>{table}"
+
+    def _image(self, name: str, clip_id: str, second: float) -> str:
+        with suppress(ClipError, VidmemError, OSError, LookupError):
+            frame = _frame(self.path, name, clip_id, second)
+            size = max(1, round(frame.shape[1] * HEIGHT / frame.shape[0])), HEIGHT
+            data = cv2.imencode(".jpg", cv2.resize(frame, size, interpolation=cv2.INTER_AREA)[..., ::-1])[1]
+            return (
+                f'<img alt="{html.escape(clip_id)}" src="data:image/jpeg;base64,{base64.b64encode(data.tobytes()).decode()}">'
+            )
+        return "its file is gone or has changed"
+
+
+def _frame(root: Path, name: str, clip_id: str, second: float) -> np.ndarray:
+    """The frame of a clip at a second of its file (NaN for an image), uint8 [H, W, 3]. Raises LookupError without one.
+
+    Args:
+        name: its set, or a pattern of sets: the first release did not name a model's corpus.
+    """
+    for table in map(str, sorted(root.glob(f"data/{name}/*.clips.parquet"))):
+        for clip in (clips := load_tables([table]))[clips["clip_id"] == clip_id].itertuples():
+            start = json.loads(clip.provenance).get("start_s") or 0
+            number = max(0, int(np.nan_to_num((second - start) * clip.fps)))
+            if video := Recording.of_provenance(clip.provenance):
+                video = replace(video, file=str(root.parents[1] / video.file))  # relative to where the workflow ran
+                return [picture for _, picture, _ in video.pictures([min(number, video.frames - 1)])][0]  # noqa: RUF015
+            frames = CheckedArray(table.removesuffix("clips.parquet") + "frames.npy")
+            first = clip.first + min(number, clip.count - 1)
+            return np.asarray(frames[first : first + 1])[0]
+    raise LookupError(clip_id)
+
+
+def load_results(path: Path | str) -> Result:
+    """Open the results of a finished workflow, also those of an earlier version.
+
+    Args:
+        path: folder results/<run>.
+
+    Raises:
+        VidmemError: it has no verdict.
+    """
+    root = Path(path).resolve()
+    if not (root / "verdict.json").is_file():
+        raise VidmemError("a finished audit", "no verdict.json", str(path), "give results/<run> after its run has ended")
+    verdict, table = read_verdict(root / "verdict.json", "results"), root / "tables/matches.csv"
+    if table.is_file() and any("coverage" in model for model in verdict["models"].values()):
+        matches = read_matches(table)
+    else:
+        matches = _worst_matches(verdict)
+    return Result(matches, verdict, root)
+
+
+def read_matches(file: Path) -> pd.DataFrame:
+    """A table of matches from its CSV file. A missing number is NaN, and a missing text is ''."""
+    return load_csv(file, dtype=dict.fromkeys(TEXTS, str), na_values={name: [""] for name in NUMBERS})
+
+
+def records_of(matches: pd.DataFrame) -> list[dict[str, Any]]:
+    """The rows of a table as JSON holds them."""
+    return json.loads(matches.to_json(orient="records"))
+
+
+def _worst_matches(verdict: dict[str, Any]) -> pd.DataFrame:
+    """The ten strongest matches of each model and kind. Releases stored no table of all."""
+    rows = [
+        {"model": name, "kind": kind, "threshold": model[kind]["definition"].get("threshold"), "speed": 1.0, "verified": False}
+        | {f"{side}_file": match[side] for side in ("generated", "training")} | match
+        | {"generated_id": match["generated"], "training_id": match["training"], "flagged": match["memorised"]}
+        for name, model in verdict["models"].items() for kind in ("content", "motion") for match in model[kind]["worst"]
+    ]  # fmt: skip
+    table = pd.DataFrame(rows, columns=COLUMNS).astype(dict.fromkeys(NUMBERS, float) | {"flagged": bool, "verified": bool})
+    return table.assign(**{name: table[name].astype(object).fillna("") for name in TEXTS})

@@ -1,0 +1,26 @@
+"""The end of a run as the command `vidmem` shows it: the finding, the rates, and what was not compared."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from itertools import groupby
+from typing import Any
+
+from .answers import INCONCLUSIVE, UNDEFINED
+from .summary import _explained, sentence
+
+BEGINNING = 30
+"""Letters by which the reason of an answer is known in a paragraph."""
+
+
+def _paragraphs(lines: Iterable[str]) -> list[list[str]]:
+    return [list(own) for is_text, own in groupby(lines, bool) if is_text]
+
+
+def brief_summary(verdict: Mapping[str, Any]) -> list[str]:
+    """The lines of a verdict's summary without its notes, which the page has. Why content has no answer stays."""
+    models = list(verdict["models"].values())
+    open_ones = (model["content"] for model in models if model["content"]["answer"] in (INCONCLUSIVE, UNDEFINED))
+    reasons = [sentence(found["reason"])[:BEGINNING] for found in open_ones]
+    notes = [own for own in _paragraphs(_explained(models)) if not any(reason in " ".join(own) for reason in reasons)]
+    return [line for own in _paragraphs(verdict["summary"]) if own not in notes for line in ("", *own)][1:]
