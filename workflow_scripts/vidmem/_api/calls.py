@@ -36,9 +36,8 @@ def compare(
     """Compare one sample with one training video or image, by content and by motion. All seconds of both are searched.
 
     Args:
-        generated, training: each a file, a folder of frames, a PIL image, a list of frames, an array or tensor with its
-            channels first or last, or the output of a diffusers pipeline with one sample. Values are 0 to 255, 0 to 1, or
-            -1 to 1.
+        generated, training: each a file, a folder of frames, a PIL image, a list of frames, an array, or a pipeline's output.
+            An array or tensor has its channels first or last. Its values are 0 to 255, 0 to 1, or -1 to 1.
         content_threshold, motion_threshold: scores from which a segment is flagged in `matches`.
         fps: rate in Hz of frames that are no video file. Without it, 24 or more frames have 24 Hz, and fewer have 8 Hz.
         descriptors: a preset of SSCD, as the key descriptors.preset names it; None for that of an audit.
@@ -69,8 +68,8 @@ def scan(
     """Audit samples against training data, as `vidmem audit --training --generated` does, on the CPU and without figures.
 
     Args:
-        training, generated: each a folder, an archive, a batch as an array, the output of a diffusers pipeline, or a list or
-            a dictionary of what `compare` takes. A list of PIL images is so many images.
+        training, generated: each a folder, an archive, a batch as an array, or the output of a diffusers pipeline.
+            A list or a dictionary of what `compare` takes does as well. A list of PIL images is so many images.
         held_out: real videos or images that the model never saw, in the same forms. They give the baseline.
         content_threshold, motion_threshold: None to calibrate them on real clips.
         fps, descriptors: see `compare`.
@@ -103,7 +102,8 @@ def _audit(
 ) -> Audit:
     """The audit that the command would configure, with one shard and with its results in a folder."""
     settings = _audit_of({name: keys | ({"frame_rate": fps} if fps is not None else {}) for name, keys in sides.items()})
-    stated = {kind: {"threshold": value} for kind, value in zip(("content", "motion"), thresholds) if value is not None}
+    given = zip(("content", "motion"), thresholds)
+    stated: dict[str, Any] = {kind: {"threshold": value} for kind, value in given if value is not None}
     stated |= {"descriptors": {"preset": preset}} if preset else {}
     schema = load_schema(workflow_folder() / "rules/schemas/config.schema.yaml", registered_names())
     audit = Audit(complete_config(_over(settings, stated | {"shards": 1}), schema))

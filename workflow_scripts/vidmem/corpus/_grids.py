@@ -15,8 +15,8 @@ Spans = tuple[tuple[int, int], ...]
 SMALLEST, MOST, WIDEST_GAP = 24, 32, 32
 """Fewest pixels of the side of a tile, most tiles along an axis, and most pixels of padding."""
 SURE, SURE_OF_TWO, LIKELY = 0.45, 0.6, 0.25
-"""Shares of a seam at which the image jumps: enough on its own, the same for a single seam, and enough among files that
-have this layout."""
+"""Shares of a seam at which the image jumps. The first is enough on its own, and the second for a single seam.
+The third is enough among files that have this layout."""
 CROSSED = 0.35
 """Largest correlation of the details on both sides of a seam. In one scene, edges run across a line."""
 ASPECT, ASPECT_OF_TWO = 2.45, 1.9

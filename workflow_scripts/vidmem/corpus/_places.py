@@ -21,10 +21,9 @@ def part_text(kind: str, *values: Any) -> str:
     """The part of a place.
 
     Args:
-        kind, values: one of
-            MEMBER, the name of the member;
-            FRAMES, the rate in Hz, the last number, the excluded numbers, and the first frame's name in its archive or '';
-            ARRAY, the rate in Hz (0 for an image), the array's name, the item (-1 for all as one video), black and white.
+        kind, values: MEMBER has the name of the member.
+            FRAMES has the rate in Hz, the last number, the excluded numbers, and the first frame's name in its archive or ''.
+            ARRAY has the rate (0 for an image), the array's name, the item (-1 for all as one video), black and white.
     """
     return json.dumps([kind, *values])
 

@@ -76,8 +76,8 @@ def list_made(name: str, model: dict) -> list[Made]:
 
     Args:
         name: name of the model.
-        model: its keys: path of a list (CSV, TSV, JSON lines, Parquet, Excel), a folder, an archive or an array; captions,
-            which says where the files of a folder have their prompts.
+        model: its keys: path of a list (CSV, TSV, JSON lines, Parquet, Excel), a folder, an archive or an array.
+            Its key captions says where the files of a folder have their prompts.
 
     Raises:
         VidmemError: no such list or folder, no clip, unknown columns, a cell that is no whole number, or a sample that is
