@@ -12,6 +12,7 @@ from vidmem.errors import VidmemError
 from vidmem.features.flow_measures import FlowFeatures, flow_features
 from vidmem.features.motion import (
     EPSILON,
+    _resampling,
     best_window,
     mirror_flows,
     normalise_flows,
@@ -312,6 +313,13 @@ def test_a_shrunk_field_is_that_of_its_definition(stream):
     assert shrink_flows(flows, 0.9) == pytest.approx(slow_shrink(flows, 0.9), abs=1e-6)
     assert shrink_flows(flows, 1.0) == pytest.approx(flows, abs=1e-6)
     assert mirror_flows(shrink_flows(flows)) == pytest.approx(shrink_flows(mirror_flows(flows)), abs=1e-6)
+
+
+def test_a_shrunk_field_is_rounded_once_and_so_alike_on_every_cpu(stream):
+    flows = stream.normal(size=(4, 2, 16, 16)).astype(np.float16)
+    weights = _resampling(16, 0.9).astype(np.longdouble)  # no BLAS kernel computes with this type
+    exact = weights @ flows.astype(np.longdouble) @ weights.T * 0.9
+    assert np.array_equal(shrink_flows(flows, 0.9), exact.astype(np.float32))
 
 
 def test_the_middle_of_a_clip_is_found_where_it_is_seen_as_a_part(stream):

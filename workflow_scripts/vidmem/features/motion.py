@@ -106,9 +106,10 @@ def shrink_flows(flows: np.ndarray, scale: float = CROPPED) -> np.ndarray:
     Returns:
         float32 [P, 2, h, w]; linear interpolation.
     """
-    flows = np.asarray(flows, np.float32)
+    # In float32, the BLAS kernels of two CPUs round differently, and a vector of length EPSILON counts on only one of them.
+    flows = np.asarray(flows, np.float64)
     rows, columns = (_resampling(side, scale) for side in flows.shape[2:])
-    return np.matmul(np.matmul(rows, flows), columns.T) * np.float32(scale)
+    return (np.matmul(np.matmul(rows, flows), columns.T) * scale).astype(np.float32)
 
 
 def _resampling(side: int, scale: float) -> np.ndarray:
