@@ -27,15 +27,19 @@ from workflow_helpers import ROOT
     (["--cores", "2", "--configfile", "mine.yaml"], ["--configfile", "mine.yaml", "--cores", "2"]),
     (["--configfile=mine.yaml", "-c2"], ["--configfile", "mine.yaml", "-c2"]),
     (["--config", "against=v.json", "mine.yaml"], ["mine.yaml", "--cores", "all", "--config", "against=v.json"]),
-    (["mine.yaml", "-R", "a.json", "--", "b.json"], ["mine.yaml", "--cores", "all", "-R", "a.json", "--", "b.json"]),
+    (["mine.yaml", "-R", "results/a.json", "--", "results/b.json"], ["all", "-R", "results/a.json", "--", "results/b.json"]),
+    (["--", "inversion", "mine.yaml"], ["--configfile", "mine.yaml", "--cores", "all", "--", "inversion"]),
+    (["--report", "mine.yaml"], ["--configfile", "mine.yaml", "--cores", "all", "--report"]),
+    (["--config", "seed=1", "lr=1.yaml"], ["--configfile", "lr=1.yaml", "--cores", "all", "--config", "seed=1"]),
+    (["results/x/mine.json"], ["--configfile", "results/x/mine.json", "--cores", "all"]),
+    (["find", "a b.mp4", "mine.yaml", "-C", "seed=1", "-C", "seed=2"], ["-C", "clip=a b.mp4", "seed=2", "--", "find"]),
     (["mine.yaml", "results/x/verdict.json"], ["mine.yaml", "--cores", "all", "results/x/verdict.json"]),
     (["configs/motion-study.yaml"], [str(ROOT / "configs/motion-study.yaml"), "--cores", "all"]),
     (["mine.yaml", "--motion-threshold", ".6", "-C", "seed=1"], ["-C", "motion={threshold: 0.6}", "seed=1"]),
 ])  # fmt: skip
 def test_a_command_is_a_call_of_snakemake(tmp_path, monkeypatch, words, part):
     monkeypatch.chdir(tmp_path)
-    for name in ("mine.yaml", "a b.mp4"):
-        (tmp_path / name).write_text("run: x")
+    fill(tmp_path, dict.fromkeys(("mine.yaml", "a b.mp4", "lr=1.yaml", "results/x/mine.json", "results/x/verdict.json"), b"{}"))
     assert snakemake_call(words)[-len(part) :] == part
 
 
@@ -59,6 +63,21 @@ def test_folders_of_another_audit_need_another_name(tmp_path, monkeypatch):
         snakemake_call(["audit", "--training", "clips", "--generated", "2/samples"])
     both = snakemake_call([*first, "--generated", "2/samples"])[3]
     assert list(yaml.safe_load((tmp_path / both).read_text())["models"]) == ["1-samples", "2-samples"]
+
+
+def test_an_audit_of_folders_stores_its_thresholds(tmp_path, monkeypatch):
+    monkeypatch.chdir(fill(tmp_path, {"clips/a.png": view(0), "samples/b.png": view(1)}))
+    file = snakemake_call(["audit", "--training", "clips", "--generated", "samples", "--content-threshold", "0.7"])[3]
+    stored = yaml.safe_load((tmp_path / file).read_text())
+    assert (stored["content"]["threshold"], stored["motion"]["threshold"]) == (0.7, "calibrated")
+
+
+@pytest.mark.parametrize(("words", "status"), [(["-d", "sub"], 3), (["--directory=sub"], 3), ([], 2), (["-np"], 0)])
+def test_the_status_is_that_of_the_run_s_own_verdict(tmp_path, monkeypatch, words, status):
+    verdict = json.dumps({"models": {"m": {"content": {"verified": {"n": 1}}}}})
+    monkeypatch.chdir(fill(tmp_path, {"a.yaml": b"run: x", "sub/results/x/verdict.json": verdict.encode()}))
+    monkeypatch.setattr("subprocess.call", lambda *_, **__: 0)
+    assert ended(monkeypatch, "a.yaml", "--fail-on-copies", *words) == status
 
 
 def test_a_question_is_asked_to_the_only_audit(tmp_path, monkeypatch):
@@ -151,3 +170,5 @@ def test_options_of_a_model_and_what_is_missing(tmp_path, monkeypatch, schema):
     refused(lambda: model_of(schema, "--model", "clips"), "model_index.json", "--adapter")
     model = model_of(schema, *given, "--prompts", "prompts.txt", "--adapter", "style.safetensors", "--steps", "3")
     assert (model["size"], model["steps"], model["adapters"][0]["path"]) == ([32, 32], 3, "../../style.safetensors")
+    fill(tmp_path, {"later/style.safetensors": b""})
+    refused(lambda: model_of(schema, *given, "--prompts", "prompts.txt", "--adapter", "later/style.safetensors"), "--name NAME")

@@ -7,6 +7,7 @@ import re
 import shlex
 import subprocess
 import sys
+from pathlib import Path
 from types import SimpleNamespace
 
 import numpy as np
@@ -159,10 +160,28 @@ FORMS = {
 @pytest.mark.parametrize("form", FORMS)
 def test_what_is_in_memory_keeps_its_pixels(tmp_path, form):
     value, count = FORMS[form]
-    source = {"name": "a", "kind": "folder", "split": "member", "captions": "none"} | many_items(value, tmp_path / "generated")
-    frames = [read_item(item, 8, VIDEO.shape[1:3], 8, "crop").frames for item in list_folder(source)]
+    frames = read_back(value, tmp_path / "generated")
     assert len(frames) == count
-    assert np.array_equal(np.concatenate(frames)[:8], VIDEO)
+    assert np.array_equal(np.concatenate([one for _, one in frames])[:8], VIDEO)
+
+
+def read_back(value, folder):
+    source = {"name": "a", "kind": "folder", "split": "member", "captions": "none"} | many_items(value, folder)
+    return [(Path(item.path).stem, read_item(item, 8, VIDEO.shape[1:3], 8, "crop").frames) for item in list_folder(source)]
+
+
+@pytest.mark.parametrize(("first", "black"), [(0, 0), (255, -1)])
+def test_the_range_of_a_video_is_not_that_of_its_first_frame(tmp_path, first, black):
+    video = np.concatenate([np.full_like(VIDEO[:1], first), VIDEO[1:]])
+    ((_, frames),) = read_back([video / 255 * (1 - black) + black], tmp_path / "generated")
+    assert np.array_equal(frames[1:], video[1:])
+
+
+def test_a_key_names_a_file_and_sixteen_bits_are_kept(tmp_path):
+    grey = Image.fromarray(VIDEO[0, ..., 0].astype(np.uint16) * 257)
+    grey.save(tmp_path / "a.png")
+    found = dict(read_back({"file": tmp_path / "a.png", "image": grey}, tmp_path / "generated"))
+    assert np.abs(found["file"][0].astype(int) - found["image"][0]).max() <= 1
 
 
 def test_what_cannot_be_compared_is_told(tmp_path):
@@ -172,6 +191,10 @@ def test_what_cannot_be_compared_is_told(tmp_path):
     refused(lambda: vidmem.compare(SimpleNamespace(images=[image] * 2), image), "a batch of 2", "vidmem.scan")
     refused(lambda: vidmem.compare(np.zeros((8, 4, 32, 32), np.float32), image), "decode latents")
     refused(lambda: vidmem.compare(tmp_path / "empty.mp4", image, descriptors=FAST, progress=False), "empty file", "generated")
+    refused(lambda: vidmem.scan([image], np.zeros((2, 8, 4, 32, 32), np.float32)), "decode latents")
+    for name in ("a", "b"):
+        write(tmp_path / f"two/{name}.mp4", VIDEO)
+    refused(lambda: vidmem.compare(tmp_path / "two", image), "2 in", "vidmem.scan")
     refused(lambda: vidmem.scan([image], [], progress=False), "at least one", "generated")
     refused(lambda: vidmem.scan([image], [image], gird="1x3"), "unexpected key 'gird'")
     refused(lambda: vidmem.load_results(tmp_path), "no verdict.json")

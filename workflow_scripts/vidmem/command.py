@@ -32,8 +32,8 @@ TARGETS = ("content", "preflight", "trial", "estimate", "fetch", "tables", "figu
 CORES = ("-c", "--cores", "-j", "--jobs", "--profile", "--workflow-profile", "--executor", "-e")
 """Options of Snakemake that say how much runs at once."""
 USAGE = "vidmem --help lists the commands, and vidmem COMMAND --help their options.\n"
-_OWN_VIEW = ("-n", "--dry-run", "--dryrun", "-q", "--quiet")
-"""Options with which somebody asks for what Snakemake has to say."""
+_DRY_RUN, _QUIET = re.compile(r"--dry(-?run)?|-[pkfFqt]*n\w*"), re.compile(r"--quiet(=.*)?|-[pkfFt]*q\w*")
+"""Options with which somebody asks for what Snakemake has to say; short ones also joined, as in -np."""
 
 
 def main() -> int:
@@ -53,12 +53,13 @@ def main() -> int:
 def _run(given: Namespace) -> int:
     call = _call(given)
     check_cache()
-    as_json, shown = getattr(given, "json", False), given.verbose or bool({*_OWN_VIEW} & {*given.rest})
+    as_json, dry = getattr(given, "json", False), any(map(_DRY_RUN.fullmatch, given.rest))
+    shown = given.verbose or dry or any(map(_QUIET.fullmatch, given.rest))
     stream = sys.stderr if as_json else sys.stdout
     print("$", shlex.join(["snakemake", *call]), file=stream, flush=True)
     command, environment = [sys.executable, "-m", "snakemake", *call], os.environ | {_BRIEF: "" if shown else "1"}
     status = subprocess.call(command, env=environment, **({"stdout": 2} if as_json else {}))  # type: ignore[arg-type]
-    if status or {*_OWN_VIEW[:3]} & {*given.rest} or not (as_json or getattr(given, "fail_on_copies", False)):
+    if status or dry or not (as_json or getattr(given, "fail_on_copies", False)):
         return status
     return _end(given, *_answer(_results_of(call), given.command))
 
@@ -67,7 +68,8 @@ def _results_of(call: Sequence[str]) -> Path:
     """Folder of the results of a call of Snakemake."""
     files = takewhile(lambda word: not word.startswith("-"), call[call.index("--configfile") + 1 :])
     names = [read_strictly(Path(file)).get("run") for file in files] + [word[4:] for word in call if word.startswith("run=")]
-    starts = [after for word, after in pairwise(call) if word in ("-d", "--directory")]
+    words = [part for word in call for part in (word.split("=", 1) if word.startswith("--directory=") else [word])]
+    starts = [after for word, after in pairwise(words) if word in ("-d", "--directory")]
     return Path(*starts[-1:], "results", str(next(filter(None, reversed(names)), "default")))
 
 
@@ -186,7 +188,7 @@ def _with_setting(asked: Sequence[str], rest: Sequence[str], cores: Sequence[str
     words = [part for word in rest for part in (word.split("=", 1) if word.startswith("--config=") else [word])]
     if not asked:
         return [*cores, *words]
-    place = next((place for place, word in enumerate(words, 1) if word in ("--config", "-C")), 0)
+    place = max((place for place, word in enumerate(words, 1) if word in ("--config", "-C")), default=0)
     return [*cores, *words[:place], *asked, *words[place:]] if place else ["--config", *asked, *cores, *words]
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import os
 import re
 from collections.abc import Sequence
 
@@ -31,11 +32,10 @@ SUBJECTS = {"find": "FILE", "collection": "FOLDER", "gate": "VERDICT.json"}
 """Command -> what it asks about."""
 PASSED_ON = """A word that ends in .yaml or .json is a configuration. All other options go to Snakemake, such as --cores 8,
 --resources gpu=4, --workflow-profile profiles/slurm, --config seed=1 or -n. Results go to ./results."""
-TAKE_A_FILE = (
-    "--profile", "--workflow-profile", "--cluster-config", "--report", "--stats", "--forcerun", "-R", "--until", "-U",
-    "--omit-from", "-O", "--prioritize", "-P", "--cleanup-metadata", "--cm",
-)  # fmt: skip
-"""Options of Snakemake whose value may end as a configuration does."""
+PROFILES = ("--profile", "--workflow-profile")
+"""Options of Snakemake whose value may be a YAML file."""
+OUTPUT = re.compile(r"results/[^/]+/(verdict|thresholds|.+/.+)\.json")
+"""Files of the workflow that end as a configuration does."""
 COPIES_FOUND = 3
 """Exit status of --fail-on-copies. A failed job gives 1, and a wrong command 2."""
 
@@ -81,7 +81,7 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
         SystemExit: the help or the version was asked for, and is printed.
     """
     end = words.index("--") if "--" in words else len(words)
-    own, targets = list(words[:end]), list(words[end + 1 :])
+    own, last = list(words[:end]), words[end + 1 :]
     if "help" in own[:1] + own[-1:]:
         own = [*(word for word in own[:2] if word in COMMANDS), "--help"]
     if not own or own[0] not in (*COMMANDS, "-h", "--help", "--version"):
@@ -93,13 +93,21 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
         )
     if rest and rest[0] == own[1] and not rest[0].startswith("-") and not rest[0].endswith(CONFIGURATIONS):
         raise VidmemError(f"a command of {', '.join(COMMANDS)}, or a configuration", rest[0], "vidmem", "vidmem --help")
-    given.configurations, given.rest, given.targets, option = [], [], targets, ""
+    given.configurations, given.rest, given.targets, option = [], [], [], ""
+    by_name = not getattr(given, "training", None)  # an audit of folders writes its own configuration
     for word in (part for one in rest for part in (one.split("=", 1) if one.startswith("--configfile") else [one])):
         option = word if word.startswith("-") else option
-        is_value = (option in ("--config", "-C") and "=" in word) or (given.rest[-1:] == [option] and option in TAKE_A_FILE)
-        # An audit of folders writes its own configuration, and a verdict is a target.
-        is_value |= bool(getattr(given, "training", None)) or bool(re.fullmatch(r"results/.*\.json", word))
+        is_value = word == option or (given.rest[-1:] == [option] and option in PROFILES)
         if word not in ("--configfile", "--configfiles"):
-            named = option.startswith("--configfile") or (word.endswith(CONFIGURATIONS) and word != option and not is_value)
+            named = option.startswith("--configfile") or (by_name and not is_value and _is_configuration(word))
             (given.configurations if named else given.rest).append(word)
+    for word in last:
+        (given.configurations if by_name and _is_configuration(word) else given.targets).append(word)
     return given
+
+
+def _is_configuration(word: str) -> bool:
+    """Whether a word names a configuration, and no setting or target. A mistyped name does, so that it gets an error."""
+    if not word.endswith(CONFIGURATIONS) or OUTPUT.fullmatch(word):
+        return False
+    return os.path.isfile(word) or not ("=" in word or re.fullmatch(r"results/.*\.json", word))

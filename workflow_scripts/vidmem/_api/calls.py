@@ -19,7 +19,7 @@ from ..errors import VidmemError
 from ..features._compensated import THRESHOLD
 from ..planning import _sides
 from ..planning._inventory import inventory
-from ..planning.folder_audit import _audit_of
+from ..planning.folder_audit import _audit_of, _footage
 from ..planning.registries import registered_names
 from .inputs import many_items, one_item
 from .jobs import Jobs
@@ -50,6 +50,10 @@ def compare(
         sides = {
             name: one_item(value, Path(folder, name)) for name, value in (("training", training), ("generated", generated))
         }
+        for name, keys in sides.items():
+            source = {"name": name, "kind": "folder", "split": "member", "captions": "none"} | keys
+            if (count := len({item.path for item in _footage(source)})) > 1:
+                raise VidmemError("one image or video", f"{count} in {keys['path']}", name, "vidmem.scan takes several")
         audit = _audit(Path(folder), sides, fps, descriptors, content_threshold, motion_threshold)
         Jobs(audit).run(False, progress)
         run = _results(audit)
@@ -69,12 +73,12 @@ def scan(
 
     Args:
         training, generated: each a folder, an archive, a batch as an array, or the output of a diffusers pipeline.
-            A list or a dictionary of what `compare` takes does as well. A list of PIL images is so many images.
+            A list or a dictionary of files, arrays or lists of frames does as well. A list of PIL images is so many images.
         held_out: real videos or images that the model never saw, in the same forms. They give the baseline.
         content_threshold, motion_threshold: None to calibrate them on real clips.
         fps, descriptors: see `compare`.
         progress: whether the inventory of the folders and a progress bar are shown.
-        reading: keys that say how folders are read, such as grid="1x3" or exclude=["*.7z"].
+        reading: keys that say how folders are read, such as ``grid="1x3"`` or ``exclude=["*.7z"]``.
 
     Raises:
         VidmemError: an argument has no image or video, or a key is unknown.
@@ -103,7 +107,7 @@ def _audit(
     """The audit that the command would configure, with one shard and with its results in a folder."""
     settings = _audit_of({name: keys | ({"frame_rate": fps} if fps is not None else {}) for name, keys in sides.items()})
     given = zip(("content", "motion"), thresholds)
-    stated: dict[str, Any] = {kind: {"threshold": value} for kind, value in given if value is not None}
+    stated: dict[str, Any] = {kind: {"threshold": float(value)} for kind, value in given if value is not None}
     stated |= {"descriptors": {"preset": preset}} if preset else {}
     schema = load_schema(workflow_folder() / "rules/schemas/config.schema.yaml", registered_names())
     audit = Audit(complete_config(_over(settings, stated | {"shards": 1}), schema))

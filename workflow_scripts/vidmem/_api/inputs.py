@@ -32,7 +32,7 @@ def _batch_of(value: Any) -> Sequence | None:
 
 
 def _array(value: Any) -> np.ndarray:
-    if isinstance(value, Image.Image):
+    if isinstance(value, Image.Image) and not value.mode.startswith(("I", "F")):  # convert would clip values above 255
         return np.asarray(value.convert("RGBA" if value.has_transparency_data else "RGB"))
     if isinstance(value, list | tuple):
         return np.stack([_array(one) for one in value])
@@ -42,12 +42,23 @@ def _array(value: Any) -> np.ndarray:
     return np.asarray(value)
 
 
-def _save(value: Any, stem: Path, where: str) -> None:
-    """Put one image or video into a folder. A file is linked."""
+def _check_pixels(pixels: np.ndarray, shape: tuple[int, ...], where: str) -> None:
+    """Raise VidmemError if a batch of this shape, with the type of `pixels`, holds no images or videos."""
+    if len(shape) not in (4, 5) or not axes_of(shape, pixels.dtype):
+        expected = f"an image or a video of at least {SIDE} pixels a side, with its channels first or last"
+        got = f"an array of shape {pixels.shape} and type {pixels.dtype}"
+        raise VidmemError(expected, got, where, "decode latents first; vidmem.scan takes batches")
+
+
+def _save(value: Any, stem: Path, where: str, keyed: bool = False) -> None:
+    """Put one image or video into a folder. A file is linked: under its own name, or under that of `stem` if `keyed`."""
     if _is_path(value):
-        source, link = Path(value), stem.with_name(Path(value).name)
+        source = Path(value)
+        link = stem.with_name(stem.name.removesuffix(source.suffix) + source.suffix if keyed else source.name)
+        if source.is_dir():
+            raise VidmemError("a file", "a folder", f"{source} ({where})", "give the folder above it, and no list")
         if not source.is_file():
-            raise VidmemError("a file", "a folder" if source.is_dir() else "nothing there", f"{source} ({where})")
+            raise VidmemError("a file", "nothing there", f"{source} ({where})")
         (stem.with_name(f"{stem.name}-{source.name}") if os.path.lexists(link) else link).symlink_to(source.resolve())
         return
     if isinstance(value, list | tuple) and value and all(map(_is_path, value)):
@@ -59,10 +70,7 @@ def _save(value: Any, stem: Path, where: str) -> None:
     pixels = pixels[..., None] if pixels.ndim == 2 else pixels
     if pixels.ndim == 5 and len(pixels) == 1:
         pixels = pixels[0]
-    if pixels.ndim not in (3, 4) or not axes_of((1, *pixels.shape), pixels.dtype):
-        expected = f"an image or a video of at least {SIDE} pixels a side, with its channels first or last"
-        got = f"{type(value).__name__} of shape {pixels.shape} and type {pixels.dtype}"
-        raise VidmemError(expected, got, where, "decode latents first; vidmem.scan takes batches")
+    _check_pixels(pixels, (1, *pixels.shape), where)
     np.save(stem.with_name(f"{stem.name}.npy"), pixels[None])
 
 
@@ -95,7 +103,8 @@ def many_items(value: Any, folder: Path) -> dict[str, Any]:
         if getattr(value, "ndim", 0) not in (4, 5):
             return one_item(value, folder)
         folder.mkdir()
-        np.save(folder / f"{folder.name}.npy", _array(value))
+        _check_pixels(pixels := _array(value), pixels.shape, folder.name)
+        np.save(folder / f"{folder.name}.npy", pixels)
         return {"path": str(folder)}
     items = value if batch is None else batch
     named = items if isinstance(items, Mapping) else {f"{folder.name}-{number}": one for number, one in enumerate(items)}
@@ -105,5 +114,6 @@ def many_items(value: Any, folder: Path) -> dict[str, Any]:
     for name, one in named.items():
         inner = _batch_of(one)  # a list of the outputs of several calls
         for number, item in enumerate([one] if inner is None else inner):
-            _save(item, folder / (slug(str(name), 80) + f"-{number}" * (inner is not None)), f"{folder.name}[{name!r}]")
+            stem = folder / (slug(str(name), 80) + f"-{number}" * (inner is not None))
+            _save(item, stem, f"{folder.name}[{name!r}]", keyed=named is items)
     return {"path": str(folder), **APART}

@@ -133,8 +133,10 @@ def _range_of(array: np.ndarray) -> tuple[int, int] | None:
     """Values of black and white, by some frames; None for no pixels. Raises ClipError if colours have no known range."""
     if array.dtype == np.uint8:
         return 0, 255
-    values = np.concatenate([np.asarray(array[item, 0], np.float32).ravel() for item in spread(range(len(array)), 16)])
-    low, high = (float(end(np.nan_to_num(values))) for end in (np.min, np.max))
+    places = spread(range(array.shape[0] * array.shape[1]), 64)  # not first frames alone: a video may fade in
+    frames = (np.nan_to_num(np.asarray(array[divmod(place, array.shape[1])], np.float32)) for place in places)
+    ends = [float(end) for frame in frames for end in (frame.min(), frame.max())]
+    low, high = min(ends), max(ends)
     if array.dtype.kind != "f":
         return (0, 255) if low >= 0 and high <= 255 else (0, 0)
     for black, white in RANGES:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import os
+import re
 from pathlib import Path
 from typing import Any
 
@@ -53,7 +54,7 @@ def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
     found |= {key: value for key in ("size", "frames", "steps", "dtype") if (value := getattr(given, key))}
     if not found["size"]:
         raise VidmemError("a model that states the size of its samples", pipeline, given.model, "add --size HEIGHTxWIDTH")
-    if "image" in call and ("ImageToVideo" in pipeline or "prompt" not in call):
+    if "image" in call and (re.search("Image(To|2)Video|I2V", pipeline) or "prompt" not in call):
         found["first_frame"] = "target"
     if call.keys() & {"prompt", "class_labels", "image"}:
         found["prompts"] = {"file": os.path.relpath(given.prompts, results)} if given.prompts else {"limit": PROMPTS}

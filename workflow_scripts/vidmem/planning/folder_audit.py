@@ -68,6 +68,9 @@ def _write(given: argparse.Namespace, others: Sequence[str]) -> Path:
         settings["models"][slug(label)] = {"label": label} | model_entry(given, file.parent)
     asked = [word.partition("coverage=")[2] for word in others if word.removeprefix("--config=").startswith("coverage=")]
     settings = _follow_folders(settings, stored, asked[-1] if asked else "")
+    for kind in ("content", "motion"):  # so that gate, find and tables use them, too
+        if (threshold := getattr(given, f"{kind}_threshold", None)) is not None:
+            settings[kind]["threshold"] = threshold
     own = [*settings["corpora"]["training"]["sources"], *(one for one in settings["models"].values() if one["kind"] == "files")]
     for keys in own:
         keys["path"] = os.path.relpath(keys["path"], file.parent)
@@ -193,6 +196,7 @@ def _check_same(file: Path, stored: _Keys, settings: _Keys) -> None:
 
 
 def _folders(settings: _Keys) -> Iterable[str]:
-    """Folder of the training clips, and that of each model."""
+    """Folder of the training clips, that of each model, and its adapters."""
     yield settings["corpora"]["training"]["sources"][0]["path"]
-    yield from (model["path"] for model in settings["models"].values())
+    for model in settings["models"].values():
+        yield from (keys["path"] for keys in (model, *model.get("adapters", ())))
