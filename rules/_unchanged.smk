@@ -112,6 +112,12 @@ def _same_captions(dag, known):
                     yield listing, job
 
 
+def _orders_only(dag):
+    """Edges that only order two jobs. Behind one, Snakemake neither passes a rerun on nor looks for other reasons to run."""
+    edges = ((maker, job, files) for maker, later in dag.depending.items() for job, files in later.items())
+    return [(maker, job) for maker, job, files in edges if all(file.is_ancient and os.path.exists(file) for file in files)]
+
+
 def _plan_by_content(dag):
     """Let Snakemake decide what runs without the edges that bring nothing new."""
     decide = dag.update_needrun
@@ -122,7 +128,8 @@ def _plan_by_content(dag):
         return [*_same_weights(dag, known), *_same_captions(dag, known)]
 
     async def update_needrun(*args, **options):
-        hidden = {(maker, job): dag.depending[maker].pop(job) for maker, job in unchanged() if job in dag.depending[maker]}
+        edges = [*unchanged(), *_orders_only(dag)]
+        hidden = {(maker, job): dag.depending[maker].pop(job) for maker, job in edges if job in dag.depending[maker]}
         for (_, job), files in hidden.items():
             for file in (file for file in job.input if file in files):
                 file.flags["ancient"] = True

@@ -90,6 +90,13 @@ def test_find_searches_all_of_the_training_videos(vidmem):
     assert (best["verdict"], best["file"], best["clip_s"] - best["file_s"]) == (True, "one.mp4", pytest.approx(3.5, abs=0.26))
 
 
+def test_a_changed_setting_of_motion_is_seen_while_the_samples_change_too(vidmem):
+    write(added := vidmem.folder / "made/added.mp4", seconds("other", 2, 4))
+    plan = vidmem("results/made/audit.yaml", "-n", *QUICK, "motion={background: {fields: 5000}}").text
+    added.unlink()
+    assert {"read_samples", "fit_background"} <= set(plan.split())
+
+
 def test_other_samples_reuse_the_descriptors_of_the_training_folder(vidmem):
     write(vidmem.folder / "more/a.mp4", seconds("two", 1, 3))
     vidmem("content", "--training", "training", "--generated", "more", "--held-out", "held", *QUICK)
