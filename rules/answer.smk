@@ -142,8 +142,8 @@ def closing_message(targets):
     if os.environ.get(_BRIEF) and not why and not but:
         from vidmem.analysis._brief import brief_summary
 
-        files = [("Report", "report.html"), ("Matches", "tables/matches.csv"), ("Verdict", "verdict.json")]
-        places = [f"{what + ':':8} {root}/{name}" for what, name in files if Path(audit.root, name).exists()]
+        files = [("Report:", "report.html"), ("Matches:", "tables/matches.csv"), ("Verdict:", "verdict.json")]
+        places = [f"{what:8} {root}/{name}" for what, name in files if Path(audit.root, name).exists()]
         return "\n".join(["", *brief_summary(verdict), *told, "", *places])
     return "\n".join(
         [

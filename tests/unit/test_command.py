@@ -45,7 +45,7 @@ def test_a_command_is_a_call_of_snakemake(tmp_path, monkeypatch, words, part):
 
 @pytest.mark.parametrize("words", [["adit"], ["find"], ["find", "gone.mp4"], ["audit", "gone.yaml"], ["gate", "--cores"],
                                    ["--content-threshold", "high"], ["audit", "--training", "."], ["--steps", "3"],
-                                   ["audit", "--training", "gone", "--generated", "gone"]])  # fmt: skip
+                                   ["audit", "--training", "gone", "--generated", "gone"], ["--heldout", "."]])  # fmt: skip
 def test_what_no_command_means_is_told(tmp_path, monkeypatch, words):
     monkeypatch.chdir(tmp_path)
     with pytest.raises(VidmemError):

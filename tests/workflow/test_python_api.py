@@ -70,7 +70,8 @@ def test_the_command_shows_the_finding_the_rates_and_the_report(audited):
         r"2 of 3 samples are verified copies.*Content +Motion.*Report: +results/samples/report.html", ended.stdout, re.S
     )
     assert "copy.mp4 0:00-0:02 matches film.mp4 0:03-0:05" in ended.stdout
-    assert not re.search("Job stats|Building DAG|The threshold|calibrat(ed|ion)", ended.stdout + ended.stderr)
+    assert not re.search("Job stats|Building DAG|The threshold|Calibrating", ended.stdout + ended.stderr)
+    assert "Training-set baseline" in ended.stdout
     assert len(ended.stdout.splitlines()) < 30
 
 
@@ -147,6 +148,13 @@ def test_a_comparison_has_the_score_of_the_audit_and_takes_a_pipeline_s_output(f
 
 
 VIDEO = seconds("one", 0, 0.5)
+
+
+def test_a_guessed_frame_rate_is_told(capsys):
+    vidmem.compare(VIDEO, VIDEO[0], descriptors=FAST, progress=False)
+    assert re.findall(r"(\w+) states no frame rate, so 8 Hz", capsys.readouterr().err) == ["generated"]
+
+
 FORMS = {
     "bytes": ([VIDEO], 1),
     "floats in a batch": (np.stack([VIDEO, VIDEO]) / 255, 2),

@@ -210,6 +210,7 @@ def write_example(file: Path) -> int:
         shutil.copyfile(workflow_folder() / "configs/default" / negatives.name, negatives)
     text = re.sub(r"kind: list, path: (\S*clips)\.csv}", r"kind: folder, path: \1}", text)
     file.write_text(text.replace(f"default/{negatives.name}", negatives.name), encoding="utf-8")
+    print(f"{negatives} has the non-memorized prompts for detection.")
     print(f"Fill in the lines with an arrow in {file}, then: vidmem preflight {file}")
     return 0
 

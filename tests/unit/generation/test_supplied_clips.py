@@ -112,7 +112,7 @@ def test_stray_files_of_a_folder_are_no_prompts_and_named(tmp_path, captions):
     for name in ("a cat.mp4", "broken.mp4"):
         (tmp_path / name).unlink()
     with pytest.raises(
-        VidmemError, match=r"at least one clip\nGot none, but 6 other files such as .*\n.*\nHint: clips end in .*\.mp4"
+        VidmemError, match=r"at least one sample\nGot none, but 6 other files such as .*\n.*\nHint: clips end in .*\.mp4"
     ):
         made(tmp_path, captions)
 
@@ -158,7 +158,7 @@ def test_numbers_of_samples_are_filled_in(tmp_path):
     [
         ("path,promt\na,b\n", ["path and some of prompt, target", "promt"]),
         ("prompt\na\n", ["columns path"]),
-        ("path\n", ["at least one clip"]),
+        ("path\n", ["at least one sample"]),
         ("path,prompt,sample\na,p,0\nb,p,0\n", ["sample 0 again", "line 3", "line 2"]),
         ("path,seed\na,random\n", ["a whole number in column seed", "'random'", "line 2"]),
         ("path,seed\na,-1\n", ["a whole number in column seed"]),
@@ -175,7 +175,7 @@ def test_bad_lists_are_named(tmp_path, text, messages):
 
 def test_an_empty_folder_and_no_folder_are_named(tmp_path):
     (tmp_path / "e").mkdir()
-    with pytest.raises(VidmemError, match="at least one clip"):
+    with pytest.raises(VidmemError, match="at least one sample"):
         made(tmp_path / "e")
     with pytest.raises(VidmemError, match="a list\nGot no such file"):
         made(tmp_path / "absent")

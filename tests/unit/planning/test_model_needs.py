@@ -192,7 +192,7 @@ def test_a_model_of_files_is_read_as_its_job_reads_it(closed, tmp_path):
         ("captoin,note\nx.mp4,a cat\n", "columns path and some of prompt", "the first line names the columns"),
         ("path,Promt\nx.mp4,a cat\n", "columns path", "rename 'Promt' to 'prompt' in the first line"),
         ("path,sample\nx.mp4,one\n", "a whole number in column sample expected, 'one'", "correct made.csv, line 2"),
-        ("path\n", "at least one clip expected, none", "list what was made"),
+        ("path\n", "at least one sample expected, none", "put the samples there"),
         ("path,prompt\nx.mp4,caf\xe9\n", "text in UTF-8 expected", "save the list as UTF-8; Excel calls that `CSV UTF-8`"),
     ],
 )
@@ -204,7 +204,7 @@ def test_a_bad_list_of_files_is_told_in_its_own_words(closed, tmp_path, text, to
 
 def test_a_folder_of_clips_is_counted_and_its_stray_files_named(closed, tmp_path):
     (tmp_path / "made").mkdir()
-    assert (closed("made").state, closed("made").remedy) == ("missing", "list what was made")
+    assert (closed("made").state, closed("made").remedy) == ("missing", "put the samples there")
     for name in ("a.mp4", "b.png", ".DS_Store", "notes.txt"):
         (tmp_path / "made" / name).write_bytes(b"x")
     found = closed("made")

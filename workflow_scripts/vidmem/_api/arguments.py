@@ -36,6 +36,8 @@ PROFILES = ("--profile", "--workflow-profile")
 """Options of Snakemake whose value may be a YAML file."""
 OUTPUT = re.compile(r"results/[^/]+/(verdict|thresholds|.+/.+)\.json")
 """Files of the workflow that end as a configuration does."""
+MISTYPED = {"heldout": "--held-out", "train": "--training", "lora": "--adapter", "fps": "--frame-rate"}
+"""Letters of an option that people try -> the one that is meant. Snakemake would answer with its whole usage."""
 COPIES_FOUND = 3
 """Exit status of --fail-on-copies. A failed job gives 1, and a wrong command 2."""
 
@@ -91,7 +93,12 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
         raise VidmemError(
             f"only the arguments of vidmem {given.command}", " ".join(rest), "vidmem", f"vidmem {given.command} --help"
         )
+    for word in (word.partition("=")[0] for word in rest if word.startswith("--")):
+        if meant := MISTYPED.get(word.replace("-", "").replace("_", "")):
+            raise VidmemError(meant, word, "vidmem", f"vidmem {given.command} --help")
     if rest and rest[0] == own[1] and not rest[0].startswith("-") and not rest[0].endswith(CONFIGURATIONS):
+        if os.path.isdir(rest[0]):
+            raise VidmemError("options before folders", rest[0], "vidmem", "vidmem audit --training FOLDER --generated FOLDER")
         raise VidmemError(f"a command of {', '.join(COMMANDS)}, or a configuration", rest[0], "vidmem", "vidmem --help")
     given.configurations, given.rest, given.targets, option = [], [], [], ""
     by_name = not getattr(given, "training", None)  # an audit of folders writes its own configuration

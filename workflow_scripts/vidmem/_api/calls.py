@@ -15,6 +15,8 @@ from ..audit import Audit
 from ..base.code_digest import workflow_folder
 from ..base.store import save_csv
 from ..config import _over, complete_config, load_schema
+from ..corpus._places import parse_part
+from ..corpus.layouts import is_still
 from ..errors import VidmemError
 from ..features._compensated import THRESHOLD
 from ..planning import _sides
@@ -52,8 +54,12 @@ def compare(
         }
         for name, keys in sides.items():
             source = {"name": name, "kind": "folder", "split": "member", "captions": "none"} | keys
-            if (count := len({item.path for item in _footage(source)})) > 1:
+            items = _footage(source)
+            if (count := len({item.path for item in items})) > 1:
                 raise VidmemError("one image or video", f"{count} in {keys['path']}", name, "vidmem.scan takes several")
+            if fps is None and items and {"frames", "arrays"} & {*items[0]._read_as} and not is_still(items[0]):
+                rate = parse_part(items[0].place.part)[1]
+                print(f"{name} states no frame rate, so {rate:g} Hz is assumed: set fps, or --frame-rate.", file=sys.stderr)
         audit = _audit(Path(folder), sides, fps, descriptors, content_threshold, motion_threshold)
         Jobs(audit).run(False, progress)
         run = _results(audit)

@@ -58,7 +58,7 @@ def _save(value: Any, stem: Path, where: str, keyed: bool = False) -> None:
         if source.is_dir():
             raise VidmemError("a file", "a folder", f"{source} ({where})", "give the folder above it, and no list")
         if not source.is_file():
-            raise VidmemError("a file", "nothing there", f"{source} ({where})")
+            raise VidmemError("a file or a folder", "nothing there", f"{source} ({where})")
         (stem.with_name(f"{stem.name}-{source.name}") if os.path.lexists(link) else link).symlink_to(source.resolve())
         return
     if isinstance(value, list | tuple) and value and all(map(_is_path, value)):

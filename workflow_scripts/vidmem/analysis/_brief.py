@@ -18,9 +18,10 @@ def _paragraphs(lines: Iterable[str]) -> list[list[str]]:
 
 
 def brief_summary(verdict: Mapping[str, Any]) -> list[str]:
-    """The lines of a verdict's summary without its notes, which the page has. Why content has no answer stays."""
+    """The lines of a verdict's summary without its notes, which the page has. Why an answer is missing stays."""
     models = list(verdict["models"].values())
-    open_ones = (model["content"] for model in models if model["content"]["answer"] in (INCONCLUSIVE, UNDEFINED))
+    told = {"content": (INCONCLUSIVE, UNDEFINED), "motion": (INCONCLUSIVE,)}
+    open_ones = (model[kind] for model in models for kind, answers in told.items() if model[kind]["answer"] in answers)
     reasons = [sentence(found["reason"])[:BEGINNING] for found in open_ones]
     notes = [own for own in _paragraphs(_explained(models)) if not any(reason in " ".join(own) for reason in reasons)]
     return [line for own in _paragraphs(verdict["summary"]) if own not in notes for line in ("", *own)][1:]

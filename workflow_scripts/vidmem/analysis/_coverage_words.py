@@ -104,5 +104,7 @@ def coverage_sentences(model: Mapping[str, Any]) -> list[str]:
             said.append(f"{lost} {what} were missing or changed when optical flow was computed. Hint: --forcerun flow_videos")
     if (recall := coverage.get("recall")) and recall["n"]:
         lower = "" if recall["mean_loss"] is None else f", with scores lower by {max(0, recall['mean_loss']):.2f} on average"
-        said.append(f"The search finds {recall['found']} of the {recall['n']} edited copies that a dense scan finds{lower}.")
+        said.append(
+            f"Self-test: the search finds {recall['found']} of {recall['n']} edited excerpts that a dense scan finds{lower}."
+        )
     return said

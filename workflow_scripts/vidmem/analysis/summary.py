@@ -128,7 +128,9 @@ def chance_of(models: Sequence[Model]) -> Iterator[tuple[str, list[Mapping[str, 
     corpora = {model["corpus"]: model for model in models if any(model[kind]["held_out"] for kind in KINDS)}
     for corpus, model in corpora.items():
         named = f" ({on_one_line(corpus)})" if len(corpora) > 1 else ""
-        yield f"Held-out baseline{named}", [as_shown(model[kind])["held_out"] for kind in KINDS]
+        found = [as_shown(model[kind])["held_out"] for kind in KINDS]
+        stands_in = all(one.get("source") == "training" for one in found if one)
+        yield f"{'Training-set' if stands_in else 'Held-out'} baseline{named}", found
 
 
 def _strongest(models: Sequence[Model]) -> list[str]:

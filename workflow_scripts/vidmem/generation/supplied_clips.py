@@ -96,8 +96,8 @@ def list_made(name: str, model: dict) -> list[Made]:
     if not made:
         stray = stray_files(name, model)
         got = f"none, but {len(stray):,} other files such as {stray[0]}" if stray else "none"
-        hint = f"clips end in {' '.join(sorted(VIDEO_SUFFIXES | IMAGE_SUFFIXES))}" if stray else "list what was made"
-        raise VidmemError("at least one clip", got, model["path"], hint)
+        hint = f"clips end in {' '.join(sorted(VIDEO_SUFFIXES | IMAGE_SUFFIXES))}" if stray else "put the samples there"
+        raise VidmemError("at least one sample", got, model["path"], hint)
     return made
 
 

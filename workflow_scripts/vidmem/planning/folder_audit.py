@@ -91,7 +91,11 @@ def _check_given(given: argparse.Namespace) -> None:
         raise VidmemError(f"--model with --{stated[0]}", "no --model", "vidmem audit")
     for folder in filter(None, (given.training, *(given.generated or ()), given.held_out)):
         if not folder.is_dir() and not (is_packed(folder) and folder.is_file()):
-            raise VidmemError("a folder of videos or images", str(folder), os.getcwd())
+            raise VidmemError(
+                "a folder of videos or images",
+                f"{folder}, which {'is a file' if folder.exists() else 'does not exist'}",
+                os.getcwd(),
+            )
 
 
 def _audit_of(sides: Mapping[str, _Keys]) -> _Keys:
