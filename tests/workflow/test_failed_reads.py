@@ -156,11 +156,14 @@ def test_the_answer_names_the_most_common_cause(project, run):
     folder = with_clips(project())
     for number in range(8):
         (folder / f"clips/empty-{number}.mp4").touch()
+    for number in range(3):  # copies would decide the answer, whatever is missing
+        write_clip(folder / f"made/sample-{number}.mp4", 20 + number)
     (folder / "own.yaml").write_text(yaml.safe_dump(CONFIG | {"models": {"made": CONFIG["models"]["made"]}}))
     told = " ".join(run(folder, *CALL).stdout.split())
     assert "9 of 15 training items could not be compared. Most common cause, in 8 of them: empty file" in told
     model = json.loads((folder / "results/own/verdict.json").read_text())["models"]["made"]
-    assert model["content"]["reason"] == "9 of 15 training items could not be compared (most often undecodable: empty file)"
+    reason = model["content"]["reason"].partition("; only")[0]  # the seconds outside the windows follow
+    assert reason == "9 of 15 training items could not be compared (most often undecodable: empty file)"
     assert model["unusable"]["training"]["file"] == "empty-0.mp4"
     for name in ("report.html", "statement.md"):
         assert "empty file" in (folder / "results/own" / name).read_text()

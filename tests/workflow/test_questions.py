@@ -58,10 +58,10 @@ def test_an_audit_is_not_worse_than_itself(finished, run):
     against = other_verdict(finished, lambda verdict: verdict["answer"].update(missing=0.5))
     told = run(finished, "--cores", "2", *lenient, "--config", against, "--", "gate").text
     models = json.loads((finished / "results/smoke/verdict.json").read_text())["models"]
-    table = pd.read_csv(finished / "results/smoke/gate.csv").set_index(["model", "kind"])
-    assert set(table.index) == {(name, kind) for name in models for kind in ("content", "motion")}
-    row, model = table.loc[("tiny-text", "content")], models["tiny-text"]
-    assert row[["rule", "n", "difference", "p", "passes"]].tolist() == ["against", model["n_prompts"], 0, 1, True]
+    table = pd.read_csv(finished / "results/smoke/gate.csv").set_index(["model", "kind", "rule"])
+    assert {key[:2] for key in table.index} == {(name, kind) for name in models for kind in ("content", "motion")}
+    row, model = table.loc[("tiny-text", "content", "against")], models["tiny-text"]
+    assert row[["n", "difference", "p", "passes"]].tolist() == [model["n_prompts"], 0, 1, True]
     assert row[["before", "now"]].tolist() == pytest.approx([model["content"]["share"]] * 2, abs=1e-6)
     assert table["passes"].all()
     assert "The models pass the gate." in told
