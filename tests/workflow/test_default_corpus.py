@@ -46,6 +46,4 @@ def test_no_clip_is_poor_in_information(corpus):
 
 def test_the_reference_models_are_small():
     files = [path for path in (ROOT / "reference_models").rglob("*") if path.is_file()]
-    study = [path for path in files if path.is_relative_to(ROOT / "reference_models/motion")]
-    assert sum(path.stat().st_size for path in files if path not in study) <= 20 * 2**20
-    assert sum(path.stat().st_size for path in study) <= 6 * 2**20
+    assert sum(path.stat().st_size for path in files) <= 20 * 2**20
