@@ -1,7 +1,7 @@
 # Table 4: does the motion magnitude detect memorized motion under a new appearance? Results: docs/how-to/motion-study.md.
 #   vidmem configs/motion-study.yaml
 #   python benchmarks/motion_study.py results/motion-study
-# The weights are shipped. The target train_reference retrains them.
+# The model is not shipped: the first run trains it.
 run: motion-study
 seed: 0
 shards: 2
@@ -22,7 +22,7 @@ models:
     label: Reference model of recurring motions
     corpus: shapes
     pipeline: TextToVideoSDPipeline
-    path: ../reference_models/motion/text-to-video
+    path: ../results/motion-study/trained/text-to-video
     prompts: {splits: [member, heldout]}
     samples: 2
     steps: 5
@@ -43,7 +43,8 @@ interval: {draws: 500}
 
 train:
   corpus: shapes
-  output: reference_models/motion
+  first: true
+  output: results/motion-study/trained
   autoencoder: {patch: 8, latent_channels: 48}
   models:
     text-to-video: {widths: [64, 64], head_width: 16, text_width: 64, text_layers: 1, steps: 4000, image_every: 0, time_shift: 10}

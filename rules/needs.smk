@@ -175,7 +175,8 @@ def unfit_models(names):
 
     models = {name: with_commits(audit.model(name), f"{audit.root}/models/{name}.json") for name in sorted(names)}
     here = {name: find_model(model["path"], model["revision"], hub_cache()) for name, model in models.items()}
-    saved = {name: model for name, model in models.items() if here[name] and "checkpoint" not in model}
+    made = (*audit.converted, *audit._trained)
+    saved = {name: model for name, model in models.items() if here[name] and name not in made}
     needs = [*model_needs(config, saved, hub_cache(), called_as()), *setting_needs(config, models, hub_cache())]
     needs += inversion_needs({name: model for name, model in models.items() if name in config["inversions"]}, hub_cache())
     if not workflow.local_exec:

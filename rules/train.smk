@@ -1,4 +1,4 @@
-"""Training of the reference models (small models with known training data). An audit never trains: their weights are shipped.
+"""Training of the reference models (small models with known training data). An audit trains only with `train.first`.
 
 Takes: frames and clip tables of the training corpus; weights of SSCD.
 Makes: an autoencoder; models in the format of diffusers, each with a card and a record of its training.

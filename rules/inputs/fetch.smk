@@ -25,10 +25,11 @@ def digest_base(wildcards):
 
 
 def converted_files(wildcards):
-    """Files that identify a converted model: its index, and the hashes of all its files; [] for other models."""
-    if wildcards.model not in audit.converted:
+    """Files that identify a model that the run converts or trains: its index, and the record of that; [] for other models."""
+    if wildcards.model not in (*audit.converted, *audit._trained):
         return []
-    return [f"{audit.model(wildcards.model)['path']}/{file}" for file in ("model_index.json", "conversion.json")]
+    record = "conversion.json" if wildcards.model in audit.converted else "training.json"
+    return [f"{audit.model(wildcards.model)['path']}/{file}" for file in ("model_index.json", record)]
 
 
 def model_path(wildcards):
@@ -42,8 +43,8 @@ def model_revision(wildcards):
 
 
 def digest_saved(wildcards):
-    """Digest of the files of a model; '' for a converted model, whose hashes are an input of the rule."""
+    """Digest of the files of a model; '' for a model that the run makes, whose record is an input of the rule."""
     try:
-        return "" if wildcards.model in audit.converted else digest_model(audit.model(wildcards.model))
+        return "" if converted_files(wildcards) else digest_model(audit.model(wildcards.model))
     except VidmemError:  # the job, or the check before it, says what is wrong with the files
         return ""

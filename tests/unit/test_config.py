@@ -297,6 +297,14 @@ def test_training_needs_frames_that_are_kept(root):
     assert complete_config(config, schema)["corpora"]["tiny"]["keep_frames"] is False
 
 
+def test_training_first_needs_a_model_that_is_loaded_from_its_output(root):
+    schema = load_schema(root / "rules/schemas/config.schema.yaml", registered_names())
+    config = smoke_config(root)
+    config["train"]["first"] = True
+    with pytest.raises(VidmemError, match="train.first"):
+        complete_config(config, schema)
+
+
 def called(config, schema, **model):
     given = deepcopy(config) | {"inversions": {}, "mitigations": {}}
     place = {"path": "reference_models/text-to-video", **model}

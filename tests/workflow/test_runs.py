@@ -13,6 +13,7 @@ import pytest
 
 from forked_snakemake import start_snakemake
 from vidmem.inversion.outcome import join_presets
+from vidmem.planning.estimate import parse_job_stats
 from workflow_helpers import ROOT, SMOKE, at_once, changed, exhibits, gpu_jobs
 
 pytestmark = pytest.mark.slow
@@ -79,6 +80,22 @@ def test_training_makes_models_the_audit_can_load(project, run):
     run(folder, "--cores", "2", "results/smoke/data/generated-tiny-text/0.clips.parquet", *SMOKE)
     clips = pd.read_parquet(folder / "results/smoke/data/generated-tiny-text/0.clips.parquet")
     assert (clips["status"] == "ok").sum() == 9
+
+
+def test_an_audit_trains_its_model_first_once_and_again_for_another_plan(project, run):
+    folder, target = project(), "results/smoke/data/generated-tiny-text/0.clips.parquet"
+    file = folder / "tests/config/smoke.yaml"
+    text = file.read_text().replace("../../reference_models/text-to-video", "../../results/smoke/trained/text-to-video")
+    file.write_text(text.replace("train:\n", "train:\n  first: true\n"))
+    assert "the audit trains it first" in run(folder, "--cores", "1", "preflight", *SMOKE).text
+    assert "no measured rate of train_model" in run(folder, "--cores", "1", "estimate", *SMOKE).text
+    run(folder, "--cores", "2", target, *SMOKE)
+    assert (pd.read_parquet(folder / target)["status"] == "ok").sum() == 9
+    assert [path.name for path in (folder / "results/smoke/trained").glob("*/")] == ["text-to-video"]
+    assert "Nothing to be done" in run(folder, "--cores", "2", target, *SMOKE).text
+    file.write_text(file.read_text().replace("steps: 6,", "steps: 7,"))
+    planned = parse_job_stats(run(folder, "--cores", "2", "--dry-run", target, *SMOKE).text)
+    assert set(planned) == {"train_model", "fetch_model", "generate_clips"}
 
 
 def test_clips_generated_elsewhere_are_audited(smoke, project, run):

@@ -421,6 +421,9 @@ def _check_references(config: Config, families: Mapping[str, str]) -> None:
     if config["train"]["models"] and not _is_whole(config) and not config["corpora"][config["train"]["corpus"]]["keep_frames"]:
         hint = "train on a corpus with keep_frames: true, or leave train out: an audit needs none"
         raise VidmemError("a corpus that keeps its frames", "keep_frames: false", "config key train.corpus", hint)
+    if config["train"].get("first") and not _trained_first(config):
+        hint = f"give a model the path {config['train']['output']}/KIND, with a kind of train.models"
+        raise VidmemError("a model that is loaded from train.output", "none", "config key train.first", hint)
 
 
 def _check_regions(config: Config) -> None:
@@ -620,6 +623,13 @@ def check_place(path: str, revision: str | None, where: str) -> None:
 def named_models(config: Config) -> dict[str, Config]:
     """Keys of the models that generate here and of the inverted models, by name."""
     return {name: model for name, model in config["models"].items() if model["kind"] == "diffusers"} | config["inversions"]
+
+
+def _trained_first(config: Config) -> list[str]:
+    """Names of the models that an audit trains itself, before it loads them."""
+    train = config["train"]
+    folders = {Path(train["output"], kind) for kind in train["models"]} if train.get("first") else set()
+    return [name for name, model in named_models(config).items() if Path(model["path"]) in folders]
 
 
 def model_places(model: Config) -> dict[str, tuple[str, str | None, str | None]]:

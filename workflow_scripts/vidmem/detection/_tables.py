@@ -80,7 +80,7 @@ def detection_tables(run: Results, probed: Mapping[str, ModelGuidance]) -> dict[
         moving = metric_case(verdicts["motion"])
         if (count := int(moving.labels.sum())) < FEWEST_MOVING:
             reason = f"{count} prompts have memorized motion, and {FEWEST_MOVING} are needed to evaluate a detector"
-            rows["motion"].append(not_defined_row(name, f"{reason}; {_STUDY} fills the table for a reference model"))
+            rows["motion"].append(not_defined_row(name, f"{reason}; {_STUDY} trains a model that fills the table"))
         else:
             rows["motion"] += model_rows(*about, [moving], *judged)
     return {kind: as_table(own) for kind, own in rows.items()}

@@ -11,7 +11,7 @@ from typing import Any
 
 from ..base.clip_table import REFERENCE_SPLITS
 from ..base.devices import visible_gpus
-from ..config import BACKGROUND_GRID, Config, _is_whole, hub_repository, model_places, named_models
+from ..config import BACKGROUND_GRID, Config, _is_whole, _trained_first, hub_repository, model_places, named_models
 from ..corpus.hub_datasets import located
 from ..errors import VidmemError
 from ..features._keyframes import FEWEST
@@ -300,6 +300,8 @@ def _cost(
     used: list[Rate] = [rate for rate in found if rate is not None]
     if rule == TARGET:
         return Cost(rule, jobs, to_do, "", Span.of(0), False, (), ())
+    if rule == "train_model":  # the rate of a short job would hide hours
+        return Cost(rule, jobs, to_do, "", Span(0, math.inf), gpu, (), (rule,))
     if not work or (missing and not gpu and find_rate(rates, rule, "", "job")):
         used = [find_rate(rates, rule, "", "job") or known_rate(rates, "other")]
         seconds, missing = Span.of(jobs * used[0].seconds), ()
@@ -433,7 +435,7 @@ def download_rows(config: Config, results: Path) -> list[dict]:
         source = "here" if here else given or (f"PyPI {WEIGHTS[name].package}" if WEIGHTS[name].package else WEIGHTS[name].url)
         size = 0 if here or given else DOWNLOADS.get(name)
         rows.append({"what": name, "from": source, "bytes": size})
-    rows += _model_rows(list(named_models(config).values()))
+    rows += _model_rows([model for name, model in named_models(config).items() if name not in _trained_first(config)])
     sources = [source for corpus in config["corpora"].values() for source in corpus["sources"]]
     return rows + [_data_set_row(source) for source in sources if source["repository"]]
 
