@@ -21,8 +21,8 @@ def called_as(cores="1"):
     It carries the options that decide which results are meant. Targets and further options may be added to it: --cores stands
     last, because the options before it take several values.
     """
-    start, words = workflow.rundir, ["snakemake"]
-    if (snakefile := os.path.relpath(workflow.main_snakefile, start)) != "Snakefile":
+    start, words = workflow.rundir, ["vidmem" if _BRIEF in os.environ else "snakemake"]
+    if words == ["snakemake"] and (snakefile := os.path.relpath(workflow.main_snakefile, start)) != "Snakefile":
         words += ["--snakefile", snakefile]
     if workflow.overwrite_workdir is not None:
         words += ["--directory", str(workflow.overwrite_workdir)]

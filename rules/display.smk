@@ -66,5 +66,5 @@ def end_display():
             print("\n".join(display.held))
     if not any(display.interrupted for display in displays):
         return ""
-    again = shlex.join(["snakemake", *sys.argv[1:]])
-    return f"\nStopped. What was finished is kept, and long jobs go on where they were. Go on with the same command: {again}"
+    again = "." if _BRIEF in os.environ else ": " + shlex.join(["snakemake", *sys.argv[1:]])
+    return f"\nStopped. What was finished is kept, and long jobs go on where they were. Go on with the same command{again}"

@@ -52,6 +52,22 @@ def test_what_no_command_means_is_told(tmp_path, monkeypatch, words):
         snakemake_call(words)
 
 
+@pytest.mark.parametrize(
+    ("typed", "meant"),
+    [("--generatd=x", "--generated"), ("--lora", "--adapter"), ("--keep-goin-on", "--keep-going"), ("--xyz", "an option of")],
+)
+def test_a_mistyped_option_gets_the_one_that_is_meant(typed, meant):
+    with pytest.raises(VidmemError, match=f"Expected {meant}"):
+        snakemake_call([typed])
+
+
+@pytest.mark.parametrize(
+    "words", [["--keep-go"], ["--slurm-requeue"], ["--apptainer-args", "--bind /data"], ["--apptainer-args=--nv"], ["--nolock"]]
+)
+def test_what_snakemake_takes_is_passed_on(words):
+    assert snakemake_call(words)[-len(words) :] == words
+
+
 def test_folders_of_another_audit_need_another_name(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     for name in ("clips", "1/samples", "2/samples"):

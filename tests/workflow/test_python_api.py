@@ -25,6 +25,7 @@ from vidmem._api.inputs import many_items
 from vidmem.command import snakemake_call
 from vidmem.corpus.own_layouts import list_folder
 from vidmem.corpus.reading import read_item
+from vidmem.planning.estimate import parse_job_stats
 from workflow_helpers import ROOT
 
 FAST = "sscd-distilled-160"
@@ -71,6 +72,7 @@ def test_the_command_shows_the_finding_the_rates_and_the_report(audited):
     )
     assert "copy.mp4 0:00-0:02 matches film.mp4 0:03-0:05" in ended.stdout
     assert not re.search("Job stats|Building DAG|The threshold|Calibrating", ended.stdout + ended.stderr)
+    assert not re.search("calibrat(ed|ion)", ended.stdout)  # the progress on stderr names the job show_calibration
     assert "Training-set baseline" in ended.stdout
     assert len(ended.stdout.splitlines()) < 30
 
@@ -78,6 +80,23 @@ def test_the_command_shows_the_finding_the_rates_and_the_report(audited):
 def test_json_is_all_that_is_printed_and_copies_give_a_status(folder, audited):
     ended = command(folder, *audited[0], "--json", "--fail-on-copies")
     assert (ended.returncode, json.loads(ended.stdout)) == (3, vidmem.load_results(folder / "results/samples").verdict)
+
+
+def test_the_short_output_leaves_the_estimate_its_jobs(folder):
+    ended = command(folder, "estimate", "--training", "clips", "--generated", "samples", "--name", "planned")
+    assert ended.returncode == 0, ended.stderr[-2000:]
+    planned = command(folder, "results/planned/audit.yaml", "-n")
+    record = json.loads((folder / "results/planned/estimate.json").read_text())
+    assert record["jobs"] == sum(parse_job_stats(planned.stdout + planned.stderr).values()) > 20
+
+
+def test_an_error_has_no_frame_and_its_hint_is_a_call_of_vidmem(folder):
+    (folder / "none").mkdir()
+    ended = command(folder, "audit", "--training", "clips", "--generated", "none")
+    assert "Expected at least one sample" in ended.stderr
+    assert not re.search(r'WorkflowError|File "', ended.stderr)
+    hinted = command(folder, *shlex.split(re.search("for everything see vidmem (.*)", ended.stderr)[1]))
+    assert "Preflight of the audit 'none'" in hinted.stdout
 
 
 def assert_equal(result, stored):

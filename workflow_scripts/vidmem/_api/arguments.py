@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+import difflib
 import os
 import re
 from collections.abc import Sequence
@@ -37,7 +38,9 @@ PROFILES = ("--profile", "--workflow-profile")
 OUTPUT = re.compile(r"results/[^/]+/(verdict|thresholds|.+/.+)\.json")
 """Files of the workflow that end as a configuration does."""
 MISTYPED = {"heldout": "--held-out", "train": "--training", "lora": "--adapter", "fps": "--frame-rate"}
-"""Letters of an option that people try -> the one that is meant. Snakemake would answer with its whole usage."""
+"""Letters of an option that people try -> the one that is meant."""
+USUAL = ("--cores", "--config", "--configfile", "--resources", "--dry-run", *PROFILES)
+"""Options of Snakemake that need no check."""
 COPIES_FOUND = 3
 """Exit status of --fail-on-copies. A failed job gives 1, and a wrong command 2."""
 
@@ -93,9 +96,7 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
         raise VidmemError(
             f"only the arguments of vidmem {given.command}", " ".join(rest), "vidmem", f"vidmem {given.command} --help"
         )
-    for word in (word.partition("=")[0] for word in rest if word.startswith("--")):
-        if meant := MISTYPED.get(word.replace("-", "").replace("_", "")):
-            raise VidmemError(meant, word, "vidmem", f"vidmem {given.command} --help")
+    _check_options(rest, given)
     if rest and rest[0] == own[1] and not rest[0].startswith("-") and not rest[0].endswith(CONFIGURATIONS):
         if os.path.isdir(rest[0]):
             raise VidmemError("options before folders", rest[0], "vidmem", "vidmem audit --training FOLDER --generated FOLDER")
@@ -111,6 +112,23 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
     for word in last:
         (given.configurations if by_name and _is_configuration(word) else given.targets).append(word)
     return given
+
+
+def _check_options(rest: Sequence[str], given: argparse.Namespace) -> None:
+    """Raise VidmemError for a long option that Snakemake does not know either. It would answer with its whole usage."""
+    options = [word.partition("=")[0] for word in rest if word.startswith("--") and " " not in word]  # else it is a value
+    if not (words := [option for option in options if option not in USUAL]):
+        return  # Snakemake's parser is slow to load
+    from snakemake.cli import get_argument_parser
+
+    theirs = list(get_argument_parser()._option_string_actions)
+    ours = [f"--{name.replace('_', '-')}" for name in vars(given) if name not in ("command", "subject")]
+    for word in words:
+        meant = MISTYPED.get(word.replace("-", "").replace("_", ""))
+        if meant or not any(option.startswith(word) for option in theirs):  # Snakemake takes abbreviations
+            near = [meant] if meant else difflib.get_close_matches(word, [*ours, *theirs], n=1, cutoff=0.75)
+            expected = near[0] if near else "an option of vidmem or of Snakemake"
+            raise VidmemError(expected, word, "vidmem", f"vidmem {given.command} --help")
 
 
 def _is_configuration(word: str) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import logging
 import os
+import re
 import sys
 from collections.abc import Sequence
 from itertools import takewhile
@@ -16,12 +17,21 @@ OPTIONS = ("--configfile", "--configfiles")
 JOB = "--target-jobs"
 """Option that only the process of a job has."""
 _BRIEF = "VIDMEM_BRIEF"
-"""Variable with which the command `vidmem` asks for progress and the answer only."""
+"""Variable with which the command `vidmem` asks for progress and the answer only; it is empty with --verbose."""
 _ROUTINE = (
     "Using workflow specific profile", "Using profile", "Assuming unrestricted", "Building DAG", "Using shell", "Provided ",
     "Rules claiming more threads", "Conda environments: ignored", "Job stats:", "Complete log(s)", "Elapsed time",
 )  # fmt: skip
 """How the lines begin that Snakemake prints in every run."""
+_FRAME = re.compile(r'\AWorkflowError in file "[^\n]*\.smk", line \d+:\n(.*?)(\n  File "[^\n]*)*\s*\Z', re.DOTALL)
+"""An error of the rules, between the lines in which Snakemake says where in them it was raised."""
+
+
+def _shorten(record: logging.LogRecord) -> bool:
+    """Take Snakemake's frame off an error; return whether the record is to be shown."""
+    if framed := _FRAME.match(str(record.msg)):
+        record.msg = framed[1]
+    return not str(record.msg).startswith(_ROUTINE)
 
 
 def check(words: Sequence[str]) -> None:
@@ -29,7 +39,7 @@ def check(words: Sequence[str]) -> None:
     if JOB in words:
         return  # the main process has looked at them
     if os.environ.get(_BRIEF):
-        logging.getLogger("snakemake.logging").addFilter(lambda record: not str(record.msg).startswith(_ROUTINE))
+        logging.getLogger("snakemake.logging").addFilter(_shorten)
     try:
         for path in configurations(words):
             content = read_strictly(path)

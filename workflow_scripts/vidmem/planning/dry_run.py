@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import json
+import os
 import subprocess
 import tempfile
 
+from ..base.first_look import _BRIEF
 from ..config import Config
 from ..errors import VidmemError
 from .estimate import parse_job_stats
@@ -29,8 +31,13 @@ def count_jobs(python: str, snakefile: str, config: Config, *arguments: str) -> 
         file.flush()
         command = [python, "-m", "snakemake", "--dry-run", "--nolock", "--snakefile", snakefile, "--cores", "1"]
         command += ["--configfile", file.name, *arguments]
-        result = subprocess.run(command, capture_output=True, text=True, stdin=subprocess.DEVNULL)
+        whole = os.environ | {_BRIEF: ""}  # the short output of the command lacks the table of jobs
+        result = subprocess.run(command, capture_output=True, text=True, stdin=subprocess.DEVNULL, env=whole)
+    printed = (result.stdout + result.stderr).strip()
     if result.returncode:
-        last = (result.stdout + result.stderr).strip()[-800:]
-        raise VidmemError("a dry run of the audit", last, "snakemake --dry-run", "the audit itself would stop there, too")
-    return parse_job_stats(result.stdout + result.stderr)
+        hint = "the audit itself would stop there, too"
+        raise VidmemError("a dry run of the audit", printed[-800:], "snakemake --dry-run", hint)
+    jobs = parse_job_stats(printed)
+    if not jobs and "Nothing to be done" not in printed:
+        raise VidmemError("a table of jobs", printed[-800:] or "nothing", "snakemake --dry-run", "take quiet off the profile")
+    return jobs
