@@ -72,7 +72,8 @@ def nothing_compared(verdict):
         if model["training"] and not model["training"]["n_compared"]:
             why.append(f"{name}: no training item could be read")
         elif model["n_failed"] >= model["n_prompts"]:
-            why.append(f"{name}: no prompt gave a sample")
+            noise = name in audit.prompted and "is noise" in model["content"]["reason"]
+            why.append(f"{name}: no sample is usable" + noise * ". Try more steps, or the scheduler DDIMScheduler")
     return "; ".join(why) if len(why) == len(verdict["models"]) else ""
 
 
@@ -139,7 +140,7 @@ def closing_message(targets):
     verdict = current_verdict(json.loads(Path(audit.root, "verdict.json").read_text(encoding="utf-8")))
     why, but = nothing_compared(verdict), ", but for figures that could not be drawn" if failed_figures() else ""
     told = [f"\n{line}" for line in wrong_samples(config, called_as("all"))]
-    if os.environ.get(_BRIEF) and not why and not but:
+    if os.environ.get(_BRIEF) and not but:
         from vidmem.analysis._brief import brief_summary
 
         files = [("Report:", "report.html"), ("Matches:", "tables/matches.csv"), ("Verdict:", "verdict.json")]

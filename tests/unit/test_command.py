@@ -186,5 +186,6 @@ def test_options_of_a_model_and_what_is_missing(tmp_path, monkeypatch, schema):
     refused(lambda: model_of(schema, "--model", "clips"), "model_index.json", "--adapter")
     model = model_of(schema, *given, "--prompts", "prompts.txt", "--adapter", "style.safetensors", "--steps", "3")
     assert (model["size"], model["steps"], model["adapters"][0]["path"]) == ([32, 32], 3, "../../style.safetensors")
+    assert model_of(schema, *given, "--prompts", "prompts.txt", "--scheduler", "DDIMScheduler")["scheduler"] == "DDIMScheduler"
     fill(tmp_path, {"later/style.safetensors": b""})
     refused(lambda: model_of(schema, *given, "--prompts", "prompts.txt", "--adapter", "later/style.safetensors"), "--name NAME")

@@ -227,6 +227,11 @@ def test_what_cannot_be_compared_is_told(tmp_path):
     refused(lambda: vidmem.load_results(tmp_path), "no verdict.json")
 
 
+def test_a_folder_without_samples_is_refused_before_any_job(tmp_path, monkeypatch):
+    monkeypatch.setattr("vidmem._api.jobs.Jobs._run", lambda *_: pytest.fail("a job ran"))
+    refused(lambda: vidmem.scan([view(0)], tmp_path, progress=False), "at least one sample")
+
+
 @pytest.mark.parametrize("release", ["c2f3d33", "653d54d", "b8fa1d5"])
 def test_the_results_of_a_release_open(tmp_path, release):
     unpack(MUSEUM / f"audits/{release}.tar.xz", tmp_path)

@@ -56,7 +56,8 @@ def compare(
             source = {"name": name, "kind": "folder", "split": "member", "captions": "none"} | keys
             items = _footage(source)
             if (count := len({item.path for item in items})) > 1:
-                raise VidmemError("one image or video", f"{count} in {keys['path']}", name, "vidmem.scan takes several")
+                hint = "vidmem.scan and the command vidmem audit take several"
+                raise VidmemError("one image or video", f"{count} in {keys['path']}", name, hint)
             if fps is None and items and {"frames", "arrays"} & {*items[0]._read_as} and not is_still(items[0]):
                 rate = parse_part(items[0].place.part)[1]
                 print(f"{name} states no frame rate, so {rate:g} Hz is assumed: set fps, or --frame-rate.", file=sys.stderr)

@@ -20,6 +20,7 @@ from ..audit import LISTED_SHARDS, Audit
 from ..base.code_digest import workflow_folder
 from ..base.shards import save_shards
 from ..config import _LONGEST_VIDEO_S
+from ..generation.supplied_clips import list_made
 from ..models.weights import fetch_weights
 
 
@@ -71,6 +72,7 @@ class Jobs:
 
     def run(self, verdict: bool, progress: bool) -> None:
         """Make the matches and the thresholds in force; with `verdict` also the calibration, the scores and the verdict."""
+        list_made(self._model, self._config["models"][self._model])  # its errors must not wait for the training data
         jobs = [*self._matches(), *(self._verdict() if verdict else [self._thresholds([])])]
         fetch_weights(self._audit.descriptor_weights, Path(self._weights))
         threads = cv2.getNumThreads()  # the scripts set their own
