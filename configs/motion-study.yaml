@@ -22,7 +22,7 @@ models:
     label: Reference model of recurring motions
     corpus: shapes
     pipeline: TextToVideoSDPipeline
-    path: ../results/motion-study/trained/text-to-video
+    trained: text-to-video
     prompts: {splits: [member, heldout]}
     samples: 2
     steps: 5
@@ -43,7 +43,6 @@ interval: {draws: 500}
 
 train:
   corpus: shapes
-  first: true
   output: results/motion-study/trained
   autoencoder: {patch: 8, latent_channels: 48}
   models:

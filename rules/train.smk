@@ -1,4 +1,4 @@
-"""Training of the reference models (small models with known training data). An audit trains only with `train.first`.
+"""Training of the reference models (small models with known training data). An audit trains only a model with the key `trained`.
 
 Takes: frames and clip tables of the training corpus; weights of SSCD.
 Makes: an autoencoder; models in the format of diffusers, each with a card and a record of its training.

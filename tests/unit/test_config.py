@@ -297,11 +297,24 @@ def test_training_needs_frames_that_are_kept(root):
     assert complete_config(config, schema)["corpora"]["tiny"]["keep_frames"] is False
 
 
-def test_training_first_needs_a_model_that_is_loaded_from_its_output(root):
-    schema = load_schema(root / "rules/schemas/config.schema.yaml", registered_names())
+@pytest.mark.parametrize(
+    ("keys", "told"),
+    [
+        ({"trained": "text-to-image"}, "a kind of train.models"),
+        ({"path": "elsewhere"}, "without other files"),
+        ({"adapters": [{"path": "style.safetensors"}]}, "without other files"),
+    ],
+)
+def test_a_model_that_the_audit_trains_lies_in_the_output_of_the_training(root, schema, keys, told):
     config = smoke_config(root)
-    config["train"]["first"] = True
-    with pytest.raises(VidmemError, match="train.first"):
+    model = config["models"]["tiny-text"]
+    del model["path"]
+    model["trained"] = "text-to-video"
+    completed = complete_config(deepcopy(config), schema)
+    assert completed["models"]["tiny-text"]["path"] == "results/smoke/trained/text-to-video"
+    assert complete_config(deepcopy(completed), schema) == completed
+    model |= keys
+    with pytest.raises(VidmemError, match=told):
         complete_config(config, schema)
 
 

@@ -85,8 +85,7 @@ def test_training_makes_models_the_audit_can_load(project, run):
 def test_an_audit_trains_its_model_first_once_and_again_for_another_plan(project, run):
     folder, target = project(), "results/smoke/data/generated-tiny-text/0.clips.parquet"
     file = folder / "tests/config/smoke.yaml"
-    text = file.read_text().replace("../../reference_models/text-to-video", "../../results/smoke/trained/text-to-video")
-    file.write_text(text.replace("train:\n", "train:\n  first: true\n"))
+    file.write_text(file.read_text().replace("path: ../../reference_models/text-to-video", "trained: text-to-video"))
     assert "the audit trains it first" in run(folder, "--cores", "1", "preflight", *SMOKE).text
     assert "no measured rate of train_model" in run(folder, "--cores", "1", "estimate", *SMOKE).text
     run(folder, "--cores", "2", target, *SMOKE)

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property
 from pathlib import Path
 
-from .config import Config, _is_whole, _trained_first
+from .config import Config, _is_whole
 from .past.flows import measured
 
 FEATURES = {"content": "descriptors", "motion": "flows", "regions": "regions"}
@@ -69,7 +69,7 @@ CALIBRATED = "calibrated"
 """Value of a threshold that the configuration leaves to the calibration."""
 UNGENERATED = (
     "label", "corpus", "prompts", "kind", "unconditional", "batch", "offload", "checkpoint", "base_revision", "trained_steps",
-    "device_map",
+    "device_map", "trained",
 )  # fmt: skip
 OPTIONAL = ("vae", "compile", "components", "first_frame", "drop_frames", "arguments", "adapters", "words", "weights")
 _BY_CLASS = ("DiTPipeline", "ConsistencyModelPipeline")
@@ -127,7 +127,7 @@ class Audit:
         self.loaded = {name: models[name] for name in self.prompted} | config["inversions"]
         self.converted = [name for name, model in self.loaded.items() if "checkpoint" in model]
         self.conversions = {Path(self.loaded[name]["path"]).name: name for name in reversed(self.converted)}
-        self._trained = _trained_first(config)
+        self._trained = [name for name, model in self.loaded.items() if "trained" in model]
         self.audited = sorted({models[name]["corpus"] for name in models})
         self.inverted = sorted({inversion["corpus"] for inversion in config["inversions"].values()})
         self.read = sorted({*self.audited, *self.inverted})

@@ -237,6 +237,8 @@ def _place_checkpoints(config: Config, families: Mapping[str, str]) -> None:
     loaded = [(f"models.{name}", model) for name, model in config["models"].items() if model["kind"] == "diffusers"]
     for name, model in loaded + [(f"inversions.{name}", model) for name, model in config["inversions"].items()]:
         where, checkpoint = f"config key {name}", model.get("checkpoint")
+        if "trained" in model:
+            _place_trained(config["train"], model, where)
         folder = f"results/{config['run']}/converted/{conversion_of(checkpoint)}" if checkpoint else None
         if model.get("path", folder) is None or (checkpoint and model.get("path", folder) != folder):
             got = sorted(key for key in ("path", "checkpoint") if key in model)
@@ -247,6 +249,16 @@ def _place_checkpoints(config: Config, families: Mapping[str, str]) -> None:
         made = families.get(checkpoint["layout"], model["pipeline"])
         if model["pipeline"] != made:
             raise VidmemError(f"{made} for layout {checkpoint['layout']}", model["pipeline"], f"{where}.pipeline")
+
+
+def _place_trained(train: Config, model: Config, where: str) -> None:
+    """Set the path of a model that the audit trains itself."""
+    if model["trained"] not in train["models"]:
+        raise VidmemError(f"a kind of train.models: {list(train['models'])}", model["trained"], f"{where}.trained")
+    folder = f"{train['output']}/{model['trained']}"
+    if model.setdefault("path", folder) != folder or "checkpoint" in model or parts_of(model):
+        hint = "leave out path, checkpoint, adapters and components"
+        raise VidmemError("a trained model without other files", "both", f"{where}.trained", hint)
 
 
 def conversion_of(checkpoint: Config) -> str:
@@ -421,9 +433,6 @@ def _check_references(config: Config, families: Mapping[str, str]) -> None:
     if config["train"]["models"] and not _is_whole(config) and not config["corpora"][config["train"]["corpus"]]["keep_frames"]:
         hint = "train on a corpus with keep_frames: true, or leave train out: an audit needs none"
         raise VidmemError("a corpus that keeps its frames", "keep_frames: false", "config key train.corpus", hint)
-    if config["train"].get("first") and not _trained_first(config):
-        hint = f"give a model the path {config['train']['output']}/KIND, with a kind of train.models"
-        raise VidmemError("a model that is loaded from train.output", "none", "config key train.first", hint)
 
 
 def _check_regions(config: Config) -> None:
@@ -623,13 +632,6 @@ def check_place(path: str, revision: str | None, where: str) -> None:
 def named_models(config: Config) -> dict[str, Config]:
     """Keys of the models that generate here and of the inverted models, by name."""
     return {name: model for name, model in config["models"].items() if model["kind"] == "diffusers"} | config["inversions"]
-
-
-def _trained_first(config: Config) -> list[str]:
-    """Names of the models that an audit trains itself, before it loads them."""
-    train = config["train"]
-    folders = {Path(train["output"], kind) for kind in train["models"]} if train.get("first") else set()
-    return [name for name, model in named_models(config).items() if Path(model["path"]) in folders]
 
 
 def model_places(model: Config) -> dict[str, tuple[str, str | None, str | None]]:

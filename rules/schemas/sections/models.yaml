@@ -25,6 +25,10 @@ $defs:
       base: {expert: true, $ref: "#/$defs/base"}
       base_revision: {expert: true, $ref: "#/$defs/revision"}
       checkpoint: {expert: true, $ref: "#/$defs/checkpoint"}
+      trained:
+        expert: true
+        description: A kind of train.models, in place of path. The audit trains it first, and again if its corpus or plan changes.
+        type: string
       revision: {$ref: "#/$defs/revision"}
       variant: {expert: true, $ref: "#/$defs/variant"}
       dtype: {expert: true, $ref: "#/$defs/dtype"}

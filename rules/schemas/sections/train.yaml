@@ -6,10 +6,6 @@ default: {}
 properties:
   corpus: {$ref: "#/$defs/slug", default: default, description: Training corpus.}
   output: {type: string, minLength: 1, default: reference_models, description: Folder of the trained models.}
-  first:
-    expert: true
-    description: Whether an audit first trains the models that it loads from `output`. It retrains them if their corpus or plan changes.
-    type: boolean
   autoencoder:
     description: Patch autoencoder of the latent models, fitted in closed form.
     type: object

@@ -11,7 +11,7 @@ from typing import Any
 
 from ..base.clip_table import REFERENCE_SPLITS
 from ..base.devices import visible_gpus
-from ..config import BACKGROUND_GRID, Config, _is_whole, _trained_first, hub_repository, model_places, named_models
+from ..config import BACKGROUND_GRID, Config, _is_whole, hub_repository, model_places, named_models
 from ..corpus.hub_datasets import located
 from ..errors import VidmemError
 from ..features._keyframes import FEWEST
@@ -435,7 +435,7 @@ def download_rows(config: Config, results: Path) -> list[dict]:
         source = "here" if here else given or (f"PyPI {WEIGHTS[name].package}" if WEIGHTS[name].package else WEIGHTS[name].url)
         size = 0 if here or given else DOWNLOADS.get(name)
         rows.append({"what": name, "from": source, "bytes": size})
-    rows += _model_rows([model for name, model in named_models(config).items() if name not in _trained_first(config)])
+    rows += _model_rows([model for model in named_models(config).values() if "trained" not in model])
     sources = [source for corpus in config["corpora"].values() for source in corpus["sources"]]
     return rows + [_data_set_row(source) for source in sources if source["repository"]]
 

@@ -12,7 +12,7 @@ from pathlib import Path
 from ..base._cuda import hide_unusable
 from ..base.devices import check_precision, visible_gpus
 from ..base.store import check_hash
-from ..config import Config, _trained_first, check_place, hub_repository, model_places
+from ..config import Config, check_place, hub_repository, model_places
 from ..errors import VidmemError, fetch_command
 from ..models.families.official_grid import check_steps
 from ..models.families.records import FAMILIES, official_family
@@ -162,7 +162,7 @@ def _absent(config: Config, place: tuple, names: Sequence[str], found: str, comm
     """Need of a model that is absent or incomplete. The remedy depends on where the model comes from."""
     path, revision, _, key = place
     name = f"{path} ({', '.join(names)})"
-    if key == "revision" and names[0] in _trained_first(config):
+    if key == "revision" and "trained" in _entry(config, names[0]):
         return Need("Models", name, "unknown", f"{found}; the audit trains it first")
     if not hub_repository(path):
         what = "network" if key.startswith("components.") else "pipeline"
