@@ -10,7 +10,7 @@ import sys
 
 _SNAKEMAKE = {
     "snakemake.benchmark": "benchmarked",
-    "snakemake.cli": "get_argument_parser parse_args",
+    "snakemake.cli": "parse_args",
     "snakemake.common": "NOTHING_TO_BE_DONE_MSG",
     "snakemake.dag:DAG": "dependencies depending finished forcefiles jobs needrun_jobs update_needrun",
     "snakemake.io:_IOFile": "flags",

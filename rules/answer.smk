@@ -22,8 +22,9 @@ def called_as(cores="1"):
     last, because the options before it take several values.
     """
     start, words = workflow.rundir, ["vidmem" if _BRIEF in os.environ else "snakemake"]
-    if words == ["snakemake"] and (snakefile := os.path.relpath(workflow.main_snakefile, start)) != "Snakefile":
-        words += ["--snakefile", snakefile]
+    implied = SCRIPTS.parent if _BRIEF in os.environ else start
+    if os.path.relpath(workflow.main_snakefile, implied) != "Snakefile":
+        words += ["--snakefile", os.path.relpath(workflow.main_snakefile, start)]
     if workflow.overwrite_workdir is not None:
         words += ["--directory", str(workflow.overwrite_workdir)]
     if workflow.overwrite_configfiles:
@@ -73,7 +74,9 @@ def nothing_compared(verdict):
             why.append(f"{name}: no training item could be read")
         elif model["n_failed"] >= model["n_prompts"]:
             noise = name in audit.prompted and "is noise" in model["content"]["reason"]
-            why.append(f"{name}: no sample is usable" + noise * ". Try more steps, or the scheduler DDIMScheduler")
+            why.append(
+                f"{name}: no sample is usable" + noise * ". Try more steps, or the scheduler DDIMScheduler (--steps, --sampler)"
+            )
     return "; ".join(why) if len(why) == len(verdict["models"]) else ""
 
 

@@ -1,15 +1,17 @@
 """The words of the command, and the configurations that it writes."""
 
 import json
+import re
 import sys
 
 import pytest
 import yaml
+from snakemake.cli import get_argument_parser
 
 from checkpoints import save_checkpoint
 from refusals import refused
 from trainer_folders import fill, view
-from vidmem._api.arguments import COMMANDS
+from vidmem._api.arguments import COMMANDS, parser
 from vidmem.base._typed_settings import type_settings
 from vidmem.command import main, snakemake_call
 from vidmem.config import complete_config
@@ -66,6 +68,17 @@ def test_a_mistyped_option_gets_the_one_that_is_meant(typed, meant):
 )
 def test_what_snakemake_takes_is_passed_on(words):
     assert snakemake_call(words)[-len(words) :] == words
+
+
+def test_the_help_of_snakemake_names_all_its_options():
+    theirs = get_argument_parser()
+    named = set(re.findall(r"--[\w-]+", theirs.format_help()))
+    assert {option for option in theirs._option_string_actions if option.startswith("--")} <= named
+
+
+def test_no_option_hides_one_of_snakemake():
+    ours = {option for one in parser()._subparsers._group_actions[0].choices.values() for option in one._option_string_actions}
+    assert ours & set(get_argument_parser()._option_string_actions) == {"-h", "--help", "--verbose"}
 
 
 def test_folders_of_another_audit_need_another_name(tmp_path, monkeypatch):
@@ -186,6 +199,6 @@ def test_options_of_a_model_and_what_is_missing(tmp_path, monkeypatch, schema):
     refused(lambda: model_of(schema, "--model", "clips"), "model_index.json", "--adapter")
     model = model_of(schema, *given, "--prompts", "prompts.txt", "--adapter", "style.safetensors", "--steps", "3")
     assert (model["size"], model["steps"], model["adapters"][0]["path"]) == ([32, 32], 3, "../../style.safetensors")
-    assert model_of(schema, *given, "--prompts", "prompts.txt", "--scheduler", "DDIMScheduler")["scheduler"] == "DDIMScheduler"
+    assert model_of(schema, *given, "--prompts", "prompts.txt", "--sampler", "DDIMScheduler")["scheduler"] == "DDIMScheduler"
     fill(tmp_path, {"later/style.safetensors": b""})
     refused(lambda: model_of(schema, *given, "--prompts", "prompts.txt", "--adapter", "later/style.safetensors"), "--name NAME")

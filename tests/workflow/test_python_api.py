@@ -85,18 +85,24 @@ def test_json_is_all_that_is_printed_and_copies_give_a_status(folder, audited):
 def test_the_short_output_leaves_the_estimate_its_jobs(folder):
     ended = command(folder, "estimate", "--training", "clips", "--generated", "samples", "--name", "planned")
     assert ended.returncode == 0, ended.stderr[-2000:]
-    planned = command(folder, "results/planned/audit.yaml", "-n")
+    planned = command(folder, "results/planned/audit.yaml", "-n", "--forceall")
     record = json.loads((folder / "results/planned/estimate.json").read_text())
     assert record["jobs"] == sum(parse_job_stats(planned.stdout + planned.stderr).values()) > 20
 
 
 def test_an_error_has_no_frame_and_its_hint_is_a_call_of_vidmem(folder):
-    (folder / "none").mkdir()
-    ended = command(folder, "audit", "--training", "clips", "--generated", "none")
+    (folder / "bare").mkdir()
+    ended = command(folder, "audit", "--training", "clips", "--generated", "bare")
     assert "Expected at least one sample" in ended.stderr
     assert not re.search(r'WorkflowError|File "', ended.stderr)
     hinted = command(folder, *shlex.split(re.search("for everything see vidmem (.*)", ended.stderr)[1]))
-    assert "Preflight of the audit 'none'" in hinted.stdout
+    assert "Preflight of the audit 'bare'" in hinted.stdout
+    assert "--snakefile" not in ended.stderr
+
+
+def test_the_motion_study_is_planned_with_its_training_in_any_folder(tmp_path):
+    ended = command(tmp_path, "configs/motion-study.yaml", "-n")
+    assert parse_job_stats(ended.stdout)["train_model"] == 1
 
 
 def assert_equal(result, stored):

@@ -6,6 +6,8 @@ import argparse
 import difflib
 import os
 import re
+import subprocess
+import sys
 from collections.abc import Sequence
 
 from .. import __version__
@@ -118,10 +120,9 @@ def _check_options(rest: Sequence[str], given: argparse.Namespace) -> None:
     """Raise VidmemError for a long option that Snakemake does not know either. It would answer with its whole usage."""
     options = [word.partition("=")[0] for word in rest if word.startswith("--") and " " not in word]  # else it is a value
     if not (words := [option for option in options if option not in USUAL]):
-        return  # Snakemake's parser is slow to load
-    from snakemake.cli import get_argument_parser
-
-    theirs = list(get_argument_parser()._option_string_actions)
+        return  # Snakemake takes a second to answer
+    asked = subprocess.run([sys.executable, "-m", "snakemake", "--help"], capture_output=True, text=True, check=False)
+    theirs = re.findall(r"--[\w-]+", asked.stdout) or words  # if it cannot start, the run says why
     ours = [f"--{name.replace('_', '-')}" for name in vars(given) if name not in ("command", "subject")]
     for word in words:
         meant = MISTYPED.get(word.replace("-", "").replace("_", ""))

@@ -57,7 +57,7 @@ OF_MODEL: dict[str, dict[str, Any]] = {
     "prompts": {"type": Path, "metavar": "FILE", "help": "prompts to use instead of up to 200 training captions"},
     "samples": {"type": COUNT, "metavar": "N", "help": "samples per prompt (2), or in all without prompts (100)"},
     "steps": {"type": COUNT, "metavar": "N", "help": "denoising steps; default: those of the pipeline"},
-    "scheduler": {"metavar": "CLASS", "help": "a diffusers scheduler in place of the model's own, such as DDIMScheduler"},
+    "sampler": {"metavar": "CLASS", "help": "a diffusers scheduler in place of the model's own, such as DDIMScheduler"},
     "frames": {"type": COUNT, "metavar": "N", "help": "frames of a sample; default: those of the pipeline"},
     "size": {"type": _shaped(r"[1-9]\d*x[1-9]\d*", "a size such as 480x832", lambda text: [*map(int, text.split("x"))]),
              "metavar": "HxW", "help": "size of a sample; default: that of the model"},

@@ -51,7 +51,8 @@ def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
     }  # fmt: skip
     official = official_call({"pipeline": pipeline, "path": str(folder)})
     found |= {key: official[key] for key in found if key in official}
-    found |= {key: value for key in ("size", "frames", "steps", "scheduler", "dtype") if (value := getattr(given, key))}
+    found |= {key: value for key in ("size", "frames", "steps", "dtype") if (value := getattr(given, key))}
+    found["scheduler"] = given.sampler or found.get("scheduler")  # --scheduler is an option of Snakemake
     if not found["size"]:
         raise VidmemError("a model that states the size of its samples", pipeline, given.model, "add --size HEIGHTxWIDTH")
     if "image" in call and (re.search("Image(To|2)Video|I2V", pipeline) or "prompt" not in call):
