@@ -74,9 +74,8 @@ def nothing_compared(verdict):
             why.append(f"{name}: no training item could be read")
         elif model["n_failed"] >= model["n_prompts"]:
             noise = name in audit.prompted and "is noise" in model["content"]["reason"]
-            why.append(
-                f"{name}: no sample is usable" + noise * ". Try more steps, or the scheduler DDIMScheduler (--steps, --sampler)"
-            )
+            hint = ". Try more steps, or the scheduler DDIMScheduler (--steps, --sampler)" if noise else ""
+            why.append(f"{name}: no sample is usable{hint}")
     return "; ".join(why) if len(why) == len(verdict["models"]) else ""
 
 
