@@ -1,5 +1,7 @@
 """The adapter on a tiny pipeline: batches, recorded guidance, failures, finished parts."""
 
+from pathlib import Path
+
 import numpy as np
 import pytest
 import torch
@@ -9,7 +11,7 @@ from vidmem.errors import VidmemError
 from vidmem.generation.adapter import GenerationSpec, PipelineAdapter, Request, Sample
 from vidmem.generation.guidance import GuidancePass, guidance_magnitudes
 from vidmem.generation.latent_axes import frames_first
-from vidmem.generation.shard import drop_parts, generate_resumable, guidance_rows
+from vidmem.generation.shard import _part, drop_parts, generate_resumable, guidance_rows
 from vidmem.models.fingerprint import model_fingerprint
 from vidmem.models.loading import pipeline_class
 
@@ -180,6 +182,36 @@ def test_parts_go_when_their_shard_is_written_and_those_of_another_recipe_with_t
     assert len(list((tmp_path / "parts").glob("*.npy"))) == 1
     drop_parts(tmp_path / "parts", "recipe", REQUESTS[1:2])
     assert not (tmp_path / "parts").exists()
+
+
+@pytest.mark.parametrize("step", ["iterdir", "rmdir"])
+@pytest.mark.parametrize("other", ["ends", "writes"])
+def test_another_shard_may_end_or_write_while_parts_go(tmp_path, monkeypatch, step, other):
+    parts, own, remove = tmp_path / "parts", getattr(Path, step), Path.rmdir
+    parts.mkdir()
+    sample = _part(parts, "recipe", REQUESTS[1])
+
+    def after_the_other(path):
+        remove(parts) if other == "ends" else sample.touch()
+        return own(path)
+
+    with monkeypatch.context() as patched:
+        patched.setattr(Path, step, after_the_other)
+        drop_parts(parts, "recipe", REQUESTS[:1])
+    assert list(tmp_path.rglob("*")) == ([] if other == "ends" else [parts, sample])
+
+
+def test_another_shard_may_remove_the_folder_just_as_it_is_made(spec, tmp_path, monkeypatch):
+    adapter, make = PipelineAdapter(spec, 0), Path.mkdir
+
+    def made_and_removed(path, **options):
+        monkeypatch.setattr(Path, "mkdir", make)
+        make(path, **options)
+        path.rmdir()
+
+    monkeypatch.setattr(Path, "mkdir", made_and_removed)
+    assert [sample.status for sample in generate_resumable(adapter, REQUESTS[:1], tmp_path / "parts", "recipe")] == ["ok"]
+    assert Path.mkdir is make
 
 
 def test_guidance_table_is_tidy():

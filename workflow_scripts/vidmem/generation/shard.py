@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -116,10 +117,11 @@ def _unfinished(requests: list[Request], batch: int, parts: Path, recipe: str) -
 def drop_parts(parts: Path, recipe: str, requests: list[Request]) -> None:
     """Remove the kept samples of requests once their shard is written, and samples that another recipe left behind."""
     mine = {_part(parts, recipe, request).stem for request in requests}
-    for path in parts.iterdir() if parts.is_dir() else ():
-        if path.stem in mine or not path.name.lstrip(".").startswith(_prefix(recipe)):
-            path.unlink(missing_ok=True)
-    if parts.is_dir() and not any(parts.iterdir()):
+    with suppress(FileNotFoundError):  # the shards share the folder, and each of them may remove it
+        for path in parts.iterdir():
+            if path.stem in mine or not path.name.lstrip(".").startswith(_prefix(recipe)):
+                path.unlink(missing_ok=True)
+    with suppress(OSError):  # it is gone, or has samples of another shard
         parts.rmdir()
 
 
@@ -133,7 +135,10 @@ def _part(parts: Path, recipe: str, request: Request) -> Path:
 
 def _save_part(path: Path, sample: Sample) -> None:
     """Write the frames first and the small file with its hash last: only a whole sample has both."""
-    save_array(path.with_suffix(".npy"), sample.frames)
+    try:
+        save_array(path.with_suffix(".npy"), sample.frames)
+    except (FileNotFoundError, FileExistsError):  # another shard removed the empty folder just as it was made
+        save_array(path.with_suffix(".npy"), sample.frames)
     guidance = [{name: np.asarray(value, np.float64).tolist() for name, value in step.items()} for step in sample.guidance]
     save_json(path, {"guidance": guidance, "reason": sample.reason, "sha256": _digest([guidance, sample.reason])})
 
