@@ -1,15 +1,17 @@
 # What the releases could be asked for: their rules, and the files of the smoke audit below results/smoke.
 rules: >-
-  all calibrate certify_index choose_negatives cluster_corpus collection compute_flow convert_model curate_prompts
-  describe_frames describe_regions estimate explain_figure fetch fetch_corpus fetch_model fetch_weights figures fill_index find
-  fit_background fit_detectors gate generate_clips hidden inversion invert_images list_negatives list_prompts list_shards
-  make_controls measure_flow merge_index mitigate_clips plot_calibration plot_detection plot_galleries plot_inversion
-  plot_motion_panel plot_regions plot_scores preflight probe_guidance probe_model read_corpus read_features read_generated
-  save_clips score_clips search_content search_motion search_regions sharpen_regions show_calibration show_corpus show_detection
-  show_inversion show_labels show_matches show_memorization show_mitigation show_prompts show_regions show_validation tables
-  tabulate_calibration tabulate_corpus tabulate_detection tabulate_inversion tabulate_memorization tabulate_mitigation
-  tabulate_omissions tabulate_prompts tabulate_regions tabulate_validation train_autoencoder train_index train_model
-  train_reference validate_labels validate_metrics write_report write_thresholds write_verdict
+  all calibrate calibrate_videos certify_index choose_excerpts choose_negatives cluster_corpus collection compute_flow content
+  convert_model curate_prompts describe_frames describe_regions estimate explain_figure fetch fetch_corpus fetch_model
+  fetch_weights figures fill_index find fit_background fit_detectors flow_videos gate generate_clips hidden inversion
+  invert_images judge_detectors list_negatives list_prompts list_shards make_controls measure_flow merge_index mitigate_clips
+  plot_calibration plot_detection plot_galleries plot_inversion plot_motion_panel plot_regions plot_scores preflight
+  probe_guidance probe_model read_corpus read_features read_generated read_samples read_videos save_clips score_clips
+  search_content search_motion search_negatives search_regions search_videos sharpen_regions show_calibration show_corpus
+  show_detection show_inversion show_labels show_matches show_memorization show_mitigation show_prompts show_regions
+  show_validation tables tabulate_calibration tabulate_corpus tabulate_detection tabulate_inversion tabulate_memorization
+  tabulate_mitigation tabulate_omissions tabulate_prompts tabulate_regions tabulate_validation train_autoencoder train_index
+  train_model train_reference trial validate_labels validate_metrics verify_matches write_content write_report write_thresholds
+  write_verdict
 files: >-
   background/tiny.parquet clips/tiny-text-1.mp4 clips/tiny-text-2.mp4 clips/tiny-text-3.mp4 clips/tiny-text-4.mp4
   clips/tiny-text.csv clips/tiny-unconditional-1.mp4 clips/tiny-unconditional-2.mp4 clips/tiny-unconditional-3.mp4
@@ -79,3 +81,42 @@ calls:
   - snakemake -n --forceall --quiet host
   - snakemake --cores all --config collection=clips -- collection
   - snakemake --cores all -- hidden
+# Commands in the documentation of 17c07a6.
+commands:
+  - vidmem audit --training clips/ --generated samples/
+  - vidmem audit --training clips/ --generated samples/ --held-out others/
+  - vidmem audit --training clips/ --model my-model/ --adapter lora.safetensors
+  - vidmem audit --training clips/ --model owner/name --adapter pytorch_lora_weights.safetensors
+  - vidmem audit --training data/clips --model data/my-model
+  - vidmem audit.yaml --force -- <file>
+  - vidmem audit.yaml --resources gpu=1
+  - vidmem audit.yaml --resources gpu=4
+  - vidmem audit.yaml --unlock
+  - vidmem audit.yaml --workflow-profile profiles/slurm
+  - vidmem closed.yaml
+  - vidmem collection mine/ configs/ddpm-cifar10.yaml
+  - vidmem collection my-clips/ audit.yaml
+  - vidmem compare samples/copy.mp4 clips/film.mp4
+  - vidmem configs/NAME.yaml --resources gpu=8
+  - vidmem configs/NAME.yaml --workflow-profile profiles/slurm
+  - vidmem configs/ddpm-cifar10-inversions.yaml -- inversion
+  - vidmem configs/ddpm-cifar10.yaml
+  - vidmem configs/detection-study.yaml --    results/detection-study/scores/generated-second.parquet results/detection-study/scores/generated-second-unplanted.parquet
+  - vidmem configs/detection-study.yaml -- train_reference
+  - vidmem configs/invmm-factors.yaml -- inversion
+  - vidmem configs/motion-study.yaml
+  - vidmem configs/regions.yaml
+  - vidmem estimate
+  - vidmem estimate audit.yaml
+  - vidmem estimate configs/NAME.yaml
+  - vidmem estimate images.yaml
+  - vidmem fetch audit.yaml
+  - vidmem fetch configs/NAME.yaml --keep-going
+  - vidmem find my-clip.mp4 audit.yaml
+  - vidmem gate ci/released.json ci/audit.yaml
+  - vidmem hidden audit.yaml
+  - vidmem images.yaml --resources gpu=1
+  - vidmem init
+  - vidmem preflight audit.yaml
+  - vidmem preflight configs/NAME.yaml
+  - vidmem trial audit.yaml

@@ -38,7 +38,10 @@ class Library:
         self.places = {module: dict(places(module, tree)) for module, tree in trees.items()}
 
     def names(self) -> dict[str, dict[str, str]]:
-        """Module -> public name -> its parameters. A module does not own what it imports, but a package does."""
+        """Module -> public name -> its parameters. A module does not own what it imports, but a package does.
+
+        A module or package with a leading underscore is private.
+        """
         return {
             module.removesuffix(".__init__"): {
                 full: text
@@ -47,6 +50,7 @@ class Library:
                 for full, text in self.described(name, *self.find(module, name))
             }
             for module, defined in sorted(self.places.items())
+            if not any(part.startswith("_") and not part.endswith("__") for part in module.split("."))
         }
 
     def described(self, name: str, module: str, node: ast.AST | None) -> Iterator[tuple[str, str]]:

@@ -1,9 +1,10 @@
 """Make the exhibit of a released state: a small finished audit, packed with the records and the dates that it left.
 
-    python tests/museum/make.py COMMIT
+    PYTHONPATH=tests python tests/museum/make.py COMMIT
 
 The audit lies in the folder audit. The commit's own config.yaml says what counts as memorised. The exhibit has all that then
-lies in a user's folder, but for fetched weights, figures and the page, which take many bytes.
+lies in a user's folder, but for fetched weights, figures and the page, which take many bytes. A second exhibit is an audit of
+two folders with whole videos, as the command `vidmem audit` leaves it.
 """
 
 import os
@@ -17,7 +18,11 @@ import time
 from collections.abc import Iterable
 from pathlib import Path
 
+import skimage.data
 import yaml
+from PIL import Image
+
+from long_videos import EDITS, film, seconds, write
 
 MUSEUM = Path(__file__).parent
 SECTIONS = ("content", "motion")
@@ -29,6 +34,10 @@ UNFINISHED = {
 }
 """Target -> files that its job keeps for a job that goes on after a kill, and the number of them at which it is killed."""
 LEFT_OUT = {"logs", "figures", "report.html"}
+FOLDERS = ("audit", "--training", "clips", "--generated", "samples", "--cores", "2", "--config",
+           "descriptors={preset: sscd-distilled-160}", "controls={clips: 1, twins: 0, camera: 0, scenes: 0}")  # fmt: skip
+"""The command that audits two folders."""
+FOLDERS_PACKED = ("clips/*", "samples/*", "results/samples/**/*", ".snakemake/metadata/**/*")
 
 
 def run_audit(commit: str, folder: Path) -> None:
@@ -40,6 +49,20 @@ def run_audit(commit: str, folder: Path) -> None:
     stated |= {name: own[name] for name in SECTIONS}
     (folder / "museum.yaml").write_text(yaml.safe_dump(stated, sort_keys=False))
     subprocess.run(SNAKEMAKE, cwd=folder, check=True)
+
+
+def audit_folders(checkout: Path, folder: Path) -> None:
+    """Write two films, a photograph and four samples, and audit them with the command of a checkout."""
+    for name in ("one", "two"):
+        write(folder / f"clips/{name}.mp4", film(name))
+    write(folder / "samples/copy.mp4", EDITS["plain"](seconds("one", 3.5, 5.5)))
+    write(folder / "samples/slow.mp4", EDITS["slow"](seconds("two", 0.5, 2)))
+    write(folder / "samples/new.mp4", seconds("other", 0, 2))
+    photograph = Image.fromarray(skimage.data.hubble_deep_field()).resize((160, 140))
+    photograph.save(folder / "clips/stars.jpg")
+    photograph.resize((128, 112)).save(folder / "samples/stars.jpg")
+    environment = os.environ | {"PYTHONPATH": str(checkout / "workflow_scripts")}
+    subprocess.run([sys.executable, "-m", "vidmem", *FOLDERS], cwd=folder, env=environment, check=True)
 
 
 def run_until_killed(folder: Path) -> None:
@@ -82,3 +105,5 @@ if __name__ == "__main__":
         run_until_killed(project)
         halves = ["results/museum/data/generated-text/parts/*", "results/museum/inversion/pixels/*.checkpoint"]
         pack(project, halves, MUSEUM / "unfinished" / name)
+        audit_folders(project, Path(place, "folders"))
+        pack(Path(place, "folders"), FOLDERS_PACKED, MUSEUM / "folders" / name)

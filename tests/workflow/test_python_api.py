@@ -238,7 +238,7 @@ def test_a_folder_without_samples_is_refused_before_any_job(tmp_path, monkeypatc
     refused(lambda: vidmem.scan([view(0)], tmp_path, progress=False), "at least one sample")
 
 
-@pytest.mark.parametrize("release", ["c2f3d33", "653d54d", "b8fa1d5"])
+@pytest.mark.parametrize("release", ["c2f3d33", "653d54d", "b8fa1d5", "17c07a6"])
 def test_the_results_of_a_release_open(tmp_path, release):
     unpack(MUSEUM / f"audits/{release}.tar.xz", tmp_path)
     result = vidmem.load_results(tmp_path / "results/museum")

@@ -2,11 +2,13 @@
 
 import os
 import re
+import shlex
 
 import pytest
 import yaml
 from snakemake.cli import parse_args
 
+from vidmem._api.arguments import COMMANDS, SUBJECTS, parse
 from workflow_helpers import ROOT, SMOKE
 
 RELEASED = yaml.safe_load((ROOT / "tests/golden/released.yaml").read_text())
@@ -24,6 +26,16 @@ def test_documented_calls_have_their_options_targets_and_configurations(monkeypa
         _, asked = parse_args(call.split()[1:])
         assert [file for file in asked.configfile or () if not file.is_file()] == [], call
         assert {*asked.targets, *asked.forcerun} - {"results/default/verdict.json"} <= rules, call
+
+
+@pytest.mark.parametrize("command", RELEASED["commands"])
+def test_documented_commands_are_understood(command):
+    words = shlex.split(command)[1:]
+    given = parse(words)
+    assert given.command == (words[0] if words[0] in COMMANDS else "audit")
+    if given.command in SUBJECTS:
+        assert given.subject == words[1]
+    parse_args([*given.rest, "--", *given.targets])
 
 
 def test_every_rule_and_file_can_be_asked_for(smoke, run):

@@ -22,11 +22,11 @@ from vidmem.past.formats import KNOWN
 from vidmem.past.stored_names import NUMBER
 from vidmem.scoring.thresholds import Threshold, load_in_force
 
-FIRST, SECOND, THIRD = "c2f3d33", "653d54d", "b8fa1d5"
+FIRST, SECOND, THIRD, FOURTH = "c2f3d33", "653d54d", "b8fa1d5", "17c07a6"
 MATCHES, SCORES = "matches/generated-text/0.motion.parquet", "scores/generated-text.parquet"
 
 
-@pytest.fixture(params=[FIRST, SECOND, THIRD])
+@pytest.fixture(params=[FIRST, SECOND, THIRD, FOURTH])
 def files(root, request):
     """Files that a released state wrote: all made the same audit."""
     return root / "tests/museum/files" / request.param

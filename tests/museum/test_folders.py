@@ -1,0 +1,52 @@
+"""An audit of two folders that a release made goes on with the same command: no video is read again, and the answers stay."""
+
+import contextlib
+import re
+import shutil
+
+import pandas as pd
+import pytest
+
+import vidmem
+from museum.make import FOLDERS, MUSEUM, unpack
+from vidmem.command import snakemake_call
+
+EXHIBITS = sorted(path.name.removesuffix(".tar.xz") for path in (MUSEUM / "folders").iterdir())
+READING = re.compile(r"output: results/samples/data/(?:corpus|generated)-[\w-]+/\d+\.\S+")
+
+
+@pytest.fixture(params=EXHIBITS)
+def folder(request, weights, tmp_path):
+    unpack(MUSEUM / f"folders/{request.param}.tar.xz", tmp_path)
+    (tmp_path / "results/weights").symlink_to(weights)
+    return tmp_path
+
+
+def call(folder, *words):
+    with contextlib.chdir(folder):
+        return snakemake_call(words)
+
+
+def test_its_command_reads_no_video_again(folder, run):
+    stored = (folder / "results/samples/audit.yaml").read_text()
+    planned = run(folder, *call(folder, *FOLDERS, "-n", "--quiet", "host"))
+    assert "write_report" in planned.text
+    assert READING.findall(planned.text) == []
+    assert (folder / "results/samples/audit.yaml").read_text() == stored
+    assert READING.findall(run(folder, *call(folder, *FOLDERS, "-n", "--quiet", "host", "--forcerun", "read_videos")).text)
+
+
+@pytest.mark.slow
+def test_it_keeps_its_answers_and_passes_the_gate(folder, run):
+    before = vidmem.load_results(folder / "results/samples")
+    shutil.copy(before.path / "verdict.json", folder / "released.json")
+    run(folder, *call(folder, *FOLDERS))
+    after = vidmem.load_results(before.path)
+    kept = ["kind", "generated_id", "generated_file", "training_id", "training_file", "score", "flagged", "verified", "grade"]
+    pd.testing.assert_frame_equal(after.matches[kept], before.matches[kept], atol=0.01)
+    seconds = ["generated_s", "training_s", "duration_s", "speed"]
+    pd.testing.assert_frame_equal(after.copies[seconds], before.copies[seconds], atol=0.13)
+    for kind in ("content", "motion"):
+        assert len({one.verdict["models"]["samples"][kind]["answer"] for one in (before, after)}) == 1
+    gated = run(folder, *call(folder, "gate", "released.json", *FOLDERS[FOLDERS.index("--cores") :]))
+    assert "samples, content: 75 % -> 75 %" in gated.text
