@@ -1,5 +1,6 @@
 """Files are whole or not there, damage and other recipes are found, names are safe, shards follow identity."""
 
+import csv
 import os
 import shutil
 from pathlib import Path
@@ -294,3 +295,16 @@ def test_no_spreadsheet_computes_the_texts_of_a_table(tmp_path):
     assert [row["caption"] for _, row in read_list(tmp_path / "t.csv", ["caption"], ["share"])] == [
         text.strip() for text in texts
     ]
+
+
+@pytest.mark.parametrize("seed", range(5))
+def test_no_text_splits_a_row_of_a_csv_file(tmp_path, seed):
+    stream, letters = np.random.default_rng(seed), [*'\r\n",=a \x0b\u2028']
+    table = pd.DataFrame({name: ["".join(stream.choice(letters, 5)) for _ in range(40)] for name in ("file", "caption")})
+    save_csv(tmp_path / "t.csv", table)
+    with open(tmp_path / "t.csv", newline="", encoding="utf-8") as file:
+        rows = [*csv.reader(file)]
+    assert [len(row) for row in rows] == [2] * 41
+    assert not any(cell.startswith("=") for row in rows for cell in row)
+    assert (tmp_path / "t.csv").read_bytes().startswith(b"file,caption\n")
+    pd.testing.assert_frame_equal(load_csv(tmp_path / "t.csv"), table)

@@ -273,9 +273,10 @@ def save_csv(path: Path | str, table: pd.DataFrame) -> None:
 
     Text that a spreadsheet would compute has an apostrophe before it, see formula_text.
     """
-    text = _each_text(with_former_columns(path, table), guard_text).to_csv(
-        index=False, float_format="%.6g", lineterminator="\n"
-    )
+    # The writer quotes a carriage return only if its lines end in one. Outside the quotes they are then taken away.
+    guarded = _each_text(with_former_columns(path, table), guard_text)
+    parts = guarded.to_csv(index=False, float_format="%.6g", lineterminator="\r\n").split('"')
+    text = '"'.join(part if place % 2 else part.replace("\r\n", "\n") for place, part in enumerate(parts))
     write_atomic(path, lambda file: file.write(text.encode()))
 
 

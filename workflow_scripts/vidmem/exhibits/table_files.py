@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -14,6 +15,8 @@ from ..past.latex import usable_inside
 ROWS = 20
 """Largest number of rows of a table in Markdown and LaTeX."""
 NOTHING = "n/a"
+_CONTROL = re.compile(r"[\x00-\x1f\x7f-\x9f\u2028\u2029]")
+"""Control characters. Markdown and LaTeX end a row at some of them, and refuse others."""
 
 
 @dataclass(frozen=True)
@@ -105,7 +108,7 @@ def _cells(table: pd.DataFrame) -> list[list[str]]:
             return "n/a"
         if isinstance(value, (float, np.floating)):
             return "n/a" if np.isnan(value) else f"{value:.3f}"
-        return str(value)
+        return _CONTROL.sub(" ", str(value))
 
     return [[cell(value) for value in row] for row in table.itertuples(index=False)]
 
