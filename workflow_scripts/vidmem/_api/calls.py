@@ -39,6 +39,7 @@ def compare(
 
     Args:
         generated, training: each a file, a folder of frames, a PIL image, a list of frames, an array, or a pipeline's output.
+            An opened animation is a video.
             An array or tensor has its channels first or last. Its values are 0 to 255, 0 to 1, or -1 to 1.
         content_threshold, motion_threshold: scores from which a segment is flagged in `matches`.
         fps: rate in Hz of frames that are no video file. Without it, 24 or more frames have 24 Hz, and fewer have 8 Hz.
@@ -80,7 +81,8 @@ def scan(
 
     Args:
         training, generated: each a folder, an archive, a batch as an array, or the output of a diffusers pipeline.
-            A list or a dictionary of files, arrays or lists of frames does as well. A list of PIL images is so many images.
+            Any iterable of what `compare` takes does as well, such as a generator, a Series of paths or a DataLoader.
+            The keys of a dictionary name its items. A list of PIL images is so many images.
         held_out: real videos or images that the model never saw, in the same forms. They give the baseline.
         content_threshold, motion_threshold: None to calibrate them on real clips.
         fps, descriptors: see `compare`.

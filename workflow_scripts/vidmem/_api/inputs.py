@@ -3,75 +3,125 @@
 from __future__ import annotations
 
 import os
+import sys
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
 import numpy as np
-from PIL import Image
+from PIL import Image, ImageSequence
 
 from ..base.identity import slug
 from ..corpus._arrays import SIDE, axes_of
+from ..corpus._pictures import is_deep
 from ..corpus._tree import is_packed
+from ..corpus.item import IMAGE_SUFFIXES
 from ..errors import VidmemError
+from .objects import FORMS, is_array, is_collection, is_path, items_in, pixels_in, samples_in
 
-FORMS = "a path, an array, a PIL image, a list of frames, or the output of a diffusers pipeline"
-APART = {"include": ["*"], "sequences": "never"}
+APART = {"include": ["*"], "sequences": "never", "repeats": False}
 """Keys of a folder that was filled here. Each of its files is an item, whatever its name is."""
-
-
-def _is_path(value: Any) -> bool:
-    return isinstance(value, str | os.PathLike)
-
-
-def _batch_of(value: Any) -> Sequence | None:
-    """The samples in the output of a pipeline; None for anything else."""
-    if isinstance(value, Image.Image):
-        return None
-    return next((found for name in ("frames", "videos", "images") if (found := getattr(value, name, None)) is not None), None)
-
-
-def _array(value: Any) -> np.ndarray:
-    if isinstance(value, Image.Image) and not value.mode.startswith(("I", "F")):  # convert would clip values above 255
-        return np.asarray(value.convert("RGBA" if value.has_transparency_data else "RGB"))
-    if isinstance(value, list | tuple):
-        return np.stack([_array(one) for one in value])
-    if hasattr(value, "detach"):  # a tensor, also on a GPU or in a format that NumPy lacks
-        value = value.detach().cpu()
-        value = value.float() if value.is_floating_point() else value
-    return np.asarray(value)
+ANIMATED = {"GIF": ".gif", "PNG": ".png", "WEBP": ".webp", "AVIF": ".avif"}
+"""Format of Pillow whose frames are a video -> ending of its files. The pages of a TIFF are none."""
+LATENT_CHANNELS = {4, 8, 12, 16, 32, 48, 128}
+"""Numbers of channels that the autoencoders of diffusion models have."""
 
 
 def _check_pixels(pixels: np.ndarray, shape: tuple[int, ...], where: str) -> None:
     """Raise VidmemError if a batch of this shape, with the type of `pixels`, holds no images or videos."""
-    if len(shape) not in (4, 5) or not axes_of(shape, pixels.dtype):
-        expected = f"an image or a video of at least {SIDE} pixels a side, with its channels first or last"
-        got = f"an array of shape {pixels.shape} and type {pixels.dtype}"
-        raise VidmemError(expected, got, where, "decode latents first; vidmem.scan takes batches")
-
-
-def _save(value: Any, stem: Path, where: str, keyed: bool = False) -> None:
-    """Put one image or video into a folder. A file is linked: under its own name, or under that of `stem` if `keyed`."""
-    if _is_path(value):
-        source = Path(value)
-        link = stem.with_name(stem.name.removesuffix(source.suffix) + source.suffix if keyed else source.name)
-        if source.is_dir():
-            raise VidmemError("a file", "a folder", f"{source} ({where})", "give the folder above it, and no list")
-        if not source.is_file():
-            raise VidmemError("a file or a folder", "nothing there", f"{source} ({where})")
-        (stem.with_name(f"{stem.name}-{source.name}") if os.path.lexists(link) else link).symlink_to(source.resolve())
+    if len(shape) in (4, 5) and axes_of(shape, pixels.dtype):
         return
-    if isinstance(value, list | tuple) and value and all(map(_is_path, value)):
+    sides = pixels.shape
+    if pixels.dtype.kind == "f" and LATENT_CHANNELS & {*sides[-4:-2]} and sides[-1] > 4 and sides[-3] != 3:
+        hint = "decode latents first"
+    else:
+        hint = "vidmem.scan takes batches" if len(shape) == 6 else ""
+    expected = f"an image or a video of at least {SIDE} pixels a side, with its channels first or last"
+    raise VidmemError(expected, f"an array of shape {sides} and type {pixels.dtype}", where, hint)
+
+
+def _file_behind(image: Image.Image, where: str) -> tuple[bytes, str] | None:
+    """Content and ending of the file of an opened image, if the image shows only a part of it: one frame, or 8 of 16 bits."""
+    file, name = getattr(image, "fp", None), getattr(image, "filename", "")
+    moves = image.format in ANIMATED and getattr(image, "is_animated", False)
+    if moves and image.tell():
+        print(f"{where} is frame {image.tell()} of an animation. To compare all of it, call seek(0).", file=sys.stderr)
+        return None
+    if not moves and not (image.format in ("PNG", "TIFF") and image.mode == "RGB" and is_deep(image)):
+        return None
+    ending = ANIMATED.get(str(image.format), ".tif")
+    if name and os.path.isfile(name):
+        return Path(os.fsdecode(name)).read_bytes(), ending
+    if (file := file or getattr(image, "_fp", None)) is None or getattr(file, "closed", False):
+        raise VidmemError("an image whose file can be read", "a closed one", where, "give its path")
+    place = file.tell()
+    file.seek(0)
+    content = file.read()
+    file.seek(place)
+    return content, ending
+
+
+def _save(value: Any, stem: Path, where: str) -> None:
+    """Put one image or video that is in memory into a folder."""
+    if isinstance(value, ImageSequence.Iterator):
+        (value := value.im).seek(0)
+    value = [*value] if isinstance(value, set | frozenset) else value
+    if isinstance(value, list | tuple) and value and all(map(is_path, value)):
         raise VidmemError(FORMS, "a list of paths as one video", where, "give the folder of its frames")
+    if not (is_collection(value) or isinstance(value, Image.Image) or hasattr(value, "__array__")) or np.isscalar(value):
+        raise VidmemError(FORMS, f"{type(value).__name__} {repr(value)[:40]}", where)
     try:
-        pixels = _array(value)
-    except (ValueError, TypeError) as error:
-        raise VidmemError(FORMS, f"{type(value).__name__}: {error}", where, "frames must have one size") from error
+        if isinstance(value, Image.Image) and (file := _file_behind(value, where)):
+            stem.with_name(stem.name + file[1]).write_bytes(file[0])
+            return
+        pixels = pixels_in(value)
+    except (ValueError, TypeError, OSError) as error:
+        hint = "frames must have one size" * ("same shape" in str(error))
+        raise VidmemError(FORMS, f"{type(value).__name__}: {error}", where, hint) from error
     pixels = pixels[..., None] if pixels.ndim == 2 else pixels
     if pixels.ndim == 5 and len(pixels) == 1:
         pixels = pixels[0]
     _check_pixels(pixels, (1, *pixels.shape), where)
     np.save(stem.with_name(f"{stem.name}.npy"), pixels[None])
+
+
+def _existing(value: str | os.PathLike, where: str) -> Path:
+    if not os.path.exists(value):
+        raise VidmemError("a file or a folder", "nothing there", f"{os.fspath(value)} ({where})")
+    return Path(os.path.abspath(value))
+
+
+def _own_names(paths: Sequence[Path]) -> dict[Path, Path]:
+    """Each path with its name. Paths that share a name are told apart by their folders, below the one that they share.
+
+    >>> [*map(str, _own_names([*map(Path, ("/a/x/1.png", "/a/y/1.png", "/a/y/2.png"))]).values())]
+    ['x/1.png', 'y/1.png', '2.png']
+    """
+    shared = defaultdict[str, list[Path]](list)
+    for path in paths:
+        shared[path.name].append(path)
+    tops = {name: os.path.commonpath([path.parent for path in own]) for name, own in shared.items()}
+    return {path: path.relative_to(tops[path.name]) for path in paths}
+
+
+def _link(paths: Sequence[Path], folder: Path) -> dict[str, Any]:
+    """Link files and folders of frames into a folder, under their own names; the keys by which it is then read."""
+    if repeated := len(paths) - len({*paths}):
+        print(f"{folder.name} names some files again ({repeated:,} times). Each is read once.", file=sys.stderr)
+    above = {parent for path in paths for parent in path.parents}  # rglob yields them, too
+    names = _own_names([path for path in dict.fromkeys(paths) if path not in above])
+    folders = [path for path in names if path.is_dir()]
+    if folders and any(path.suffix.lower() in IMAGE_SUFFIXES for path in names):
+        hint = "give the folder above it, and no list"
+        raise VidmemError("either image files or folders of frames", "both", f"{folders[0]} ({folder.name})", hint)
+    parents = {parent for name in names.values() for parent in name.parents}
+    for path, name in names.items():
+        # Its name may be that of an array, or that of a folder which tells two other files apart.
+        link = folder / (name if name not in parents and not os.path.lexists(folder / name) else Path(*path.parts[1:]))
+        link.parent.mkdir(parents=True, exist_ok=True)
+        link.symlink_to(path.resolve())
+    return {"path": str(folder), **APART} | ({"sequences": "always"} if folders else {})
 
 
 def one_item(value: Any, folder: Path) -> dict[str, Any]:
@@ -80,15 +130,16 @@ def one_item(value: Any, folder: Path) -> dict[str, Any]:
     Raises:
         VidmemError: the value is no image or video, or is several.
     """
-    if (batch := _batch_of(value)) is not None:
+    if (batch := samples_in(value)) is not None:
         if len(batch) != 1:
             raise VidmemError("one sample", f"a batch of {len(batch)}", folder.name, "vidmem.scan takes batches")
         value = batch[0]
-    if _is_path(value) and (os.path.isdir(value) or (is_packed(value) and os.path.isfile(value))):
+    if is_path(value) and (os.path.isdir(value) or (is_packed(value) and os.path.isfile(value))):
         return {"path": os.path.abspath(value), "sequences": "always"}
     folder.mkdir()
-    _save(value, folder / folder.name, folder.name)
-    return {"path": str(folder), **APART}
+    if not is_path(value):
+        _save(value, folder / folder.name, folder.name)
+    return _link([_existing(value, folder.name)] if is_path(value) else [], folder)
 
 
 def many_items(value: Any, folder: Path) -> dict[str, Any]:
@@ -96,24 +147,26 @@ def many_items(value: Any, folder: Path) -> dict[str, Any]:
 
     An array is a batch along its first axis. One of four axes is a single video if its images continue each other.
     """
-    if _is_path(value):
+    if is_path(value):
         return {"path": os.path.abspath(value)} if os.path.isdir(value) or is_packed(value) else one_item(value, folder)
-    batch = _batch_of(value)
-    if batch is None and not isinstance(value, list | tuple | Mapping):
-        if getattr(value, "ndim", 0) not in (4, 5):
+    batch = samples_in(value)
+    if batch is None and not is_collection(value):
+        if not is_array(value) or value.ndim not in (4, 5):
             return one_item(value, folder)
         folder.mkdir()
-        _check_pixels(pixels := _array(value), pixels.shape, folder.name)
+        _check_pixels(pixels := pixels_in(value), pixels.shape, folder.name)
         np.save(folder / f"{folder.name}.npy", pixels)
         return {"path": str(folder)}
-    items = value if batch is None else batch
-    named = items if isinstance(items, Mapping) else {f"{folder.name}-{number}": one for number, one in enumerate(items)}
-    if not named:
-        raise VidmemError("at least one image or video", "none", folder.name)
     folder.mkdir()
-    for name, one in named.items():
-        inner = _batch_of(one)  # a list of the outputs of several calls
-        for number, item in enumerate([one] if inner is None else inner):
-            stem = folder / (slug(str(name), 80) + f"-{number}" * (inner is not None))
-            _save(item, stem, f"{folder.name}[{name!r}]", keyed=named is items)
-    return {"path": str(folder), **APART}
+    paths, collection = [], value if batch is None else [*batch]
+    for name, number, where, item in items_in(collection, folder.name):
+        stem = folder / (slug(name, 80) + ("" if number is None else f"-{number}"))
+        if not is_path(item):
+            _save(item, stem, where)
+        elif isinstance(collection, Mapping) and (file := _existing(item, where)).is_file():
+            stem.with_name(stem.name + file.suffix).symlink_to(file.resolve())
+        else:
+            paths.append(_existing(item, where))
+    if not paths and not any(folder.iterdir()):
+        raise VidmemError("at least one image or video", "none", folder.name)
+    return _link(paths, folder)
