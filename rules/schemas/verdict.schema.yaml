@@ -347,7 +347,7 @@ $defs:
             score: {type: number}
             generated_s: {type: [number, "null"], description: Where the segment begins in the sample. It is null for a still.}
             training_s: {type: [number, "null"], description: Where it begins in the training file.}
-            duration_s: {type: number, description: How long it lasts in the sample.}
+            duration_s: {type: number, description: How long it lasts in the sample. It is 0 for one moment.}
             speed: {type: number, description: Seconds of the training video in a second of the sample.}
             generated_frame: {type: integer}
             training_frame: {type: integer}

@@ -57,7 +57,7 @@ def test_its_motion_is_found_under_another_camera_and_at_half_speed(audited):
     told = " ".join(verdict["summary"])
     for words in (
         "2 of 4 samples match a training video in motion",
-        "slow.mp4 0:00-0:03 matches only.mp4",
+        "slow.mp4 0:00.0-0:03.0 matches only.mp4",
         "1 of 4 samples have no motion",
         "our benchmark",
     ):

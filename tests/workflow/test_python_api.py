@@ -17,7 +17,7 @@ import torch
 from PIL import Image
 
 import vidmem
-from long_videos import EDITS, film, seconds, write
+from long_videos import EDITS, film, resized, seconds, write
 from museum.make import MUSEUM, unpack
 from refusals import refused
 from trainer_folders import fill, view
@@ -70,7 +70,7 @@ def test_the_command_shows_the_finding_the_rates_and_the_report(audited):
     assert re.search(
         r"2 of 3 samples are verified copies.*Content +Motion.*Report: +results/samples/report.html", ended.stdout, re.S
     )
-    assert "copy.mp4 0:00-0:02 matches film.mp4 0:03-0:05" in ended.stdout
+    assert "copy.mp4 0:00.0-0:02.0 matches film.mp4 0:03.5-0:05.5" in ended.stdout
     assert not re.search("Job stats|Building DAG|The threshold|Calibrating", ended.stdout + ended.stderr)
     assert not re.search("calibrat(ed|ion)", ended.stdout)  # the progress on stderr names the job show_calibration
     assert "Training-set baseline" in ended.stdout
@@ -170,6 +170,23 @@ def test_a_comparison_has_the_score_of_the_audit_and_takes_a_pipeline_s_output(f
     output = SimpleNamespace(frames=[[Image.fromarray(frame) for frame in seconds("other", 0, 2)]])
     other = vidmem.compare(output, folder / "clips/film.mp4", fps=16, descriptors=FAST, progress=False)
     assert (other.verified, other.content < 0.4) == (False, True)
+
+
+def test_seconds_that_were_not_aligned_are_one_moment(folder):
+    backwards = seconds("one", 0.5, 2.5)[::-3]
+    found = vidmem.compare(backwards, folder / "clips/film.mp4", fps=8, descriptors=FAST, progress=False)
+    assert (found.generated_s[0], found.training_s[0]) == (found.generated_s[1], found.training_s[1])
+    assert found.training_s[0] == pytest.approx(2.44 - 1.5 * found.generated_s[0], abs=0.3)
+    assert re.search(r"generated.npy at 0:0\d\.\d matches film.mp4 at 0:0\d\.\d \(one moment\)", str(found))
+
+
+def test_an_image_that_a_trainer_squashed_is_verified_and_named_by_its_own_file(tmp_path):
+    portraits = [view(number, 192, 108) for number in range(3)]
+    fill(tmp_path, {f"{number}/a.png": resized(one[None], 96, 170)[0] for number, one in enumerate(portraits[:2])})
+    copies = vidmem.scan(iter(portraits), tmp_path.glob("*/a.png"), descriptors=FAST, progress=False).copies
+    assert set(zip(copies["generated_file"], copies["training_file"], copies["view"])) == {
+        ("0/a.png", "training-0.npy", "squashed"), ("1/a.png", "training-1.npy", "squashed"),
+    }  # fmt: skip
 
 
 VIDEO = seconds("one", 0, 0.5)

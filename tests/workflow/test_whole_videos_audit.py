@@ -61,7 +61,7 @@ def test_the_content_target_needs_no_flow_and_gives_the_rows_of_the_audit(vidmem
     assert not [name for name in vidmem.early if "flows" in name]
     early, table = (pd.read_csv(vidmem.folder / "results/made" / name) for name in ("content.csv", "tables/matches.csv"))
     pd.testing.assert_frame_equal(early, table[table["kind"] == "content"], check_dtype=False)
-    assert "late.mp4 0:03-0:05 matches one.mp4 0:12-0:14" in vidmem.content
+    assert "late.mp4 0:03.0-0:05.0 matches one.mp4 0:12.5-0:14.5" in vidmem.content
 
 
 def test_coverage_stands_beside_every_answer(vidmem):

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from .detection.guard import Detector, Guard
     from .detection.watch import Watch
 
-__version__ = "0.2.0"
+__version__ = "0.3.0"
 __all__ = ["Comparison", "Result", "VidmemError", "compare", "guard", "load_pipeline", "load_results", "scan", "watch"]
 
 

@@ -11,6 +11,7 @@ import pandas as pd
 import pyarrow.parquet as parquet
 import pytest
 
+import vidmem
 from refusals import refused
 from vidmem.analysis.gate import COLUMNS, compare_verdicts, gate_text, read_verdict
 from vidmem.base import store
@@ -169,3 +170,16 @@ def test_documents_may_have_a_table_environment_of_their_own(tmp_path, inside):
         subprocess.run(command, cwd=tmp_path, check=True, capture_output=True)
     listed = (tmp_path / "paper.lot").read_text()
     assert (listed.count("Mine"), listed.count("Ours")) == ((1, 0) if inside else (0, 1))
+
+
+def test_a_threshold_that_another_version_calibrated_is_compared_and_named(root):
+    before, now = (read_verdict(root / f"tests/museum/files/{FOURTH}/verdict.json", "against") for _ in range(2))
+    for verdict, threshold in ((before, 0.41), (now, 0.43)):
+        del verdict["models"]["elsewhere"]
+        verdict["models"]["text"]["content"]["definition"] |= {"threshold": threshold, "false_positive_rate": 0.01}
+    refused(lambda: compared(now, before), "one definition", "0.43 and 0.41")
+    now["provenance"]["vidmem"] = vidmem.__version__
+    assert (
+        "measured in another way: threshold"
+        in compared(now, before).query("rule == 'against'").loc[("text", "content"), "note"]
+    )

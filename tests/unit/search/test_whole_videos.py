@@ -7,7 +7,7 @@ import pandas as pd
 import pytest
 from PIL import Image
 
-from long_videos import EDITS, film, seconds, write
+from long_videos import EDITS, FPS, film, resized, seconds, write
 from vidmem.base.clip_table import clip_row, clip_table
 from vidmem.corpus._recording import Recording
 from vidmem.corpus.item import Item, Place
@@ -20,6 +20,7 @@ from vidmem.scoring._negatives import by_negative, choose_excerpts
 from vidmem.search import matches
 from vidmem.search._alignment import runs_of
 from vidmem.search._indexing import Describer, as_features, index_video, indexed_rows
+from vidmem.search._refining import Segment, joined_segments
 from vidmem.search._videos import VideoSearch
 from vidmem.search.references import OpenReferences
 
@@ -61,6 +62,29 @@ def test_an_edited_copy_from_late_in_a_video_is_found_and_placed(look_up, tmp_pa
     segments = look_up(write(tmp_path / "a.mp4", EDITS[edit](seconds("one", 6.5, 8.5))))()
     assert places(segments) == pytest.approx(np.array([[0, 6.5, 4 if edit == "slow" else 2]]), abs=0.26)
     assert (segments["reference"][0], segments["speed"][0]) == ("one", 0.5 if edit == "slow" else 1)
+
+
+@pytest.mark.parametrize("speed", [0.25, 0.35, 0.6, 1.75, 2.7, 3.5, 4])
+def test_a_copy_at_another_speed_is_placed_from_end_to_end(look_up, tmp_path, speed):
+    shown = (FPS + np.arange(40) * speed).astype(int)
+    best = look_up(write(tmp_path / "a.mp4", film("one")[shown]))().iloc[0]
+    ends = np.array([best["query_first"], best["query_first"] + best["frames"]]) / 8
+    assert ends == pytest.approx([0, 2.5], abs=0.26)
+    assert best["reference_first"] / 8 + (ends - ends[0]) * best["speed"] == pytest.approx(1 + speed * ends, abs=0.26)
+
+
+@pytest.mark.parametrize("edit", ["plain", "mirrored"])
+def test_a_crop_in_both_directions_is_aligned(look_up, tmp_path, edit):
+    sample = resized(EDITS[edit](seconds("one", 0.5, 2.5)[:, 8:80, 20:216]), 96, 192)
+    best = look_up(write(tmp_path / "a.mp4", sample))().iloc[:1]
+    assert places(best) == pytest.approx(np.array([[0, 0.5, 2]]), abs=0.26)
+    assert best["fit"][0] > 0.85
+
+
+def test_what_is_not_aligned_lengthens_no_segment():
+    aligned = Segment("a", "b", 0.7, 2, 12, 0, 10, 8, fit=0.9)
+    (joined,) = joined_segments([aligned, Segment("a", "b", 0.8, 12, 22, 8, 18, 9)], 8, 8)
+    assert (joined.query_first, joined.frames, joined.score, joined.query_frame) == (0, 8, 0.8, 12)
 
 
 def test_two_seconds_inside_twenty_are_found(look_up, tmp_path):

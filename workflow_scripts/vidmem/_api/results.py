@@ -34,6 +34,7 @@ class Comparison:
         motion: best COFS of their optical flow, -1 to 1; None for images, and where only the camera moves.
         verified: whether their pixels confirm a copy.
         generated_s, training_s: where the best match by content begins and ends in each, in seconds; None for an image.
+            Both are equal if the frames could not be aligned: then this one moment matches.
             These are copied seconds only if `verified`, or if `content` reaches the threshold.
         matches: the matching segments by content and by motion, with the columns of tables/matches.csv.
     """

@@ -12,34 +12,41 @@ SIDES = {"training": "training videos", "generated": "samples"}
 HELD = {"training": "training data", "generated": "samples"}
 SHOWN = 3
 """Videos of a side that are named as compared in part."""
+MOMENT_S = 0.3
+"""A match that is shorter than this, in seconds, is a frame or two. It is told as a moment."""
 
 
 def clock(seconds: float) -> str:
-    """A time in a video as players show it.
+    """A time in a video as players show it, to a tenth of a second.
 
-    >>> clock(3.4), clock(75), clock(3725)
-    ('0:03', '1:15', '1:02:05')
+    >>> clock(3.44), clock(59.97), clock(3725)
+    ('0:03.4', '1:00.0', '1:02:05.0')
     """
-    minutes, rest = divmod(int(seconds), 60)
-    return f"{minutes // 60}:{minutes % 60:02d}:{rest:02d}" if minutes >= 60 else f"{minutes}:{rest:02d}"
+    minutes, tenths = divmod(round(10 * seconds), 600)
+    return (f"{minutes // 60}:{minutes % 60:02d}" if minutes >= 60 else f"{minutes}") + f":{tenths / 10:04.1f}"
 
 
 def match_sentence(match: Mapping[str, Any]) -> str:
     """Where a sample matches a training video. A side without a time is a still.
 
-    >>> match_sentence({"generated_file": "012.mp4", "generated_s": 3.0, "training_file": "a.webm", "training_s": 41.2,
-    ...                 "duration_s": 2.0})
-    '012.mp4 0:03-0:05 matches a.webm 0:41-0:43'
+    >>> match = {"generated_file": "012.mp4", "generated_s": 3.0, "training_file": "a.webm", "training_s": 41.2}
+    >>> match_sentence(match | {"duration_s": 2.0})
+    '012.mp4 0:03.0-0:05.0 matches a.webm 0:41.2-0:43.2'
+    >>> match_sentence(match | {"duration_s": 0.0})
+    '012.mp4 at 0:03.0 matches a.webm at 0:41.2 (one moment)'
     """
-    sides = []
+    sides, moments = [], 0
     for side, speed in (("generated", 1.0), ("training", match.get("speed", 1.0))):
         name, start = short_name(str(match.get(f"{side}_file") or match[side]), 60), match.get(f"{side}_s")
         if start is None or math.isnan(start):
             sides.append(name)
+        elif match["duration_s"] < MOMENT_S:
+            sides.append(f"{name} at {clock(start)}")
+            moments += 1
         else:
-            first, last = clock(start + 0.25), clock(start + 0.25 + match["duration_s"] * speed)
-            sides.append(f"{name} {first}" + f"-{last}" * (last != first))
-    return (" matches " if match.get("flagged", match.get("memorised", True)) else " is closest to ").join(sides)
+            sides.append(f"{name} {clock(start)}-{clock(start + match['duration_s'] * speed)}")
+    verb = " matches " if match.get("flagged", match.get("memorised", True)) else " is closest to "
+    return verb.join(sides) + " (one moment)" * (moments == 2)
 
 
 def _seconds(side: Mapping[str, Any], what: str) -> str:

@@ -26,6 +26,8 @@ APART_S = 1.0
 """A match whose ends are not known stands for so many seconds on either side of it."""
 RIVAL = 0.8
 """A further such match needs this share of the best score. Each part of a sample is one more try for chance."""
+PLACE = ("query_first", "reference_first", "frames", "speed", "view", "fit")
+"""Columns of a segment that say where it lies in both videos."""
 NO_SCORE = {
     "short": "a still, or too short", "static": "nothing moves by itself", "affine": "only the camera moves",
     "entropy": "it moves as one whole",
@@ -65,6 +67,7 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
     found: dict[str, list[dict]] = {}
     for segment in segments.sort_values(["score", "reference"], ascending=[False, True], kind="stable").to_dict("records"):
         found.setdefault(segment["query"], []).append(segment)
+    found = {query: [_placed(one, own) for one in own] for query, own in found.items()} if aligned else found
     for query, findings in _findings_of(run, model).groupby("query") if kind == "content" else ():
         found[query] = _with_findings(found.get(query, []), findings.to_dict("records"), bool(aligned))
     gone = dismissed_pairs(run.settings["labels"]["file"])
@@ -88,6 +91,8 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
             rank = "" if kind != "content" and rank == LOOK else rank
             note = template_words(shared) if shared else segment["note"]
             note = note or "a plain image has no score" * bool(verified and not segment["score"])
+            if aligned and segment.get("fit", 1) == 0:
+                segment = _as_moment(segment)
             yield about | {
                 "training_id": segment["reference"], "training_file": file or segment["reference"], "score": segment["score"],
                 "generated_s": _time(segment["query_first"], clip.fps), "speed": segment["speed"], "view": segment["view"],
@@ -102,6 +107,25 @@ def _time(frame: int, fps: float) -> float:
     return frame / fps if fps else np.nan
 
 
+def _placed(segment: dict, others: Sequence[dict]) -> dict:
+    """A segment that was not aligned, at the place of an aligned one of the same two videos that holds its frame, if any."""
+    own = (one for one in others if one["reference"] == segment["reference"] and one.get("fit") and _holds(one, segment))
+    holder = None if segment.get("fit", 1) else next(own, None)
+    return segment | {key: holder[key] for key in PLACE} if holder else segment
+
+
+def _as_moment(segment: Mapping) -> dict:
+    """The pair of frames that gave the score of a segment, without a length."""
+    first = {"query_first": segment["query_frame"], "reference_first": segment["reference_frame"]}
+    return {**segment, **first, "frames": 0, "speed": 1.0}
+
+
+def _holds(segment: Mapping, pair: Mapping) -> bool:
+    """Whether the frame of a pair lies in a segment, or gave its score."""
+    frame = pair["query_frame"]
+    return segment["query_first"] <= frame < segment["query_first"] + segment["frames"] or frame == segment.get("query_frame")
+
+
 def _with_findings(segments: Sequence[dict], findings: Sequence[dict], aligned: bool) -> list[dict]:
     """The segments of a sample with the keys `verified`, `shared` and `counted`, those that count first.
 
@@ -109,20 +133,17 @@ def _with_findings(segments: Sequence[dict], findings: Sequence[dict], aligned: 
     """
     marked, blank = (
         [{"verified": False, "shared": 0, "counted": False} | segment for segment in segments],
-        {"view": "", "speed": 1.0},
+        {"view": "", "speed": 1.0, "fit": 0.0},
     )
     templates = [finding for finding in findings if finding["shared"]]
 
-    def holds(segment: Mapping, finding: Mapping) -> bool:
-        return segment["query_first"] <= finding["query_frame"] < segment["query_first"] + segment["frames"]
-
     for segment in marked:
-        segment["shared"] = max((one["shared"] for one in templates if holds(segment, one)), default=0)
+        segment["shared"] = max((one["shared"] for one in templates if _holds(segment, one)), default=0)
     for finding in (one for one in findings if not one["shared"]):
         own = [
             one
             for one in marked
-            if one["reference"] == finding["reference"] and (holds(one, finding) or not (aligned or templates))
+            if one["reference"] == finding["reference"] and (_holds(one, finding) or not (aligned or templates))
         ]
         if not own and (finding["verified"] or templates):
             first = {"query_first": finding["query_frame"], "reference_first": finding["reference_frame"], "frames": 1}

@@ -16,14 +16,20 @@ from ..features.regions import FRAME, Box, cut_region
 
 SIDE, WORK = 24, 80
 """Pixels along a side of a thumbnail, and about as many along the shorter side of the grey picture that it is cut from."""
-SPEEDS = (1.0, 0.5, 2.0, 2 / 3, 1.5, 0.8, 1.25, 1 / 3, 3.0)
-"""Seconds of the training video that pass in a second of the sample."""
+SPEEDS = (1.0, 0.5, 2.0, 2 / 3, 1.5, 0.8, 1.25, 1 / 3, 3.0, 0.4, 2.5, 0.25, 4.0)
+"""Seconds of the training video that pass in a second of the sample. A path starts from one of these."""
+SPEED_STEPS = (1.08, 1.04, 1.02)
+"""Factors by which the speed of a path is then adjusted. Together they reach halfway to the next of SPEEDS."""
+OTHER_SPEED = 0.9
+"""Weight of a path at another speed than 1, and again of an adjusted one. Where little moves, every speed fits."""
 ALIKE, SURE = 0.5, 0.85
 """Correlation of two thumbnails from which they may show one frame, and from which no other pair needs to be tried."""
 MARGIN = 0.6
 """A frame belongs to a segment while its distance, 1 - correlation, is within this logarithm of its smallest distance."""
 NOISE = 0.002
 """Distance that compression leaves between thumbnails of one frame."""
+BARRED = -1e6
+"""Gain of a pair of frames that no path may take."""
 SHORTEST = 3
 """Frames of a segment, unless the sample has fewer."""
 
@@ -130,29 +136,51 @@ def runs_of(similar: np.ndarray, step: float = 1.0) -> list[Run]:
         similar: float [frames of the sample, frames of the training video].
         step: frames of the training video that last as long as a frame of the sample.
     """
-    closeness = -np.log(1 - np.minimum(similar, 1) + NOISE)
-    gains = closeness - np.maximum(closeness.max(axis=1, keepdims=True) - MARGIN, -np.log(1 - ALIKE))
-    found, barred = list[Run](), -1e6
-    while True:
-        gain, speed, own, theirs = max((_best_path(gains, speed, step, barred) for speed in SPEEDS), key=lambda path: path[0])
-        if gain <= 0:
-            return found
-        gains[own] = barred
-        if len(own) >= min(SHORTEST, len(similar)):
-            found.append(Run(own, theirs, similar[own, theirs], speed))
+    close = closeness(similar)
+    gains = close - np.maximum(close.max(axis=1, keepdims=True) - MARGIN, -np.log(1 - ALIKE))
+    found = list[Run]()
+    while (path := max((_best_path(gains, speed, step) for speed in SPEEDS), key=_gain)).gain > 0:
+        if len(path.own) >= min(SHORTEST, len(similar)):
+            path = _adjusted(path, gains, step)
+            found.append(Run(path.own, path.theirs, similar[path.own, path.theirs], path.speed))
+        gains[path.own] = BARRED
+    return found
 
 
-def _best_path(gains: np.ndarray, speed: float, step: float, barred: float) -> tuple[float, float, np.ndarray, np.ndarray]:
+def closeness(correlations: np.ndarray) -> np.ndarray:
+    """Negative logarithm of the distance of thumbnails, which tells frames of one shot apart; see MARGIN."""
+    return -np.log(1 - np.minimum(correlations, 1) + NOISE)
+
+
+class _Path(NamedTuple):
+    gain: float
+    speed: float
+    own: np.ndarray
+    theirs: np.ndarray
+
+
+def _gain(path: _Path) -> float:
+    return path.gain * (1.0 if path.speed == 1 else OTHER_SPEED)
+
+
+def _adjusted(path: _Path, gains: np.ndarray, step: float) -> _Path:
+    """A path at a speed between those of SPEEDS, if that fits clearly better."""
+    best = path
+    for factor in SPEED_STEPS if step else ():
+        best = max(best, *(_best_path(gains, best.speed * one, step) for one in (factor, 1 / factor)), key=lambda one: one.gain)
+    return best if OTHER_SPEED * best.gain > path.gain and len(best.own) >= SHORTEST else path
+
+
+def _best_path(gains: np.ndarray, speed: float, step: float) -> _Path:
     """The stretch of a diagonal with the largest sum. A point between two frames takes the better one."""
     rows, columns = gains.shape
     own = np.arange(rows)
     exact = np.arange(-np.ceil(rows * speed * step), columns, 0.5)[:, None] + own * speed * step
-    padded = np.pad(gains.astype(float), ((0, 0), (1, 1)), constant_values=barred)
+    padded = np.pad(gains.astype(float), ((0, 0), (1, 1)), constant_values=BARRED)
     low, high = (np.clip(end(exact), -1, columns).astype(int) for end in (np.floor, np.ceil))
     theirs = np.where(padded[own, high + 1] > padded[own, low + 1], high, low)
     sums = np.pad(np.cumsum(padded[own, theirs + 1], axis=1), ((0, 0), (1, 0)))
     rises = sums - np.minimum.accumulate(sums, axis=1)
     path, last = np.unravel_index(int(rises.argmax()), rises.shape)
     first = int(sums[path, : last + 1].argmin())
-    # Where little moves every speed fits, and the plain one is the likeliest.
-    return float(rises[path, last]) * (1.0 if speed == 1 else 0.9), speed, own[first:last], theirs[path, first:last]
+    return _Path(float(rises[path, last]), speed, own[first:last], theirs[path, first:last])

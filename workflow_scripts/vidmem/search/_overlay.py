@@ -11,7 +11,7 @@ import cv2
 import numpy as np
 
 from ..features.regions import FRAME, Box
-from ._alignment import geometries
+from ._alignment import Geometry, geometries
 
 WORK, GRID = (96, 224), 80
 """Pixels along a side of a square of the same area: the range in which points are found, and where pixels are compared."""
@@ -25,6 +25,8 @@ INLIERS, RATIO = 12, 0.8
 """Points that must fit one affine map, and Lowe's ratio (IJCV 60, 2004) by which two points match."""
 EQUAL = 0.98
 """Correlation of detail from which no other map is tried."""
+SMALLEST_CROP, SHARED_AREA = 0.25, 0.5
+"""Least side of a registered crop, as a share of the training frame's, and the least share of the sample that it fills."""
 
 
 class Picture:
@@ -194,6 +196,27 @@ def overlay(own: Picture, theirs: Picture) -> Overlay:
     tried = [plain, *(_by_boxes(own, theirs, way.sample, way.training, mirrored) for way, mirrored in ways)]
     best = max(tried, key=_closeness)
     return max(best, _polished(best), key=_closeness)
+
+
+def registered(sample: np.ndarray, training: np.ndarray) -> list[Geometry]:
+    """The parts of two frames uint8 [h, w, 3] that show the same by their keypoints; none if too few match.
+
+    This finds the crops that `geometries` does not try, which are smaller in both directions.
+    """
+    own, theirs = Picture(sample), Picture(training)
+    best = max(_by_points(own, theirs), key=lambda one: one.inliers, default=None)
+    if best is None or best.inliers < INLIERS:
+        return []
+    warp, middle = max(best, _polished(best), key=_closeness).warp, (np.array(own.size) - 1) / 2
+    # In shares of the frames, a point x of the sample lies at start + scale * x. A rotation is left out.
+    scale = np.diag(warp[:, :2]) * own.size / theirs.size
+    start = (warp @ [*middle, 1] + 0.5) / theirs.size - scale / 2
+    if np.abs(scale).min() < SMALLEST_CROP:
+        return []
+    inside = np.clip(np.sort([-start / scale, (1 - start) / scale], axis=0), 0, 1)
+    shown = np.clip(np.sort(start + scale * inside, axis=0), 0, 1)
+    mine, other = (Box(*map(float, (*ends[0], *(ends[1] - ends[0])))) for ends in (inside, shown))
+    return [Geometry("cropped", mine, other)] if mine.area >= SHARED_AREA else []
 
 
 def _closeness(found: Overlay) -> float:

@@ -15,6 +15,7 @@ from ..features._keyframes import indexed_part
 from ..features.regions import cut_region
 from ._alignment import SURE, Geometry, Run, correlations, geometries, grey, runs_of
 from ._indexing import Describer, Indexed
+from ._overlay import registered
 
 FLOOR, NEAR, CLOSE = 0.2, 0.1, 0.3
 """Keyframes are refined from the score FLOOR on, within NEAR of the best one for that frame of the sample. Where thumbnails do
@@ -25,6 +26,10 @@ PLACES = 4
 """Places in the training data that are refined for each SPAN_S of a sample."""
 PAIRS, CLEAR = 4, 0.85
 """Most pairs of aligned frames that are described for a segment, and the score after which no further one is."""
+ALIGNED = 0.7
+"""Mean correlation of thumbnails from which a path gives seconds. Weaker paths also run through other moments of a scene."""
+REGISTERED = 2
+"""Best pairs of keyframes of a place that are registered by keypoints, if no usual geometry fits."""
 AROUND_S = (0.0, -0.25, 0.25, -0.5, 0.5)
 
 
@@ -40,6 +45,8 @@ class Segment:
         speed: seconds of the training video in a second of the sample.
         view: how the training frame was changed, such as 'squashed'; '' for not at all.
         note: why it was not refined; '' if it was, or did not need to be.
+        fit: mean correlation of its aligned thumbnails; 0 if it is below ALIGNED. Then only the pair of frames is known to
+            match, and the other places say which part of the sample that pair stands for.
     """
 
     query: str
@@ -53,6 +60,7 @@ class Segment:
     speed: float = 1.0
     view: str = ""
     note: str = ""
+    fit: float = 0.0
 
 
 class Seed(NamedTuple):
@@ -175,8 +183,12 @@ class _Pair:
 
     def segments(self) -> list[Segment]:
         place, seed = self.place, self.place.seeds[0]
-        ways = geometries(self.own[seed.own - place.own.start], self.theirs[seed.theirs - place.theirs.start][0])
-        way, similar = correlations([*map(grey, self.own)], [small for _, small in self.theirs], ways)
+        ways = geometries(*self._frames_of(seed))
+        greys = [*map(grey, self.own)], [small for _, small in self.theirs]
+        way, similar = correlations(*greys, ways)
+        fits = seed.score < CLOSE or similar[seed.own - place.own.start].max() >= SURE
+        if crops := [] if fits else [crop for one in place.seeds[:REGISTERED] for crop in registered(*self._frames_of(one))]:
+            way, similar = correlations(*greys, [way, *crops])
         runs = runs_of(similar, self._step)
         found = [self._aligned(run, way) for run in runs]
         sure = {int(frame) + place.own.start for run in runs if run.correlations.mean() >= SURE for frame in run.own}
@@ -186,6 +198,9 @@ class _Pair:
             found = [_with_pair(one, loose) if _holds(one, loose.query_frame) else one for one in found]
             found += [] if any(_holds(one, loose.query_frame) for one in found) else [loose]
         return found
+
+    def _frames_of(self, seed: Seed) -> tuple[np.ndarray, np.ndarray]:
+        return self.own[seed.own - self.place.own.start], self.theirs[seed.theirs - self.place.theirs.start][0]
 
     @property
     def _step(self) -> float:
@@ -206,7 +221,8 @@ class _Pair:
         score, *pair = max([*seeds, *near])
         view = ", ".join(filter(None, (way.name, "mirrored" * way.mirrored)))
         first = int(own[0]), int(theirs[0])
-        return Segment(self.place.query, self.place.reference, score, pair[0], pair[1], *first, len(own), run.speed, view)
+        found = Segment(self.place.query, self.place.reference, score, pair[0], pair[1], *first, len(own), run.speed, view)
+        return replace(found, fit=fit if (fit := float(run.correlations.mean())) >= ALIGNED else 0.0)
 
     def _unaligned(self, seeds: Sequence[Seed], way: Geometry) -> Segment:
         """The best seed, tried against the frames around it. The segment spans the seeds that are about as good."""
@@ -249,17 +265,27 @@ def _with_pair(segment: Segment, other: Segment) -> Segment:
 
 def joined_segments(segments: Sequence[Segment], own_fps: float, their_fps: float) -> list[Segment]:
     """Segments of one pair of videos, in which those that continue each other within half a second are one."""
-    found: list[Segment] = []
+    found, step = list[Segment](), their_fps / (own_fps or 1)
     for segment in sorted(segments, key=lambda one: (one.query_first, -one.frames, -one.score)):
         for place, before in enumerate(found):
             passed = segment.query_first - before.query_first
-            speed = max(before, segment, key=lambda one: one.frames).speed
-            expected = before.reference_first + passed * speed * their_fps / (own_fps or 1)
-            if passed <= before.frames + own_fps / 2 and abs(segment.reference_first - expected) < max(1, their_fps / 2):
-                found[place] = replace(
-                    _with_pair(before, segment), frames=max(before.frames, passed + segment.frames), speed=speed
-                )
+            speed = max(before, segment, key=lambda one: (bool(one.fit), one.frames)).speed
+            apart = abs(segment.reference_first - before.reference_first - passed * speed * step)
+            if passed <= before.frames + own_fps / 2 and apart < max(1, their_fps / 2):
+                found[place] = _joined(before, segment, speed, step)
                 break
         else:
             found.append(segment)
     return found
+
+
+def _joined(before: Segment, after: Segment, speed: float, step: float) -> Segment:
+    """Two segments as one, which ends where the later one does. Frames that were not aligned lengthen no aligned segment."""
+    if bool(before.fit) != bool(after.fit):
+        return _with_pair(before, after) if before.fit else _with_pair(after, before)
+    frames = max(before.frames, after.query_first + after.frames - before.query_first)
+    last = after if frames > before.frames else before
+    covered = last.reference_first + last.frames * last.speed * step - before.reference_first
+    if before.fit and step and abs(covered - frames * speed * step) > max(1, speed * step):
+        speed = covered / (frames * step)
+    return replace(_with_pair(before, after), frames=frames, speed=speed, fit=max(before.fit, after.fit))
