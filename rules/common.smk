@@ -205,12 +205,15 @@ def _keep_layout(dag):
 
 def here(paths):
     """The given files that exist. An audit can be planned without its files; check_needs stops a run that lacks them."""
-    found = [path for path in paths if Path(path).exists()]
-    if braced := [path for path in found if "{" in path]:
-        raise WorkflowError(
-            f"Expected a path without braces, which are wildcards to Snakemake\nGot {braced[0]}\nHint: rename it"
-        )
-    return found
+    return [path for path in paths if Path(path).exists()]
+
+
+def _user_inputs(paths):
+    """The user's files as inputs of a rule, which has their digest among its parameters.
+
+    A path is left out if Snakemake would read a part of it as a wildcard or a variable, or could not record it.
+    """
+    return [path for path in here(paths) if path.isprintable() and not re.search(r"[{}]|<\w+>", path)]
 
 
 def outlived_figures():

@@ -11,7 +11,7 @@ include: "inputs/detect.smk"
 rule list_negatives:
     input:
         clips=corpus_captions,
-        listed=ancient(here(audit.negative_files)),
+        listed=ancient(_user_inputs(audit.negative_files)),
     output:
         "results/{run}/prompts/{model}.negatives.parquet",
     log:

@@ -35,7 +35,7 @@ for subject, files in FILES.items():
             f"show_{subject}"
         input:
             files,
-            listed=ancient(here(audit.label_files if "labels" in SECTIONS.get(subject, []) else [])),
+            listed=ancient(_user_inputs(audit.label_files if "labels" in SECTIONS.get(subject, []) else [])),
         output:
             exhibits_of(subject),
         log:
@@ -101,7 +101,7 @@ rule explain_figure:
 rule write_content:
     input:
         _content_files(),
-        listed=ancient(here(audit.label_files)),
+        listed=ancient(_user_inputs(audit.label_files)),
     output:
         text=f"{audit.root}/content.txt",
         table=f"{audit.root}/content.csv",
@@ -121,7 +121,7 @@ rule write_content:
 rule write_verdict:
     input:
         verdict_files(),
-        listed=ancient(here(audit.label_files)),
+        listed=ancient(_user_inputs(audit.label_files)),
     output:
         report(
             f"{audit.root}/verdict.json",

@@ -121,7 +121,7 @@ rule compute_flow:
 rule fit_background:
     input:
         references="results/{run}/data/corpus-{corpus}/shards-motion.json",
-        other=ancient(here(audit.background_files)),
+        other=ancient(_user_inputs(audit.background_files)),
     output:
         "results/{run}/background/{corpus}.parquet",
     log:

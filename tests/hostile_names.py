@@ -12,3 +12,5 @@ NAMES = [
     "n" * 240 + "-0007.mp4",
 ]
 UNDECODABLE = "caf\udce9.mp4"
+FOLDERS = ["out <sks>", "out$1 and $x_$", "{run}", "none", "a\r=1+1", "-n", "出力 *", "n" * 200, "2024", UNDECODABLE]
+"""Names of folders that Snakemake, the schema, a table or a figure might take for something else."""

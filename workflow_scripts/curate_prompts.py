@@ -16,14 +16,13 @@ def curate_prompts(inputs, corpus: str, curation: dict, output) -> None:
     lists = load_named_lists(curation["lists"])
     table = curate(load_table(inputs.signals), scores, lists, f"corpus-{corpus}", curation["licence"])
     save_table(output.prompts, table)
+    listed = [entry["path"] for entry in curation["lists"]]
     provenance = {
         "corpus": corpus,
         "curation": curation,
         "index": json.loads(Path(inputs.about).read_text(encoding="utf-8")),
         "commit": code_commit(Path(__file__).parent),
-        "sha256": {
-            Path(path).name: hash_file(path) for path in [inputs.signals, *inputs.scores, *inputs.lists, output.prompts]
-        },
+        "sha256": {Path(path).name: hash_file(path) for path in [inputs.signals, *inputs.scores, *listed, output.prompts]},
     }
     save_text(output.card, prompt_card(corpus, Path(output.prompts).name, table, provenance))
 

@@ -14,7 +14,7 @@ def measure(inputs, corpus: str, metric: str, background: dict, seed: int, desti
     pairs, estimator = count_pairs(references, background["splits"]), references.provenance
     everything = count_pairs(references, ())
     if background["file"]:
-        fitted = load_background(str(inputs.other))
+        fitted = load_background(background["file"])
         check_origin(fitted, estimator, background["file"])
     else:
         flows = sampled_flows(references, background["splits"], background["fields"] / max(1, pairs), seed)

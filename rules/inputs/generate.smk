@@ -5,7 +5,7 @@ from vidmem.generation.detector_records import asked, need_attention
 
 def given_prompts(wildcards):
     """File with the prompts of a model, if the user gives one and it exists."""
-    return here(audit.prompt_files(wildcards.model))
+    return _user_inputs(audit.prompt_files(wildcards.model))
 
 
 def digest_prompts(wildcards):
@@ -42,7 +42,7 @@ def generating_keys(wildcards):
 
 def generated_clips(wildcards):
     """List or folder of the clips that were generated elsewhere, if it exists."""
-    return here([config["models"][wildcards.model]["path"]])
+    return _user_inputs([config["models"][wildcards.model]["path"]])
 
 
 def digest_generated(wildcards):

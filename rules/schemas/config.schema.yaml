@@ -116,9 +116,9 @@ $defs:
       A short name of lower-case letters, digits and hyphens. It must not read as a missing value, such as nan or null.
     pattern: "^(?!(nan|null|none|na)$)[a-z0-9][a-z0-9-]{0,47}$"
   label:
-    description: Name in figures. A dollar sign would start a formula and is not allowed.
+    description: Name in tables and figures.
     type: string
-    pattern: "^[^$\\x00-\\x1f]{1,80}$"
+    pattern: "^[^\\x00-\\x1f]{1,80}$"
   descriptor:
     description: SSCD network and preprocessing. Scores of different presets are not comparable.
     enum: [sscd-288, sscd-288-gpu, sscd-160, sscd-320, sscd-distilled-288, sscd-distilled-160, sscd-mixup-288, sscd-mixup-320,

@@ -1,7 +1,6 @@
 """The words of the command, and the configurations that it writes."""
 
 import json
-import re
 import sys
 
 import pytest
@@ -9,9 +8,11 @@ import yaml
 from snakemake.cli import get_argument_parser
 
 from checkpoints import save_checkpoint
+from hostile_names import FOLDERS
 from refusals import refused
 from trainer_folders import fill, view
-from vidmem._api.arguments import COMMANDS, parser
+from vidmem._api.arguments import COMMANDS, parse, parser
+from vidmem._api.options import snakemake_options
 from vidmem.base._typed_settings import type_settings
 from vidmem.command import main, snakemake_call
 from vidmem.config import complete_config
@@ -37,6 +38,13 @@ from workflow_helpers import ROOT
     (["find", "a b.mp4", "mine.yaml", "-C", "seed=1", "-C", "seed=2"], ["-C", "clip=a b.mp4", "seed=2", "--", "find"]),
     (["mine.yaml", "results/x/verdict.json"], ["mine.yaml", "--cores", "all", "results/x/verdict.json"]),
     (["configs/motion-study.yaml"], [str(ROOT / "configs/motion-study.yaml"), "--cores", "all"]),
+    (["find", "--cores", "4", "a b.mp4", "mine.yaml"], ["--config", "clip=a b.mp4", "--cores", "4", "--", "find"]),
+    (["find", "mine.yaml", "-nc", "4", "a b.mp4"], ["clip=a b.mp4", "--cores", "all", "-nc", "4", "--", "find"]),
+    (["mine.yaml", "--res", "gpu=1", "gate", "a b.mp4"], ["against=a b.mp4", "--cores", "all", "--res", "gpu=1", "--", "gate"]),
+    (["find", "mine.yaml", "-c1", "--until", "find", "a b.mp4"], ["clip=a b.mp4", "-c1", "--until", "find", "--", "find"]),
+    (["mine.yaml", "-c1", "gate", "--config", "against=v.json"], ["-c1", "gate", "--config", "against=v.json"]),
+    (["mine.yaml", "-c1", "--forcerun", "content"], ["mine.yaml", "-c1", "--forcerun", "content"]),
+    (["mine.yaml", "-c1", "content", "tables"], ["mine.yaml", "-c1", "content", "tables"]),
     (["mine.yaml", "--motion-threshold", ".6", "-C", "seed=1"], ["-C", "motion={threshold: 0.6}", "seed=1"]),
 ])  # fmt: skip
 def test_a_command_is_a_call_of_snakemake(tmp_path, monkeypatch, words, part):
@@ -70,10 +78,14 @@ def test_what_snakemake_takes_is_passed_on(words):
     assert snakemake_call(words)[-len(words) :] == words
 
 
-def test_the_help_of_snakemake_names_all_its_options():
-    theirs = get_argument_parser()
-    named = set(re.findall(r"--[\w-]+", theirs.format_help()))
-    assert {option for option in theirs._option_string_actions if option.startswith("--")} <= named
+def test_all_options_of_snakemake_are_known():
+    assert set(snakemake_options()) == set(get_argument_parser()._option_string_actions)
+
+
+def test_a_value_is_no_option_and_no_command():
+    given = parse("--name find --levels -1000,400 --training content --generated help".split())
+    assert (given.command, given.name, given.levels) == ("audit", "find", [-1000, 400])
+    assert (str(given.training), str(*given.generated)) == ("content", "help")
 
 
 def test_no_option_hides_one_of_snakemake():
@@ -92,6 +104,31 @@ def test_folders_of_another_audit_need_another_name(tmp_path, monkeypatch):
         snakemake_call(["audit", "--training", "clips", "--generated", "2/samples"])
     both = snakemake_call([*first, "--generated", "2/samples"])[3]
     assert list(yaml.safe_load((tmp_path / both).read_text())["models"]) == ["1-samples", "2-samples"]
+
+
+@pytest.mark.parametrize("name", FOLDERS)
+def test_a_folder_of_samples_may_have_any_name(tmp_path, monkeypatch, schema, name):
+    monkeypatch.chdir(fill(tmp_path, {"clips/a.png": view(0), f"{name}/b.png": view(1)}))
+    file = tmp_path / snakemake_call(["audit", "--training", "clips", f"--generated={name}"])[3]
+    (model,) = complete_config(yaml.safe_load(file.read_text()), schema)["models"].values()
+    assert (file.parent / model["path"]).resolve() == tmp_path / name
+    assert model["label"] == name or not name.isprintable() or len(name) > 80
+
+
+def test_no_folder_of_samples_is_lost_for_the_name_of_another(tmp_path, monkeypatch):
+    monkeypatch.chdir(fill(tmp_path, {"clips/a.png": view(0), "a/x/out/b.png": view(1), "b/x/out/b.png": view(2)}))
+    file = snakemake_call(["audit", "--training", "clips", "--generated", "a/x/out", "--generated", "b/x/out"])[3]
+    assert list(yaml.safe_load((tmp_path / file).read_text())["models"]) == ["a-x-out", "b-x-out"]
+
+
+@pytest.mark.parametrize(("size", "coverage"), [((64, 96), None), ((96, 64), "whole")])
+def test_images_of_several_shapes_are_searched_whole(tmp_path, monkeypatch, capsys, size, coverage):
+    monkeypatch.chdir(fill(tmp_path, {"clips/a.png": view(0, 96, 144), "made/b.png": view(1, *size)}))
+    words = ["audit", "--training", "clips", "--generated", "made"]
+    assert yaml.safe_load((tmp_path / snakemake_call(words)[3]).read_text()).get("coverage") == coverage
+    fill(tmp_path, {"made/c.png": view(2, 64, 64)})
+    assert yaml.safe_load((tmp_path / snakemake_call(words)[3]).read_text()).get("coverage") == coverage
+    assert ("coverage=whole" in capsys.readouterr().err) == (coverage is None)
 
 
 def test_an_audit_of_folders_stores_its_thresholds(tmp_path, monkeypatch):

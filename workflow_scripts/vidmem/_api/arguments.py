@@ -6,13 +6,12 @@ import argparse
 import difflib
 import os
 import re
-import subprocess
-import sys
 from collections.abc import Sequence
 
 from .. import __version__
 from ..errors import VidmemError
 from ..planning._folder_options import POSITIVE, SCORE, Parser, add_options
+from .options import Arity, free_words, snakemake_options
 
 CONFIGURATIONS = (".yaml", ".yml", ".json")
 COMMANDS = {
@@ -33,6 +32,8 @@ COMMANDS = {
 }
 SUBJECTS = {"find": "FILE", "collection": "FOLDER", "gate": "VERDICT.json"}
 """Command -> what it asks about."""
+LEADING = ("audit", "content", "compare", "init", *SUBJECTS)
+"""Commands that may follow options. There the other commands are targets of Snakemake, which do the same."""
 PASSED_ON = """A word that ends in .yaml or .json is a configuration. All other options go to Snakemake, such as --cores 8,
 --resources gpu=4, --workflow-profile profiles/slurm, --config seed=1 or -n. Results go to ./results."""
 PROFILES = ("--profile", "--workflow-profile")
@@ -89,8 +90,9 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
     """
     end = words.index("--") if "--" in words else len(words)
     own, last = list(words[:end]), words[end + 1 :]
-    if "help" in own[:1] + own[-1:]:
+    if "help" in own[:1] or (own[-1:] == ["help"] and len(own) - 1 in _free_words(own)[0]):
         own = [*(word for word in own[:2] if word in COMMANDS), "--help"]
+    own = _in_order(_with_negative_values(own))
     if not own or own[0] not in (*COMMANDS, "-h", "--help", "--version"):
         own.insert(0, "audit")
     given, rest = parser().parse_known_args(own)
@@ -116,13 +118,71 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
     return given
 
 
+def _own_options() -> dict[str, Arity]:
+    commands = next(action.choices for action in parser()._actions if isinstance(action.choices, dict))
+    return {name: action.nargs for own in commands.values() for action in own._actions for name in action.option_strings}
+
+
+def _free_words(words: Sequence[str]) -> tuple[list[int], list[int]]:
+    """See free_words. Snakemake is asked only if one of its options is there."""
+    options = _own_options()
+    foreign = any(word.startswith("-") and word not in options for word in words)
+    return free_words(words, (snakemake_options() if foreign else {}) | options)
+
+
+def _with_negative_values(words: Sequence[str]) -> list[str]:
+    """The words with a value such as -1000,400 attached to its option. Else argparse takes it for another option."""
+    joined, options = list[str](), _own_options()
+    for word in words:
+        if re.match(r"-\.?\d", word) and joined and options.get(joined[-1], 0) is None:
+            joined[-1] += f"={word}"
+        else:
+            joined.append(word)
+    return joined
+
+
+def _in_order(words: list[str]) -> list[str]:
+    """The words with the command first, and then what it asks about. Options and configurations may stand before both."""
+    if not words:
+        return words
+    place: int | None = 0
+    if words[0] not in COMMANDS:
+        free = _free_words(words)[0] if {*words} & {*LEADING} else []
+        named = [one for one in free if not words[one].endswith(CONFIGURATIONS)]
+        place = named[0] if named and words[named[0]] in LEADING else None
+        if place is not None and words[place] == "content" and len(named) > 1:
+            place = None  # one of several targets
+    if place is None:
+        return words
+    command, others = words[place], words[:place] + words[place + 1 :]
+    if command not in SUBJECTS:
+        return [command, *others]
+    if (subject := _subject(others, place)) is not None:
+        return [command, others.pop(subject), *others]
+    if words[0] == command and not {"-h", "--help"} & {*others}:
+        raise VidmemError(f"{SUBJECTS[command]} after vidmem {command}", "none", "vidmem", f"vidmem {command} --help")
+    return words  # a target, whose subject is a setting
+
+
+def _subject(words: Sequence[str], first: int) -> int | None:
+    """Place of the file or folder that a command asks about, from the place `first` on; None if there is none."""
+
+    def may_be(place: int) -> bool:
+        return place >= first and not words[place].startswith("-") and not words[place].endswith((".yaml", ".yml"))
+
+    if first < len(words) and may_be(first):
+        return first
+    free, spare = _free_words(words)
+    there = [place for place in reversed(spare) if os.path.exists(words[place])]
+    return next(filter(may_be, (*free, *there)), None)
+
+
 def _check_options(rest: Sequence[str], given: argparse.Namespace) -> None:
     """Raise VidmemError for a long option that Snakemake does not know either. It would answer with its whole usage."""
     options = [word.partition("=")[0] for word in rest if word.startswith("--") and " " not in word]  # else it is a value
     if not (words := [option for option in options if option not in USUAL]):
         return  # Snakemake takes a second to answer
-    asked = subprocess.run([sys.executable, "-m", "snakemake", "--help"], capture_output=True, text=True, check=False)
-    theirs = re.findall(r"--[\w-]+", asked.stdout) or words  # if it cannot start, the run says why
+    theirs = [*snakemake_options()] or words  # if it cannot start, the run says why
     ours = [f"--{name.replace('_', '-')}" for name in vars(given) if name not in ("command", "subject")]
     for word in words:
         meant = MISTYPED.get(word.replace("-", "").replace("_", ""))

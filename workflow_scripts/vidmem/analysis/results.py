@@ -23,6 +23,12 @@ from ..features.statistics import IntervalRule
 from ..scoring.thresholds import Threshold, load_in_force
 from ._grades import findings_table
 
+_USER_TEXTS = [
+    *("model", "corpus", "source", "file", "caption", "prompt", "generated_file", "training_file"),
+    *(f"{kind}_{name}" for kind in ("content", "motion") for name in ("model", "generated_file", "prompt")),
+]
+"""Columns with the user's names and words. A folder of samples may be named 1000, after its checkpoint."""
+
 
 class Results:
     """Files of a run by their names. Only files that a job declares can be opened, so that it runs again when they change.
@@ -125,7 +131,8 @@ class Results:
         Args:
             options: see pandas.read_csv.
         """
-        return load_csv(self.file(f"tables/{name}.csv"), **options)
+        dtype = dict.fromkeys(_USER_TEXTS, str) | options.pop("dtype", {})
+        return load_csv(self.file(f"tables/{name}.csv"), dtype=dtype, **options)
 
     def _once(self, read: Callable[[str], pd.DataFrame], path: str) -> pd.DataFrame:
         if (read, path) not in self._read:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import os
+import re
 import sys
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
@@ -13,7 +14,7 @@ import yaml
 
 from ..base.identity import slug
 from ..corpus._tree import is_packed
-from ..corpus.item import VIDEO_SUFFIXES, Item
+from ..corpus.item import VIDEO_SUFFIXES, Item, readable
 from ..corpus.layouts import is_still
 from ..corpus.own_layouts import list_folder
 from ..errors import VidmemError
@@ -24,6 +25,16 @@ FEW_FILES = 200
 """Training clips up to which one job of each kind reads and describes them all: more would cost more than they save."""
 PAIRS = 20
 """Pairs that the page plays. Those of whole videos are decoded again, which takes up to a second each."""
+
+_MISSING = ("nan", "null", "none", "na")
+"""Names that a table would read as a missing value."""
+_LONGEST_NAME, _LONGEST_LABEL = 48, 80
+"""Letters that the schema allows in the name of a run or a model, and in a label."""
+
+_CROPS_ONLY = (
+    "The images differ in shape, and this stored audit compares their central crops. "
+    "To find squashed copies, too, run it once with --config coverage=whole.\n"
+)
 
 _Keys = dict[str, Any]
 
@@ -54,18 +65,20 @@ def _write(given: argparse.Namespace, others: Sequence[str]) -> Path:
     loaded = (
         ["-".join([Path(given.model).resolve().name, *(Path(one).stem for one in given.adapter or ())])] if given.model else []
     )
-    file = Path("results", slug(given.name or "-".join([*labels, *loaded])), "audit.yaml")
+    if len({*map(_name_of, labels)} | {*map(_name_of, loaded)}) < len({folder.resolve() for folder in generated}) + len(loaded):
+        raise VidmemError("models of different names", ", ".join([*labels, *loaded]), "vidmem audit", "rename a folder")
+    file = Path("results", _name_of(given.name or "-".join([*labels, *loaded])), "audit.yaml")
     stored = yaml.safe_load(file.read_text(encoding="utf-8")) if file.is_file() else {}
     former = {source["name"]: source for source in stored.get("corpora", {}).get("training", {}).get("sources", ())}
     folders = {name: folder for name, folder in (("training", given.training), ("held-out", given.held_out)) if folder}
     sources = {name: _reading_keys(folder, given, former.get(name, {})) for name, folder in folders.items()}
     known = stored.get("models", {})
-    models = {label: _reading_keys(folder, given, known.get(slug(label), {})) for label, folder in zip(labels, generated)}
+    models = {label: _reading_keys(folder, given, known.get(_name_of(label), {})) for label, folder in zip(labels, generated)}
     settings = _settings(file.parent.name, sources, models)
     for label in loaded:
         from ._saved_model import model_entry
 
-        settings["models"][slug(label)] = {"label": label} | model_entry(given, file.parent)
+        settings["models"][_name_of(label)] = {"label": _shown(label)} | model_entry(given, file.parent)
     asked = [word.partition("coverage=")[2] for word in others if word.removeprefix("--config=").startswith("coverage=")]
     settings = _follow_folders(settings, stored, asked[-1] if asked else "")
     for kind in ("content", "motion"):  # so that gate, find and tables use them, too
@@ -73,7 +86,7 @@ def _write(given: argparse.Namespace, others: Sequence[str]) -> Path:
             settings[kind]["threshold"] = threshold
     own = [*settings["corpora"]["training"]["sources"], *(one for one in settings["models"].values() if one["kind"] == "files")]
     for keys in own:
-        keys["path"] = os.path.relpath(keys["path"], file.parent)
+        keys["path"] = _seen_from(file.parent, keys["path"])
     _check_same(file, stored, settings)
     if kept := sorted({key for keys in own for key in keys.keys() & READING if getattr(given, key) is None}):
         print(f"These keys of {file} still hold: {', '.join(kept)}. Delete them there to have them guessed.", file=sys.stderr)
@@ -81,6 +94,18 @@ def _write(given: argparse.Namespace, others: Sequence[str]) -> Path:
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
     return file
+
+
+def _seen_from(results: Path, folder: str) -> str:
+    """A folder as the configuration names it. YAML holds no bytes that are not UTF-8, so such a path gets a link."""
+    path = os.path.relpath(folder, results)
+    if readable(path) == path:
+        return path
+    link = results / f"{_name_of(ascii(path))}{''.join(Path(readable(path)).suffixes[-2:])}"
+    results.mkdir(parents=True, exist_ok=True)
+    if not link.is_symlink():
+        link.symlink_to(path)
+    return link.name
 
 
 def _check_given(given: argparse.Namespace) -> None:
@@ -105,15 +130,31 @@ def _audit_of(sides: Mapping[str, _Keys]) -> _Keys:
 
 
 def labels_of(folders: Sequence[Path]) -> list[str]:
-    """Names of models by their folders; with the folder above, if two would have the same.
+    """Names of models by their folders; with as many of the folders above as it takes to tell them apart.
 
     >>> labels_of([Path("/a/samples")]), labels_of([Path("/step-1/samples"), Path("/step-2/samples")])
     (['samples'], ['step-1-samples', 'step-2-samples'])
     """
-    names = [folder.resolve().name for folder in folders]
-    if len(set(names)) == len(names):
-        return names
-    return [f"{folder.resolve().parent.name}-{name}" for folder, name in zip(folders, names, strict=True)]
+    paths, depth = [folder.resolve().parts[1:] for folder in folders], 1
+    while len({"-".join(parts[-depth:]) for parts in paths}) < len({*paths}) and depth < max(map(len, paths)):
+        depth += 1
+    return ["-".join(parts[-depth:]) for parts in paths]
+
+
+def _name_of(text: str) -> str:
+    """Any text as the name of a run or a model.
+
+    >>> _name_of("samples"), _name_of("none"), len(_name_of("x" * 200))
+    ('samples', 'none-samples', 48)
+    """
+    name = slug(text := readable(text))
+    return f"{name}-samples" if name in _MISSING else name if len(name) <= _LONGEST_NAME else slug(text, _LONGEST_NAME - 9)
+
+
+def _shown(text: str) -> str:
+    """Any text as the label of a model. A long one keeps its end, by which the folders of one training differ."""
+    label = re.sub(r"[\x00-\x1f]", " ", readable(text))
+    return label if len(label) <= _LONGEST_LABEL else f"…{label[1 - _LONGEST_LABEL :]}"
 
 
 def _reading_keys(folder: Path, given: argparse.Namespace, former: _Keys) -> _Keys:
@@ -130,7 +171,7 @@ def _settings(run: str, sources: Mapping[str, _Keys], models: Mapping[str, _Keys
         for name, keys in sources.items()
     ]
     made = {
-        slug(label): {"kind": "files", "label": label, "corpus": "training", "path": "", "captions": "sidecar"}
+        _name_of(label): {"kind": "files", "label": _shown(label), "corpus": "training", "path": "", "captions": "sidecar"}
         | {key: value for key, value in keys.items() if key != "repeats"}
         for label, keys in models.items()
     }
@@ -169,6 +210,9 @@ def _follow_folders(settings: _Keys, stored: _Keys, asked: str) -> _Keys:
     by_name = any(Path(item.path).suffix.lower() in VIDEO_SUFFIXES for item in (*training, *made))
     anew = any_moves and (not stored or not by_name or (moves and frames == 1))
     coverage = asked or stored.get("coverage") or "whole" * anew
+    if not coverage and not any_moves and _may_be_squashed(settings, training, made):
+        coverage = "" if stored else "whole"
+        print(_CROPS_ONLY * bool(stored), end="", file=sys.stderr)
     metric = stored.get("motion", {}).get("metric") or "cofs" * anew
     corpus["frames"] = 16 if moves or frames > 1 or (anew and coverage != "whole") else 1
     settings["shards"] = max(stored.get("shards", 1), 1 if len(training) <= FEW_FILES else 2)
@@ -176,6 +220,13 @@ def _follow_folders(settings: _Keys, stored: _Keys, asked: str) -> _Keys:
     if coverage in ("whole", "windows"):
         return {"run": settings["run"], "coverage": coverage} | settings | {"report": {"pairs": PAIRS}}
     return settings
+
+
+def _may_be_squashed(settings: _Keys, training: Sequence[Item], made: Sequence[Item]) -> bool:
+    """Whether images need the search of whole videos, which tries how trainers fit them. Windows compare central crops."""
+    from ._aspects import differ_in_shape
+
+    return differ_in_shape((training, made), [model["size"] for model in settings["models"].values() if "size" in model])
 
 
 def _training_items(settings: _Keys) -> list[Item]:
