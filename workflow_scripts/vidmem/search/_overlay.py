@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
@@ -198,16 +198,16 @@ def overlay(own: Picture, theirs: Picture) -> Overlay:
     return max(best, _polished(best), key=_closeness)
 
 
-def registered(sample: np.ndarray, training: np.ndarray) -> list[Geometry]:
-    """The parts of two frames uint8 [h, w, 3] that show the same by their keypoints; none if too few match.
+def registered(sample: np.ndarray, training: Iterable[np.ndarray]) -> list[Geometry]:
+    """The crop that a frame is of the closest of some training frames, by their keypoints; none if too few match.
 
-    This finds the crops that `geometries` does not try, which are smaller in both directions.
+    This finds the crops that `geometries` does not try, which are smaller in both directions. Frames are uint8 [h, w, 3].
     """
-    own, theirs = Picture(sample), Picture(training)
-    best = max(_by_points(own, theirs), key=lambda one: one.inliers, default=None)
-    if best is None or best.inliers < INLIERS:
+    own = Picture(sample)
+    fitted = (one for frame in training for one in _by_points(own, Picture(frame)) if one.inliers >= INLIERS)
+    if (best := max((way for one in fitted for way in (one, _polished(one))), key=_closeness, default=None)) is None:
         return []
-    warp, middle = max(best, _polished(best), key=_closeness).warp, (np.array(own.size) - 1) / 2
+    warp, theirs, middle = best.warp, best.theirs, (np.array(own.size) - 1) / 2
     # In shares of the frames, a point x of the sample lies at start + scale * x. A rotation is left out.
     scale = np.diag(warp[:, :2]) * own.size / theirs.size
     start = (warp @ [*middle, 1] + 0.5) / theirs.size - scale / 2

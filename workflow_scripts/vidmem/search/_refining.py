@@ -27,7 +27,8 @@ PLACES = 4
 PAIRS, CLEAR = 4, 0.85
 """Most pairs of aligned frames that are described for a segment, and the score after which no further one is."""
 ALIGNED = 0.7
-"""Mean correlation of thumbnails from which a path gives seconds. Weaker paths also run through other moments of a scene."""
+"""Upper quartile of the correlations of a path from which it gives seconds. Weaker paths also run through other moments of a
+scene. The mean would be too strict: in fast motion most frames fall between two frames of the other video."""
 REGISTERED = 2
 """Best pairs of keyframes of a place that are registered by keypoints, if no usual geometry fits."""
 AROUND_S = (0.0, -0.25, 0.25, -0.5, 0.5)
@@ -45,7 +46,7 @@ class Segment:
         speed: seconds of the training video in a second of the sample.
         view: how the training frame was changed, such as 'squashed'; '' for not at all.
         note: why it was not refined; '' if it was, or did not need to be.
-        fit: mean correlation of its aligned thumbnails; 0 if it is below ALIGNED. Then only the pair of frames is known to
+        fit: upper quartile of the correlations of its thumbnails; 0 below ALIGNED. Then only the pair of frames is known to
             match, and the other places say which part of the sample that pair stands for.
     """
 
@@ -72,13 +73,17 @@ class Seed(NamedTuple):
 
 
 class Place(NamedTuple):
-    """Frames of a sample and of a training video that are aligned with each other, and the seeds among them, best first."""
+    """Frames of a sample and of a training video that are aligned with each other, and the seeds among them, best first.
+
+    A place is `leading` if it is the best one for some frame of the sample.
+    """
 
     query: str
     reference: str
     own: range
     theirs: range
     seeds: list[Seed]
+    leading: bool = False
 
 
 def places_of(query: str, sample: Indexed, candidates: Mapping[str, Indexed], target: str = "") -> list[Place]:
@@ -115,10 +120,11 @@ def _spread(places: Sequence[Place], target: str) -> Iterator[Place]:
     names: set[str] = set()
     for rank, place in enumerate(places):
         close = {seed.own for seed in place.seeds if seed.score >= CLOSE + NEAR}
-        if rank < PLACES or close - seen or (place.reference == target and target not in names):
+        leading = not rank or bool(close - seen)
+        if rank < PLACES or leading or (place.reference == target and target not in names):
             seen |= close
             names.add(place.reference)
-            yield place
+            yield place._replace(leading=leading)
 
 
 def _grouped(query: str, reference: str, seeds: list[Seed], own: Recording, theirs: Recording) -> Iterator[Place]:
@@ -182,13 +188,8 @@ class _Pair:
     describe: Describer
 
     def segments(self) -> list[Segment]:
-        place, seed = self.place, self.place.seeds[0]
-        ways = geometries(*self._frames_of(seed))
-        greys = [*map(grey, self.own)], [small for _, small in self.theirs]
-        way, similar = correlations(*greys, ways)
-        fits = seed.score < CLOSE or similar[seed.own - place.own.start].max() >= SURE
-        if crops := [] if fits else [crop for one in place.seeds[:REGISTERED] for crop in registered(*self._frames_of(one))]:
-            way, similar = correlations(*greys, [way, *crops])
+        place, ways = self.place, geometries(*self._frames_of(self.place.seeds[0]))
+        way, similar = self._correlations(ways)
         runs = runs_of(similar, self._step)
         found = [self._aligned(run, way) for run in runs]
         sure = {int(frame) + place.own.start for run in runs if run.correlations.mean() >= SURE for frame in run.own}
@@ -198,6 +199,23 @@ class _Pair:
             found = [_with_pair(one, loose) if _holds(one, loose.query_frame) else one for one in found]
             found += [] if any(_holds(one, loose.query_frame) for one in found) else [loose]
         return found
+
+    def _correlations(self, ways: Sequence[Geometry]) -> tuple[Geometry, np.ndarray]:
+        """See `correlations`. If none of the usual geometries fits, keypoints look for a crop."""
+        greys, seed = ([*map(grey, self.own)], [small for _, small in self.theirs]), self.place.seeds[0]
+        row = seed.own - self.place.own.start
+        way, similar = correlations(*greys, ways)
+        if not self.place.leading or seed.score < CLOSE or similar[row].max() >= SURE:
+            return way, similar
+        pairs = map(self._frames_of, self.place.seeds[:REGISTERED])
+        if not (crops := [crop for sample, training in pairs for crop in registered(sample, [training])]):
+            return way, similar
+        way, similar = correlations(*greys, [way, *crops])
+        if similar[row].max() < SURE:
+            return way, similar
+        # Under a moving camera a crop of another moment fits nearly as well, and would shift all seconds.
+        frames = [frame for frame, _ in self.theirs[:: max(1, round(self.video.recording.fps / 2))]]
+        return correlations(*greys, [way, *registered(self.own[row], frames)])
 
     def _frames_of(self, seed: Seed) -> tuple[np.ndarray, np.ndarray]:
         return self.own[seed.own - self.place.own.start], self.theirs[seed.theirs - self.place.theirs.start][0]
@@ -222,7 +240,7 @@ class _Pair:
         view = ", ".join(filter(None, (way.name, "mirrored" * way.mirrored)))
         first = int(own[0]), int(theirs[0])
         found = Segment(self.place.query, self.place.reference, score, pair[0], pair[1], *first, len(own), run.speed, view)
-        return replace(found, fit=fit if (fit := float(run.correlations.mean())) >= ALIGNED else 0.0)
+        return replace(found, fit=fit if (fit := float(np.quantile(run.correlations, 0.75))) >= ALIGNED else 0.0)
 
     def _unaligned(self, seeds: Sequence[Seed], way: Geometry) -> Segment:
         """The best seed, tried against the frames around it. The segment spans the seeds that are about as good."""
