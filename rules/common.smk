@@ -58,12 +58,12 @@ def _gpu_limit():
 
 
 def _given_gpus():
-    """Number of the GPUs of this machine that the run may use, and on which torch computes."""
-    from vidmem.base._cuda import hide_unusable
+    """Number of the GPUs of this machine that the run may use, on which torch computes, and that have free memory."""
+    from vidmem.base.devices import _hide_unusable_or_full
 
     if not workflow.is_main_process or not workflow.local_exec:
         return 0
-    if visible_gpus() and (fault := hide_unusable(visible_gpus())):
+    if visible_gpus() and (fault := _hide_unusable_or_full()):
         print(f"This audit is laid out without a GPU that is here, because {fault}", file=sys.stderr)
     return min(len(visible_gpus()), len(visible_gpus()) if _gpu_limit() is None else _gpu_limit())
 

@@ -228,8 +228,8 @@ def wrong_corpora(due, errors):
 
 
 def _check_gpus(dag):
-    """Hide the GPUs on which torch cannot compute from the jobs of a local run, and say why. Other jobs ask for themselves."""
-    from vidmem.base._cuda import hide_unusable
+    """Hide the GPUs that are full or of no use to torch from the jobs of a local run, and say why. Other jobs ask for themselves."""
+    from vidmem.base.devices import _hide_unusable_or_full
 
     if config["device"] == "cpu" or not workflow.local_exec or workflow.deployment_settings.deployment_method:
         return
@@ -237,7 +237,7 @@ def _check_gpus(dag):
     computes = any(job.resources.get("gpu", 0) for job in due)
     if not (computes or any(job.rule.name in ("preflight", "estimate") for job in due)):
         return
-    if fault := hide_unusable(visible_gpus()):
+    if fault := _hide_unusable_or_full():
         if computes and config["device"] == "cuda" and not visible_gpus():
             error = VidmemError("a GPU, as device: cuda asks", fault, "config key device", "device: auto takes the CPU")
             raise WorkflowError(f"What the run needs is not there.\n{error}")

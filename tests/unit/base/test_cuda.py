@@ -6,7 +6,8 @@ import pytest
 
 from refusals import refused
 from vidmem.base._cuda import CHECKED
-from vidmem.base.devices import Device, claim_device, device_of_job
+from vidmem.base.devices import Device, _hide_unusable_or_full, _try_lock, claim_device, device_of_job, visible_gpus
+from vidmem.planning._gpus import spread
 
 TORCH = """
 import os, types
@@ -19,6 +20,8 @@ class Tensor:
 
 def ones(size, device):
     fault = {faults!r}.get(os.environ["CUDA_VISIBLE_DEVICES"].split(",")[int(device[5:])])
+    if isinstance(fault, int):  # its free bytes
+        fault = "CUDA out of memory. Tried to allocate" * (4 * size > fault)
     if fault == "abort":
         os._exit(134)
     if fault:
@@ -82,6 +85,24 @@ def test_a_busy_gpu_works_and_torch_is_asked_once(machine, monkeypatch):
     monkeypatch.setenv("CUDA_VISIBLE_DEVICES", "7,8")
     assert claim_device("auto", 1) == Device("cuda", "8")
     assert asked.read_text() == "x"
+
+
+@pytest.mark.parametrize(
+    "full", ["CUDA error: out of memory", "CUDA-capable device(s) is/are busy or unavailable", 200 * 2**20]
+)
+def test_a_run_is_laid_out_without_a_gpu_that_another_program_fills(machine, monkeypatch, tmp_path, full):
+    monkeypatch.chdir(tmp_path)
+    machine("13.0", {"7": full, "8": 2**31})
+    assert "GPU 7: less than 1 GiB of its memory is free" in _hide_unusable_or_full()
+    assert spread({"run": "r", "gpus": "all"}, lambda: len(visible_gpus())) == 1
+    assert claim_device("auto", 1) == Device("cuda", "8")
+
+
+def test_a_gpu_that_a_job_of_another_audit_fills_is_waited_for(machine):
+    machine("13.0", {"7": 0})
+    held = _try_lock("7")
+    assert (_hide_unusable_or_full(), visible_gpus()) == ("", ["7", "8"])
+    os.close(held)
 
 
 def test_a_job_that_wants_no_gpu_does_not_ask(machine):

@@ -10,38 +10,44 @@ import os
 import subprocess
 import sys
 import warnings
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 CHECKED = "VIDMEM_CHECKED_GPUS"
 """Variable with the GPUs on which torch has computed. The jobs of a local run inherit it, and do not ask again."""
 BUSY = ("out of memory", "busy or unavailable")
 """Errors of a GPU that works, and that another job uses now."""
+MIN_FREE_BYTES = 2**30
+"""Memory that must be free on a GPU before a run counts on it."""
+FULL = f"less than {MIN_FREE_BYTES / 2**30:g} GiB of its memory is free, or another program has it to itself (see nvidia-smi)"
 
 
-def hide_unusable(present: Sequence[str]) -> str:
+def hide_unusable(present: Sequence[str], idle: Collection[str] = ()) -> str:
     """Take the GPUs on which torch cannot compute out of CUDA_VISIBLE_DEVICES.
 
     Args:
         present: names of the GPUs that this process may use.
+        idle: those that no job of vidmem has now. They need free memory, too; the others free theirs when that job ends.
 
     Returns:
         Which GPUs are not used, and why; '' if torch computes on all of them.
     """
     if os.environ.get("VIDMEM_PRETEND_GPUS") or set(present) <= set(os.environ.get(CHECKED, "").split(",")):
         return ""
-    faults = dict(zip(present, _ask_torch(present), strict=True))
+    faults = dict(zip(present, _ask_torch(present, idle), strict=True))
     usable, unusable = ([gpu for gpu in present if bool(faults[gpu]) == bad] for bad in (False, True))
     os.environ[CHECKED] = ",".join(usable)
     if not unusable:
         return ""
     os.environ["CUDA_VISIBLE_DEVICES"] = ",".join(usable)
-    return f"torch cannot compute on GPU {', '.join(unusable)}: {faults[unusable[0]]}"
+    reasons = {faults[gpu]: [one for one in unusable if faults[one] == faults[gpu]] for gpu in unusable}
+    return "; ".join(f"torch cannot compute on GPU {', '.join(gpus)}: {reason}" for reason, gpus in reasons.items())
 
 
-def _ask_torch(present: Sequence[str]) -> list[str]:
+def _ask_torch(present: Sequence[str], idle: Collection[str]) -> list[str]:
     """For each GPU why torch cannot compute on it; '' where it can."""
     environment = os.environ | {"CUDA_VISIBLE_DEVICES": ",".join(present)}
-    command = [sys.executable, "-P", __file__, str(len(present))]  # -P: the modules beside this one hide no package
+    needed = [str(MIN_FREE_BYTES * (gpu in idle)) for gpu in present]
+    command = [sys.executable, "-P", __file__, *needed]  # -P: the modules beside this one hide no package
     asked = subprocess.run(command, env=environment, capture_output=True, text=True, errors="replace")
     if asked.returncode:
         last = asked.stderr.strip().rpartition("\n")[2]
@@ -49,21 +55,22 @@ def _ask_torch(present: Sequence[str]) -> list[str]:
     return json.loads(asked.stdout.strip().rpartition("\n")[2])
 
 
-def _fault(number: int) -> str:
-    """Why one addition on a GPU fails; '' if it does not."""
+def _fault(number: int, free_bytes: int) -> str:
+    """Why one addition on a GPU fails, or why it lacks so much free memory; '' if neither holds. With 0 it may be busy."""
     import torch
 
     if not (torch.version.cuda or torch.version.hip):
         return f"torch {torch.__version__} is a build for the CPU; pytorch.org has the command that installs one with CUDA"
     try:
         (torch.ones(1, device=f"cuda:{number}") + 1).item()
+        torch.ones(free_bytes // 4, device=f"cuda:{number}")  # float32
     except (RuntimeError, AssertionError) as error:
         first = str(error).strip().partition("\n")[0].partition(". ")[0]
         built = f"torch {torch.__version__} is built for CUDA {torch.version.cuda}; pytorch.org has builds for other versions"
-        return "" if any(words in first for words in BUSY) else f"{first} ({built})"
+        return FULL * bool(free_bytes) if any(words in first for words in BUSY) else f"{first} ({built})"
     return ""
 
 
 if __name__ == "__main__":
     warnings.simplefilter("ignore")
-    print(json.dumps([_fault(number) for number in range(int(sys.argv[1]))]))
+    print(json.dumps([_fault(number, int(needed)) for number, needed in enumerate(sys.argv[1:])]))

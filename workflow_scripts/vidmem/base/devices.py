@@ -115,23 +115,42 @@ def check_precision(pipeline: str, dtype: str, device: str) -> None:
         raise VidmemError(f"float32, all that {pipeline} computes in", dtype, where, "dtype: float32")
 
 
-def _lock_free_gpu(present: list[str], wait_s: float) -> str:
+def _hide_unusable_or_full() -> str:
+    """At the start of a run, hide the GPUs on which torch cannot compute or that other programs fill; see hide_unusable."""
+    present, idle = visible_gpus(), []
+    for gpu in present:
+        if (handle := _try_lock(gpu)) is not None:
+            os.close(handle)
+            idle.append(gpu)
+    return hide_unusable(present, idle)
+
+
+def _lock_folder() -> Path:
     # Two allocations of Slurm on one node may both call their first GPU 0.
     owner = "-".join([str(os.getuid()), *filter(None, [os.environ.get("SLURM_JOB_ID")])])
-    folder = Path(os.environ.get("VIDMEM_LOCKS", Path(tempfile.gettempdir()) / f"vidmem-gpus-{owner}"))
-    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+    return Path(os.environ.get("VIDMEM_LOCKS", Path(tempfile.gettempdir()) / f"vidmem-gpus-{owner}"))
+
+
+def _try_lock(gpu: str) -> int | None:
+    """The open and locked file of a GPU; None if another job has it."""
+    _lock_folder().mkdir(mode=0o700, parents=True, exist_ok=True)
+    name = gpu.replace("/", "_")  # of a part of a GPU: MIG-GPU-.../1/0
+    handle = os.open(_lock_folder() / f"gpu{name}.lock", os.O_RDWR | os.O_CREAT, 0o600)
+    try:
+        fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        os.close(handle)
+        return None
+    return handle
+
+
+def _lock_free_gpu(present: list[str], wait_s: float) -> str:
     deadline = time.monotonic() + wait_s
     while True:
         for gpu in present:
-            name = gpu.replace("/", "_")  # of a part of a GPU: MIG-GPU-.../1/0
-            handle = os.open(folder / f"gpu{name}.lock", os.O_RDWR | os.O_CREAT, 0o600)
-            try:
-                fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except BlockingIOError:
-                os.close(handle)
-                continue
-            _HELD.append(handle)
-            return gpu
+            if (handle := _try_lock(gpu)) is not None:
+                _HELD.append(handle)
+                return gpu
         if time.monotonic() > deadline:
-            raise VidmemError("a free GPU", f"all of {present} locked for {wait_s:g} s", str(folder))
+            raise VidmemError("a free GPU", f"all of {present} locked for {wait_s:g} s", str(_lock_folder()))
         time.sleep(0.2)
