@@ -14,7 +14,7 @@ from vidmem.models.saved_files import find_model, hub_cache, lost_files, with_co
 # READING: stages that read footage. LISTING: stages that read lists of the user.
 # SHOWING: stages that read footage again if a corpus keeps no frames.
 # All other stages only cite the records of models and data sets.
-READING = ("read_corpus", "read_features", "read_videos")
+READING = ("read_corpus", "read_features", "read_videos", "read_training_frames")
 _SAMPLE_READING = ("read_generated", "read_samples")
 LOADING = (*MODEL_RULES, *READING)
 LISTING = ("list_prompts", "list_negatives", "show_labels", "curate_prompts")

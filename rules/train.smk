@@ -4,15 +4,26 @@ Takes: frames and clip tables of the training corpus; weights of SSCD.
 Makes: an autoencoder; models in the format of diffusers, each with a card and a record of its training.
 """
 
+# A corpus that is searched whole stores no frames. A training then gets a copy of its own: the first window of every video.
+_TRAINING_FOLDER = "train" if config["train"]["corpus"] in audit.streamed else "data"
+_TRAINING_SHARDS = [f"{audit.root}/{_TRAINING_FOLDER}/corpus-{config['train']['corpus']}/{shard}" for shard in audit.shards]
+
+
+use rule read_corpus as read_training_frames with:
+    output:
+        frames="results/{run}/train/corpus-{corpus}/{shard}.frames.npy",
+        clips="results/{run}/train/corpus-{corpus}/{shard}.clips.parquet",
+    log:
+        "results/{run}/logs/read_training_frames/{corpus}.{shard}.log",
+    benchmark:
+        "results/{run}/benchmarks/read_training_frames/{corpus}.{shard}.tsv"
+    wildcard_constraints:
+        corpus=one_of(audit.streamed),
+
 
 rule train_autoencoder:
     input:
-        frames=collect(
-            "results/{run}/data/corpus-{corpus}/{shard}.frames.npy",
-            run=audit.run,
-            corpus=config["train"]["corpus"],
-            shard=audit.shards,
-        ),
+        frames=[f"{stem}.frames.npy" for stem in _TRAINING_SHARDS],
         weights=weights_of(audit.descriptor_weights),
     output:
         "results/{run}/train/autoencoder/config.json",
@@ -36,18 +47,8 @@ rule train_autoencoder:
 
 rule train_model:
     input:
-        frames=collect(
-            "results/{run}/data/corpus-{corpus}/{shard}.frames.npy",
-            run=audit.run,
-            corpus=config["train"]["corpus"],
-            shard=audit.shards,
-        ),
-        clips=collect(
-            "results/{run}/data/corpus-{corpus}/{shard}.clips.parquet",
-            run=audit.run,
-            corpus=config["train"]["corpus"],
-            shard=audit.shards,
-        ),
+        frames=[f"{stem}.frames.npy" for stem in _TRAINING_SHARDS],
+        clips=[f"{stem}.clips.parquet" for stem in _TRAINING_SHARDS],
         autoencoder=f"{audit.root}/train/autoencoder/config.json",
         ceiling=f"{audit.root}/train/autoencoder/ceiling.json",
     output:

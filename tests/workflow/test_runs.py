@@ -7,6 +7,7 @@ import shutil
 import signal
 import time
 
+import numpy as np
 import pandas as pd
 import psutil
 import pytest
@@ -95,6 +96,19 @@ def test_an_audit_trains_its_model_first_once_and_again_for_another_plan(project
     file.write_text(file.read_text().replace("steps: 6,", "steps: 7,"))
     planned = parse_job_stats(run(folder, "--cores", "2", "--dry-run", target, *SMOKE).text)
     assert set(planned) == {"train_model", "fetch_model", "generate_clips"}
+
+
+def test_an_audit_of_whole_videos_trains_its_model_on_the_frames_of_windows(smoke, project, run):
+    folder, target = project(), "results/smoke/data/generated-tiny-text/0.clips.parquet"
+    file = folder / "tests/config/smoke.yaml"
+    text = file.read_text().replace("path: ../../reference_models/text-to-video", "trained: text-to-video")
+    file.write_text(f"coverage: whole\n{text}")
+    assert "read_training_frames" in parse_job_stats(run(folder, "--cores", "2", "--dry-run", *SMOKE).text)
+    run(folder, "--cores", "2", target, *SMOKE)
+    assert (pd.read_parquet(folder / target)["status"] == "ok").sum() == 9
+    trained_on = folder / "results/smoke/train/corpus-tiny/0.frames.npy"
+    assert np.array_equal(np.load(trained_on), np.load(smoke[0] / "results/smoke/data/corpus-tiny/0.frames.npy"))
+    assert "Nothing to be done" in run(folder, "--cores", "2", target, *SMOKE).text
 
 
 def test_clips_generated_elsewhere_are_audited(smoke, project, run):
