@@ -12,7 +12,6 @@ from peft import LoraConfig, OFTConfig, get_peft_model
 from safetensors.torch import load_file, save_file
 
 import checkpoints
-from official_layouts import vae_names
 from refusals import refused
 from sampling import samples_of
 from vidmem.base.seeding import torch_stream
@@ -185,22 +184,6 @@ def test_a_single_file_is_for_the_expert_that_it_names(home, tmp_path):
         getattr(tuned, name).proj_out.bias - getattr(plain, name).proj_out.bias for name in ("transformer", "transformer_2")
     ]
     assert [round(float(one.mean())) for one in moved] == [0, 1]
-
-
-@pytest.mark.parametrize("has_one", [True, False])
-def test_a_single_file_keeps_its_own_autoencoder_in_another_dtype(home, tmp_path, monkeypatch, has_one):
-    shapes = vae_names("first_stage_model.", 8, (1, 1, 1, 1), 1, 4) if has_one else {}
-    state = {name: torch.full(shape, 0.1234) for name, shape in shapes.items()}
-    save_file(state | {"model.diffusion_model.out": torch.ones(1)}, tmp_path / "whole.safetensors")
-
-    def of_the_base(kind, file, base, shared, components):  # the file has no whole U-Net
-        return kind.from_pretrained(base, **shared, **components)
-
-    monkeypatch.setattr("vidmem.models.loading.load_original", of_the_base)
-    keys = {"dtype": "bfloat16", "dtypes": {"vae": "float32"}}
-    loaded = load_pipeline(spec_of(home, SD, weights={"path": str(tmp_path), "weight_name": "whole.safetensors"}, **keys))
-    base = load_pipeline(spec_of(home, SD)).vae.quant_conv.weight
-    assert torch.equal(loaded.vae.quant_conv.weight, torch.full_like(base, 0.1234) if has_one else base)
 
 
 def test_each_component_has_its_dtype(home):

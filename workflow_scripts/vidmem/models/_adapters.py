@@ -8,15 +8,16 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import TYPE_CHECKING, Any
 
 import torch
-from torch.utils._pytree import tree_leaves
 
 from ..base.logs import LOGGER
 from ..errors import VidmemError
 from ._experts import expert_of
 from ._precision import is_quantized, main_dtype, networks_of
+from ._tensor_names import listed
+from ._tracing import traced
 from .families.whole import load_whole
 from .saved_files import read_header
 
@@ -25,6 +26,8 @@ if TYPE_CHECKING:
 
 PAIR = ("lora_A.weight", "lora.down.weight", "lora_down.weight")
 """Endings of the names of one half of each pair of matrices that LoRA adds to a layer."""
+OTHER_HALF = ("lora_B.weight", "lora.up.weight", "lora_up.weight")
+"""The endings of the other half, in the order of PAIR."""
 METHODS = {"dora_scale": "DoRA", "lokr_": "LoKr", "hada_": "LoHa", "oft_": "OFT"}
 """Part of a tensor's name -> the method that has such tensors."""
 MERGE = "merge the adapter into the model with its trainer, and audit the merged model"
@@ -62,6 +65,10 @@ def _check_pairs(layers: int, header: Sequence[str], file: Path) -> None:
     if layers < max(pairs := sum(key.endswith(PAIR) for key in header), 1):
         got = f"{layers} of its {pairs} pairs of matrices fit"
         raise VidmemError("an adapter of this pipeline", got, str(file), "is it one of another model?")
+    names, ends = set(header), [*zip(PAIR, OTHER_HALF), *zip(OTHER_HALF, PAIR)]
+    partners = {name.removesuffix(own) + other for name in header for own, other in ends if name.endswith(own)}
+    if missing := sorted(partners - names):  # the loaders would draw them at random, or leave the layer as it is
+        raise VidmemError("both matrices of every pair", f"no {listed(missing)}", str(file), "fetch or copy the file again")
 
 
 @contextmanager
@@ -112,24 +119,6 @@ def _merge(pipeline: DiffusionPipeline, name: str) -> None:
             network._hf_peft_config_loaded = False
 
 
-class _Traced(torch.Tensor):
-    """A tensor that knows which tensors of a file it was computed from. `read` has those that became a Python number."""
-
-    sources: frozenset[str] = frozenset()
-    read: ClassVar[set[str]] = set()
-
-    @classmethod
-    def __torch_function__(cls, func: Callable, types: Any, args: tuple = (), kwargs: dict | None = None) -> Any:
-        sources = frozenset().union(*(one.sources for one in tree_leaves((args, kwargs)) if isinstance(one, cls)))
-        result = super().__torch_function__(func, types, args, kwargs)
-        if func.__name__ in ("item", "__float__", "__int__"):
-            cls.read |= sources
-        for one in args[:1] if func.__name__ == "__setitem__" else tree_leaves(result):
-            if isinstance(one, cls):
-                one.sources = one.sources | sources
-        return result
-
-
 def _converted(pipeline: DiffusionPipeline, file: Path) -> dict[str, int]:
     """Name and size of each tensor that diffusers makes of a file.
 
@@ -139,14 +128,9 @@ def _converted(pipeline: DiffusionPipeline, file: Path) -> dict[str, int]:
     from safetensors.torch import load_file
 
     state = load_file(file)
-    traced = {key: value.as_subclass(_Traced) for key, value in state.items()}
-    for key, value in traced.items():
-        value.sources = frozenset([key])
-    _Traced.read.clear()
     options = {"unet_config": pipeline.unet.config} if hasattr(pipeline, "unet") else {"return_alphas": True}
-    made = pipeline.lora_state_dict(dict(traced), **options)
-    used = _Traced.read.union(*(one.sources for one in tree_leaves(made) if isinstance(one, _Traced)))
-    if dropped := sorted(key for key in state.keys() - used if state[key].any()):
+    made, unused = traced(partial(pipeline.lora_state_dict, **options), state)
+    if dropped := [key for key in unused if state[key].any()]:
         raise _unapplied(file, dropped)
     return {key: value.numel() for key, value in (made[0] if isinstance(made, tuple) else made).items()}
 
@@ -204,6 +188,8 @@ def _add_peft(pipeline: DiffusionPipeline, path: str, name: str) -> Callable[[],
     report = set_peft_model_state_dict(wrapped, load_file(file), adapter_name=name)
     if report.unexpected_keys:
         raise ValueError(f"{len(report.unexpected_keys)} weights fit no layer, such as {report.unexpected_keys[0]}")
+    if missing := [key for key in report.missing_keys if name in key.split(".")]:
+        raise ValueError(f"the file lacks {len(missing)} weights that adapter_config.json asks for, such as {missing[0]}")
     wrapped.eval()  # its dropout is that of a training
     return lambda: None
 

@@ -8,9 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from ..errors import VidmemError
-from . import _adapters
-from ._experts import expert_of
-from ._precision import networks_of
+from . import _adapters, _single_file
 from .families.whole import load_whole
 from .saved_files import find_model, hub_cache, part_files, read_header
 
@@ -54,35 +52,19 @@ def load_original(
         shared: options for every from_pretrained.
         components: components that lie elsewhere.
     """
-    names = [*read_header(file)]
-    lacking = {part for part, begins in PARTS.items() if not any(name.startswith(begins) for name in names)} - {*components}
-    if lacking:
-        saved = load_whole(partial(kind.from_pretrained, **shared), base, f"a saved {kind.__name__}")
-        components = components | {part: own for part, own in saved.components.items() if part in lacking}
-    load = partial(kind.from_single_file, config=str(base), **shared, **components)
-    return load_whole(load, file, f"a {kind.__name__} in a single file")
+    options = shared | _single_file.base_options(file, None, base, None) | components
+    pipeline = load_whole(partial(kind.from_pretrained, **options), base, f"a saved {kind.__name__}")
+    _single_file.put_into(pipeline, file, None, components)
+    return pipeline
 
 
 def replace_weights(pipeline: diffusers.DiffusionPipeline, file: Path) -> None:
-    """Replace the weights of the denoiser by those of a file, as accelerate saves a training.
+    """Replace the weights of the networks that a file has. Names without the prefix of a network are the denoiser's.
 
     Raises:
         VidmemError: the file has other parameters than the network.
     """
-    _replace_weights(pipeline, file, None)
-
-
-def _replace_weights(pipeline: diffusers.DiffusionPipeline, file: Path, component: str | None) -> None:
-    from safetensors.torch import load_file
-
-    networks = networks_of(pipeline)
-    network = networks.get(expert_of(file, component, networks)) or _adapters.denoiser_of(pipeline)
-    state = {name.removeprefix("module."): value for name, value in load_file(file).items()}
-    try:
-        network.load_state_dict(state)
-    except RuntimeError as error:
-        expected, got = f"the parameters of {type(network).__name__}", " ".join(str(error).split())[:300]
-        raise VidmemError(expected, got, str(file), "base: the model that this training began from") from error
+    _single_file.put_into(pipeline, file, None, ())
 
 
 def add_adapters(pipeline: diffusers.DiffusionPipeline, adapters: Sequence[tuple[Path, float]]) -> None:

@@ -20,13 +20,12 @@ import torch
 
 from ..base.logs import LOGGER
 from ..errors import VidmemError
-from . import _adapters
-from ._experts import expert_of
+from . import _adapters, _single_file
 from ._precision import cast_inputs, dtypes_of, is_quantized, networks_of
 from .families.records import FAMILIES
 from .families.whole import AGAIN, OWN_CODE, load_whole
-from .fine_tuning import PARTS, _replace_weights, is_original, learn_word, load_original, weights_of_part
-from .saved_files import find_model, hub_cache, read_header, sentencepiece_files
+from .fine_tuning import learn_word, weights_of_part
+from .saved_files import find_model, hub_cache, sentencepiece_files
 from .schedulers import kept_settings
 
 if TYPE_CHECKING:
@@ -102,7 +101,8 @@ def load_pipeline(spec: GenerationSpec) -> diffusers.DiffusionPipeline:
     """Load a pipeline from local safetensors files. Code of the repository runs only if the specification allows it.
 
     Raises:
-        VidmemError: an unknown class, files that are missing or do not fit, or parameters that no file holds.
+        VidmemError: an unknown class, files that are missing or do not fit, parameters that no file holds, or
+            tensors that no parameter takes.
     """
     import diffusers
 
@@ -120,30 +120,15 @@ def load_pipeline(spec: GenerationSpec) -> diffusers.DiffusionPipeline:
     own = {name: shared | {"torch_dtype": dtypes.get(name, dtypes["default"])} for name in index}
     components = {name: load_component(kind, name, place, own[name]) for name, place in spec.components.items()}
     file = weights_of_part(spec.weights) if spec.weights else None
-    whole = bool(file and is_original(file))
-    present = [name for name, entry in index.items() if name in components or (isinstance(entry, list) and entry[1])]
-    if file and whole and (expert := expert_of(file, (spec.weights or {}).get("component"), present)):
-        components[expert], file = _from_single_file(index[expert][1], file, folder / expert, own[expert]), None
-    if file and whole:
-        if spec.quantization or spec.device_map:
-            raise VidmemError("a saved pipeline with quantization or device_map", "a single file", str(file), "save_pretrained")
-        # A single file is loaded in one number format, and casting it back would not undo the rounding.
-        if "vae" in dtypes.keys() - components.keys():
-            has_one = any(key.startswith(PARTS["vae"]) for key in read_header(file))
-            components["vae"] = (
-                _from_single_file(index["vae"][1], file, folder / "vae", own["vae"])
-                if has_one
-                else load_component(kind, "vae", {"path": str(folder / "vae")}, own["vae"])
-            )
-        pipeline = load_original(kind, file, folder, shared, components)
-    else:
-        options = shared | options | _loader_options(spec) | ({"torch_dtype": dtypes} if len(dtypes) > 1 else {})
-        load = partial(kind.from_pretrained, variant=spec.variant, **options, **components)
-        pipeline = load_whole(load, folder, f"a saved {spec.pipeline}", spec.path)
+    expert = (spec.weights or {}).get("component")
+    options = shared | options | _loader_options(spec) | ({"torch_dtype": dtypes} if len(dtypes) > 1 else {})
+    options |= (_single_file.base_options(file, expert, folder, spec.variant) if file else {}) | components
+    load = partial(kind.from_pretrained, variant=spec.variant, **options)
+    pipeline = load_whole(load, folder, f"a saved {spec.pipeline}", spec.path)
     check_parts(pipeline, spec, folder)
     check_scale(pipeline, spec.path)
-    if file and not whole:
-        _replace_weights(pipeline, file, (spec.weights or {}).get("component"))
+    if file:
+        _single_file.put_into(pipeline, file, expert, components)
     for word in spec.words:
         learn_word(pipeline, weights_of_part(word), word["word"])
     for name, part in networks_of(pipeline).items():
@@ -156,14 +141,6 @@ def load_pipeline(spec: GenerationSpec) -> diffusers.DiffusionPipeline:
             raise VidmemError("a scheduler class of diffusers", spec.scheduler, "models.scheduler")
         pipeline.scheduler = other_scheduler(pipeline.scheduler, getattr(diffusers, spec.scheduler))
     return pipeline
-
-
-def _from_single_file(name: str, file: Path, saved: Path, options: Mapping[str, Any]) -> torch.nn.Module:
-    """One network of a class of diffusers out of a file in the form of its authors, with the configuration in `saved`."""
-    import diffusers
-
-    load = partial(getattr(diffusers, name).from_single_file, config=str(saved.parent), subfolder=saved.name, **options)
-    return load_whole(load, file, f"a {name} in a single file")
 
 
 def _loader_options(spec: GenerationSpec) -> dict[str, Any]:
@@ -491,14 +468,16 @@ def send_to_log() -> None:
 def frozen(pipeline: diffusers.DiffusionPipeline) -> Iterator[None]:
     """Set all networks of a pipeline to evaluation mode without weight gradients, and restore both settings afterwards."""
     modules = [part for part in pipeline.components.values() if isinstance(part, torch.nn.Module)]
-    flags = [(value, value.requires_grad) for module in modules for value in module.parameters()]
     training = [(part, part.training) for module in modules for part in module.modules()]
+    flags = [(part, name, value, value.requires_grad) for part, _ in training for name, value in part._parameters.items()
+             if value is not None]  # fmt: skip
     try:
         for module in modules:
             module.eval().requires_grad_(False)
         yield
     finally:
-        for value, flag in flags:
+        for part, name, value, flag in flags:
             value.requires_grad_(flag)
+            getattr(part, name).requires_grad_(flag)  # sequential offload makes new parameters at every call
         for part, mode in training:
             part.training = mode

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+import re
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, TypeVar
@@ -11,6 +12,8 @@ import torch
 from safetensors import SafetensorError
 
 from ...errors import VidmemError
+from .._precision import is_quantized
+from .._tensor_names import NEVER_USED, OTHER_HEADS, listed, weight_scales
 
 Loaded = TypeVar("Loaded")
 AGAIN = "damaged or of another version: fetch or copy the files again"
@@ -39,7 +42,7 @@ def load_whole(load: Callable[[str], Loaded], folder: Path | str, expected: str,
         path: name of the folder in the configuration, for the error; '' to use `folder`.
 
     Raises:
-        VidmemError: files are missing, do not fit or do not hold every parameter.
+        VidmemError: files are missing, do not fit, do not hold every parameter, or hold tensors that no parameter takes.
     """
     where = path or str(folder)
     try:
@@ -65,7 +68,7 @@ def loading_reports() -> Iterator[list[tuple[str, list[str]]]]:
 
     If a file lacks weights, both libraries initialise them at random and only write a line in a log. from_pretrained of a
     single model reports missing weights on request (output_loading_info). A pipeline does not request the report for its
-    components, so this context adds the request to every call.
+    components, so this context adds the request to every call. A call that drops tensors of its files raises VidmemError.
     """
     import diffusers
     import transformers
@@ -87,7 +90,32 @@ def _reporting(original: Callable, reports: list[tuple[str, list[str]]]) -> clas
 
     def load(cls: type, *given: Any, **named: Any) -> Any:
         model, report = original(cls, *given, **named | {"output_loading_info": True})
-        reports.append((cls.__name__, sorted(report["missing_keys"])))
+        missing = sorted(report["missing_keys"])
+        if not missing and not named.get("device_map"):  # an index of shards may list tensors that no shard has
+            missing = [name for name, value in model.named_parameters() if value.is_meta]
+        reports.append((cls.__name__, missing))
+        if not missing and not is_quantized(model):
+            _check_dropped(model, report["unexpected_keys"], str(Path(*given[:1], named.get("subfolder") or "")))
         return (model, report) if named.get("output_loading_info") else model
 
     return classmethod(load)
+
+
+def _check_dropped(network: torch.nn.Module, unexpected: Iterable[str], where: str) -> None:
+    """Raise VidmemError if the files of a network have tensors that it has no place for, and that would change its output."""
+    if dropped := _needed(network, unexpected):
+        hint = "the weights are of another class, or of another configuration than their config.json says"
+        if weight_scales(dropped):
+            hint = "scales of fp8 weights are applied only in a single file: give it as `weights`, or use weights in bf16"
+        raise VidmemError(f"only tensors that {type(network).__name__} uses", f"also {listed(dropped)}", where, hint)
+
+
+def _needed(network: torch.nn.Module, unexpected: Iterable[str]) -> list[str]:
+    """Of the names that a network has no place for, those that it cannot do without."""
+    import transformers
+
+    patterns = [NEVER_USED, *(getattr(network, "_keys_to_ignore_on_load_unexpected", None) or ())]
+    if isinstance(network, transformers.PreTrainedModel):
+        patterns += [OTHER_HEADS, *[r"^text_model\."] * ("Vision" in type(network).__name__)]
+    computed = {name for name, _ in network.named_buffers()}
+    return sorted(name for name in {*unexpected} - computed if not any(re.search(pattern, name) for pattern in patterns))
