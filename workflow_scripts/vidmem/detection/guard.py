@@ -20,9 +20,9 @@ from ..generation.adapter import Request, find_denoiser, find_denoisers, first_c
 from ..generation.detector_records import DETECTORS
 from ..generation.guidance import GuidanceRecorder, StopGeneration, guidance_magnitudes, with_settings
 from ..generation.readings import probing
-from ..models.loading import frozen
 from ..models.signatures import own_scale
 from ..past.old_calls import FormerTuple
+from ._borrowing import borrowed
 from .adjustment import AdjustmentPlan, FirstStep, adjust_first_step, check_adjustable
 from .detectors import Detector, load_detector
 from .mitigation import harmless_magnitude
@@ -159,11 +159,11 @@ class Guard:
             The output of the pipeline, and whether each sample is still flagged, bool [N].
         """
         rewind()
-        step = FirstStep(find_denoiser(self.pipeline), first_call(self.pipeline, given), len(flagged))
-        if step.embeddings is None or step.empty is None or self.plan is None:
-            raise VidmemError("both branches in one call of the denoiser", "one", type(self.pipeline).__name__)
-        embeddings, places = step.embeddings.clone(), [int(place) for place in np.flatnonzero(flagged)]
-        with frozen(self.pipeline):
+        with borrowed(self.pipeline), torch.enable_grad():
+            step = FirstStep(find_denoiser(self.pipeline), first_call(self.pipeline, given), len(flagged))
+            if step.embeddings is None or step.empty is None or self.plan is None:
+                raise VidmemError("both branches in one call of the denoiser", "one", type(self.pipeline).__name__)
+            embeddings, places = step.embeddings.clone(), [int(place) for place in np.flatnonzero(flagged)]
             found = adjust_first_step(step.of(places), [Request(str(place), "", 0) for place in places], self.plan)
         for place, one in zip(places, found, strict=True):
             embeddings[place] = one.embedding

@@ -34,7 +34,6 @@ from ..features.metrics import GSSCD
 from ..generation._memory import check_decoder, free_memory
 from ..generation.adapter import out_of_memory
 from ..generation.output import as_frames
-from ..models.loading import frozen
 from ..models.weights import fetch_weights
 from ..scoring._negatives import DEPTH
 from ..scoring.calibration import choose_thresholds
@@ -42,6 +41,7 @@ from ..scoring.thresholds import choose_in_force
 from ..search._indexing import Describer, Indexed, as_features, index_video, indexed_rows
 from ..search._videos import VideoSearch
 from ..search.references import OpenReferences
+from ._borrowing import borrowed
 
 if TYPE_CHECKING:
     from diffusers import DiffusionPipeline
@@ -149,7 +149,7 @@ class Watch:
     def look(self, step: int) -> Look:
         """Generate clips now, and compare them with the training clips."""
         began = time.monotonic()
-        with frozen(self.pipeline), torch.inference_mode(), torch.random.fork_rng(), self._own_settings():
+        with borrowed(self.pipeline), torch.random.fork_rng(), self._own_settings():
             clips = self._generate()
         self.last = self._found(step, clips, began)
         self._spent += self.last.seconds
@@ -178,7 +178,7 @@ class Watch:
     @contextmanager
     def _own_settings(self) -> Iterator[None]:
         """Let the pipeline have a scheduler of its own, and one number format, as a training in mixed precision has."""
-        trained = self.pipeline.scheduler
+        trained, bar = self.pipeline.scheduler, getattr(self.pipeline, "_progress_bar_config", {})
         parts = [part for part in self.pipeline.components.values() if isinstance(part, torch.nn.Module)]
         kinds = {value.dtype for part in parts for value in part.parameters() if value.is_floating_point()}
         half = next(iter(kinds - {torch.float32}), torch.bfloat16)
@@ -189,6 +189,7 @@ class Watch:
                 yield
         finally:
             self.pipeline.scheduler = trained
+            self.pipeline.set_progress_bar_config(**bar)
 
     @property
     def _prompted(self) -> bool:
