@@ -24,11 +24,25 @@ class ImposedPipeline(TextToVideoSDPipeline):
             told = height, width, num_frames, num_inference_steps, guidance_scale
             return super().__call__(prompt, *told, generator=generator, output_type=output_type)
 """
+CONTINUING = """
+import numpy as np
+from diffusers import TextToVideoSDPipeline
+from diffusers.pipelines.stable_video_diffusion import StableVideoDiffusionPipelineOutput
 
 
-def save_imposed(root, folder):
-    shutil.copytree(root / "reference_models/text-to-video", folder)
-    (folder / "pipeline.py").write_text(PIPELINE)
+class ImposedPipeline(TextToVideoSDPipeline):
+    def __call__(self, prompt, image, num_frames, height, width, generator, output_type):
+        given, known = np.array(image.resize((width, height))), np.load("known.npy")
+        clip = known[np.abs(known[:, 0] - given.astype(int)).mean(axis=(1, 2, 3)).argmin()]
+        continues = "known" in prompt[0] and np.abs(clip[0] - given.astype(int)).mean() < 8
+        return StableVideoDiffusionPipelineOutput((clip if continues else given[None].repeat(num_frames, 0))[None] / 255)
+"""
+"""A model that has memorized the clips of known.npy, and continues one only from its true first frame. Else it stands still."""
+
+
+def save_imposed(root, folder, code=PIPELINE, base=None):
+    shutil.copytree(base or root / "reference_models/text-to-video", folder)
+    (folder / "pipeline.py").write_text(code)
     index = folder / "model_index.json"
     index.write_text(index.read_text().replace("TextToVideoSDPipeline", "ImposedPipeline"))
 

@@ -28,7 +28,8 @@ def generate_clips(inputs, params, models: dict, corpora: dict, model: str, shar
     spec, seed, model_file, given = params.spec, params.seed, Path(inputs.model).read_text(), {}
     table = prompts_of_shard(load_table(inputs.prompts), shard, params.shards)
     if inputs.corpus:
-        table, given = first_frames(table, Frames.listed(list(inputs.corpus), corpora), spec.get("given_frames", 0))
+        corpus, entry = Frames.listed(list(inputs.corpus), corpora), corpora[models[model]["corpus"]]
+        table, given = first_frames(table, corpus, spec.get("given_frames", 0), spec["size"], entry)
     requests = requests_of(table, spec["samples"], given)
     adapter = adapter_of(with_commits(spec, inputs.model), models[model], seed, torch_device(device), params.attention)
     digests = {"first_frames": {name: hash_frames(frame) for name, frame in given.items()}} if given else {}

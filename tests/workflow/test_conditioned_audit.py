@@ -8,7 +8,8 @@ import pytest
 import yaml
 from PIL import Image
 
-from conditioned_models import camera, save_imposed
+import checkpoints
+from conditioned_models import CONTINUING, camera, save_imposed
 from long_videos import seconds, write
 from vidmem.corpus.own_layouts import list_folder
 from workflow_helpers import ROOT
@@ -74,6 +75,32 @@ def test_the_motion_of_a_given_video_is_not_that_of_the_model(run, weights, tmp_
     assert not scores["verdict"].any()
     assert scores.loc[scores["metric"] == "continuation", "query_frame"].min() > 8
     assert (models["mixed"]["content"]["answer"], models["mixed"]["content"]["verified"]["n"]) == ("replays", 1)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("coverage", ["whole", "windows"])
+def test_a_wide_model_continues_the_wide_frames_of_a_square_corpus(run, weights, tmp_path, coverage):
+    base = checkpoints.text_to_video()
+    base.unet.register_to_config(sample_size=[12, 28])
+    base.save_pretrained(tmp_path / "base")
+    save_imposed(ROOT, tmp_path / "model", CONTINUING, tmp_path / "base")
+    clips = {"known 0": seconds("one", 0, 1), "known 3": seconds("one", 3, 4), "still": seconds("two", 0, 1)}
+    for caption, clip in clips.items():
+        write(tmp_path / "member" / f"{caption}.mp4", clip)
+    np.save(tmp_path / "known.npy", np.stack([clip[::2] for clip in clips.values()]))
+    source = {"name": "member", "kind": "folder", "path": "member", "captions": "filename"}
+    model = {"kind": "diffusers", "corpus": "own", "path": "model", "pipeline": "ImposedPipeline", "trust_remote_code": True}
+    config = {
+        "coverage": coverage, "descriptors": {"preset": "sscd-distilled-160"},
+        "corpora": {"own": {"size": [96, 96], "frames": 8, "sources": [source]}},
+        "models": {"wide": model | {"first_frame": "target", "samples": 1, "size": [96, 224], "frames": 8, "fps": 8}},
+    }  # fmt: skip
+    audited(run, weights, tmp_path, config)
+    scores = pd.read_parquet(tmp_path / "results/own/scores/generated-wide.parquet").query("metric == 'continuation'")
+    samples = pd.read_parquet(tmp_path / "results/own/data/generated-wide/0.clips.parquet").set_index("clip_id")
+    found = dict(zip(scores["clip_id"].map(samples["caption"]), scores["value"]))
+    assert found["still"] < 0.2 < 0.8 < min(found["known 0"], found["known 3"]), found
+    assert all(json.loads(one)["source_frame"] for one in samples["provenance"])
 
 
 @pytest.mark.slow

@@ -12,9 +12,11 @@ import numpy as np
 import torch
 from PIL import Image
 
+from ..base._resizing import has_aspect_of
 from ..base.devices import check_precision
 from ..base.logs import LOGGER
 from ..base.seeding import seed_of, torch_stream
+from ..corpus.frames import fit_frames
 from ..errors import VidmemError
 from ..models.loading import GenerationSpec, load_pipeline, place_pipeline
 from ..models.signatures import FRAMES, RATES
@@ -338,13 +340,15 @@ class PipelineAdapter:
         return [number for number in found if number is not None]
 
     def _first_frames(self, requests: list[Request]) -> list[Image.Image] | Image.Image | None:
-        """First frames as images in their own size, which the pipeline brings to its size; None if none are wanted."""
+        """First frames as images; None if none are wanted. Another aspect ratio is cropped: pipelines would stretch it."""
         if self.spec.first_frame is None:
             return None
         if absent := [request.prompt_id for request in requests if request.first_frame is None]:
             raise VidmemError("a first frame of every request", f"none of {absent}", "Request.first_frame")
-        given = np.stack([request.first_frame for request in requests if request.first_frame is not None])
-        images = [Image.fromarray(frame) for frame in given.reshape(-1, *given.shape[-3:])]
+        given, size = [request.first_frame for request in requests if request.first_frame is not None], self.spec.size
+        clips = [frames.reshape(-1, *frames.shape[-3:]) for frames in given]
+        as_they_are = len({clip.shape for clip in clips}) == 1 and has_aspect_of(clips[0].shape[1:3], size)
+        images = [Image.fromarray(frame) for clip in clips for frame in (clip if as_they_are else fit_frames(clip, size))]
         if self.spec.given_frames:  # some of these pipelines take the size of the video, whatever they are told
             return [image.resize(self.spec.size[::-1]) for image in images]
         return images if self.spec.pipeline in _TAKE_LISTS else images[0]
@@ -437,13 +441,15 @@ def _keep_and_stop(seen: list, module: torch.nn.Module, given: tuple, named: dic
 def stopped(pipeline: DiffusionPipeline, args: Sequence, kwargs: dict) -> BaseOutput | None:
     """Call a pipeline. Returns its output, or None if a hook ended the call with StopGeneration.
 
-    After such an end the pipeline's offloaded parts are brought back in order, so that it can be called again.
+    After such an end, and after an error, the offloaded parts are brought back in order, so that it can be called again.
     """
     try:
         return pipeline(*args, **kwargs)
-    except StopGeneration:
+    except BaseException as error:
         pipeline.maybe_free_model_hooks()
-        return None
+        if isinstance(error, StopGeneration):
+            return None
+        raise
 
 
 def out_of_memory(error: BaseException) -> bool:

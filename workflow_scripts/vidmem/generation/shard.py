@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -12,12 +12,15 @@ from typing import Any, NamedTuple
 import numpy as np
 import pandas as pd
 
+from ..base._resizing import has_aspect_of
 from ..base.clip_table import GUIDANCE_COLUMNS, clip_row, clip_table, usable
 from ..base.information import frame_information, why_empty
 from ..base.logs import LOGGER, progress
 from ..base.seeding import seed_of
 from ..base.store import ArrayWriter, hash_frames, hash_text, load_array, save_array, save_json, save_table, shard_of
+from ..corpus._at_model_size import UNSHRUNK, leading_frames, sources_at
 from ..corpus.clip_frames import Frames
+from ..corpus.frames import fit_frames
 from ..errors import VidmemError
 from .adapter import PipelineAdapter, Request, Sample
 
@@ -38,17 +41,25 @@ def requests_of(prompts: pd.DataFrame, samples: int, first: dict[str, np.ndarray
     ]
 
 
-def first_frames(prompts: pd.DataFrame, corpus: Frames, count: int = 0) -> tuple[pd.DataFrame, dict[str, np.ndarray]]:
+def first_frames(
+    prompts: pd.DataFrame, corpus: Frames, count: int = 0, size: Sequence[int] | None = None, entry: Mapping | None = None
+) -> tuple[pd.DataFrame, dict[str, np.ndarray]]:
     """First frames of the prompts' targets, for models that start from an image.
 
     Args:
         prompts: prompt table; its column target is a clip id of the corpus, or ''.
         corpus: frames of the corpus and of no other set.
         count: for a model that continues a video, so many frames of each target, uint8 [count, H, W, 3].
+        size: (height, width) of the model. The source's frames are fitted to it as their key `fit` says. None leaves them
+            whole and at their own size.
+        entry: the corpus in the configuration, unless `corpus` knows it. Without either, the stored frames are taken.
 
     Returns:
         The prompt table, in which prompts without a usable target are skipped; and the first frames uint8 [H, W, 3] of the
-        others by prompt id.
+        others by prompt id. Stored frames that are larger than `size`, and of its aspect ratio, keep their size.
+
+    Raises:
+        VidmemError: a source is needed, and is gone or has changed.
     """
     (name,) = sorted(set(corpus.clips["set"]))
     prompts, known = (
@@ -61,9 +72,17 @@ def first_frames(prompts: pd.DataFrame, corpus: Frames, count: int = 0) -> tuple
         f"no target clip that gives the first {f'{count} frames' if count else 'frame'}",
     )
     chosen = prompts[prompts["status"] == "ok"]
-    corpus.read(name, chosen["target"])
-    given: slice | int = slice(count) if count else 0
-    return prompts, {row.prompt_id: np.array(corpus.of(name, row.target)[given]) for row in chosen.itertuples()}
+    targets, wanted = sorted(set(chosen["target"])), (size[0], size[1]) if size else UNSHRUNK
+    entry = entry or getattr(corpus, "corpora", {}).get(name)
+    sources = sources_at(usable(corpus.clips), targets, entry, wanted) if entry else {}
+    frames = {target: leading_frames(target, video, count or 1) for target, video in sources.items()}
+    corpus.read(name, stored := [target for target in targets if target not in sources])
+    for target in stored:
+        own = np.array(corpus.of(name, target)[: count or 1])
+        frames[target] = (
+            fit_frames(own, wanted, "stretch") if size and entry and not has_aspect_of(own.shape[1:3], size) else own
+        )
+    return prompts, {row.prompt_id: frames[row.target] if count else frames[row.target][0] for row in chosen.itertuples()}
 
 
 def prompts_of_shard(prompts: pd.DataFrame, shard: int, shards: int) -> pd.DataFrame:

@@ -1,13 +1,31 @@
-"""Samples that a release made with another model than the configured one. They take hours, so the user decides."""
+"""Samples that a release made with another model or input than the configured one. They take hours, so the user decides."""
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from ..base._resizing import SOURCE_FRAME, loss_of_resizing
+from ..errors import VidmemError
+from ..models._tensor_names import DENOISER_PREFIXES, FP8_SETTINGS, NEVER_USED, prefix_of, weight_scales
+from ..models.saved_files import (
+    count_parameters,
+    find_model,
+    hub_cache,
+    part_files,
+    pipeline_weights,
+    read_header,
+    weight_files,
+    with_commits,
+)
+
 MARK = "loaded_whole"
 """Key in the provenance of samples whose model a release would have loaded wrongly, and that were made since."""
+_WEIGHTS_MARK = "every_tensor_loaded"
+"""The same for samples of a single file, of which releases up to 0.2.0 dropped scales and other tensors."""
 RULES = "generate_clips probe_guidance mitigate_clips"
 
 
@@ -28,22 +46,76 @@ def fault_of(model: Mapping[str, Any]) -> str:
 
 def mark_of(model: Mapping[str, Any]) -> dict[str, bool]:
     """What the provenance of a new sample says."""
-    return {MARK: True} if fault_of(model) else {}
+    marks = {MARK: fault_of(model), _WEIGHTS_MARK: model.get("weights"), SOURCE_FRAME: model.get("first_frame")}
+    return {mark: True for mark, holds in marks.items() if holds}
 
 
 def wrong_samples(config: Mapping[str, Any], command: str) -> Iterator[str]:
     """A line for each model of which such samples are stored. `command` runs the audit."""
     for name, model in config["models"].items():
-        tables = Path("results", config["run"], "data", f"generated-{name}").glob("*.clips.parquet")
-        if model["kind"] == "diffusers" and (fault := fault_of(model)) and any(map(_is_unmarked, tables)):
-            yield f"The samples of {name} are of an earlier version: {fault}. Make them again: {command} --forcerun {RULES}"
+        if model["kind"] != "diffusers":
+            continue
+        root = Path("results", config["run"])
+        tables = [*root.glob(f"data/generated-{name}/*.clips.parquet")]
+        faults = {
+            MARK: fault_of(model),
+            _WEIGHTS_MARK: _fault_of_weights(model, root / "models" / f"{name}.json") if tables else "",
+            SOURCE_FRAME: _fault_of_frame(model, config["corpora"][model["corpus"]]) if model.get("first_frame") else "",
+        }
+        if told := [fault for mark, fault in faults.items() if fault and any(_is_unmarked(table, mark) for table in tables)]:
+            again = f"{command} --forcerun {RULES}"
+            yield f"The samples of {name} are of an earlier version: {'; '.join(told)}. Make them again: {again}"
 
 
-def _is_unmarked(table: Path) -> bool:
+def _fault_of_frame(model: Mapping[str, Any], corpus: Mapping[str, Any]) -> str:
+    """Releases gave a model the frames of the corpus, and the pipeline resized them."""
+    losses = (loss_of_resizing(corpus["size"], source["fit"], model["size"]) for source in corpus["sources"])
+    if not (loss := next(filter(None, losses), "")):
+        return ""
+    stored, wanted = ("{} x {}".format(*size) for size in (corpus["size"], model["size"]))
+    return f"the first frame that it was given was {loss}, from {stored} to {wanted} pixels"
+
+
+def _fault_of_weights(model: Mapping[str, Any], record: Path) -> str:
+    """What releases dropped of a model's files, as far as their headers tell. `record` is that of the fetch stage."""
+    with suppress(VidmemError, OSError, KeyError):  # the files are gone or damaged, which a job that needs them says
+        model = with_commits(model, record)
+        base = _folder_of(model)
+        networks = pipeline_weights(base, model.get("variant"))
+        networks |= {name: weight_files(_folder_of(place)) for name, place in model.get("components", {}).items()}
+        plain = [file for files in networks.values() for file in files if not _is_quantized(file.parent)]
+        single = part_files({**place, "path": str(_folder_of(place))})[:1] if (place := model.get("weights")) else []
+        if any(weight_scales(read_header(file)) for file in (*plain, *single)):
+            return "its fp8 weights were loaded without their scales"
+        if single and _has_unused_tensors(read_header(single[0]), networks):
+            return f"tensors of {single[0].name} were not loaded"
+    return ""
+
+
+def _has_unused_tensors(header: Mapping[str, dict], networks: Mapping[str, list[Path]]) -> bool:
+    """Whether a single file has a larger denoiser than its base, or more than the one expert that releases took from it."""
+    sizes = {name: math.prod(entry["shape"]) for name, entry in header.items() if not NEVER_USED.search(name)}
+    if "transformer_2" in networks and any(prefix_of(name) not in ("", *DENOISER_PREFIXES) for name in sizes):
+        return True
+    own = sum(size for name, size in sizes.items() if prefix_of(name) in DENOISER_PREFIXES and not name.endswith(FP8_SETTINGS))
+    denoisers = [files for name, files in networks.items() if name.startswith(("unet", "transformer"))]
+    return own > max((sum(map(count_parameters, files)) for files in denoisers), default=own)
+
+
+def _folder_of(place: Mapping[str, Any]) -> Path:
+    return find_model(place["path"], place.get("revision"), hub_cache()) or Path(place["path"])
+
+
+def _is_quantized(folder: Path) -> bool:
+    """Whether a network was saved by a quantizer of diffusers or transformers, which applies its scales."""
+    return "quantization_config" in (folder / "config.json").read_text(encoding="utf-8")
+
+
+def _is_unmarked(table: Path, mark: str) -> bool:
     import pyarrow.parquet
 
     try:
         told = pyarrow.parquet.read_table(table, columns=["provenance"])["provenance"].to_pylist()
     except (OSError, ValueError):  # the run names a damaged file
         return False
-    return any('"pipeline"' in one and f'"{MARK}"' not in one for one in told)
+    return any('"pipeline"' in one and f'"{mark}"' not in one for one in told)

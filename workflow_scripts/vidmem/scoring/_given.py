@@ -12,9 +12,11 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from ..base._resizing import SOURCE_FRAME, has_aspect_of
 from ..base.clip_table import usable
 from ..base.logs import progress
 from ..base.store import stacked
+from ..corpus._at_model_size import sources_at
 from ..corpus._recording import Recording
 from ..corpus.clip_frames import Frames
 from ..corpus.item import Item, Place
@@ -34,6 +36,8 @@ RELATED = 0.6
 """Likeness from which a frame shows the scene of the input."""
 COMPARED, SEARCHED = 64, 4096
 """Most frames of a sample that are compared, and of a target in which the input is looked for."""
+READ_SIDE = 128
+"""Shorter side in pixels at which a source is read for a comparison, twice that of the frames that are compared."""
 
 
 def is_conditioned(provenance: str) -> bool:
@@ -143,9 +147,12 @@ def beyond_inputs(
     known, caps, rows = set(usable(frames.clips[frames.clips["set"] == f"corpus-{name}"])["clip_id"]), {}, []
     pairs = stacked([table[["query", "reference", "score", "query_frame", "reference_frame"]] for table in tables])
     pairs = pairs[(pairs["score"] >= LEAST) & (pairs["query_frame"] >= 0)].sort_values("score", ascending=False, kind="stable")
+    sources = _as_the_model_saw_them(clips, {*pairs["reference"], *clips["target"]}, frames, name, corpus)
     for clip in progress(clips.itertuples(), "inputs", len(clips), "clip"):
         others = pairs[(pairs["query"] == clip.clip_id) & (pairs["reference"] != clip.target)].drop_duplicates("reference")
-        real = frames._recordings(f"corpus-{name}", {*others["reference"], *{clip.target} & known})
+        needed = {*others["reference"], *{clip.target} & known}
+        real = {one: sources[one] for one in needed & sources.keys() if json.loads(clip.provenance).get(SOURCE_FRAME)}
+        real |= frames._recordings(f"corpus-{name}", needed - real.keys())
         video, target = frames._recordings(clip.set, [clip.clip_id])[clip.clip_id], real.get(clip.target)
         sample = _sample_of(clip.provenance, video, target, corpus)
         caps[clip.clip_id, clip.target] = own = sample.of_own(target) if target else np.nan
@@ -156,6 +163,18 @@ def beyond_inputs(
     blank = dict.fromkeys(("natural", "preset", "view", "query_box", "reference_box"), "") | {"search": "pair", "given": False}
     own_rows = pd.DataFrame(rows).assign(metric=METRIC, rank=1, reference_frame=-1, **blank)
     return [stacked([capped[0], own_rows]), *capped[1:]]
+
+
+def _as_the_model_saw_them(
+    samples: pd.DataFrame, clip_ids: set[str], frames: Frames, name: str, corpus: Mapping[str, Any]
+) -> dict[str, Recording]:
+    """Clips of the corpus `name` in the aspect ratio of the samples, where its own frames show another part of the source."""
+    size = next((about["size"] for about in map(json.loads, samples["provenance"]) if about.get(SOURCE_FRAME)), None)
+    if size is None or has_aspect_of(size, corpus["size"]):
+        return {}
+    scale = min(1.0, READ_SIDE / min(size))
+    real = usable(frames.clips[frames.clips["set"] == f"corpus-{name}"])
+    return sources_at(real, clip_ids, corpus, (round(scale * size[0]), round(scale * size[1])))
 
 
 def _capped(table: pd.DataFrame, caps: Mapping[tuple[str, str], float]) -> pd.DataFrame:
