@@ -13,14 +13,7 @@ def generate_clips(inputs, params, models: dict, corpora: dict, model: str, shar
     from vidmem.base.store import hash_frames, hash_text, load_table
     from vidmem.corpus.clip_frames import Frames
     from vidmem.generation.adapter import adapter_of
-    from vidmem.generation.shard import (
-        ClipSet,
-        ClipSetFiles,
-        first_frames,
-        generate_clip_set,
-        prompts_of_shard,
-        requests_of,
-    )
+    from vidmem.generation.shard import ClipSet, ClipSetFiles, first_frames, generate_clip_set, prompts_of_shard, requests_of
     from vidmem.models.saved_files import with_commits
     from vidmem.past._wrong_models import mark_of
 

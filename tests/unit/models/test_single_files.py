@@ -151,15 +151,15 @@ QUERY = f"{DENOISER}blocks.0.self_attn.q"
 
 
 @pytest.mark.parametrize(("change", "told"), [
-    ({f"{QUERY}.bias": None}, "missing: blocks.0.attn1.to_q.bias"),
+    ({f"{QUERY}.bias": None}, "Missing: blocks.0.attn1.to_q.bias"),
     ({f"{QUERY}.scale_weight": None}, "no scale"),
     ({f"{QUERY}.weight": None}, "none for blocks.0.self_attn.q.scale_weight"),
     ({f"{QUERY}.scale_weight": torch.ones(3, 3)}, "one scale for each tensor or row"),
     ({f"{QUERY}.weight": torch.ones(24, 24, dtype=torch.int8)}, "torch.int8"),
-    ({f"{QUERY}.bias": torch.ones(24, dtype=torch.int8)}, "not floating point"),
-    ({f"{QUERY}.bias": torch.ones(5)}, "of another shape: blocks.0.attn1.to_q.bias"),
-    ({f"{QUERY}.weight_scale_2": torch.ones(1)}, "not used: blocks.0.attn1.to_q.weight_scale_2"),
-    ({f"{DENOISER}vace_blocks.0.after_proj.weight": torch.ones(2, 2)}, "not used: vace_blocks.0"),
+    ({f"{QUERY}.bias": torch.ones(24, dtype=torch.int8)}, "Not floating point"),
+    ({f"{QUERY}.bias": torch.ones(5)}, "Of another shape: blocks.0.attn1.to_q.bias"),
+    ({f"{QUERY}.weight_scale_2": torch.ones(1)}, "Not used: blocks.0.attn1.to_q.weight_scale_2"),
+    ({f"{DENOISER}vace_blocks.0.after_proj.weight": torch.ones(2, 2)}, "Not used: vace_blocks.0"),
     ({"lora_unet_blocks_0.lora_up.weight": torch.ones(2, 2)}, "also lora_unet_blocks_0"),
     ({"vae.conv1.bias": torch.ones(32)}, "AutoencoderKLWan"),
     ({"text_encoders.clip_l.transformer.final_layer_norm.bias": torch.ones(2)}, "text_encoders.clip_l"),
@@ -171,7 +171,7 @@ def test_a_single_file_that_does_not_fit_is_refused_by_name(bases, load, base, c
 
 
 @pytest.mark.parametrize(("name", "told"), [
-    (f"{DENOISER}label_emb.0.0.weight", "not used: label_emb"), ("first_stage_model.decoder.extra.weight", "not used: decoder"),
+    (f"{DENOISER}label_emb.0.0.weight", "Not used: label_emb"), ("first_stage_model.decoder.extra.weight", "Not used: decoder"),
     ("cond_stage_model.transformer.text_model.encoder.layers.7.mlp.fc1.bias", "layers.7"), ("v_pred", "v_prediction"),
 ])  # fmt: skip
 def test_what_a_conversion_of_diffusers_would_drop_is_refused(bases, load, name, told):

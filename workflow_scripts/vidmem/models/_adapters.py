@@ -49,6 +49,7 @@ def add(pipeline: DiffusionPipeline, adapters: Sequence[tuple[Path, float, str |
         layers = _layers(pipeline, name)
         _check_pairs(len(layers), header, file)
         finish()
+        _check_halves(header, file)
         _keep_saved_modules(pipeline, name)
         if scale != 1 and not all(hasattr(layer, "scaling") for layer in layers):
             raise VidmemError("scale: 1, as the method of this adapter has no scale", scale, str(file))
@@ -65,6 +66,9 @@ def _check_pairs(layers: int, header: Sequence[str], file: Path) -> None:
     if layers < max(pairs := sum(key.endswith(PAIR) for key in header), 1):
         got = f"{layers} of its {pairs} pairs of matrices fit"
         raise VidmemError("an adapter of this pipeline", got, str(file), "is it one of another model?")
+
+
+def _check_halves(header: Sequence[str], file: Path) -> None:
     names, ends = set(header), [*zip(PAIR, OTHER_HALF), *zip(OTHER_HALF, PAIR)]
     partners = {name.removesuffix(own) + other for name in header for own, other in ends if name.endswith(own)}
     if missing := sorted(partners - names):  # the loaders would draw them at random, or leave the layer as it is

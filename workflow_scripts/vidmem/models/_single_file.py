@@ -144,7 +144,7 @@ def _fill(network: torch.nn.Module, state: State, prefix: str, file: Path) -> No
         ),
     }
     if any(faults.values()):
-        got = "; ".join(f"{fault}: {listed(names)}" for fault, names in faults.items() if names)
+        got = "; ".join(f"{fault.capitalize()}: {listed(names)}" for fault, names in faults.items() if names)
         hint = OTHER_BASE if _converter(network, prefix) else f"{OTHER_BASE}; this class is read only in the names of diffusers"
         raise VidmemError(expected, got, str(file), hint)
     for name in own.keys() & state.keys():
