@@ -137,7 +137,7 @@ def test_only_families_and_former_modules_are_imported_by_name(root):
     """An import by name is no arrow that is seen above."""
     library = root / "workflow_scripts/vidmem"
     named = {name for name, path in modules_of(library).items() if "import_module" in path.read_text(encoding="utf-8")}
-    assert named == {"models/families/records", "models/loading", "past/old_calls", "past/old_names"}
+    assert named == {"models/families/records", "models/loading", "past/old_calls", "past/old_names", "past/_wrong_models"}
 
 
 def test_what_benchmarks_take_from_the_library_is_there(root):
