@@ -17,7 +17,7 @@ from vidmem.past.conversions import read_object
 from vidmem.past.parameters import earlier_parameters
 
 COPIED_S = 0.2  # the date of a copy without dates is that of the copy, as the file system notes it, too
-CORRECTED = "CHANGELOG.md says what was corrected since, and how to make it again."
+CORRECTED = "CHANGELOG.md says what was corrected since, and docs/how-to/upgrade.md how to make it again."
 
 
 def wordings(job, recorded=()):

@@ -39,7 +39,7 @@ rule train_autoencoder:
     params:
         seed=config["seed"],
         plan=config["train"]["autoencoder"],
-        code=digest_of("train_autoencoder"),
+        code=RECIPES["train_autoencoder"],
         preset=config["descriptors"]["preset"],
     script:
         "../workflow_scripts/train_autoencoder.py"

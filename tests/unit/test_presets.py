@@ -73,9 +73,9 @@ def test_a_stated_key_of_the_filter_leaves_the_others_of_the_preset(schema):
     assert config["motion"]["filter"] == dict(static=None, static_magnitude=0.0005, affine=None, entropy=0.5, sides="either")
 
 
-def test_the_keys_of_the_changelog_give_the_former_numbers_of_the_video_paper(root, schema):
+def test_the_keys_of_the_upgrade_page_give_the_former_numbers_of_the_video_paper(root, schema):
     keys = yaml.safe_load(
-        (root / "CHANGELOG.md").read_text().split("### The video paper")[1].split("```")[1].removeprefix("yaml")
+        (root / "docs/how-to/upgrade.md").read_text().split("### The video paper")[1].split("```")[1].removeprefix("yaml")
     )
     config, former = (
         complete_config(PLAIN | own, schema) for own in ({"preset": "paper-video"} | keys, {"motion": {"metric": "ofs_k"}})

@@ -51,6 +51,7 @@ RECIPES: dict[str, int | str] = {
     "describe_frames": "ca7f0502a49a",
     "probe_model": "c86612c92424",
     "read_generated": "5ade739e3313",
+    "train_autoencoder": "dda711033e49",
     "read_videos": 1,
     "read_samples": 1,
     "flow_videos": 1,

@@ -41,7 +41,7 @@ def translate(config: MutableMapping[str, Any]) -> list[str]:
 def _paper(config: Mapping[str, Any]) -> Iterator[str]:
     """Say that the preset of the video paper was corrected."""
     if config.get("preset") == "paper-video":
-        yield "preset: paper-video measures as the paper does since b8fa1d5. CHANGELOG.md has the keys of the former numbers"
+        yield "preset: paper-video measures as the paper does since b8fa1d5. docs/how-to/upgrade.md has the former keys"
 
 
 def _section(config: Any, *names: str) -> dict[str, Any]:
