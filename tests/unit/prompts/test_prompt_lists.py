@@ -177,3 +177,23 @@ def test_a_mapping_that_does_not_fit_is_named(tmp_path, mapping):
     (tmp_path / "l.csv").write_text("prompt,target\na,t\n")
     with pytest.raises(VidmemError, match="columns maps some of prompt, target"):
         load_prompt_list(tmp_path / "l.csv", mapping)
+
+
+@pytest.mark.parametrize("suffix", [".csv", ".jsonl", ".parquet"])
+@pytest.mark.parametrize(
+    ("prompt", "address"),
+    [("caption", "url"), ("TEXT", "URL"), ("prompt", "image_url"), ("text", "urls"), ("cap", "contentUrl")],
+)
+def test_a_public_list_keeps_its_addresses_and_the_ids_that_releases_gave(tmp_path, suffix, prompt, address):
+    addresses = ["https://example.invalid/0.jpg", "", "https://example.invalid/2.jpg"]
+    table = pd.DataFrame({prompt: ["a rug", "a cup", "a rug"], "index": [7, 8, 9], address: addresses})
+    layout, listed = load_prompt_list(write(tmp_path / f"a{suffix}", table))
+    assert (list(listed["target"]), layout.clips) == (addresses, False)
+    without = load_prompt_list(write(tmp_path / f"b{suffix}", table.drop(columns=address))).table
+    assert list(listed["prompt_id"]) == list(without["prompt_id"])
+
+
+def test_a_column_target_goes_before_addresses(tmp_path):
+    table = pd.DataFrame({"caption": ["a rug"], "url": ["https://example.invalid/0.jpg"], "target": ["clip-1"]})
+    layout, listed = load_prompt_list(write(tmp_path / "a.csv", table))
+    assert (list(listed["target"]), layout.clips) == (["clip-1"], True)

@@ -30,6 +30,8 @@ from ._sample_prompts import read_sample_prompts
 COLUMNS = ["prompt_id", "prompt", "target", "label", "label_source", "licence", "availability", "status", "reason", "line"]
 PROMPT = "prompt|caption|text"
 """The first of FIELDS, with the names that other tools give it."""
+_ADDRESS = "url|urls|image_url|image_urls|img_url|video_url|contentUrl|source_url|target_url|link|videoid"
+"""Columns in which public lists name the footage of a prompt."""
 FIELDS = ("prompt", "target", "label", "label_source", "licence", "availability")
 AVAILABILITY = {
     "available": ("available", "ok", "yes", "true"),
@@ -54,6 +56,7 @@ class Layout:
         note: reason of a row whose target is gone.
         listed: whether a target is written as a list in brackets.
         clips: whether it is a user's own list: its targets are clip ids of the corpus, not addresses elsewhere.
+        _addressed: whether it is read as a user's own list is, but has a column of addresses for its targets.
     """
 
     name: str
@@ -66,6 +69,7 @@ class Layout:
     note: str = ""
     listed: bool = False
     clips: bool = False
+    _addressed: bool = False
 
 
 def _layout(name: str, columns: Mapping[str, str], also: Sequence[str] = (), **known: Any) -> Layout:
@@ -124,6 +128,7 @@ def load_prompt_list(
     layout = _choose_layout(names, dict(columns or {}), path)
     if layout.clips and not of_trainer:
         rows = open_list(path, fits, own_reader(path))[1]
+        layout = _with_addresses(layout, names)
     if repeated := sorted({name for name in layout.columns.values() if names.count(name) > 1}):
         raise VidmemError("every column once", f"twice: {', '.join(map(repr, repeated))}", str(path))
     given = {"label_source": source or layout.source or path.name, "licence": licence or layout.licence}
@@ -170,6 +175,15 @@ def _choose_layout(names: list[str], columns: dict[str, str], path: Path) -> Lay
     raise VidmemError(expected, names, str(path), hint)
 
 
+def _with_addresses(layout: Layout, names: Sequence[str]) -> Layout:
+    """The layout of a list that is not known, with its addresses as the targets unless it has a column target."""
+    address = find_columns([name for name in names if names.count(name) == 1], [_ADDRESS])
+    if "target" in layout.columns or not address:
+        return layout
+    columns = {**layout.columns, "target": address["url"]}
+    return replace(layout, name="addresses", columns=columns, clips=False, listed=True, _addressed=True)
+
+
 def _count_known(names: Sequence[str]) -> int:
     """How many columns of a known layout a line names; 0 if it has none."""
     layout = _known_layout(names)
@@ -193,12 +207,13 @@ def _cells(row: Mapping[str, object], layout: Layout, where: str) -> dict[str, s
         raise VidmemError(f"a value of {layout.columns['prompt']!r}", sorted(row), where)
     cells = {name: cell_text(row.get(column), where) for name, column in layout.columns.items() if name != "prompt"}
     cells["prompt"], _ = caption_text(row[layout.columns["prompt"]], where)
-    if layout.clips:
+    if layout.clips or layout._addressed:
         cells = {name: own_text(text) for name, text in cells.items()}
     if layout.listed and cells["target"].startswith("["):
-        if not LISTED.fullmatch(cells["target"]):
+        if LISTED.fullmatch(cells["target"]):
+            cells["target"] = " ".join("".join(pair) for pair in re.findall(r"""'([^']*)'|"([^"]*)\"""", cells["target"]))
+        elif not layout._addressed:
             raise VidmemError("a list of quoted addresses in brackets", repr(cells["target"][:80]), where)
-        cells["target"] = " ".join("".join(pair) for pair in re.findall(r"""'([^']*)'|"([^"]*)\"""", cells["target"]))
     return dict.fromkeys(FIELDS, "") | cells
 
 
@@ -216,8 +231,10 @@ def _prompt_row(
     status, reason = ("ok", "") if prompt.strip() else ("skipped", f"no prompt: {fault}" if fault else "empty prompt")
     if status == "ok" and state == "gone":
         reason = layout.note or "the list says its target is gone"
+    # Releases read such a list without its addresses. Another id would be another seed, and its samples would be made again.
+    identifying = "" if layout._addressed else cells["target"]
     return cells | {
-        "prompt_id": _identity(prompt or cells["prompt"], cells["target"], repeats),
+        "prompt_id": _identity(prompt or cells["prompt"], identifying, repeats),
         "prompt": prompt,
         "label": label,
         "label_source": (cells["label_source"] or given["label_source"]) if label else "",
