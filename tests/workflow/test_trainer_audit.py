@@ -15,6 +15,7 @@ from trainer_folders import animated, fill, grid, pan, photograph, view
 from vidmem.analysis.gate import check_complete, compare_verdicts
 from vidmem.analysis.verdict import _apply_coverage
 from vidmem.command import snakemake_call
+from vidmem.errors import VidmemError
 
 QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]
 
@@ -77,6 +78,21 @@ def test_the_gate_compares_with_a_verdict_that_read_the_folders_otherwise(audite
     rows = [row for row in compare_verdicts(now, old, {"margin": 0, "common": 0.9}, 0.95) if row["rule"] == "against"]
     assert [row["kind"] for row in rows] == ["content", "motion"]
     assert all("the older audit read the files in another way (animations, archives" in row["note"] for row in rows)
+
+
+@pytest.mark.parametrize("mark", ["joined_tars", "unread_archives", "alpha_tracks", "photographs", "size_limits"])
+def test_the_gate_names_what_0_2_0_read_otherwise(audited, mark):
+    now, old = (json.loads(json.dumps(audited[2])) for _ in range(2))
+    now["models"]["sample"]["read_as"]["training"].append(mark)
+    old["provenance"] |= {"corpus_sha256": "0" * 64, "vidmem": "0.2.0"}
+    if mark == "photographs":  # they were its only video
+        now["models"]["sample"]["motion"]["share"] = None
+    section = {"margin": 0, "common": 0.9}
+    rows = [row for row in compare_verdicts(now, old, section, 0.95) if row["rule"] == "against"]
+    assert all(row["passes"] and f"in another way ({mark.replace('_', ' ')})" in row["note"] for row in rows) and rows
+    old["provenance"]["vidmem"] = "0.3.0"
+    with pytest.raises(VidmemError, match="one corpus"):
+        list(compare_verdicts(now, old, section, 0.95))
 
 
 READER = "workflow_scripts/vidmem/corpus/decode.py"

@@ -4,6 +4,7 @@ import shutil
 
 import numpy as np
 import pytest
+from PIL import Image
 from PIL.PngImagePlugin import PngInfo
 
 from trainer_folders import animated, encoded, fill, folder_source, footage, pan, read_all, view
@@ -132,3 +133,39 @@ def test_any_changed_frame_changes_the_digest_and_a_damaged_one_is_told(tmp_path
     (tmp_path / "clip/0005.png").write_bytes(b"no image")
     assert digest_shards([folder_source(tmp_path, sequences="always")], 1) != before
     assert "1 of 8 frames are damaged" in read_all(tmp_path, sequences="always")["clip"][0]["reason"]
+
+
+def sitting(rng, people=3):
+    """Photographs of one room: some of each person, who sits elsewhere in each."""
+    images = []
+    for person in range(people):
+        for top, left in rng.integers(0, 7, (4, 2)):
+            images.append(view(1).copy())
+            images[-1][20 + top : 48 + top, 8 + 12 * person + left :][:, :20] = view(2 + person, 28, 20)
+    return images
+
+
+@pytest.mark.parametrize("name", ["IMG_{:04}.jpg", "DSC{:05}.JPG", "{:03}.jpg"])
+@pytest.mark.parametrize("seed", range(8))
+def test_photographs_of_one_sitting_stay_photographs(tmp_path, name, seed):
+    assert len(footage(fill(tmp_path, numbered(sitting(np.random.default_rng(seed)), name)))) == 12
+
+
+def test_photographs_that_resemble_frames_are_marked_also_in_an_array(tmp_path):
+    np.save(tmp_path / "all.npy", images := sitting(np.random.default_rng(0), 2))
+    assert ["photographs" in item._read_as for item in footage(fill(tmp_path, numbered(images))).values()] == [True] * 16
+
+
+@pytest.mark.parametrize(("seconds", "items"), [(1, 8), (0, 1)])
+def test_the_times_of_a_camera_decide_against_the_pixels(tmp_path, seconds, items):
+    files = []
+    for number, frame in enumerate(pan(0, 8)):
+        (exif := Image.Exif()).get_ifd(0x8769)[0x9003] = f"2024:05:01 12:00:{number * seconds:02}"
+        files.append(encoded(frame, "jpeg", exif=exif))
+    assert len(footage(fill(tmp_path, numbered(files, "{}.jpg")))) == items
+
+
+@pytest.mark.parametrize("name", ["IMG_{:04}.jpg", "img_{:05}.jpg"])
+@pytest.mark.parametrize("repeats", [1, 2, 3])
+def test_smooth_frames_are_a_video_under_any_name_and_with_repeats(tmp_path, name, repeats):
+    assert len(footage(fill(tmp_path, numbered(pan(0, 12).repeat(repeats, axis=0), name)))) == 1

@@ -9,6 +9,8 @@ from typing import Any
 import pandas as pd
 
 from ..base.clip_table import REFERENCE_SPLITS
+from ..corpus._alpha_tracks import ALPHA_TRACK
+from ..corpus._limits import TOO_LARGE
 from ..corpus._pictures import COMPOSITED, SCALED
 from ..corpus._reels import ANIMATION
 from ..corpus._tree import UNREAD
@@ -17,6 +19,7 @@ from ..prompts._sample_prompts import n_changed
 from .results import Results
 
 NOTED = {"animations": ANIMATION, "transparency": COMPOSITED, "levels": SCALED, "pointers": _POINTER}
+NOTED |= {"alpha_tracks": ALPHA_TRACK, "size_limits": TOO_LARGE}
 """Conventions of the decoder -> what the reason of such a clip says."""
 NAMED = 20
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import warnings
+import zipfile
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from itertools import islice
@@ -10,9 +11,29 @@ from pathlib import Path
 from typing import Any
 
 from ..errors import VidmemError
+from ._unpacking import member_blocks
 from .delimited import ABOVE, Fits, Rows, _is_total
 
 WORKBOOKS = (".xlsx", ".xlsm")
+MAX_SHEET_BYTES, MAX_OTHER_BYTES = 10**9, 2 * 10**8
+"""Most unpacked bytes of the sheets of a workbook, which are read row by row, and of its other XML, which stays in memory."""
+
+
+def _check_parts(path: Path) -> None:
+    """Raise an error unless openpyxl can unpack the parts of a workbook within the limits. It trusts what they state."""
+    with zipfile.ZipFile(path) as archive:
+        parts = archive.infolist()
+        sheets = sum(part.file_size for part in parts if "/worksheets/" in part.filename)
+        # Embedded images are never read, and hardly grow.
+        others = sum(max(0, part.file_size - part.compress_size) for part in parts if "/worksheets/" not in part.filename)
+        if sheets > MAX_SHEET_BYTES or others > MAX_OTHER_BYTES:
+            expected = (
+                f"sheets that unpack to {MAX_SHEET_BYTES / 1e6:,.0f} MB at most, and texts to {MAX_OTHER_BYTES / 1e6:,.0f} MB"
+            )
+            raise VidmemError(expected, f"{sheets / 1e6:,.0f} MB and {others / 1e6:,.0f} MB", str(path), "convert it to CSV")
+        for part in parts:
+            for _ in member_blocks(archive, part):
+                pass
 
 
 @contextmanager
@@ -20,6 +41,7 @@ def _opened(path: Path, values: bool = True) -> Iterator[Any]:
     import openpyxl
 
     try:
+        _check_parts(path)
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")  # on styles and extensions that it does not keep
             with closing(openpyxl.load_workbook(path, read_only=True, data_only=values)) as book:

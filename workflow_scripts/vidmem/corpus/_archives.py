@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import bz2
-import gzip
 import lzma
 import math
 import os
@@ -11,12 +9,14 @@ import tarfile
 import tempfile
 import zipfile
 import zlib
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import lru_cache, partial
 from pathlib import Path
-from typing import IO, Any, NamedTuple
+from typing import IO, NamedTuple
 
+from ..base._unpacking import file_blocks, joined, member_blocks
 from ..errors import ClipError
+from ._tars import MAX_MEMBERS, NO_END, TOO_MANY, TarMember, list_tar
 from .files import check_file
 from .item import readable
 
@@ -27,17 +27,24 @@ UNPACKED_GB = 20.0
 """Most gigabytes that a compressed file may unpack to, unless the key max_unpacked_gb says otherwise."""
 LARGEST_MEMBER = 10**9
 """Most bytes of a member, which is decoded from memory."""
-COMPRESSED: dict[bytes, Callable[..., Any]] = {b"\x1f\x8b": gzip.open, b"BZh": bz2.open, b"\xfd7zXZ": lzma.open}
 FAULTS = (OSError, EOFError, ValueError, RuntimeError, zipfile.BadZipFile, tarfile.TarError, zlib.error, lzma.LZMAError)
 """What the libraries raise on a damaged file. An unknown compression and a missing password are RuntimeErrors."""
 
 
 class Member(NamedTuple):
-    """A file in an archive: its unpacked size in bytes, what reads it, and why it cannot be read ('' if it can)."""
+    """A file in an archive.
+
+    Attributes:
+        size: unpacked, in bytes.
+        read: gives its first so many bytes, or all for None.
+        problem: why it cannot be read; '' if it can.
+        joined: whether it lies behind the first end mark of a tar.
+    """
 
     size: int
-    read: Callable[[], bytes]
+    read: Callable[[int | None], bytes]
     problem: str = ""
+    joined: bool = False
 
 
 class Archive(NamedTuple):
@@ -66,18 +73,29 @@ def open_archive(path: Path, most_gb: float = math.inf) -> Archive:
     """List an archive. The few that were opened last stay open.
 
     Raises:
-        ClipError: it is not there, is no archive, or unpacks to more than `most_gb` gigabytes.
+        ClipError: it is not there, is no archive, has too many members, or unpacks to more than `most_gb` gigabytes.
     """
     check_file(path)
-    return _open_archive(path, state_of(path), most_gb)
+    tried = _tried(path, state_of(path))
+    fitting = (one for limit, one in tried.items() if isinstance(one, Archive) and limit <= most_gb)
+    found = next(fitting, None) or tried.get(most_gb)
+    if found is None:
+        try:
+            found = _zip(path, most_gb) if path.suffix.lower() == ".zip" else _tar(path, most_gb)
+        except ClipError as error:
+            found = error.reason
+        except FAULTS as error:
+            raise ClipError("undecodable", f"a damaged archive: {str(error)[:80]}") from error
+        tried[most_gb] = found
+    if isinstance(found, str):
+        raise ClipError("skipped", found)
+    return found
 
 
 @lru_cache(maxsize=4)
-def _open_archive(path: Path, state: tuple[int, ...], most_gb: float) -> Archive:
-    try:
-        return _zip(path, most_gb) if path.suffix.lower() == ".zip" else _tar(path, most_gb)
-    except FAULTS as error:
-        raise ClipError("undecodable", f"a damaged archive: {str(error)[:80]}") from error
+def _tried(path: Path, state: tuple[int, ...]) -> dict[float, Archive | str]:
+    """Limit in gigabytes -> the archive, or why it was refused."""
+    return {}
 
 
 def read_member(path: Path, name: str) -> bytes:
@@ -88,12 +106,12 @@ def read_member(path: Path, name: str) -> bytes:
     return bytes_of(member)
 
 
-def bytes_of(member: Member) -> bytes:
-    """Bytes of a member. Raises ClipError if they cannot be read."""
+def bytes_of(member: Member, most: int | None = None) -> bytes:
+    """Bytes of a member, or the first `most` of them. Raises ClipError if they cannot be read."""
     if member.problem:
         raise ClipError("skipped", member.problem)
     try:
-        return member.read()
+        return member.read(most)
     except FAULTS as error:
         raise ClipError("undecodable", f"a damaged member of its archive ({type(error).__name__})") from error
 
@@ -103,24 +121,28 @@ def too_large(most_gb: float) -> ClipError:
     return ClipError("skipped", f"it unpacks to more than {most_gb:g} GB: raise max_unpacked_gb, or unpack it")
 
 
-def unpacked(stream: IO[bytes], most_gb: float = math.inf) -> IO[bytes]:
-    """A compressed stream in a temporary file without a name, because it cannot be read from the middle.
+def unpacked(blocks: Iterable[bytes], most_gb: float = math.inf) -> tuple[IO[bytes], bool]:
+    """Unpacked data in a temporary file without a name, because it cannot be read from the middle; and whether it is whole.
 
-    If the stream is damaged, the file has what came before. Raises ClipError if there are more than `most_gb` gigabytes.
+    If the data is damaged, the file has what came before. Raises ClipError if there are more than `most_gb` gigabytes.
     """
-    file = tempfile.TemporaryFile()
+    file, blocks = tempfile.TemporaryFile(), iter(blocks)
     while True:
         try:
-            block = stream.read(2**16)
+            block, whole = next(blocks, None), True
         except FAULTS:
-            block = b""
+            block, whole = None, False
+        if block is None:
+            file.seek(0)
+            return file, whole
         if file.tell() + len(block) > most_gb * 1e9:
             file.close()
             raise too_large(most_gb)
-        if not block:
-            file.seek(0)
-            return file
         file.write(block)
+
+
+def _too_many() -> ClipError:
+    return ClipError("skipped", f"it has more than {MAX_MEMBERS:,} members: unpack it, or split it")
 
 
 def _add(members: dict[str, Member], stated: str, member: Member) -> None:
@@ -139,10 +161,11 @@ def _zip(path: Path, most_gb: float) -> Archive:
     listed = [info for info in file.infolist() if not info.is_dir()]
     if sum(info.file_size for info in listed) > most_gb * 1e9:
         raise too_large(most_gb)
+    if len(file.infolist()) > MAX_MEMBERS:
+        raise _too_many()
 
-    def read(info: zipfile.ZipInfo) -> bytes:
-        with file.open(info) as stream:
-            return stream.read(info.file_size + 1)  # without a size, all is unpacked that the member really holds
+    def read(info: zipfile.ZipInfo, most: int | None) -> bytes:
+        return joined(member_blocks(file, info), most)
 
     for info in listed:
         problem = "its archive has a password: unpack it" if info.flag_bits & 1 else ""
@@ -151,30 +174,26 @@ def _zip(path: Path, most_gb: float) -> Archive:
 
 
 def _tar(path: Path, most_gb: float) -> Archive:
-    with open(path, "rb") as plain:
-        start = plain.read(8)
-    opener = next((opener for mark, opener in COMPRESSED.items() if start.startswith(mark)), None)
-    if opener:
-        with opener(path) as stream:
-            file = unpacked(stream, most_gb)
-    else:
-        file = open(path, "rb")  # it is closed with the last member that reads from it
-    members, ended = dict[str, Member](), False
+    with open(path, "rb") as packed:
+        blocks = file_blocks(packed)
+        # The file is closed with the last member that reads from it.
+        file, whole = (open(path, "rb"), True) if blocks is None else unpacked(blocks, most_gb)
+    listed, damage = list_tar(file)
+    if damage == TOO_MANY:
+        file.close()
+        raise _too_many()
+    members, size = dict[str, Member](), file.seek(0, os.SEEK_END)
 
-    def read(info: tarfile.TarInfo) -> bytes:
-        content = os.pread(file.fileno(), info.size, info.offset_data)  # threads share the file
-        if len(content) < info.size:
+    def read(one: TarMember, most: int | None) -> bytes:
+        wanted = one.size if most is None else min(most, one.size)
+        content = os.pread(file.fileno(), wanted, one.offset) if one.offset + one.size <= size else b""  # threads share it
+        if len(content) < wanted:
             raise EOFError
         return content
 
-    archive = tarfile.open(fileobj=file, mode="r:", encoding="utf-8", errors="surrogateescape")
-    try:
-        for info in archive:
-            if not info.isdir():
-                problem = "" if info.isreg() and not info.issparse() else "a member that is a link or no plain file"
-                _add(members, info.name, Member(info.size, partial(read, info), problem))
-        # The library takes a damaged block for the end, too.
-        ended = os.pread(file.fileno(), tarfile.BLOCKSIZE, archive.offset) == bytes(tarfile.BLOCKSIZE)
-    except tarfile.TarError:
-        pass
-    return Archive(members, "" if ended else "the rest of a tar that is damaged or ends too early")
+    for one in listed:
+        problem = "" if one.plain else "a member that is a link or no plain file"
+        _add(members, one.name, Member(one.size, partial(read, one), problem, one.joined))
+    if damage == NO_END or not whole:
+        return Archive(members, "the rest of a tar that is damaged or ends too early")
+    return Archive(members, damage and f"a damaged tar: {damage}")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import math
 import re
 import struct
@@ -16,9 +17,11 @@ from typing import IO, NamedTuple
 import numpy as np
 from numpy.lib import format as npy
 
+from ..base._unpacking import joined, member_blocks
 from ..errors import ClipError
-from ._archives import FAULTS, state_of, too_large, unpacked
+from ._archives import FAULTS, LARGEST_MEMBER, state_of, too_large, unpacked
 from ._guesses import spread
+from ._limits import MAX_FRAME_PIXELS, MAX_IMAGE_PIXELS, check_size, strips
 from .files import check_file
 
 CACHED = re.compile(r"latent|embed|hidden|feature|noise|sigma", re.I)
@@ -26,6 +29,8 @@ MASKS = re.compile(r"(^|_)(mask|label)s?($|_)", re.I)
 """Names of floating-point arrays, and of any arrays, that trainers and evaluation scripts store beside pixels."""
 SIDE = 16
 """Fewest pixels of the side of a frame."""
+HEADER_BYTES = 2**14
+"""Most bytes of the header of an array. NumPy would allocate what it states before it refuses more than 10,000."""
 RANGES = ((0, 1), (-1, 1), (0, 255))
 """Ranges of floating-point pixels. A decoder's output may exceed them by a quarter."""
 
@@ -52,21 +57,23 @@ class Header(NamedTuple):
     size: int
 
 
-def _header(stream: IO[bytes]) -> Header:
+def _header(start: bytes) -> Header:
+    stream = io.BytesIO(start)
     read = npy.read_array_header_1_0 if npy.read_magic(stream) == (1, 0) else npy.read_array_header_2_0
     shape, fortran, dtype = read(stream)
     return Header(shape, fortran, dtype, stream.tell())
 
 
-def _headers(path: Path) -> Iterator[tuple[str, Header]]:
+def _headers(path: Path) -> Iterator[tuple[str, Header, int]]:
+    """Name and header of each array, and the bytes that it unpacks to; 0 if it is not compressed."""
     if path.suffix.lower() == ".npy":
         with open(path, "rb") as file:
-            yield "", _header(file)
+            yield "", _header(file.read(HEADER_BYTES)), 0
         return
     with zipfile.ZipFile(path) as archive:
-        for name in archive.namelist():
-            with archive.open(name) as stream:
-                yield name.removesuffix(".npy"), _header(stream)
+        for info in archive.infolist():
+            header = _header(joined(member_blocks(archive, info), HEADER_BYTES))
+            yield info.filename.removesuffix(".npy"), header, info.file_size * (info.compress_type != zipfile.ZIP_STORED)
 
 
 def axes_of(shape: tuple[int, ...], dtype: np.dtype) -> tuple[int | None, ...] | None:
@@ -98,15 +105,19 @@ def batches_in(path: Path, most_gb: float) -> list[Batch]:
         ClipError: the file may hold pixels, and cannot be read.
     """
     check_file(path)
-    found, doubt = [], ""
+    found, doubt, total = [], "", 0
     try:
-        for key, (shape, _, dtype, _) in _headers(path):
+        for key, (shape, _, dtype, _), size in _headers(path):
+            if _holds_prompts(key, dtype) and size > min(most_gb * 1e9, LARGEST_MEMBER):
+                raise ClipError("skipped", f"its array {key} unpacks to {size / 1e9:.3g} GB: put the prompts into a list")
             if MASKS.search(key) or (dtype.kind != "u" and CACHED.search(key)):
                 continue
             if dtype.hasobject:
                 doubt = "an array of Python objects, which only a pickle reads: save it as numbers"
-            elif axes_of(shape, dtype):
-                if key and math.prod(shape) * dtype.itemsize > most_gb * 1e9 and _is_compressed(path, key):
+            elif order := axes_of(shape, dtype):
+                frames, height, width = (1 if axis is None else shape[axis] for axis in order[1:4])
+                check_size(width, height, MAX_FRAME_PIXELS if frames > 1 else MAX_IMAGE_PIXELS)
+                if (total := total + size) > most_gb * 1e9:
                     raise too_large(most_gb)
                 array = open_array(path, key)
                 found += [Batch(key, len(array), array.shape[1], *span)] if (span := _range_of(array)) else []
@@ -122,11 +133,15 @@ def batches_in(path: Path, most_gb: float) -> list[Batch]:
 def prompts_in(path: Path, count: int) -> list[str]:
     """The texts of an array `prompts` or `captions` of a .npz, if it has one for each item; else none."""
     with suppress(*FAULTS):
-        for key, (shape, _, dtype, _) in _headers(path):
-            if key.lower().removesuffix("s") in ("prompt", "caption", "text") and dtype.kind == "U" and shape == (count,):
-                with np.load(path, allow_pickle=False) as arrays:
-                    return arrays[key].tolist()
+        for key, (shape, _, dtype, offset), _ in _headers(path):
+            if _holds_prompts(key, dtype) and shape == (count,):
+                with _stored(path, key) as file:
+                    return np.memmap(file, dtype, "r", file.tell() + offset, shape).tolist()
     return []
+
+
+def _holds_prompts(key: str, dtype: np.dtype) -> bool:
+    return key.lower().removesuffix("s") in ("prompt", "caption", "text") and dtype.kind == "U"
 
 
 def _range_of(array: np.ndarray) -> tuple[int, int] | None:
@@ -134,8 +149,9 @@ def _range_of(array: np.ndarray) -> tuple[int, int] | None:
     if array.dtype == np.uint8:
         return 0, 255
     places = spread(range(array.shape[0] * array.shape[1]), 64)  # not first frames alone: a video may fade in
-    frames = (np.nan_to_num(np.asarray(array[divmod(place, array.shape[1])], np.float32)) for place in places)
-    ends = [float(end) for frame in frames for end in (frame.min(), frame.max())]
+    frames = (array[divmod(place, array.shape[1])] for place in places)
+    parts = (np.nan_to_num(np.asarray(frame[rows], np.float32)) for frame in frames for rows in strips(*frame.shape[:2]))
+    ends = [float(end) for part in parts for end in (part.min(), part.max())]
     low, high = min(ends), max(ends)
     if array.dtype.kind != "f":
         return (0, 255) if low >= 0 and high <= 255 else (0, 0)
@@ -147,11 +163,6 @@ def _range_of(array: np.ndarray) -> tuple[int, int] | None:
     if array.shape[-1] == 3 and low < high:
         raise ClipError("skipped", f"an array of values {low:.3g} to {high:.3g}, not 0 to 1, -1 to 1 or 0 to 255")
     return None
-
-
-def _is_compressed(path: Path, key: str) -> bool:
-    with zipfile.ZipFile(path) as archive:
-        return archive.getinfo(f"{key}.npy").compress_type != zipfile.ZIP_STORED
 
 
 def open_array(path: Path, key: str) -> np.ndarray:
@@ -166,10 +177,11 @@ def open_array(path: Path, key: str) -> np.ndarray:
 @lru_cache(maxsize=2)
 def _open_array(path: Path, key: str, state: tuple[int, ...]) -> np.ndarray | None:
     with _stored(path, key) as file:
-        shape, fortran, dtype, offset = _header(file)
+        start = file.tell()
+        shape, fortran, dtype, size = _header(file.read(HEADER_BYTES))
         if (order := axes_of(shape, dtype)) is None:
             return None
-        array = np.memmap(file, dtype, "r", offset, shape, "F" if fortran else "C")
+        array = np.memmap(file, dtype, "r", start + size, shape, "F" if fortran else "C")
     present = array.transpose([axis for axis in order if axis is not None])
     return np.expand_dims(present, [place for place, axis in enumerate(order) if axis is None])
 
@@ -181,8 +193,11 @@ def _stored(path: Path, key: str) -> IO[bytes]:
     with zipfile.ZipFile(path) as archive:
         info = archive.getinfo(f"{key}.npy")
         if info.compress_type != zipfile.ZIP_STORED:
-            with archive.open(info) as stream:
-                return unpacked(stream)
+            file, whole = unpacked(member_blocks(archive, info))
+            if not whole:
+                file.close()
+                raise zipfile.BadZipFile("its data is not what its header states")
+            return file
     file = open(path, "rb")
     file.seek(info.header_offset + 26)  # the lengths of the two last fields of a zip's local header
     file.seek(sum(struct.unpack("<HH", file.read(4))), 1)
@@ -191,7 +206,9 @@ def _stored(path: Path, key: str) -> IO[bytes]:
 
 def as_bytes(frame: np.ndarray, low: int, high: int) -> np.ndarray:
     """A frame [H, W, C] with values from `low` to `high` as uint8 [H, W, 3 or 4]. Raises ClipError if it has no numbers."""
-    if not np.isfinite(frame).all():
-        raise ClipError("undecodable", "pixels that are not numbers")
-    scaled = np.round(np.clip((frame.astype(np.float32) - low) * 255 / (high - low), 0, 255)).astype(np.uint8)
-    return np.repeat(scaled, 3, axis=2) if scaled.shape[2] == 1 else scaled
+    pixels = np.empty((*frame.shape[:2], max(3, frame.shape[2])), np.uint8)
+    for rows in strips(*frame.shape[:2]):
+        if not np.isfinite(frame[rows]).all():
+            raise ClipError("undecodable", "pixels that are not numbers")
+        pixels[rows] = np.round(np.clip((frame[rows].astype(np.float32) - low) * 255 / (high - low), 0, 255))
+    return pixels

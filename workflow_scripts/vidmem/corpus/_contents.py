@@ -6,13 +6,12 @@ from functools import lru_cache
 from pathlib import Path
 
 import numpy as np
-from PIL import Image
 
 from ..errors import ClipError
 from ._archives import open_archive, read_member, state_of
 from ._arrays import as_bytes, open_array
 from ._guesses import spread
-from ._pictures import USUAL, Look, pixels_of, scaled
+from ._pictures import USUAL, Look, on_background, scaled
 from ._places import ARRAY, FRAMES, MEMBER, Runs, files_of, frames_from, parse_part, runs_of
 from ._reels import Reel, digest_of, open_footage
 from .decode import _Painter, is_picture, read_image
@@ -74,7 +73,8 @@ def _of_array(path: Path, look: Look, rate: float, key: str, item: int, low: int
     def frame(number: int) -> tuple[np.ndarray, list[str]]:
         if low == high:
             return scaled(np.asarray(frames[number]), look.levels)
-        return pixels_of(Image.fromarray(as_bytes(frames[number], low, high)), look)
+        pixels = as_bytes(frames[number], low, high)
+        return (pixels, []) if pixels.shape[2] == 3 else on_background(pixels[..., :3], pixels[..., 3], look)
 
     def mark() -> bytes:
         return digest_of(frames[number].tobytes() for number in spread(range(len(frames)), MARKED))

@@ -15,12 +15,25 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..errors import ClipError
-from ._archives import Member
+from ._archives import Member, is_archive
 from ._guesses import Guesses, spread
 from ._headers import is_animated
 from ._places import ARRAY, FRAMES, numbered, parse_part, part_text
-from ._sequences import FEWEST, LARGEST_STEP, NONE, OF_TRAINING, SMOOTH, continuity, numbered_runs, rate_of
+from ._sequences import (
+    FEWEST,
+    LARGEST_STEP,
+    NONE,
+    OF_TRAINING,
+    PHOTOGRAPHS,
+    SITTING,
+    SMOOTH,
+    continuity,
+    numbered_runs,
+    rate_of,
+    taken_apart,
+)
 from ._side_files import CACHES, HIDDEN, MASK, is_beside, masks_among, may_hold_footage, why_unread
+from ._tars import JOINED_TARS, UNREAD_ARCHIVES
 from ._tree import ARRAYS, UNREAD, Tree
 from .files import ATTRIBUTES, Entry
 from .folder_captions import FolderCaptions, _Caption
@@ -83,6 +96,7 @@ class Folder:
         self._preview_of = {video: path for path, video in self._video_of.items()}
         found = (entry.path for entry in self.tree.entries if not entry.problem and entry.path.suffix.lower() in wanted)
         visible = [path for path in found if not self.tree.is_hidden(path) and path not in self._video_of]
+        self._photographs = set[Path]()
         with Guesses("folder", self.tree.root / Path(source["path"]).name) as guesses:
             self._masks = masks_among(self.tree, visible, guesses)
             self._footage = [path for path in visible if path not in self._masks]
@@ -95,7 +109,7 @@ class Folder:
     def joins_images(self) -> bool:
         """Whether some images, in files or in an array, are taken for the frames of a video."""
         arrays = (batch[-1] for batches in self._batches.values() if isinstance(batches, list) for batch in batches)
-        return bool(self.videos) or any(arrays)
+        return bool(self.videos) or any(how not in (NONE, SITTING) for how in arrays)
 
     def items(self) -> Iterator[Item]:
         """Yield an item for every image and video, and one with a problem for every other file but those of captions."""
@@ -116,6 +130,7 @@ class Folder:
         copies, words = (1, "") if about.get("problem") else self._repeats.get(path.parent, (1, ""))
         named = bool(words) and not caption.text and not caption.noticed and self.captions.how == "sidecar"
         marks = (*read_as, caption.read_as, "folder_names" * (named or copies > 1), "archives" * self.tree.is_member(path))
+        marks += (JOINED_TARS * self.tree.is_joined(path), PHOTOGRAPHS * (path in self._photographs))
         about |= {"caption": readable(words) if named else caption.text, "noticed": caption.noticed, "copies": copies}
         return make_item(self.source, readable(name), place.file, part=place.part, _read_as=tuple(filter(None, marks)), **about)
 
@@ -126,8 +141,9 @@ class Folder:
         else:
             caption = self.captions._of_side_file(path) if problem else self.captions._of(path, self._preview_of.get(path))
         mark = "unread_files" if problem.startswith(UNREAD) else "side_files" if problem in (HIDDEN, MASK) else ""
+        packed = UNREAD_ARCHIVES * (entry.problem.startswith(UNREAD) and is_archive(path.name))
         about = {"problem": problem, "status": entry.status or "skipped"}
-        return self._item(path, self.tree.name(path), self.tree.place(path), caption, mark, **about)
+        return self._item(path, self.tree.name(path), self.tree.place(path), caption, mark, packed, **about)
 
     def _problem_of(self, path: Path) -> str:
         """Why a file is no image or video of its own; '' if it is one."""
@@ -171,7 +187,10 @@ class Folder:
                 continue
             places = [self.tree.place(path) for path in paths]
             question, files = f"frames {forced} {places[0].part} {len(paths)}", dict.fromkeys(place.file for place in places)
-            if how := guesses.of(question, files, lambda: self._continuity(paths, forced)):  # noqa: B023
+            how = guesses.of(question, files, lambda: self._continuity(paths, forced))  # noqa: B023
+            if how == SITTING:
+                self._photographs.update(paths)
+            elif how:
                 yield Frames(paths, rate_of(self.source, len(paths), step, how))
 
     def _by_prompt(self, paths: list[Path]) -> list[list[Path]]:
@@ -192,7 +211,10 @@ class Folder:
             return NONE
         if any(map(is_animated, ends)):
             return NONE
-        return SMOOTH if forced else continuity(len(paths), frame, [*map(self.tree.size, paths)])
+        if forced:
+            return SMOOTH
+        how = continuity(len(paths), frame, [*map(self.tree.size, paths)], paths[0].name)
+        return SITTING if how and taken_apart(*ends) else how
 
     @cached_property
     def _skipped(self) -> Mapping[tuple, list[int]]:
@@ -212,8 +234,9 @@ class Folder:
         file, part = self.tree.place(first)
         skipped = self._skipped.get((folder, (before, after)), [])
         place = Place(file, part_text(FRAMES, frames.rate, last, skipped, parse_part(part)[-1]))
+        joined = JOINED_TARS * any(map(self.tree.is_joined, frames.paths))
         name = self.tree.name(folder if own else folder / f"{before}{start}-{last}{after}")
-        return self._item(named, name, place, self.captions._of_frames(named, first), "frames", "archives" * bool(part))
+        return self._item(named, name, place, self.captions._of_frames(named, first), "frames", "archives" * bool(part), joined)
 
     def _arrays(self, guesses: Guesses) -> dict[Path, list[list] | dict[str, str]]:
         """What _batches_in finds of the arrays. One with the name of an image is its cache, unless it has several frames."""
@@ -261,7 +284,8 @@ class Folder:
         from ._arrays import prompts_in
         from ._pictures import SCALED
 
-        for key, items, frames, low, high, how in batches:
+        for key, items, frames, low, high, found in batches:
+            how, mark = (NONE, PHOTOGRAPHS) if found == SITTING else (found, "")
             prompts = prompts_in(path, items) if self.captions.how == "sidecar" and not how else []
             noticed = "; ".join(filter(None, (caption.noticed, f"levels {SCALED}" * (low == high and frames == 1 and not how))))
             name = self.tree.name(path) + f"/{key}" * (len(batches) > 1)
@@ -269,4 +293,4 @@ class Folder:
             for number in [-1] if how else range(items):
                 place = Place(str(path), part_text(ARRAY, rate, key, number, low, high))
                 own = caption._replace(text=prompts[number] if prompts else caption.text, noticed=noticed)
-                yield self._item(path, name + f"#{number}" * (not how and items > 1), place, own, "arrays")
+                yield self._item(path, name + f"#{number}" * (not how and items > 1), place, own, "arrays", mark)

@@ -57,8 +57,9 @@ def is_animated(file: File) -> bool:
 
 def embedded_prompt(file: File) -> str:
     """The prompt that ComfyUI, AUTOMATIC1111's web UI and the like store in an image; '' if there is none."""
-    texts = dict(_texts(file))
-    for key in ("parameters", "prompt", "invokeai_metadata"):
+    keys = ("parameters", "prompt", "invokeai_metadata")
+    texts = {key: text for key, text in _texts(file) if key in keys}  # each may unpack to 16 MiB
+    for key in keys:
         with suppress(RecursionError):
             if found := _prompt_in(texts.get(key, ""), key):
                 return found.strip()

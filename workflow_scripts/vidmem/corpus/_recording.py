@@ -187,7 +187,7 @@ class Recording:
         kept = min(self.crop[2:]) if self.crop else 1.0
         scale = 1.0 if any(video.margins) else min(1.0, max(self.size) / (kept * min(frame.height, frame.width)))
         height, width = max(1, round(frame.height * scale)), max(1, round(frame.width * scale))
-        pixels = _converted(reformatter, frame, self.look, width=width, height=height, interpolation="BILINEAR")[0]
+        pixels = _converted(reformatter, shown, self.look, width=width, height=height, interpolation="BILINEAR")[0]
         visible = upright(pixels[top : height - bottom, left : width - right], frame)
         return self._shaped(visible, pixel_aspect(video.stream, frame))
 

@@ -18,6 +18,7 @@ from PIL import Image
 from ..errors import ClipError
 from ._archives import state_of
 from ._headers import is_animated
+from ._limits import MAX_FRAME_PIXELS, check_size, too_large
 from ._pictures import USUAL, Look, open_picture, pixels_of
 from .container import short_text
 from .files import File
@@ -107,12 +108,15 @@ def _timing(file: File, state: tuple[int, ...]) -> tuple[list[float], int, str]:
     seconds, first, damage = list[float](), 0, ""
     try:
         with open_picture(file) as image:
+            check_size(*image.size, MAX_FRAME_PIXELS)
             first = int(bool(image.info.get("default_image")))  # an APNG may have a still for programs that play none
             for number in range(first, getattr(image, "n_frames", 1)):
                 image.seek(number)
                 image.load()
                 milliseconds = image.info.get("duration") or 0
                 seconds.append(milliseconds / 1000 if milliseconds > 10 else 0.1)  # as browsers do
+    except Image.DecompressionBombError as error:
+        raise too_large(f"more than {MAX_FRAME_PIXELS / 1e6:g} megapixels") from error
     except FAULTS as error:
         damage = f"image: {short_text(error)}"
     if not seconds:

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import math
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import suppress
 from functools import cache
 from pathlib import Path
 from statistics import mean, median
 from typing import TYPE_CHECKING, Any
 
 from ._places import numbered
+from .files import File
 
 if TYPE_CHECKING:
     import numpy as np
@@ -27,8 +30,21 @@ RELATED, STILL, CUTS = 0.5, 1.0, 0.08
 has at most the share CUTS of cuts."""
 GROWS = 0.75
 """In a video, neighbours differ by less than this share of what frames do that are three apart."""
-NONE, ROUGH, SMOOTH = range(3)
-"""How frames continue each other. In a smooth video every third frame still does."""
+REPEATED, MOST_REPEATS = 0.5, 5
+"""A frame that differs by at most REPEATED grey levels repeats the one before. Films of a lower rate repeat each frame."""
+BETWEEN_MARGIN, BETWEEN_OF_CAMERAS = 0.2, 1.4
+"""Of three frames, the outer ones differ by up to twice the larger step; of three photographs, by less than once on average.
+The mean ratio of n triples must exceed 1 + BETWEEN_MARGIN / sqrt(n), or BETWEEN_OF_CAMERAS if a camera has named the files."""
+OF_CAMERAS = re.compile(
+    r"((IMG|DSC|DJI|SAM|PIC|MVI|[0-9]{3})_|_(MG_|DSC|IMG)|DSC[FN0-9]|IMG[PE]|CIMG|PICT|GOPR|P[0-9A-C]{3})[0-9]{4}\..*"
+    r"|(?i:(img|dsc)_[0-9]{4}\.(jpe?g|hei[cf]))|(IMG|PXL)[-_]20[0-9]{6}.*"
+)
+"""Names that cameras and phones give to photographs."""
+NONE, ROUGH, SMOOTH, SITTING = range(4)
+"""How frames continue each other. In a smooth video every third frame still does. Photographs of one sitting resemble each
+other as frames do, and are no video."""
+PHOTOGRAPHS = "photographs"
+"""Mark of the images of a SITTING, in Item._read_as."""
 
 
 def numbered_runs(images: Iterable[Path], fewest: int = FEWEST) -> list[tuple[list[Path], float]]:
@@ -48,13 +64,14 @@ def rate_of(source: Mapping[str, Any], count: int, step: float, how: int) -> flo
     return float(source.get("frame_rate", guessed))
 
 
-def continuity(count: int, frame: Callable[[int], np.ndarray | None], sizes: Sequence[int] = ()) -> int:
-    """NONE, ROUGH or SMOOTH for `count` >= FEWEST images. `frame` gives one as uint8 [H, W, 3], or None if it cannot be read.
+def continuity(count: int, frame: Callable[[int], np.ndarray | None], sizes: Sequence[int] = (), name: str = "") -> int:
+    """How `count` >= FEWEST images continue each other. `frame` gives one as uint8 [H, W, 3], or None if it cannot be read.
 
     Portraits and products resemble each other as frames do. But only in a video does the difference grow with the distance.
 
     Args:
         sizes: bytes of their files. Where these change most, unrelated images may lie between the frames.
+        name: of the first file.
     """
     import cv2
     import numpy as np
@@ -92,4 +109,39 @@ def continuity(count: int, frame: Callable[[int], np.ndarray | None], sizes: Seq
         pairs = {first: compare(first, first + 1) for first in range(number, number + 3)}
         if all(related < RELATED and difference > STILL for difference, related in pairs.values()):
             return NONE
-    return SMOOTH if median(far or [1.0]) >= RELATED else ROUGH
+    ratios = _ratios(sorted({*probes, *(number + 1 for number in probes)}), count, lambda *pair: compare(*pair)[0])
+    if OF_CAMERAS.fullmatch(name):
+        ordered = bool(ratios) and mean(ratios) > BETWEEN_OF_CAMERAS
+    else:
+        ordered = not ratios or mean(ratios) > 1 + BETWEEN_MARGIN / math.sqrt(len(ratios))
+    return SITTING if not ordered else SMOOTH if median(far or [1.0]) >= RELATED else ROUGH
+
+
+def _ratios(firsts: Iterable[int], count: int, difference: Callable[[int, int], float]) -> list[float]:
+    """For triples of images in a row, the difference of the outer ones over the larger step. Repeated images are passed over.
+
+    Only a frame lies between its neighbours. That differences grow with the distance also holds for photographs in groups.
+    """
+
+    def following(first: int) -> int | None:
+        later = range(first + 1, min(count, first + MOST_REPEATS + 2))
+        return next((number for number in later if difference(first, number) > REPEATED), None)
+
+    triples = [(first, middle, last) for first in firsts if (middle := following(first)) and (last := following(middle))]
+    ratios = (difference(a, c) / max(difference(a, b), difference(b, c)) for a, b, c in triples)
+    return [ratio for ratio in ratios if 0 < ratio < math.inf]
+
+
+def taken_apart(first: File, last: File) -> bool:
+    """Whether two images state different times of capture. A camera writes these, and no program that extracts frames."""
+    from PIL.ExifTags import IFD, Base
+
+    from ._pictures import open_picture
+
+    times = []
+    for file in (first, last):
+        with suppress(Exception), open_picture(file) as image:  # Pillow raises anything on damaged EXIF
+            # To find EXIF behind the pixels, Pillow would decode a PNG.
+            exif = image.getexif().get_ifd(IFD.Exif) if image.format != "PNG" or "exif" in image.info else {}
+            times.append((exif[Base.DateTimeOriginal], exif.get(Base.SubsecTimeOriginal)))
+    return len(times) == 2 and times[0] != times[1]

@@ -39,6 +39,8 @@ FOOTAGE = re.compile(
     re.S,
 )
 """How images, videos and archives begin."""
+START_BYTES = 132
+"""Bytes of a file that FOOTAGE looks at."""
 CACHES = re.compile(r"(^|/)(([^/]*[-_])?(caches?|latents)|cache[-_][^/]*|latent)/.*\.(np[yz]|arrow|pt|bin|pkl)$", re.I | re.S)
 """What trainers have computed of the files, in the folders in which they keep it."""
 NAMED_MASK = re.compile(r"(.+?)[-_. ](?:masklabel|mask|matte|alpha)(?:[-_. ]?\d+)?|mask[-_. ](.+)", re.I | re.S)
@@ -89,8 +91,8 @@ def why_unread(tree: Tree, path: Path, stems: Container[Path]) -> str:
         return "a pickle or a dump: save its images or videos as files" if OF_PIXELS.search(path.stem) else ""
     with suppress(OSError, ClipError):
         if tree.is_member(path) or path.is_file():  # opening a pipe would wait for ever
-            with open_content(tree.content(path)) as content:
-                start = content.read(132)
+            with open_content(tree.content(path, START_BYTES)) as content:
+                start = content.read(START_BYTES)
             if ending == ".parquet" and start.startswith(_POINTER_START):
                 return _POINTER
             if ending == ".parquet" and _holds_bytes(tree, path):
@@ -114,7 +116,7 @@ def may_hold_footage(name: str, member: Member) -> bool:
     if ending in TENSORS or "data_batch" in name:
         return bool(OF_PIXELS.search(Path(name).stem))
     with suppress(ClipError):
-        return ending not in KNOWN and bool(FOOTAGE.match(bytes_of(member)))
+        return ending not in KNOWN and bool(FOOTAGE.match(bytes_of(member, START_BYTES)))
     return False
 
 

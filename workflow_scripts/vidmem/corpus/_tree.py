@@ -10,9 +10,10 @@ from pathlib import Path
 from typing import Any
 
 from ..errors import ClipError, VidmemError
-from ._archives import UNPACKED_GB, Member, bytes_of, is_archive, open_archive
+from ._archives import UNPACKED_GB, Archive, Member, bytes_of, is_archive, open_archive
+from ._guesses import Guesses
 from ._places import MEMBER, part_text
-from .files import ATTRIBUTES, Entry, File, walk_folder
+from .files import ATTRIBUTES, Entry, File, check_file, walk_folder
 from .item import Place
 
 ARRAYS = (".npy", ".npz")
@@ -71,7 +72,7 @@ class Tree:
         found = [Entry(path)] if packed else list(walk_folder(path))
         if not packed and found and found[0].path == path:
             raise VidmemError("a folder", found[0].problem or "a file", f"{path} (source {source['name']})")
-        self._skipped = len(self.root.parts)
+        self._skipped, self._joined = len(self.root.parts), set[Path]()
         self.entries, self.excluded = list[Entry](), list[Path]()
         for entry in found:
             for inner in [entry] if (gone := excluded(self.name(entry.path))) else self._opened(entry, matters):
@@ -108,20 +109,44 @@ class Tree:
             return self.member(path).size if path in self._members else path.stat().st_size
         return 0
 
-    def content(self, path: Path) -> File:
-        """A file, or the bytes of a member. Raises ClipError if these cannot be read."""
-        return bytes_of(self.member(path)) if path in self._members else path
+    def content(self, path: Path, most: int | None = None) -> File:
+        """A file, or the bytes of a member, at most the first `most`. Raises ClipError if these cannot be read."""
+        return bytes_of(self.member(path), most) if path in self._members else path
+
+    def is_joined(self, path: Path) -> bool:
+        """Whether a path lies behind the first end mark of a tar."""
+        return path in self._joined
+
+    def _archive(self, path: Path) -> Archive:
+        """Open an archive. That it exceeds a limit is remembered, because every job would unpack it up to the limit again."""
+
+        def refusal() -> str:
+            try:
+                open_archive(path, self.most_gb)
+            except ClipError as error:
+                if error.status != "skipped":
+                    raise
+                return error.reason
+            return ""
+
+        check_file(path)
+        with Guesses("archive", path) as guesses:
+            reason = guesses.of(f"limit {self.most_gb}", [path], refusal)
+        if reason:
+            raise ClipError("skipped", reason)
+        return open_archive(path, self.most_gb)
 
     def _opened(self, entry: Entry, matters: Callable[[str, Member], bool]) -> list[Entry]:
         path = entry.path
         if entry.problem or not is_archive(path.name) or path.name.startswith(ATTRIBUTES) or self.is_hidden(path):
             return [entry]
         try:
-            members, damage = open_archive(path, self.most_gb)
+            members, damage = self._archive(path)
         except ClipError as error:
             return [Entry(path, f"{UNREAD}: {error.reason}", error.status)]
         rest = [Entry(path, f"{UNREAD}: {damage}", "undecodable")] if damage else []
         if not any(map(matters, members, members.values())):
             return rest or [entry]
         self._members |= {path / name: (path, name) for name in members}
+        self._joined |= {path / name for name, member in members.items() if member.joined}
         return rest + [Entry(path / name) for name in sorted(members, key=lambda name: name.split("/"))]

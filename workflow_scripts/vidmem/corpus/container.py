@@ -13,6 +13,7 @@ from contextlib import contextmanager
 import av
 
 from ..errors import ClipError
+from ._limits import MAX_FRAME_PIXELS, check_size
 from .files import File
 
 FORMATS = (
@@ -29,6 +30,9 @@ UNSEEKABLE = frozenset({"mpeg"})
 STREAMED = frozenset({"mpegts", "mpeg", "mpegvideo", "m4v", "h264", "hevc", "mjpeg"})
 """Formats without an index, in which several recordings may stand one after another. Only all packets tell where they end."""
 
+_DECODER_LIMIT = {"max_pixels": str(MAX_FRAME_PIXELS * 21 // 20)}
+"""Makes FFmpeg refuse a frame before it allocates it, also while it probes a file. It counts the padding of rows, too."""
+
 
 @contextmanager
 def open_container(file: File) -> Iterator[av.container.InputContainer]:
@@ -37,7 +41,7 @@ def open_container(file: File) -> Iterator[av.container.InputContainer]:
     Raises:
         ClipError: no format of footage, or damaged.
     """
-    options = {"format_whitelist": ",".join(FORMATS), "protocol_whitelist": "file"}
+    options = {"format_whitelist": ",".join(FORMATS), "protocol_whitelist": "file", **_DECODER_LIMIT}
     place = io.BytesIO(file) if isinstance(file, bytes) else f"file:{file}"
     try:
         container = av.open(place, options=options, metadata_errors="replace")
@@ -59,7 +63,7 @@ def main_stream(container: av.container.InputContainer) -> av.VideoStream:
     """Video stream that FFmpeg itself would take, if it moves, else the largest that does.
 
     Raises:
-        ClipError: there is no video stream.
+        ClipError: there is no video stream, or its frames are too large.
     """
     moving, best = moving_streams(container), container.streams.best("video")
     if not moving:
@@ -68,8 +72,14 @@ def main_stream(container: av.container.InputContainer) -> av.VideoStream:
     chosen = best if best in moving else max(moving, key=lambda stream: stream.width * stream.height)
     if chosen.codec_context is None:
         raise ClipError("undecodable", "no decoder for the codec of the video")
-    chosen.codec_context.thread_count = 1  # a job has one core; threads would only change what a damaged frame shows
+    check_size(chosen.width, chosen.height, MAX_FRAME_PIXELS)
+    _limit_decoder(chosen.codec_context)
     return chosen
+
+
+def _limit_decoder(decoder: av.VideoCodecContext) -> None:
+    decoder.thread_count = 1  # a job has one core; threads would only change what a damaged frame shows
+    decoder.options = {**decoder.options, **_DECODER_LIMIT}
 
 
 def is_untimed(stream: av.VideoStream) -> bool:

@@ -11,13 +11,14 @@ from dataclasses import dataclass, field
 from typing import Any
 
 import numpy as np
-from av import VideoFrame
 from av.video.reformatter import VideoReformatter
-from PIL import Image, ImageOps, UnidentifiedImageError
+from PIL import Image, UnidentifiedImageError
 
 from ..errors import ClipError
+from ._alpha_tracks import opacity_of
 from ._headers import is_animated
-from ._pictures import COMPOSITED, FORMATS, USUAL, Look, composited, deep_colours, open_picture, pixels_of
+from ._limits import MAX_IMAGE_PIXELS, too_large
+from ._pictures import FORMATS, USUAL, Look, on_background, open_picture, still_of
 from ._reels import Reel, ReelVideo, open_footage
 from .container import short_text
 from .display import _has_alpha, pixel_aspect, traits_of, upright
@@ -96,18 +97,17 @@ def read_image(path: File, _look: Look = USUAL) -> Footage:
         path: image file, or its content.
 
     Raises:
-        ClipError: missing, empty, or not an image of PICTURE_FORMATS that Pillow can decode.
+        ClipError: missing, empty, too large, or not an image of PICTURE_FORMATS that Pillow can decode.
     """
     check_file(path)
     try:
-        with open_picture(path) as image:
-            deep, count = deep_colours(image, path), getattr(image, "n_frames", 1)
-            told = [f"first of {count} frames: read as a still"] if count > 1 else []
-            pixels, done = pixels_of(ImageOps.exif_transpose(image), _look, deep)
-            return Footage(pixels[None], 0.0, "; ".join([*told, *done]))
+        pixels, told = still_of(path, _look)
+        return Footage(pixels[None], 0.0, "; ".join(told))
+    except Image.DecompressionBombError as error:
+        raise too_large(f"more than {MAX_IMAGE_PIXELS / 1e6:g} megapixels") from error
     except UnidentifiedImageError as error:
         raise ClipError("undecodable", "image: none of the formats that are read") from error
-    except (OSError, ValueError, Image.DecompressionBombError) as error:
+    except (OSError, ValueError) as error:
         raise ClipError("undecodable", f"image: {short_text(error)}") from error
 
 
@@ -187,7 +187,7 @@ class _Clip:
     count: int = 0
     damaged: int = 0
     longest: tuple[float, float] = (0.0, 0.0)  # how long the longest repeated frame is shown, and from when, seconds
-    latest: Shown | None = None
+    latest: tuple[float, bool] | None = None  # start and damage of its last frame, whose pixels must not be kept
     traits: dict[str, None] = field(default_factory=dict)
     pictures: np.ndarray = field(default_factory=lambda: np.zeros((0, 1, 1, 3), np.uint8))
 
@@ -198,9 +198,9 @@ class _Clip:
         self.count += 1
         self.damaged += shown.damaged
         self.traits |= dict.fromkeys(traits_of(shown.frame))
-        if self.latest is shown:
+        if self.latest == (shown.start, shown.damaged):
             self.longest = max(self.longest, (until - shown.start, shown.start))
-        self.latest = shown
+        self.latest = shown.start, shown.damaged
 
     def finish(self, video: Video | ReelVideo, fps: float, max_damaged: float) -> Footage | ClipError:
         damage = f"{self.damaged} of {self.count} frames are damaged"
@@ -218,13 +218,16 @@ class _Clip:
         return Footage(self.pictures[: self.count], fps, "; ".join(reasons), self.start_s)
 
 
-def _converted(reformatter: VideoReformatter, frame: VideoFrame, look: Look, **size: Any) -> tuple[np.ndarray, list[str]]:
+def _converted(reformatter: VideoReformatter, shown: Shown, look: Look, **size: Any) -> tuple[np.ndarray, list[str]]:
     """A decoded frame as uint8 [H, W, 3], and what was done to it. `size` has arguments of the reformatter."""
-    if _has_alpha(frame):
-        rgba = reformatter.reformat(frame, format="rgba", threads=1, **size).to_ndarray()
-        if rgba[..., 3].min() < 255 and not np.array_equal(pixels := composited(rgba, look), rgba[..., :3]):
-            return pixels, [f"{COMPOSITED} {look.transparency}"]
-    return reformatter.reformat(frame, format="rgb24", threads=1, **size).to_ndarray(), []
+    if _has_alpha(shown.frame):
+        rgba = reformatter.reformat(shown.frame, format="rgba", threads=1, **size).to_ndarray()
+        if rgba[..., 3].min() < 255 and (found := on_background(rgba[..., :3], rgba[..., 3], look))[1]:
+            return found
+    colours = reformatter.reformat(shown.frame, format="rgb24", threads=1, **size).to_ndarray()
+    if shown.alpha is not None and (alpha := opacity_of(shown.alpha, *colours.shape[:2])).min() < 255:
+        return on_background(colours, alpha, look)
+    return colours, []
 
 
 class _Painter:
@@ -239,7 +242,9 @@ class _Painter:
 
     def paint(self, shown: Shown, fit: Fit) -> np.ndarray:
         if shown is not self._frame:
-            converted, self.done = _converted(self._reformatter, shown.frame, self._look)
+            self._pixels = np.zeros((0, 0, 3), np.uint8)  # frees the frame before
+            converted, self.done = _converted(self._reformatter, shown, self._look)
+            self.done += self._video._lost_alpha(shown) if isinstance(self._video, Video) else []
             left, top, right, bottom = self._video.margins
             pixels = converted[top : shown.frame.height - bottom, left : shown.frame.width - right]
             self._pixels, self._frame, self._fitted = upright(pixels, shown.frame), shown, {}

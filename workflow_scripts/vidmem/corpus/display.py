@@ -7,7 +7,7 @@ from fractions import Fraction
 
 import av
 import numpy as np
-from av.sidedata.sidedata import Type
+from av.sidedata.sidedata import SideDataContainer, Type
 
 HDR = {16: "PQ", 18: "HLG"}
 """Transfer functions of high dynamic range, by their numbers in ITU-T H.273, table 3."""
@@ -84,5 +84,6 @@ def _side_data(frame: av.VideoFrame, kind: Type) -> bytes | None:
     Raises:
         ValueError: there is a kind that PyAV up to 18.1.0 does not know, such as the EXIF of a camera.
     """
-    data = frame.side_data.get(kind)  # not by iteration, which gives values up to PyAV 18.1.0 and keys after it
+    # frame.side_data would tie the frame into a cycle of references, and its pixels would wait for the garbage collector.
+    data = SideDataContainer(frame).get(kind)  # not by iteration, which gives values up to PyAV 18.1.0 and keys after it
     return None if data is None else bytes(data)

@@ -18,6 +18,7 @@ from ..base.store import hash_frames
 from ..errors import USABLE, ClipError, VidmemError
 from ._contents import Content, content_at
 from ._internal_errors import InternalErrors, as_failure, is_internal
+from ._limits import MAX_FRAME_PIXELS, check_size
 from ._pictures import USUAL, Look
 from ._places import parse_part
 from ._reels import Reel
@@ -288,6 +289,8 @@ def _read_stack(path: Path, index: str) -> np.ndarray:
         raise ClipError("undecodable", f"array: {str(error)[:120]}") from error
     if picture.dtype.kind not in "buif":
         raise ClipError("undecodable", f"array of {picture.dtype.name}, not of numbers")
+    if picture.ndim >= 2:
+        check_size(picture.shape[1], picture.shape[0], MAX_FRAME_PIXELS)
     if picture.ndim == 2:
         picture = np.repeat(picture[..., None], 3, axis=2)
     if picture.ndim != 3 or picture.shape[2] != 3:

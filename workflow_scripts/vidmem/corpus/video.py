@@ -5,14 +5,16 @@ from __future__ import annotations
 import itertools
 import math
 from collections import deque
-from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from collections.abc import Generator, Iterable, Iterator
+from contextlib import closing, contextmanager
 from functools import cached_property
 from typing import NamedTuple
 
 import av
 
 from ..errors import ClipError
+from ._alpha_tracks import ALPHA_LOST, ALPHA_TRACK, AlphaDecoder, has_alpha_track
+from ._limits import MAX_DECODER_BYTES, MAX_FRAME_PIXELS, too_large
 from .container import STREAMED, UNSEEKABLE, is_untimed, main_stream, moving_streams, open_container, packets_of, short_text
 from .files import File, check_file
 from .packet_damage import BACK_S, BrokenPackets
@@ -28,6 +30,11 @@ REORDERED = 4  # frames that may be decoded before a frame that is shown earlier
 SEEK_GAP_S = 10.0  # without an index, a seek over so much is worth it: most videos have a key frame in it
 SEEK_FRAMES = 8  # a seek costs about the decoding of so many frames
 STEPS_BACK_S = (0.0, 2.0, 10.0)  # where a seek begins before its target, until a key frame comes early enough
+_HELD_BYTES = 200_000_000
+"""Most bytes of the frames that wait to learn whether a later one is damaged."""
+_GROWN = too_large(f"frames of more than {MAX_FRAME_PIXELS / 1e6:g} megapixels")
+_MOST_BUFFERS = 24
+"""Most frames that a decoder and its reader hold: H.264 and HEVC refer to 16."""
 
 
 class Shown(NamedTuple):
@@ -40,6 +47,7 @@ class Shown(NamedTuple):
         damaged: whether it, or a frame that it may depend on, could not be decoded whole.
         after_damage: whether frames just before it may be lost.
         spoils: whether the frame that came before it is damaged, too: a hole began at its end.
+        alpha: its frame of the alpha track; None without one.
     """
 
     start: float
@@ -48,6 +56,7 @@ class Shown(NamedTuple):
     damaged: bool
     after_damage: bool
     spoils: bool
+    alpha: av.VideoFrame | None = None
 
 
 class Video:
@@ -63,7 +72,7 @@ class Video:
         """Decode the first frame of a video.
 
         Raises:
-            ClipError: no video stream, or no frame that can be decoded.
+            ClipError: no video stream, no frame that can be decoded, or frames that are too large.
         """
         self.stream, self.damage, self.end = main_stream(container), "", 0.0
         self._file, self._container = file, container
@@ -75,11 +84,16 @@ class Video:
         self._stored = math.nan  # decoding time of the first packet
         self._untimed = is_untimed(self.stream)
         self._seekable = not self._untimed and container.format.name not in UNSEEKABLE
+        self._has_alpha_track = has_alpha_track(self.stream)
         self._frames = self._decode()
         first = next(self._frames, None)
         if first is None:
-            raise ClipError("undecodable", self.damage or "no decodable frame")
-        self._first = first
+            raise ClipError("skipped" if self.damage == _GROWN.reason else "undecodable", self.damage or "no decodable frame")
+        self._first = [first]  # shown_at takes it out, so that its memory is freed
+
+    def close(self) -> None:
+        """Free the decoder and its frames now. The video and its generator refer to each other."""
+        self._frames.close()
 
     @cached_property
     def _tail(self) -> Tail:
@@ -105,6 +119,7 @@ class Video:
             f"one of {tracks} video tracks: the others are not read": tracks > 1,
             "an edit list changes its speed: read as it was filmed": has_other_speed(self._file, *self._track),
             "Dolby Vision with colours of its own: read without them": has_own_colours(self._file, *self._track),
+            ALPHA_TRACK: self._has_alpha_track,
         }
         return [words for words, holds in told.items() if holds]
 
@@ -123,9 +138,10 @@ class Video:
         Args:
             targets: times in seconds from the first frame, ascending.
         """
-        shown, following = self._first, next(self._frames, None)
+        shown, following = self._first.pop(), next(self._frames, None)
         for target in targets:
             if following is not None and self._is_worth_a_seek(following.start, target):
+                self._frames.close()
                 self._frames = self._seek(target)
                 following = next(self._frames, None)
             while following is not None and following.start <= target + EARLY_S:
@@ -160,7 +176,7 @@ class Video:
         ahead = (REORDERED if self.stream.codec_context.has_b_frames else 1) / self._rate
         return int(min((self._origin + target - ahead) / self._tick_s, LAST))
 
-    def _seek(self, target: float) -> Iterator[Shown]:
+    def _seek(self, target: float) -> Generator[Shown]:
         """Frames from the last key frame before a time on. Frames before the first key frame may lack what they build on."""
         for step in STEPS_BACK_S:
             try:
@@ -169,7 +185,7 @@ class Video:
                 break
             frames = self._decode()
             early = itertools.takewhile(lambda shown: shown.start <= target + EARLY_S, frames)
-            first = next((shown for shown in early if shown.frame.key_frame), None)
+            first = next((shown for shown in early if self._needs_nothing(shown)), None)
             if first is not None:
                 yield first
                 yield from frames
@@ -183,12 +199,20 @@ class Video:
             finally:  # the stream is asked for its traits after its last frame, when this container is closed
                 self._container, self.stream = opened
 
+    def _needs_nothing(self, shown: Shown) -> bool:
+        """Whether a frame is a key frame. An alpha track has key frames of its own."""
+        return shown.frame.key_frame and (not self._has_alpha_track or bool(shown.alpha and shown.alpha.key_frame))
+
+    def _lost_alpha(self, shown: Shown) -> list[str]:
+        """A note for a frame that should have alpha, and has none."""
+        return [ALPHA_LOST] if self._has_alpha_track and shown.alpha is None else []
+
     @property
     def _delay(self) -> int:
         """Frames that may be decoded between a frame and one that is shown before it."""
         return REORDERED if self.stream.codec_context.has_b_frames else 0
 
-    def _decode(self) -> Iterator[Shown]:
+    def _decode(self) -> Generator[Shown]:
         """Frames from the current place on. If one is damaged, so may be the few before it that are decoded after it."""
         held: deque[Shown] = deque()
         for shown in self._decoded():
@@ -197,7 +221,7 @@ class Video:
             if shown.spoils and held:
                 held[-1] = held[-1]._replace(damaged=True)
             held.append(shown)
-            if len(held) > max(1, self._delay):
+            while len(held) > min(max(1, self._delay), _HELD_BYTES // _bytes_of(shown.frame)):
                 yield self._ended(held.popleft())
         yield from map(self._ended, held)
 
@@ -211,18 +235,21 @@ class Video:
         streamed = self._container.format.name in STREAMED
         even, begins = streamed and self._tail.skipped <= LOST_GAPS, math.isnan(self._origin)
         broken = BrokenPackets(self.stream, even, begins, self._is_at_joint)
+        alphas, buffers = AlphaDecoder(self.stream) if self._has_alpha_track else None, _Buffers()
         for packet in self._packets():
             opened = broken.ends_in_zeros
             spoiled = broken.see(packet)
             try:
                 frames = packet.decode()
             except (av.FFmpegError, ValueError) as error:
-                self._note(error)
+                self._note(ValueError(_GROWN.reason) if self._is_refused(error) else error)
                 broken.latest, spoiled, frames = packet.pts, True, []
             self._begins_damaged |= spoiled and math.isnan(self._origin)
             damaged, since = (True, 0) if spoiled else (damaged, since)
             spoils |= spoiled and opened
+            alpha = alphas.decode(packet) if alphas else None
             for frame in frames:
+                buffers.see(frame, alpha)
                 damaged = bool(frame.is_corrupt) or (damaged and not broken.is_healed_by(frame))
                 start = self._time_of(frame, before) + passed_s
                 if before is not None and broken.restarted and start < before.start - BACK_S:  # another recording follows
@@ -230,9 +257,15 @@ class Video:
                     start = before.end
                 length = frame.duration * self._tick_s if frame.duration else 1 / self._rate
                 start = start if before is None else max(start, before.start)
-                before = Shown(start, start + length, frame, damaged, since <= self._delay, spoils)
+                unusable = damaged or bool(alphas and alphas.broken)
+                before = Shown(start, start + length, frame, unusable, since <= self._delay, spoils, alpha)
                 since, spoils = since + 1, False
                 yield before
+
+    def _is_refused(self, error: Exception) -> bool:
+        """Whether the decoder failed at the limit on pixels. Some decoders then have the new size, and others none."""
+        pixels = self.stream.width * self.stream.height
+        return pixels > MAX_FRAME_PIXELS or (not pixels and isinstance(error, av.ArgumentError))
 
     def _is_at_joint(self, packet: av.Packet) -> bool:
         """Whether a packet only seems damaged, or to follow a lost one, because recordings were joined there."""
@@ -266,6 +299,28 @@ class Video:
         self.damage = f"damaged after {self.end:.3f} s: {short_text(error)}" if self.end else short_text(error)
 
 
+def _bytes_of(frame: av.VideoFrame) -> int:
+    return max(1, sum(plane.buffer_size for plane in frame.planes))
+
+
+class _Buffers:
+    """The memory of a decoder. It reuses the buffers that nothing refers to, so their addresses tell how many it has."""
+
+    def __init__(self) -> None:
+        self._size, self._addresses = 0, set[int]()
+
+    def see(self, *frames: av.VideoFrame | None) -> None:
+        """Take decoded frames. Raises ClipError if too many of their size are held at once."""
+        for frame in filter(None, frames):
+            if (size := _bytes_of(frame)) != self._size:  # the decoder drops its buffers
+                self._size, self._addresses = size, set()
+            if size * _MOST_BUFFERS > MAX_DECODER_BYTES:
+                self._addresses.add(frame.planes[0].buffer_ptr)
+            if size * len(self._addresses) > MAX_DECODER_BYTES:
+                held = f"{len(self._addresses)} frames of {frame.width} x {frame.height} pixels ({frame.format.name})"
+                raise too_large(f"its decoder holds {held}, more than {MAX_DECODER_BYTES / 1e9:g} GB")
+
+
 @contextmanager
 def open_video(file: File) -> Iterator[Video]:
     """Open a video.
@@ -277,8 +332,8 @@ def open_video(file: File) -> Iterator[Video]:
         ClipError: missing, empty, no footage, without a video stream, or without a frame that can be decoded.
     """
     check_file(file)
-    with open_container(file) as container:
-        yield Video(file, container)
+    with open_container(file) as container, closing(Video(file, container)) as video:
+        yield video
 
 
 def lengths_of(file: File) -> Iterator[float]:
@@ -291,7 +346,8 @@ def lengths_of(file: File) -> Iterator[float]:
         with open_container(file) as container:
             if container.duration is not None:
                 yield container.duration / av.time_base
-            length = Video(file, container).length
+            with closing(Video(file, container)) as video:
+                length = video.length
             if length is not None:
                 yield length
     except ClipError:

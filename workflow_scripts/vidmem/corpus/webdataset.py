@@ -19,6 +19,8 @@ from ..base.caption_text import LONGEST, checked_text, decode_caption, decode_te
 from ..base.file_faults import file_fault
 from ..base.list_files import cell_text, open_list
 from ..errors import ClipError, VidmemError
+from ._tars import JOINED_TARS, MAX_MEMBERS, TOO_MANY, UNREAD_ARCHIVES, ZEROS, TarMember, list_tar
+from ._tree import UNREAD
 from .files import check_file
 from .folder_captions import first_line
 from .item import HASHES, IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, make_item, readable
@@ -29,14 +31,16 @@ END_OF_NAME = re.compile(r"\.(?!(?<=[0-9]\.)[0-9])")
 """The first dot that does not stand between two digits: clip_0.5.mp4 is clip_0.5 and .mp4."""
 
 LINK = "a text of its sample is a link or no plain file"
+DAMAGED = "the tar is damaged or ends too early"
 
 
 class Member(NamedTuple):
-    """Where a member of a tar lies: offset and size in bytes, and whether it is a plain file (no link, not sparse)."""
+    """Where a member of a tar lies; see TarMember."""
 
     offset: int
     size: int
     plain: bool
+    joined: bool = False
 
 
 Sample = dict[str, Member]
@@ -56,8 +60,9 @@ def list_webdataset(source: dict) -> Iterator[Item]:
     img2dataset writes a Parquet file beside a tar (00000.tar, 00000.parquet). It also lists samples that are not in the tar,
     and it has the hashes if the .json of a sample has none.
 
-    If a tar ends too early, its whole samples are listed. Every further sample of the Parquet file becomes an item with a
-    problem. Without a Parquet file, one such item stands for the rest of the tar.
+    Tars that were joined with cat are read whole. If a tar ends too early, its whole samples are listed. Every further
+    sample of the Parquet file becomes an item with a problem.
+    Without a Parquet file, one such item stands for the rest of the tar.
 
     Raises:
         VidmemError: no tar, an empty one, or a compressed one.
@@ -72,10 +77,11 @@ def list_webdataset(source: dict) -> Iterator[Item]:
             for key, sample in samples:
                 yield _sample_item(source, path, file, key, sample, beside.get(_name_of(key), ()))
         if os.path.lexists(listed):
-            yield from _not_inside(source, path, {_name_of(key) for key, _ in samples}, damage)
-        elif damage:
-            yield make_item(source, f"{path.name}/rest", str(path), problem=damage, status="undecodable")
-        elif not samples:
+            yield from _not_inside(source, path, {_name_of(key) for key, _ in samples}, damage.removeprefix(f"{UNREAD}: "))
+        if damage.startswith(UNREAD) or (damage and not os.path.lexists(listed)):
+            marks = (UNREAD_ARCHIVES,)
+            yield make_item(source, f"{path.name}/rest", str(path), problem=damage, status="undecodable", _read_as=marks)
+        elif not samples and not os.path.lexists(listed):
             raise VidmemError("at least one sample", "none", str(path))
 
 
@@ -102,14 +108,16 @@ def _samples(path: Path) -> tuple[list[tuple[str, Sample]], str]:
         raise VidmemError("at least one sample", "an empty file", str(path))
     samples: list[tuple[str, Sample]] = []
     latest: dict[str, Sample] = {}
-    damage = ""
     try:
-        with tarfile.open(path, "r:", encoding="utf-8", errors="surrogateescape") as archive:
-            for member in _members(archive):
-                _sort_in(member, samples, latest)
-            _check_end(archive)
-    except (tarfile.TarError, EOFError, OSError) as error:
-        damage = f"the tar is damaged or ends too early: {' '.join(str(error).split())[:80]}"
+        with open(path, "rb") as file:
+            members, fault = list_tar(file)
+    except (tarfile.TarError, OSError) as error:
+        members, fault = [], " ".join(str(error).split())[:80]
+    for member in members:
+        _sort_in(member, samples, latest)
+    many = f"more than {MAX_MEMBERS:,} members: split the tar"
+    told = {"": "", ZEROS: f"{UNREAD}: {DAMAGED}: {ZEROS}", TOO_MANY: f"{UNREAD}: the rest of {many}"}
+    damage = told.get(fault, f"{DAMAGED}: {fault}")
     size = path.stat().st_size
     return _share_captions([(key, sample) for key, sample in samples if not _is_cut(sample, size)]), damage
 
@@ -132,22 +140,9 @@ def _is_cut(sample: Sample, size: int) -> bool:
     return any(part.plain and part.offset + part.size > size for part in parts)
 
 
-def _members(archive: tarfile.TarFile) -> Iterator[tarfile.TarInfo]:
-    """Yield the members one by one, up to the end of the tar or to the first member that is cut off."""
-    while True:
-        try:
-            member = archive.next()
-        except tarfile.ReadError:
-            return  # the members before are whole; _check_end then misses the end mark
-        if member is None:
-            return
-        archive.members = []  # type: ignore[attr-defined]  # else the library would keep all members in memory
-        yield member
-
-
-def _sort_in(member: tarfile.TarInfo, samples: list[tuple[str, Sample]], latest: dict[str, Sample]) -> None:
+def _sort_in(member: TarMember, samples: list[tuple[str, Sample]], latest: dict[str, Sample]) -> None:
     """Add a member to its sample. If the sample already has a member with this ending, a new sample of that name begins."""
-    if member.isdir() or PurePosixPath(member.name).name.startswith("."):
+    if PurePosixPath(member.name).name.startswith("."):
         return
     folder, slash, file = member.name.rpartition("/")
     stem, *endings = END_OF_NAME.split(file, maxsplit=1)
@@ -155,14 +150,7 @@ def _sort_in(member: tarfile.TarInfo, samples: list[tuple[str, Sample]], latest:
     if ending in latest.get(key, {ending: None}):
         latest[key] = {}
         samples.append((key, latest[key]))
-    latest[key][ending] = Member(member.offset_data, member.size, member.isreg() and not member.issparse())
-
-
-def _check_end(archive: tarfile.TarFile) -> None:
-    """Raise ReadError if the tar has no end mark. The library itself takes any damaged block for the end."""
-    archive.fileobj.seek(archive.offset)
-    if archive.fileobj.read(tarfile.BLOCKSIZE) != bytes(tarfile.BLOCKSIZE):
-        raise tarfile.ReadError("no end mark where the next member should be")
+    latest[key][ending] = Member(*member[1:])
 
 
 def _sample_item(source: dict, path: Path, file: BinaryIO, key: str, sample: Sample, beside: Expected) -> Item:
@@ -173,6 +161,7 @@ def _sample_item(source: dict, path: Path, file: BinaryIO, key: str, sample: Sam
         others = f"{len(endings) - 1} further pictures or videos of its sample are not read"
         noticed = "; ".join(filter(None, (noticed, others)))
     about: dict[str, Any] = {"caption": caption, "url": url, "noticed": noticed}
+    about["_read_as"] = (JOINED_TARS,) * any(member.joined for member in sample.values())
     if not endings:
         return make_item(source, name, str(path), problem="a sample without picture or video", **about)
     member, problem = sample[endings[0]], ""

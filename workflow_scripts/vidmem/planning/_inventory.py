@@ -19,6 +19,7 @@ from ..corpus._guesses import spread
 from ..corpus._pictures import COMPOSITED, SCALED, Look
 from ..corpus._places import MEMBER, parse_part
 from ..corpus._recording import Recording
+from ..corpus._sequences import PHOTOGRAPHS
 from ..corpus._side_files import HIDDEN, MASK
 from ..corpus._tree import UNREAD, is_hidden
 from ..corpus.decode import read_image
@@ -133,6 +134,8 @@ def _guesses(read: Sequence[Item], videos: Sequence[Item], caption: str) -> Iter
     if joined := [item for item in videos if {"frames", "arrays"} & {*item._read_as}]:
         rates = " or ".join(f"{rate:g}" for rate in sorted({parse_part(item.place.part)[1] for item in joined}))
         yield f"{_some(len(joined), 'video')} of single frames at {rates} Hz{_such_as(joined[0].name, 'sequences, frame_rate')}"
+    if apart := marked[PHOTOGRAPHS]:
+        yield f"{_some(len(apart), 'numbered image')} as photographs, not as frames{_such_as(apart[0].name, 'sequences')}"
     if animated := sum(_names_image(item.place) for item in videos):
         yield f"{_some(animated, 'animated image')} as video"
     if tiles := marked["grids"]:

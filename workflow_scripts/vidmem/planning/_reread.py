@@ -9,12 +9,14 @@ import importlib.metadata
 import importlib.util
 import json
 import os
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from ..past._other_reading import DARK, DEEP, NOTED
+from ..past._other_reading import DARK, DEEP, MATROSKA, NOTED
 
 if TYPE_CHECKING:
     from ..corpus.item import Item
@@ -24,6 +26,9 @@ DECODERS = {"av": "av", "PIL": "pillow", "pillow_heif": "pillow-heif", "cv2": "o
 """Module that decodes or resizes footage -> its distribution."""
 MISFILED = ("AttributeError:", "TypeError:", "NameError:")
 """Beginnings of the reasons of internal errors that releases stored as 'undecodable'."""
+
+WHOLE = "whole"
+"""Stands for the hash of a video that was searched whole."""
 
 Failures = Mapping[str, tuple[str, str]]
 """Clip id -> status and reason of its row."""
@@ -56,30 +61,70 @@ def failures_of(table: str) -> Failures:
 def suspects_of(table: str) -> Mapping[str, tuple[str, bool]]:
     """Rows of a clip table that a release may have misread: clip id -> hash of its pixels, and whether its reason says so.
 
+    A video that was searched whole has the hash WHOLE: that of its first window does not stand for it.
+
     Raises:
         VidmemError: the table is damaged.
     """
     from ..base.store import load_table
+    from ..corpus._alpha_tracks import ALPHA_TRACK
 
     clips = load_table(table)
     noted = clips["reason"].map(lambda reason: any(part in reason for part in NOTED)).astype(bool)
     dark = (clips["information"] < DARK) & ((clips["count"] == 1) | clips["reason"].str.startswith("information "))
     files = clips.loc[dark, "provenance"].map(lambda provenance: json.loads(provenance).get("file") or DEEP[0])
     deep = clips.index.isin([row for row, file in files.items() if file.lower().endswith(DEEP)])
-    chosen = clips[noted | deep] if "pixels" in clips else clips[:0].assign(pixels="")
-    return dict(zip(chosen["clip_id"], zip(chosen["pixels"], noted[chosen.index])))
+    if "pixels" not in clips:
+        return {}
+    unmarked = ~clips["reason"].str.contains(ALPHA_TRACK, regex=False)
+    moving = clips[((clips["fps"] > 0) | clips["reason"].str.startswith("information ")) & unmarked]
+    found = {}
+    for clip_id, pixels, provenance in zip(moving["clip_id"], moving["pixels"], map(json.loads, moving["provenance"])):
+        if _may_be_matroska(provenance.get("file", "")):
+            found[clip_id] = WHOLE if "recording" in provenance else pixels, False
+    chosen = clips[noted | deep]
+    return found | dict(zip(chosen["clip_id"], zip(chosen["pixels"], noted[chosen.index])))
+
+
+def _may_be_matroska(name: str) -> bool:
+    """Whether a name, or the text of a place, has no ending of another format. Lists and tars name items without any."""
+    from ..corpus.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES
+
+    endings = [ending for ending in re.findall(r"\.\w+", name.lower()) if ending in IMAGE_SUFFIXES or ending in VIDEO_SUFFIXES]
+    return not endings or endings[-1] in MATROSKA
 
 
 def has_other_pixels(suspects: Mapping[str, tuple[str, bool]], files: Iterable[tuple[Item, Wanted]]) -> bool:
-    """Whether one of the suspects has other pixels now. A dark image is only decoded if it has more than 8 bits."""
+    """Whether one of the suspects has other pixels now. Unless its reason says so, its header must show 16 bits or alpha."""
     from ..base.store import hash_frames
     from ..corpus.reading import read_items
 
     for item, wanted in files:
-        if item.clip_id in suspects and not item.problem and (suspects[item.clip_id][1] or _is_deep(item)):
+        if item.clip_id not in suspects or item.problem:
+            continue
+        pixels, noted = suspects[item.clip_id]
+        alpha = not noted and _has_transparent_frames(item, wanted)
+        if alpha and pixels == WHOLE:
+            return True
+        if pixels != WHOLE and (noted or alpha or _is_deep(item)):
             (now,) = read_items([item], wanted)
-            if len(now.frames) and hash_frames(now.frames) != suspects[item.clip_id][0]:
+            if (len(now.frames) or (alpha and now.status == "skipped")) and hash_frames(now.frames) != pixels:
                 return True
+    return False
+
+
+def _has_transparent_frames(item: Item, wanted: Wanted) -> bool:
+    """Whether a video has an alpha track that is used, and that is not opaque throughout."""
+    from ..corpus._alpha_tracks import is_transparent
+    from ..corpus._pictures import BACKGROUNDS
+    from ..corpus.availability import locate_item
+    from ..corpus.reading import _content_of
+
+    if wanted._look.transparency in BACKGROUNDS and (item.endings or _may_be_matroska(item.path)):
+        with suppress(Exception):  # decoders may raise anything on a damaged file
+            # Without what its list expects, a file is found and not hashed.
+            content = _content_of(item.kind, locate_item(replace(item, expect=()))[0], wanted._look)
+            return isinstance(content, Path | bytes) and is_transparent(content)
     return False
 
 
