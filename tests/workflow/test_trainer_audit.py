@@ -84,12 +84,15 @@ def test_the_gate_compares_with_a_verdict_that_read_the_folders_otherwise(audite
 def test_the_gate_names_what_0_2_0_read_otherwise(audited, mark):
     now, old = (json.loads(json.dumps(audited[2])) for _ in range(2))
     now["models"]["sample"]["read_as"]["training"].append(mark)
+    old["models"]["sample"]["training"] = {"n_clips": 12, "n_compared": 12}
+    del old["models"]["sample"]["coverage"]
     old["provenance"] |= {"corpus_sha256": "0" * 64, "vidmem": "0.2.0"}
     if mark == "photographs":  # they were its only video
         now["models"]["sample"]["motion"]["share"] = None
     section = {"margin": 0, "common": 0.9}
     rows = [row for row in compare_verdicts(now, old, section, 0.95) if row["rule"] == "against"]
-    assert all(row["passes"] and f"in another way ({mark.replace('_', ' ')})" in row["note"] for row in rows) and rows
+    assert all(row["passes"] and f"in another way ({mark.replace('_', ' ')})" in row["note"] for row in rows)
+    assert [row["kind"] for row in rows] == ["content", "motion"]
     old["provenance"]["vidmem"] = "0.3.0"
     with pytest.raises(VidmemError, match="one corpus"):
         list(compare_verdicts(now, old, section, 0.95))

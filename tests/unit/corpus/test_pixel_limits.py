@@ -12,6 +12,7 @@ import av
 import cv2
 import numpy as np
 import pytest
+import tifffile
 from PIL import Image, ImageOps
 
 import vidmem
@@ -68,6 +69,8 @@ def test_what_opencv_decodes_is_turned_as_pillow_turns_it(tmp_path, monkeypatch,
     deep = cv2.imencode(".png", image[..., ::-1].astype(np.uint16) * 257)[1].tobytes()
     (path := tmp_path / "\udcff.png").write_bytes(deep[:33] + chunk(b"eXIf", exif.tobytes()[6:]) + deep[33:])
     assert np.array_equal(_pictures.still_of(path, USUAL._replace(levels="full"))[0], expected)
+    tifffile.imwrite(path := tmp_path / "a.tif", image.astype(np.uint16) * 16, extratags=[(274, "H", 1, orientation)])
+    assert np.array_equal(_pictures.still_of(path, USUAL._replace(levels=(0, 4080)))[0], expected)
     files = [encoded(one, "webp", exif=exif) for one in (image, np.dstack([image, image[..., 0]]))]
     by_pillow = [read_image(file) for file in files]
     monkeypatch.setattr(_pictures, "MAX_FRAME_PIXELS", 1)

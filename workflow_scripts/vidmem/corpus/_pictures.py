@@ -90,13 +90,16 @@ def _upright(image: Image.Image, look: Look) -> tuple[np.ndarray, list[str]]:
 def _by_opencv(file: File, look: Look, deep: bool) -> tuple[np.ndarray, list[str]]:
     """A still of 16 bits, of which Pillow keeps 8, or a large WebP. The two libraries never hold it at the same time."""
     with closing(open_picture(file)) as image:
+        sideways = image.format == "TIFF" and image.getexif().get(ExifTags.Base.Orientation) in (5, 6, 7, 8)
         if deep:
             image.load()  # it tells of damage. Both libraries turn a TIFF as they load it, and Pillow drops its orientation.
         swaps, down, right = TURNS.get(image.getexif().get(ExifTags.Base.Orientation, 1), (0, 1, 1))
     del image
-    found = _decoded(
-        file, cv2.IMREAD_COLOR | cv2.IMREAD_ANYDEPTH | cv2.IMREAD_IGNORE_ORIENTATION if deep else cv2.IMREAD_UNCHANGED
-    )
+    flags = cv2.IMREAD_COLOR | cv2.IMREAD_ANYDEPTH | cv2.IMREAD_IGNORE_ORIENTATION if deep else cv2.IMREAD_UNCHANGED
+    if sideways:  # imread fails on it
+        found = cv2.imdecode(np.frombuffer(file, np.uint8) if isinstance(file, bytes) else np.memmap(file, mode="r"), flags)
+    else:
+        found = _decoded(file, flags)
     if found is None or (deep and found.dtype != np.uint16):
         with closing(open_picture(file)) as image:
             return _upright(image, look)

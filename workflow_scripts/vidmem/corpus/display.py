@@ -85,5 +85,6 @@ def _side_data(frame: av.VideoFrame, kind: Type) -> bytes | None:
         ValueError: there is a kind that PyAV up to 18.1.0 does not know, such as the EXIF of a camera.
     """
     # frame.side_data would tie the frame into a cycle of references, and its pixels would wait for the garbage collector.
-    data = SideDataContainer(frame).get(kind)  # not by iteration, which gives values up to PyAV 18.1.0 and keys after it
+    stated = SideDataContainer(frame)  # type: ignore[call-arg]
+    data = stated.get(kind)  # not by iteration, which gives values up to PyAV 18.1.0 and keys after it
     return None if data is None else bytes(data)

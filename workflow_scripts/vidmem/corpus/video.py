@@ -265,7 +265,8 @@ class Video:
     def _is_refused(self, error: Exception) -> bool:
         """Whether the decoder failed at the limit on pixels. Some decoders then have the new size, and others none."""
         pixels = self.stream.width * self.stream.height
-        return pixels > MAX_FRAME_PIXELS or (not pixels and isinstance(error, av.ArgumentError))
+        refused = isinstance(error, av.ArgumentError) or _GROWN.reason in self.damage  # frames that refer to it fail, too
+        return pixels > MAX_FRAME_PIXELS or (not pixels and refused)
 
     def _is_at_joint(self, packet: av.Packet) -> bool:
         """Whether a packet only seems damaged, or to follow a lost one, because recordings were joined there."""

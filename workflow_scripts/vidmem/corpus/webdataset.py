@@ -110,14 +110,14 @@ def _samples(path: Path) -> tuple[list[tuple[str, Sample]], str]:
     latest: dict[str, Sample] = {}
     try:
         with open(path, "rb") as file:
-            members, fault = list_tar(file)
+            members, cause = list_tar(file)
     except (tarfile.TarError, OSError) as error:
-        members, fault = [], " ".join(str(error).split())[:80]
+        members, cause = [], " ".join(str(error).split())[:80]
     for member in members:
         _sort_in(member, samples, latest)
     many = f"more than {MAX_MEMBERS:,} members: split the tar"
     told = {"": "", ZEROS: f"{UNREAD}: {DAMAGED}: {ZEROS}", TOO_MANY: f"{UNREAD}: the rest of {many}"}
-    damage = told.get(fault, f"{DAMAGED}: {fault}")
+    damage = told.get(cause, f"{DAMAGED}: {cause}")
     size = path.stat().st_size
     return _share_captions([(key, sample) for key, sample in samples if not _is_cut(sample, size)]), damage
 
