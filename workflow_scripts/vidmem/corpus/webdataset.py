@@ -31,7 +31,7 @@ END_OF_NAME = re.compile(r"\.(?!(?<=[0-9]\.)[0-9])")
 """The first dot that does not stand between two digits: clip_0.5.mp4 is clip_0.5 and .mp4."""
 
 LINK = "a text of its sample is a link or no plain file"
-DAMAGED = "the tar is damaged or ends too early"
+_DAMAGED = "the tar is damaged or ends too early"
 
 
 class Member(NamedTuple):
@@ -116,8 +116,8 @@ def _samples(path: Path) -> tuple[list[tuple[str, Sample]], str]:
     for member in members:
         _sort_in(member, samples, latest)
     many = f"more than {MAX_MEMBERS:,} members: split the tar"
-    told = {"": "", ZEROS: f"{UNREAD}: {DAMAGED}: {ZEROS}", TOO_MANY: f"{UNREAD}: the rest of {many}"}
-    damage = told.get(cause, f"{DAMAGED}: {cause}")
+    told = {"": "", ZEROS: f"{UNREAD}: {_DAMAGED}: {ZEROS}", TOO_MANY: f"{UNREAD}: the rest of {many}"}
+    damage = told.get(cause, f"{_DAMAGED}: {cause}")
     size = path.stat().st_size
     return _share_captions([(key, sample) for key, sample in samples if not _is_cut(sample, size)]), damage
 
