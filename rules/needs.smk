@@ -7,6 +7,7 @@ import importlib.util
 import json
 from pathlib import Path
 
+from vidmem.base._resizing import loss_of_resizing
 from vidmem.config import check_pinned, check_there
 from vidmem.errors import VidmemError, fetch_command
 from vidmem.models.saved_files import find_model, hub_cache, lost_files, with_commits
@@ -258,10 +259,14 @@ def missing_gpu(due):
 
 def missing_sources(job):
     """An error for each source of a corpus that a job reads and that does not exist."""
-    if job.rule.name not in READING:
+    model = config["models"][job.wildcards.model] if job.rule.name == "generate_clips" else {}
+    if job.rule.name not in READING and not model.get("first_frame"):
         return {}
-    errors, corpus = {}, job.wildcards.corpus
+    errors, corpus = {}, model.get("corpus") or job.wildcards.corpus
+    size = config["corpora"][corpus]["size"]
     for source in config["corpora"][corpus]["sources"]:
+        if model and corpus not in audit.streamed and not loss_of_resizing(size, source["fit"], model["size"]):
+            continue  # the stored frames serve as first frames
         if not source["repository"] and not here([source["path"]]):
             where = f"{source['path']} (source {source['name']} of corpus {corpus})"
             errors[source["path"]] = VidmemError("a list or a folder", "nothing there", where)

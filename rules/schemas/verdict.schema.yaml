@@ -114,6 +114,7 @@ properties:
               additionalProperties: false
               required: [n, found, mean_loss]
               properties: {n: {type: integer}, found: {type: integer}, mean_loss: {type: [number, "null"]}}
+        wrong_samples: {type: string, description: Why the stored samples of an earlier version must be generated again.}
         read_as:
           description: Conventions by which the files of each side were read, such as frames, grids or transparency.
           type: object

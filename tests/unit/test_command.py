@@ -44,6 +44,8 @@ from workflow_helpers import ROOT
     (["find", "mine.yaml", "-c1", "--until", "find", "a b.mp4"], ["clip=a b.mp4", "-c1", "--until", "find", "--", "find"]),
     (["mine.yaml", "-c1", "gate", "--config", "against=v.json"], ["-c1", "gate", "--config", "against=v.json"]),
     (["mine.yaml", "-c1", "--forcerun", "content"], ["mine.yaml", "-c1", "--forcerun", "content"]),
+    (["mine.yaml", "-c1", "gate", "tables", "-C", "against=v.json"], ["-c1", "gate", "tables", "-C", "against=v.json"]),
+    (["find", "results/x/mine.json", "-c1", "--", "a b.mp4"], ["--config", "clip=a b.mp4", "-c1", "--", "find"]),
     (["mine.yaml", "-c1", "content", "tables"], ["mine.yaml", "-c1", "content", "tables"]),
     (["mine.yaml", "--motion-threshold", ".6", "-C", "seed=1"], ["-C", "motion={threshold: 0.6}", "seed=1"]),
 ])  # fmt: skip

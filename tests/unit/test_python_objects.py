@@ -10,6 +10,7 @@ import pytest
 import torch
 from PIL import Image, ImageOps, ImageSequence
 from torch.utils.data import DataLoader, TensorDataset
+from tqdm import tqdm
 
 from long_videos import seconds
 from refusals import refused
@@ -100,6 +101,33 @@ def test_a_list_may_name_folders_of_frames(read, tmp_path):
     np.testing.assert_array_equal(found["b"], VIDEO)
 
 
+def test_the_photographs_of_a_listed_folder_stay_photographs_and_none_is_lost(read, tmp_path):
+    fill(tmp_path, {f"{name}/IMG_{number:04}.png": image for name in "ab" for number, image in enumerate(IMAGES)})
+    (tmp_path / "a/.ipynb_checkpoints").mkdir()
+    assert len(read(tmp_path.iterdir())) == len(read([tmp_path, tmp_path / "a/IMG_0001.png"])) == 10
+    assert len(read((tmp_path / "a").iterdir())) == 5
+
+
+@pytest.mark.parametrize("count", [1, 3])
+def test_a_gif_whose_file_is_closed_is_read_whole(read, tmp_path, count):
+    first, *rest = map(Image.fromarray, VIDEO[:count])
+    first.save(tmp_path / "a.gif", save_all=True, append_images=rest, duration=100)
+    with Image.open(tmp_path / "a.gif") as image:
+        image.load()
+    np.testing.assert_array_equal(*read(image).values(), *read(tmp_path / "a.gif").values())
+
+
+def test_the_pages_that_an_iterator_gives_are_frames(read, tmp_path):
+    first, *rest = map(Image.fromarray, VIDEO)
+    first.save(tmp_path / "a.tif", save_all=True, append_images=rest)
+    np.testing.assert_array_equal(*read(ImageSequence.Iterator(Image.open(tmp_path / "a.tif"))).values(), VIDEO)
+
+
+def test_batches_that_may_be_videos_are_told(read, capsys):
+    assert len(read(batch for batch in DataLoader(TENSORS, 3))) == 2
+    assert capsys.readouterr().err.count("give the DataLoader itself") == 1
+
+
 class Pairs:
     """A data set with an index and no iterator."""
 
@@ -116,6 +144,7 @@ TENSORS = torch.tensor(IMAGES).permute(0, 3, 1, 2) / 255
 LOADERS = {
     "tensors": lambda: DataLoader(TENSORS, 2),
     "its iterator": lambda: iter(DataLoader(TENSORS, 3)),
+    "in a progress bar": lambda: tqdm(DataLoader(TENSORS, 2), disable=True),
     "one field": lambda: DataLoader(TensorDataset(TENSORS), 2),
     "with labels": lambda: DataLoader(TensorDataset(TENSORS, torch.arange(5)), 2),
     "dictionaries": lambda: DataLoader([{"mask": one[:1], "pixel_values": one, "text": "a cat"} for one in TENSORS], 2),

@@ -4,6 +4,7 @@ import bz2
 import gzip
 import io
 import lzma
+import subprocess
 import tarfile
 import tracemalloc
 
@@ -13,6 +14,7 @@ import pytest
 from packed_footage import pixels, png, read, source_of
 from trainer_folders import listed
 from vidmem.corpus import _archives, _guesses, _tars
+from vidmem.corpus._tars import list_tar
 from vidmem.corpus._tree import UNREAD
 from vidmem.corpus.listing import list_corpus
 
@@ -48,6 +50,17 @@ def test_joined_tars_are_read_whole(tmp_path, kind, form, record, names):
     parts = [tar(numbers, names, record) for numbers in ([0, 1], [2], [3, 4])]
     (tmp_path / f"all.{form}").write_bytes(b"".join(map(PACKED[form], parts)))
     assert found(tmp_path, kind) == ([0, 1, 2, 3, 4], [])
+
+
+@pytest.mark.parametrize("options", [(), ("-b", "126"), ("-b", "200"), ("-b", "4096")])
+def test_what_the_program_tar_appends_and_pads_is_no_damage(tmp_path, options):
+    for count in range(1, 9):
+        (tmp_path / "a.tar").write_bytes(tar(range(count)))
+        (tmp_path / "b.tar").write_bytes(tar(range(count, 10)))
+        subprocess.run(["tar", *options, "-Af", "a.tar", "b.tar"], cwd=tmp_path, check=True)
+        with open(tmp_path / "a.tar", "rb") as file:
+            members, damage = list_tar(file)
+        assert (len(members), damage) == (len(list_tar(io.BytesIO(tar(range(10))))[0]), "")
 
 
 def test_only_items_behind_the_first_tar_are_marked(tmp_path):

@@ -9,6 +9,7 @@ from PIL.PngImagePlugin import PngInfo
 
 from trainer_folders import animated, encoded, fill, folder_source, footage, pan, read_all, view
 from vidmem.corpus._recording import Recording
+from vidmem.corpus._sequences import OF_CAMERAS
 from vidmem.corpus.layouts import is_still
 from vidmem.corpus.listing import digest_shards, list_source
 from vidmem.corpus.reading import Wanted
@@ -163,6 +164,11 @@ def test_the_times_of_a_camera_decide_against_the_pixels(tmp_path, seconds, item
         (exif := Image.Exif()).get_ifd(0x8769)[0x9003] = f"2024:05:01 12:00:{number * seconds:02}"
         files.append(encoded(frame, "jpeg", exif=exif))
     assert len(footage(fill(tmp_path, numbered(files, "{}.jpg")))) == items
+
+
+@pytest.mark.parametrize("name", ["img_0001.jpg", "007_0001.png", "101_0001.png", "frame_0001.jpg"])
+def test_the_names_of_extracted_frames_are_not_those_of_a_camera(name):
+    assert not OF_CAMERAS.fullmatch(name)
 
 
 @pytest.mark.parametrize("name", ["IMG_{:04}.jpg", "img_{:05}.jpg"])

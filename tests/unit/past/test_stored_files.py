@@ -180,6 +180,6 @@ def test_a_threshold_that_another_version_calibrated_is_compared_and_named(root)
     refused(lambda: compared(now, before), "one definition", "0.43 and 0.41")
     now["provenance"]["vidmem"] = vidmem.__version__
     assert (
-        "measured in another way: threshold"
+        "measured in another way: threshold; the older verdict is of vidmem 0.2.0"
         in compared(now, before).query("rule == 'against'").loc[("text", "content"), "note"]
     )

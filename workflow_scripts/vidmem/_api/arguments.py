@@ -92,6 +92,8 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
     own, last = list(words[:end]), words[end + 1 :]
     if "help" in own[:1] or (own[-1:] == ["help"] and len(own) - 1 in _free_words(own)[0]):
         own = [*(word for word in own[:2] if word in COMMANDS), "--help"]
+    if own and own[0] in SUBJECTS and last and _subject(own[1:], 0, own[0]) is None:
+        own, last = [own[0], last[0], *own[1:]], last[1:]
     own = _in_order(_with_negative_values(own))
     if not own or own[0] not in (*COMMANDS, "-h", "--help", "--version"):
         own.insert(0, "audit")
@@ -157,18 +159,21 @@ def _in_order(words: list[str]) -> list[str]:
     command, others = words[place], words[:place] + words[place + 1 :]
     if command not in SUBJECTS:
         return [command, *others]
-    if (subject := _subject(others, place)) is not None:
+    if place and any(word.removeprefix("--config=").startswith(("clip=", "against=", "collection=")) for word in others):
+        return words  # a target, whose subject is a setting
+    if (subject := _subject(others, place, command)) is not None:
         return [command, others.pop(subject), *others]
     if words[0] == command and not {"-h", "--help"} & {*others}:
         raise VidmemError(f"{SUBJECTS[command]} after vidmem {command}", "none", "vidmem", f"vidmem {command} --help")
-    return words  # a target, whose subject is a setting
+    return words  # a target, whose subject the configuration may name
 
 
-def _subject(words: Sequence[str], first: int) -> int | None:
+def _subject(words: Sequence[str], first: int, command: str) -> int | None:
     """Place of the file or folder that a command asks about, from the place `first` on; None if there is none."""
+    endings = (".yaml", ".yml") + (".json",) * (command == "find")  # a verdict is JSON, and a list of clips may be
 
     def may_be(place: int) -> bool:
-        return place >= first and not words[place].startswith("-") and not words[place].endswith((".yaml", ".yml"))
+        return place >= first and not words[place].startswith("-") and not words[place].endswith(endings)
 
     if first < len(words) and may_be(first):
         return first

@@ -15,7 +15,7 @@ from PIL import Image, ImageSequence
 from ..base.identity import slug
 from ..corpus._arrays import SIDE, axes_of
 from ..corpus._pictures import is_deep
-from ..corpus._tree import is_packed
+from ..corpus._tree import is_hidden, is_packed
 from ..corpus.item import IMAGE_SUFFIXES
 from ..errors import VidmemError
 from .objects import FORMS, is_array, is_collection, is_path, items_in, pixels_in, samples_in
@@ -41,10 +41,20 @@ def _check_pixels(pixels: np.ndarray, shape: tuple[int, ...], where: str) -> Non
     raise VidmemError(expected, f"an array of shape {sides} and type {pixels.dtype}", where, hint)
 
 
+def _is_animated(image: Image.Image) -> bool:
+    try:
+        return getattr(image, "is_animated", False)
+    except ValueError:  # a GIF looks for its second frame, and its file is closed
+        if not os.path.isfile(name := getattr(image, "filename", "")):
+            return False
+        with Image.open(name) as opened:
+            return getattr(opened, "is_animated", False)
+
+
 def _file_behind(image: Image.Image, where: str) -> tuple[bytes, str] | None:
     """Content and ending of the file of an opened image, if the image shows only a part of it: one frame, or 8 of 16 bits."""
     file, name = getattr(image, "fp", None), getattr(image, "filename", "")
-    moves = image.format in ANIMATED and getattr(image, "is_animated", False)
+    moves = image.format in ANIMATED and _is_animated(image)
     if moves and image.tell():
         print(f"{where} is frame {image.tell()} of an animation. To compare all of it, call seek(0).", file=sys.stderr)
         return None
@@ -65,7 +75,8 @@ def _file_behind(image: Image.Image, where: str) -> tuple[bytes, str] | None:
 def _save(value: Any, stem: Path, where: str) -> None:
     """Put one image or video that is in memory into a folder."""
     if isinstance(value, ImageSequence.Iterator):
-        (value := value.im).seek(0)
+        value.im.seek(0)
+        value = value.im if value.im.format in ANIMATED else [pixels_in(page) for page in ImageSequence.Iterator(value.im)]
     value = [*value] if isinstance(value, set | frozenset) else value
     if isinstance(value, list | tuple) and value and all(map(is_path, value)):
         raise VidmemError(FORMS, "a list of paths as one video", where, "give the folder of its frames")
@@ -105,23 +116,30 @@ def _own_names(paths: Sequence[Path]) -> dict[Path, Path]:
     return {path: path.relative_to(tops[path.name]) for path in paths}
 
 
+def _outermost(paths: Sequence[Path]) -> list[Path]:
+    """The paths among which each file is once. A folder gives way to its content if all of that is listed, as by rglob."""
+    listed = dict.fromkeys(paths)
+    folders = {path for path in listed if path.is_dir()}
+    whole = {path for path in folders if not is_hidden(path.name) and any(one not in listed for one in path.iterdir())}
+    return [path for path in listed if (path in whole or path not in folders) and whole.isdisjoint(path.parents)]
+
+
 def _link(paths: Sequence[Path], folder: Path) -> dict[str, Any]:
-    """Link files and folders of frames into a folder, under their own names; the keys by which it is then read."""
+    """Link files and folders into a folder, under their own names; the keys by which it is then read."""
     if repeated := len(paths) - len({*paths}):
         print(f"{folder.name} names some files again ({repeated:,} times). Each is read once.", file=sys.stderr)
-    above = {parent for path in paths for parent in path.parents}  # rglob yields them, too
-    names = _own_names([path for path in dict.fromkeys(paths) if path not in above])
+    names = _own_names(_outermost(paths))
     folders = [path for path in names if path.is_dir()]
     if folders and any(path.suffix.lower() in IMAGE_SUFFIXES for path in names):
         hint = "give the folder above it, and no list"
-        raise VidmemError("either image files or folders of frames", "both", f"{folders[0]} ({folder.name})", hint)
+        raise VidmemError("either image files or folders", "both", f"{folders[0]} ({folder.name})", hint)
     parents = {parent for name in names.values() for parent in name.parents}
     for path, name in names.items():
         # Its name may be that of an array, or that of a folder which tells two other files apart.
         link = folder / (name if name not in parents and not os.path.lexists(folder / name) else Path(*path.parts[1:]))
         link.parent.mkdir(parents=True, exist_ok=True)
         link.symlink_to(path.resolve())
-    return {"path": str(folder), **APART} | ({"sequences": "always"} if folders else {})
+    return {"path": str(folder)} | ({} if folders else APART)
 
 
 def one_item(value: Any, folder: Path) -> dict[str, Any]:

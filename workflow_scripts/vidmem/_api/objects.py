@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import sys
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple
 
@@ -86,12 +87,20 @@ def items_in(collection: Any, name: str) -> Iterator[Element]:
     if hasattr(collection, "columns") and hasattr(collection, "shape"):
         raise VidmemError("a column of paths", "a whole table", name, 'give one column, such as table["path"]')
     # An array of four axes is a video, unless a DataLoader, or its iterator, has stacked it of images.
-    batched = getattr(collection, "batch_sampler", None) is not None or getattr(collection, "_auto_collation", False)
+    loader = getattr(collection, "iterable", collection)  # inside a bar of tqdm
+    batched = getattr(loader, "batch_sampler", None) is not None or getattr(loader, "_auto_collation", False)
+    may_hide_loader = isinstance(collection, Iterator)
     for key, value in collection.items() if isinstance(collection, Mapping) else enumerate(_in_order(collection)):
         stem, where = str(key) if isinstance(collection, Mapping) else f"{name}-{key}", f"{name}[{key!r}]"
         if (batch := samples_in(value)) is None:
             value = _field(value, batched, where)
             batch = value if batched or (getattr(value, "ndim", 0) == 5 and len(value) > 1) else None
+        if batch is None and may_hide_loader and getattr(value, "ndim", 0) == 4:
+            print(
+                f"{where} has four axes, so it is one video. For batches of images, give the DataLoader itself.",
+                file=sys.stderr,
+            )
+            may_hide_loader = False
         if batch is None:
             yield Element(stem, None, where, value)
         else:
@@ -127,6 +136,6 @@ def _field(record: Any, batched: bool, where: str) -> Any:
     else:
         return record
     if len(fields) != 1:
-        hint = 'choose it: (record["video"] for record in dataset)'
+        hint = 'choose it: (record["video"] for record in loader.dataset)'
         raise VidmemError("a record with one image or video", f"{len(fields)} among {got}", where, hint)
     return fields[0]

@@ -18,7 +18,7 @@ from ..past._lost_clips import with_lost_clips
 from ..past._other_coverage import with_other_coverage
 from ..past._other_motion import with_other_motion
 from ..past._other_reading import with_other_reading
-from ..past._other_version import with_other_version
+from ..past._other_version import version_note, with_other_version
 from ..past._unverified import why_unverified
 from ..past.formats import KNOWN, check_format
 from ..past.verdicts import current_verdict
@@ -207,7 +207,7 @@ def _as_compared(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Map
     before, read = with_other_reading(now, before)
     before, lost = with_lost_clips(now, before)
     before, covered = with_other_coverage(now, before)
-    return with_other_motion(now, with_other_version(now, before)), [read, lost, covered]
+    return with_other_motion(now, with_other_version(now, before)), [read, lost, covered, version_note(now, before)]
 
 
 def _digest_of_videos(verdict: Mapping[str, Any], other: Mapping[str, Any]) -> str | None:

@@ -131,7 +131,8 @@ class Results:
         Args:
             options: see pandas.read_csv.
         """
-        dtype = dict.fromkeys(_USER_TEXTS, str) | options.pop("dtype", {})
+        if isinstance(dtype := options.pop("dtype", {}), dict):
+            dtype = dict.fromkeys(_USER_TEXTS, str) | dtype
         return load_csv(self.file(f"tables/{name}.csv"), dtype=dtype, **options)
 
     def _once(self, read: Callable[[str], pd.DataFrame], path: str) -> pd.DataFrame:

@@ -25,6 +25,7 @@ from ..features._compensated import AMONG, BY_CHANCE, THRESHOLD
 from ..features.metrics import _COFS, KINDS, REGIONS, metric_of
 from ..features.statistics import Interval, IntervalRule
 from ..generation.supplied_clips import file_of
+from ..past._wrong_models import why_wrong
 from ..scoring.scores import VerdictRule, prompt_verdicts
 from ..scoring.thresholds import Threshold
 from ._clip_counts import clips_to_compare, is_clip
@@ -98,6 +99,9 @@ def _verdict(run: Results, not_done: pd.DataFrame, matches: pd.DataFrame) -> dic
         add_reading(model, run, name)
         _apply_coverage(model, run.settings["answer"]["missing"])
         _add_places(model, matches[matches["model"] == name])
+        if why := why_wrong(run.settings, name, Path(run.root)):
+            model["wrong_samples"] = f"Its samples are of an earlier version, and must be generated again: {why}."
+            model["notes"].insert(0, model["wrong_samples"])
     models, level = list(verdict["models"].values()), run.interval.level
     return verdict | {"summary": summary_lines(models, level), "compared": comparison_of(models, level)}
 

@@ -36,10 +36,10 @@ BETWEEN_MARGIN, BETWEEN_OF_CAMERAS = 0.2, 1.4
 """Of three frames, the outer ones differ by up to twice the larger step; of three photographs, by less than once on average.
 The mean ratio of n triples must exceed 1 + BETWEEN_MARGIN / sqrt(n), or BETWEEN_OF_CAMERAS if a camera has named the files."""
 OF_CAMERAS = re.compile(
-    r"((IMG|DSC|DJI|SAM|PIC|MVI|[0-9]{3})_|_(MG_|DSC|IMG)|DSC[FN0-9]|IMG[PE]|CIMG|PICT|GOPR|P[0-9A-C]{3})[0-9]{4}\..*"
-    r"|(?i:(img|dsc)_[0-9]{4}\.(jpe?g|hei[cf]))|(IMG|PXL)[-_]20[0-9]{6}.*"
+    r"((IMG|DSC|DJI|SAM|PIC|MVI)_|_(MG_|DSC|IMG)|DSC[FN0-9]|IMG[PE]|CIMG|PICT|GOPR|P[0-9A-C]{3})[0-9]{4}\..*"
+    r"|(?i:dsc_[0-9]{4}\.jpe?g)|[1-9][0-9]{2}_[0-9]{4}\.JPG|(IMG|PXL)[-_]20[0-9]{6}.*"
 )
-"""Names that cameras and phones give to photographs."""
+"""Names that cameras and phones give to photographs. Extracted frames are named img_0001.jpg or 007_0001.png."""
 NONE, ROUGH, SMOOTH, SITTING = range(4)
 """How frames continue each other. In a smooth video every third frame still does. Photographs of one sitting resemble each
 other as frames do, and are no video."""

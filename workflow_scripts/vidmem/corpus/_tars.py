@@ -14,7 +14,7 @@ NAME_LENGTH = 256
 MAX_HEADER_BYTES = 2**20
 """Most bytes of the headers of one member, with its long name and its extended attributes."""
 END_MARK_BYTES = 2 * tarfile.BLOCKSIZE
-RECORD_BYTES = (tarfile.BLOCKSIZE, tarfile.RECORDSIZE, *(2**power for power in range(15, 21)))
+RECORD_BYTES = (tarfile.BLOCKSIZE, tarfile.RECORDSIZE, 126 * 512, 200 * 512, *(2**power for power in range(14, 23)))
 """Programs pad a tar with zeros to a multiple of one of these sizes."""
 NO_END = "no end mark where the next member should be"
 ZEROS = "it has zeros where members may have been"
@@ -121,4 +121,6 @@ def _is_end_mark(zeros: int, length: int, last: bool) -> bool:
     """
     if last and zeros < END_MARK_BYTES + tarfile.RECORDSIZE:
         return True
+    if length % tarfile.RECORDSIZE == 0 and 0 <= zeros - END_MARK_BYTES < 2 * tarfile.RECORDSIZE:
+        return True  # tar -A pads the padding of the tar that it appends
     return any(length % record == 0 and 0 <= zeros - END_MARK_BYTES < record for record in RECORD_BYTES)

@@ -46,21 +46,20 @@ def mark_of(model: Mapping[str, Any]) -> dict[str, bool]:
 
 def wrong_samples(config: Mapping[str, Any], command: str) -> Iterator[str]:
     """A line for each model of which such samples are stored. `command` runs the audit."""
-    for name, model in config["models"].items():
-        if model["kind"] != "diffusers":
-            continue
-        root = Path("results", config["run"])
-        tables = [*root.glob(f"data/generated-{name}/*.clips.parquet")]
-        faults = {
-            MARK: fault_of(model),
-            _WEIGHTS_MARK: _fault_of_weights(model, root / "models" / f"{name}.json") if tables else "",
-            _resizing.SOURCE_FRAME: _fault_of_frame(model, config["corpora"][model["corpus"]])
-            if model.get("first_frame")
-            else "",
-        }
-        if told := [fault for mark, fault in faults.items() if fault and any(_is_unmarked(table, mark) for table in tables)]:
-            again = f"{command} --forcerun {RULES}"
-            yield f"The samples of {name} are of an earlier version: {'; '.join(told)}. Make them again: {again}"
+    for name in config["models"]:
+        if told := why_wrong(config, name, Path("results", config["run"])):
+            yield f"The samples of {name} are of an earlier version: {told}. Make them again: {command} --forcerun {RULES}"
+
+
+def why_wrong(config: Mapping[str, Any], name: str, root: Path) -> str:
+    """What a release did wrongly for the samples of a model that lie in the folder of a run; '' for nothing."""
+    model, tables = config["models"][name], [*root.glob(f"data/generated-{name}/*.clips.parquet")]
+    if model["kind"] != "diffusers" or not tables:
+        return ""
+    faults = {MARK: fault_of(model), _WEIGHTS_MARK: _fault_of_weights(model, root / "models" / f"{name}.json")}
+    if model.get("first_frame"):
+        faults[_resizing.SOURCE_FRAME] = _fault_of_frame(model, config["corpora"][model["corpus"]])
+    return "; ".join(fault for mark, fault in faults.items() if fault and any(_is_unmarked(table, mark) for table in tables))
 
 
 def _fault_of_frame(model: Mapping[str, Any], corpus: Mapping[str, Any]) -> str:
