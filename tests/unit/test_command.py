@@ -84,6 +84,11 @@ def test_all_options_of_snakemake_are_known():
     assert set(snakemake_options()) == set(get_argument_parser()._option_string_actions)
 
 
+def test_a_folder_that_a_repeated_option_replaces_is_named(capsys):
+    assert str(parse("--training a --training b --generated c --generated d".split()).training) == "b"
+    assert capsys.readouterr().err.startswith("Only the last --training counts, so a is left out.")
+
+
 def test_a_value_is_no_option_and_no_command():
     given = parse("--name find --levels -1000,400 --training content --generated help".split())
     assert (given.command, given.name, given.levels) == ("audit", "find", [-1000, 400])

@@ -123,6 +123,17 @@ def test_the_pages_that_an_iterator_gives_are_frames(read, tmp_path):
     np.testing.assert_array_equal(*read(ImageSequence.Iterator(Image.open(tmp_path / "a.tif"))).values(), VIDEO)
 
 
+def test_a_field_that_is_not_compared_is_told(read, capsys):
+    assert len(read([{"image": image, "edited": 255 - image} for image in IMAGES])) == 5
+    assert capsys.readouterr().err == "Of the fields image, edited of generated[0], only image is compared.\n"
+
+
+def test_an_image_that_was_closed_unread_is_refused(read, tmp_path):
+    with Image.open(fill(tmp_path, {"a.png": IMAGES[0]}) / "a.png") as image:
+        pass
+    refused(lambda: read(image), "closed before it was read", "give its path")
+
+
 def test_batches_that_may_be_videos_are_told(read, capsys):
     assert len(read(batch for batch in DataLoader(TENSORS, 3))) == 2
     assert capsys.readouterr().err.count("give the DataLoader itself") == 1
@@ -171,6 +182,7 @@ def test_a_loader_of_videos_gives_each_video(read):
     (b"\x89PNG", "bytes"), (np.zeros((8, 8, 3), np.float32), "16 pixels"), (np.zeros((32, 32, 4), np.float32), "(32, 32, 4)"),
     (iter(()), "at least one"), (DataLoader(TensorDataset(TENSORS, TENSORS), 2), "2 among 2 fields"),
     (DataLoader([__file__, "gone.png"], 2), "nothing there"), ([{"caption": "a cat"}], "the keys caption"),
+    ({1: IMAGES[0], "1": IMAGES[1]}, "keys that differ"),
 ])  # fmt: skip
 def test_what_is_no_image_is_told_without_a_word_of_latents(tmp_path, value, told):
     with pytest.raises(VidmemError) as error:

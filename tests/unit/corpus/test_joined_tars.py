@@ -7,6 +7,7 @@ import lzma
 import subprocess
 import tarfile
 import tracemalloc
+import zipfile
 
 import numpy as np
 import pytest
@@ -61,6 +62,17 @@ def test_what_the_program_tar_appends_and_pads_is_no_damage(tmp_path, options):
         with open(tmp_path / "a.tar", "rb") as file:
             members, damage = list_tar(file)
         assert (len(members), damage) == (len(list_tar(io.BytesIO(tar(range(10))))[0]), "")
+
+
+def test_joined_zips_are_said(tmp_path):
+    with open(tmp_path / "all.zip", "wb") as file:
+        for number in range(2):
+            with zipfile.ZipFile(content := io.BytesIO(), "w") as archive:
+                archive.writestr(f"{number}.png", png(number))
+                archive.writestr(f"{number}.txt", f"image {number}")
+            file.write(content.getvalue())
+    numbers, (problem,) = found(tmp_path, "folder")
+    assert (numbers, "begins with another zip" in problem) == ([1], True)
 
 
 def test_only_items_behind_the_first_tar_are_marked(tmp_path):

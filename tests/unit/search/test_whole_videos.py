@@ -2,6 +2,7 @@
 
 import json
 
+import cv2
 import numpy as np
 import pandas as pd
 import pytest
@@ -79,6 +80,12 @@ def test_a_crop_in_both_directions_is_aligned(look_up, tmp_path, edit):
     best = look_up(write(tmp_path / "a.mp4", sample))().iloc[:1]
     assert places(best) == pytest.approx(np.array([[0, 0.5, 2]]), abs=0.26)
     assert best["fit"][0] > 0.85
+
+
+def test_a_copy_in_reverse_gets_no_span_that_runs_forwards(look_up, tmp_path):
+    slow = np.stack([cv2.addWeighted(film("one")[0], 1 - part, film("one")[8], part, 0) for part in np.linspace(0, 1, 48)])
+    segments = look_up(write(tmp_path / "a.mp4", slow[::-1]), write(tmp_path / "b.mp4", slow))()
+    assert (segments["score"].max() > 0.9, segments["fit"].max()) == (True, 0)
 
 
 def test_what_is_not_aligned_lengthens_no_segment():

@@ -82,6 +82,8 @@ def _save(value: Any, stem: Path, where: str) -> None:
         raise VidmemError(FORMS, "a list of paths as one video", where, "give the folder of its frames")
     if not (is_collection(value) or isinstance(value, Image.Image) or hasattr(value, "__array__")) or np.isscalar(value):
         raise VidmemError(FORMS, f"{type(value).__name__} {repr(value)[:40]}", where)
+    if isinstance(value, Image.Image) and getattr(value, "tile", None) and getattr(value, "fp", True) is None:
+        raise VidmemError("an image whose file is open", "one that was closed before it was read", where, "give its path")
     try:
         if isinstance(value, Image.Image) and (file := _file_behind(value, where)):
             stem.with_name(stem.name + file[1]).write_bytes(file[0])
@@ -177,6 +179,8 @@ def many_items(value: Any, folder: Path) -> dict[str, Any]:
         return {"path": str(folder)}
     folder.mkdir()
     paths, collection = [], value if batch is None else [*batch]
+    if isinstance(collection, Mapping) and len({*map(str, collection)}) < len(collection):
+        raise VidmemError("keys that differ as texts", "two that do not, such as 1 and '1'", folder.name)
     for name, number, where, item in items_in(collection, folder.name):
         stem = folder / (slug(name, 80) + ("" if number is None else f"-{number}"))
         if not is_path(item):

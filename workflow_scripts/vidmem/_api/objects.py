@@ -126,8 +126,11 @@ def _has_pixels(value: Any) -> bool:
 def _field(record: Any, batched: bool, where: str) -> Any:
     """The image or video in a record such as (image, label) or {"video": ..., "caption": ...}; any other value itself."""
     if isinstance(record, Mapping):
-        named = [record[key] for key in FIELDS if key in record and _has_pixels(record[key])]
-        fields, got = named[:1] or [*filter(_has_pixels, record.values())], f"the keys {', '.join(map(str, record))}"
+        keys = [key for key in record if _has_pixels(record[key])]
+        chosen = [key for key in FIELDS if key in keys][:1] or keys
+        if chosen != keys and where.endswith("[0]"):  # the other records are alike
+            print(f"Of the fields {', '.join(map(str, keys))} of {where}, only {chosen[0]} is compared.", file=sys.stderr)
+        fields, got = [record[key] for key in chosen], f"the keys {', '.join(map(str, record))}"
     elif isinstance(record, list | tuple) and record:
         fields, got = [*filter(_has_pixels, record)], f"{len(record)} fields"
         stacked = batched and any(isinstance(one, list | tuple) or getattr(one, "ndim", 0) > 3 for one in fields)

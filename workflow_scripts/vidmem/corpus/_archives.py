@@ -170,7 +170,9 @@ def _zip(path: Path, most_gb: float) -> Archive:
     for info in listed:
         problem = "its archive has a password: unpack it" if info.flag_bits & 1 else ""
         _add(members, info.filename, Member(info.file_size, partial(read, info), problem))
-    return Archive(members)
+    with open(path, "rb") as start:  # a zip is listed from its end, and so only the last one of several
+        follows_another = start.read(4) == b"PK\3\4" and all(info.header_offset for info in file.infolist())
+    return Archive(members, "it begins with another zip, which is not listed: keep zips apart" * follows_another)
 
 
 def _tar(path: Path, most_gb: float) -> Archive:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import re
+import sys
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any, NoReturn
@@ -17,6 +18,16 @@ class Parser(argparse.ArgumentParser):
     def error(self, message: str) -> NoReturn:
         """Raise VidmemError."""
         raise VidmemError("a complete and valid command", message, self.prog, f"{self.prog} --help")
+
+
+class _Last(argparse.Action):
+    """Takes the last value of an option as argparse does, and says so: people repeat it as they repeat --generated."""
+
+    def __call__(self, parser: Any, namespace: argparse.Namespace, values: Any, option_string: str | None = None) -> None:
+        if (former := getattr(namespace, self.dest)) not in (None, values):
+            hint = "To audit several, put links to them into one folder." * (self.dest != "model")
+            print(f"Only the last {option_string} counts, so {former} is left out. {hint}".strip(), file=sys.stderr)
+        setattr(namespace, self.dest, values)
 
 
 def _shaped(pattern: str, expected: str, read: Callable[[str], Any] = str) -> Callable[[str], Any]:
@@ -68,10 +79,14 @@ OF_MODEL: dict[str, dict[str, Any]] = {
 def add_options(parser: argparse.ArgumentParser) -> None:
     """Give a parser the options of an audit of folders."""
     data = parser.add_argument_group("an audit without a configuration (a folder may also be a zip, a tar or an .npz)")
-    data.add_argument("--training", type=Path, metavar="FOLDER", help="videos and images that the model was trained on")
+    data.add_argument(
+        "--training", type=Path, action=_Last, metavar="FOLDER", help="videos and images that the model was trained on"
+    )
     data.add_argument("--generated", type=Path, metavar="FOLDER", action="append", help="its samples; one folder per model")
-    data.add_argument("--model", metavar="FOLDER_OR_REPO", help="a diffusers pipeline that generates the samples here")
-    data.add_argument("--held-out", type=Path, metavar="FOLDER", help="real data that no model saw: the baseline")
+    data.add_argument(
+        "--model", action=_Last, metavar="FOLDER_OR_REPO", help="a diffusers pipeline that generates the samples here"
+    )
+    data.add_argument("--held-out", type=Path, action=_Last, metavar="FOLDER", help="real data that no model saw: the baseline")
     data.add_argument("--name", help="results go to results/NAME; default: the name of the samples or the model")
     for title, options in (("with --model", OF_MODEL), ("overriding what the inventory says was guessed", READING)):
         group = parser.add_argument_group(title)

@@ -13,7 +13,7 @@ from ..corpus._recording import Recording
 from ..errors import ClipError
 from ..features._keyframes import indexed_part
 from ..features.regions import cut_region
-from ._alignment import SURE, Geometry, Run, correlations, geometries, grey, runs_of
+from ._alignment import SHORTEST, SURE, Geometry, Run, correlations, geometries, grey, runs_of
 from ._indexing import Describer, Indexed
 from ._overlay import registered
 
@@ -46,8 +46,8 @@ class Segment:
         speed: seconds of the training video in a second of the sample.
         view: how the training frame was changed, such as 'squashed'; '' for not at all.
         note: why it was not refined; '' if it was, or did not need to be.
-        fit: upper quartile of the correlations of its thumbnails; 0 below ALIGNED. Then only the pair of frames is known to
-            match, and the other places say which part of the sample that pair stands for.
+        fit: upper quartile of the correlations of its thumbnails; 0 if they did not align. Then only the pair of frames is
+            known to match, and the other places say which part of the sample that pair stands for.
     """
 
     query: str
@@ -240,7 +240,10 @@ class _Pair:
         view = ", ".join(filter(None, (way.name, "mirrored" * way.mirrored)))
         first = int(own[0]), int(theirs[0])
         found = Segment(self.place.query, self.place.reference, score, pair[0], pair[1], *first, len(own), run.speed, view)
-        return replace(found, fit=fit if (fit := float(np.quantile(run.correlations, 0.75))) >= ALIGNED else 0.0)
+        # A path that stays on one or two training frames may only cross the true one, such as that of a copy in reverse.
+        advances = len({*theirs.tolist()}) >= min(SHORTEST, self.video.recording.frames, self.sample.recording.frames)
+        fit = float(np.quantile(run.correlations, 0.75))
+        return replace(found, fit=fit if fit >= ALIGNED and advances else 0.0)
 
     def _unaligned(self, seeds: Sequence[Seed], way: Geometry) -> Segment:
         """The best seed, tried against the frames around it. The segment spans the seeds that are about as good."""
