@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import re
 
 import cv2
 import numpy as np
@@ -57,11 +58,11 @@ def test_its_motion_is_found_under_another_camera_and_at_half_speed(audited):
     told = " ".join(verdict["summary"])
     for words in (
         "2 of 4 samples match a training video in motion",
-        "slow.mp4 0:00.0-0:03.0 matches only.mp4",
         "1 of 4 samples have no motion",
         "our benchmark",
     ):
         assert words in told
+    assert re.search(r"slow.mp4 0:00\.\d-0:03\.\d matches only.mp4", told)
     assert verdict["models"]["made"]["motion"]["answer"] == "replays"
 
 

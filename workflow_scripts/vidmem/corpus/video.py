@@ -7,12 +7,13 @@ import math
 from collections import deque
 from collections.abc import Generator, Iterable, Iterator
 from contextlib import closing, contextmanager
+from dataclasses import dataclass, replace
 from functools import cached_property
-from typing import NamedTuple
 
 import av
 
 from ..errors import ClipError
+from ..past.old_calls import FormerTuple
 from ._alpha_tracks import ALPHA_LOST, ALPHA_TRACK, AlphaDecoder, has_alpha_track
 from ._limits import MAX_DECODER_BYTES, MAX_FRAME_PIXELS, too_large
 from .container import STREAMED, UNSEEKABLE, is_untimed, main_stream, moving_streams, open_container, packets_of, short_text
@@ -37,7 +38,8 @@ _MOST_BUFFERS = 24
 """Most frames that a decoder and its reader hold: H.264 and HEVC refer to 16."""
 
 
-class Shown(NamedTuple):
+@dataclass(frozen=True)
+class Shown(FormerTuple):
     """A decoded frame.
 
     Attributes:
@@ -154,7 +156,7 @@ class Video:
                 yield shown, self.end
                 continue
             if following.after_damage and shown.end - EARLY_S < target and following.start - shown.start <= GAP_S:
-                shown = shown._replace(damaged=True)
+                shown = replace(shown, damaged=True)
             yield shown, following.start
 
     def _is_worth_a_seek(self, now: float, target: float) -> bool:
@@ -217,9 +219,9 @@ class Video:
         held: deque[Shown] = deque()
         for shown in self._decoded():
             if shown.damaged and self._delay:
-                held = deque(before._replace(damaged=before.damaged or not before.frame.key_frame) for before in held)
+                held = deque(replace(before, damaged=before.damaged or not before.frame.key_frame) for before in held)
             if shown.spoils and held:
-                held[-1] = held[-1]._replace(damaged=True)
+                held[-1] = replace(held[-1], damaged=True)
             held.append(shown)
             while len(held) > min(max(1, self._delay), _HELD_BYTES // _bytes_of(shown.frame)):
                 yield self._ended(held.popleft())

@@ -35,12 +35,15 @@ _DAMAGED = "the tar is damaged or ends too early"
 
 
 class Member(NamedTuple):
-    """Where a member of a tar lies; see TarMember."""
+    """Where a member of a tar lies: offset and size in bytes, and whether it is a plain file (no link, not sparse)."""
 
     offset: int
     size: int
     plain: bool
-    joined: bool = False
+
+
+class _JoinedMember(Member):
+    """A member behind the first end mark of a tar."""
 
 
 Sample = dict[str, Member]
@@ -150,7 +153,7 @@ def _sort_in(member: TarMember, samples: list[tuple[str, Sample]], latest: dict[
     if ending in latest.get(key, {ending: None}):
         latest[key] = {}
         samples.append((key, latest[key]))
-    latest[key][ending] = Member(*member[1:])
+    latest[key][ending] = (_JoinedMember if member.joined else Member)(member.offset, member.size, member.plain)
 
 
 def _sample_item(source: dict, path: Path, file: BinaryIO, key: str, sample: Sample, beside: Expected) -> Item:
@@ -161,7 +164,7 @@ def _sample_item(source: dict, path: Path, file: BinaryIO, key: str, sample: Sam
         others = f"{len(endings) - 1} further pictures or videos of its sample are not read"
         noticed = "; ".join(filter(None, (noticed, others)))
     about: dict[str, Any] = {"caption": caption, "url": url, "noticed": noticed}
-    about["_read_as"] = (JOINED_TARS,) * any(member.joined for member in sample.values())
+    about["_read_as"] = (JOINED_TARS,) * any(isinstance(member, _JoinedMember) for member in sample.values())
     if not endings:
         return make_item(source, name, str(path), problem="a sample without picture or video", **about)
     member, problem = sample[endings[0]], ""

@@ -446,7 +446,8 @@ def stopped(pipeline: DiffusionPipeline, args: Sequence, kwargs: dict) -> BaseOu
     try:
         return pipeline(*args, **kwargs)
     except BaseException as error:
-        pipeline.maybe_free_model_hooks()
+        if hasattr(pipeline, "maybe_free_model_hooks"):  # any callable will do
+            pipeline.maybe_free_model_hooks()
         if isinstance(error, StopGeneration):
             return None
         raise

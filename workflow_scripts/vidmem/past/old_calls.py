@@ -19,7 +19,10 @@ from ..errors import ClipError
 from . import _script_names
 from ._script_names import with_ratio
 
-TUPLES = {"GuardedOutput": {"output": "output", "flagged": "flagged", "magnitudes": "scores"}}
+TUPLES = {
+    "GuardedOutput": {"output": "output", "flagged": "flagged", "magnitudes": "scores"},
+    "Shown": {name: name for name in ("start", "end", "frame", "damaged", "after_damage", "spoils")},
+}
 """Class whose objects were named tuples -> fields of the tuple, with their names today."""
 
 
