@@ -16,8 +16,8 @@ from ..corpus.item import Item
 
 OPENED = 2000
 """Most images of a side whose headers are read."""
-SAME_SHAPE = 1.1
-"""Largest quotient of two aspect ratios that count as one. SSCD hardly notices so little."""
+SAME_SHAPE = 1.2
+"""Largest quotient of two aspect ratios that count as one. Central crops still match after so slight a squash."""
 TURNED = (5, 6, 7, 8)
 """EXIF orientations that swap width and height."""
 

@@ -218,7 +218,7 @@ def _follow_folders(settings: _Keys, stored: _Keys, asked: str) -> _Keys:
     settings["shards"] = max(stored.get("shards", 1), 1 if len(training) <= FEW_FILES else 2)
     settings["motion"] = ({"metric": metric} if metric else {}) | settings["motion"]
     if coverage in ("whole", "windows"):
-        return {"run": settings["run"], "coverage": coverage} | settings | {"report": {"pairs": PAIRS}}
+        return {"run": settings["run"], "coverage": coverage} | settings | ({"report": {"pairs": PAIRS}} if any_moves else {})
     return settings
 
 
