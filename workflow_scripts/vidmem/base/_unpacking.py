@@ -54,7 +54,7 @@ def _stream(file: IO[bytes], decompressor: Decompressor, data: bytes = b"") -> I
 
 
 def member_blocks(archive: zipfile.ZipFile, info: zipfile.ZipInfo) -> Iterator[bytes]:
-    """The content of a member of a zip. Of bzip2 and LZMA, zipfile would unpack any amount at once.
+    """The content of a member of a zip. zipfile would unpack any amount of bzip2 or LZMA at once.
 
     Raises:
         zipfile.BadZipFile: it has another size or checksum than it states. Damaged data raises the errors of its library.

@@ -68,7 +68,7 @@ def still_of(file: File, look: Look) -> tuple[np.ndarray, list[str]]:
     """Upright pixels uint8 [H, W, 3] of the first frame of a file, and what was done to them.
 
     Raises:
-        ClipError: it is too large. Of a damaged file, what Pillow raises.
+        ClipError: it is too large. A damaged file raises what Pillow raises.
     """
     with _without_warning():
         with closing(open_picture(file)) as image:

@@ -33,7 +33,7 @@ GROWS = 0.75
 REPEATED, MOST_REPEATS = 0.5, 5
 """A frame that differs by at most REPEATED grey levels repeats the one before. Films of a lower rate repeat each frame."""
 BETWEEN_MARGIN, BETWEEN_OF_CAMERAS = 0.2, 1.4
-"""Of three frames, the outer ones differ by up to twice the larger step; of three photographs, by less than once on average.
+"""The outer ones of three frames differ by up to twice the larger step, those of photographs by less than once on average.
 The mean ratio of n triples must exceed 1 + BETWEEN_MARGIN / sqrt(n), or BETWEEN_OF_CAMERAS if a camera has named the files."""
 OF_CAMERAS = re.compile(
     r"((IMG|DSC|DJI|SAM|PIC|MVI)_|_(MG_|DSC|IMG)|DSC[FN0-9]|IMG[PE]|CIMG|PICT|GOPR|P[0-9A-C]{3})[0-9]{4}\..*"

@@ -111,7 +111,7 @@ def _check_dropped(network: torch.nn.Module, unexpected: Iterable[str], where: s
 
 
 def _needed(network: torch.nn.Module, unexpected: Iterable[str]) -> list[str]:
-    """Of the names that a network has no place for, those that it cannot do without."""
+    """The names that a network has no place for, and cannot do without."""
     import transformers
 
     patterns = [NEVER_USED, *(getattr(network, "_keys_to_ignore_on_load_unexpected", None) or ())]
