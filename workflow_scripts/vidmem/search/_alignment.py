@@ -16,8 +16,13 @@ from ..features.regions import FRAME, Box, cut_region
 
 SIDE, WORK = 24, 80
 """Pixels along a side of a thumbnail, and about as many along the shorter side of the grey picture that it is cut from."""
-SPEEDS = (1.0, 0.5, 2.0, 2 / 3, 1.5, 0.8, 1.25, 1 / 3, 3.0, 0.4, 2.5, 0.25, 4.0)
-"""Seconds of the training video that pass in a second of the sample. A path starts from one of these."""
+USUAL_SPEEDS = (1.0, 0.5, 2.0, 2 / 3, 1.5, 0.8, 1.25, 1 / 3, 3.0)
+SPEEDS = (*USUAL_SPEEDS, 0.4, 2.5, 0.25, 4.0)
+"""Seconds of the training video that pass in a second of the sample. A path starts from one of these. Only an aligned path may
+leave the usual speeds: each further one is another chance for a different take of the scene."""
+ALIGNED = 0.7
+"""Upper quartile of the correlations of a path from which it gives seconds. Weaker paths also run through other moments of a
+scene. The mean would be too strict: in fast motion most frames fall between two frames of the other video."""
 SPEED_STEPS = (1.08, 1.04, 1.02)
 """Factors by which the speed of a path is then adjusted. Together they reach halfway to the next of SPEEDS."""
 OTHER_SPEED = 0.9
@@ -70,6 +75,14 @@ class Run(NamedTuple):
     theirs: np.ndarray
     correlations: np.ndarray
     speed: float
+
+    def fit(self, frames: int = SHORTEST) -> float:
+        """Upper quartile of its correlations; 0 if that is below ALIGNED, or if it shows fewer training frames than `frames`.
+
+        A path that stays on one or two training frames may only cross the true one, such as that of a copy in reverse.
+        """
+        quartile = float(np.quantile(self.correlations, 0.75))
+        return quartile if quartile >= ALIGNED and len(np.unique(self.theirs)) >= frames else 0.0
 
 
 def grey(picture: np.ndarray) -> np.ndarray:
@@ -139,12 +152,16 @@ def runs_of(similar: np.ndarray, step: float = 1.0) -> list[Run]:
     close = closeness(similar)
     gains = close - np.maximum(close.max(axis=1, keepdims=True) - MARGIN, -np.log(1 - ALIKE))
     found = list[Run]()
-    while (path := max((_best_path(gains, speed, step) for speed in SPEEDS), key=_gain)).gain > 0:
+    while True:
+        paths = [_best_path(gains, speed, step) for speed in SPEEDS]
+        if (path := max(paths[: len(USUAL_SPEEDS)], key=_gain)).gain <= 0:
+            return found
+        best = max(paths, key=_gain)
+        if len(best.own) >= SHORTEST and _run(best := _adjusted(best, gains, step), similar).fit():
+            path = best
         if len(path.own) >= min(SHORTEST, len(similar)):
-            path = _adjusted(path, gains, step)
-            found.append(Run(path.own, path.theirs, similar[path.own, path.theirs], path.speed))
+            found.append(_run(path, similar))
         gains[path.own] = BARRED
-    return found
 
 
 def closeness(correlations: np.ndarray) -> np.ndarray:
@@ -157,6 +174,10 @@ class _Path(NamedTuple):
     speed: float
     own: np.ndarray
     theirs: np.ndarray
+
+
+def _run(path: _Path, similar: np.ndarray) -> Run:
+    return Run(path.own, path.theirs, similar[path.own, path.theirs], path.speed)
 
 
 def _gain(path: _Path) -> float:

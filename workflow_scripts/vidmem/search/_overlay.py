@@ -27,6 +27,8 @@ EQUAL = 0.98
 """Correlation of detail from which no other map is tried."""
 SMALLEST_CROP, SHARED_AREA = 0.25, 0.5
 """Least side of a registered crop, as a share of the training frame's, and the least share of the sample that it fills."""
+LARGEST_CROP = 0.93
+"""Largest such side. Keypoints also register another take of a scene, a little shifted, which would raise its score."""
 
 
 class Picture:
@@ -211,7 +213,7 @@ def registered(sample: np.ndarray, training: Iterable[np.ndarray]) -> list[Geome
     # In shares of the frames, a point x of the sample lies at start + scale * x. A rotation is left out.
     scale = np.diag(warp[:, :2]) * own.size / theirs.size
     start = (warp @ [*middle, 1] + 0.5) / theirs.size - scale / 2
-    if np.abs(scale).min() < SMALLEST_CROP:
+    if np.abs(scale).min() < SMALLEST_CROP or np.abs(scale).max() > LARGEST_CROP:
         return []
     inside = np.clip(np.sort([-start / scale, (1 - start) / scale], axis=0), 0, 1)
     shown = np.clip(np.sort(start + scale * inside, axis=0), 0, 1)

@@ -26,9 +26,6 @@ PLACES = 4
 """Places in the training data that are refined for each SPAN_S of a sample."""
 PAIRS, CLEAR = 4, 0.85
 """Most pairs of aligned frames that are described for a segment, and the score after which no further one is."""
-ALIGNED = 0.7
-"""Upper quartile of the correlations of a path from which it gives seconds. Weaker paths also run through other moments of a
-scene. The mean would be too strict: in fast motion most frames fall between two frames of the other video."""
 REGISTERED = 2
 """Best pairs of keyframes of a place that are registered by keypoints, if no usual geometry fits."""
 AROUND_S = (0.0, -0.25, 0.25, -0.5, 0.5)
@@ -240,10 +237,7 @@ class _Pair:
         view = ", ".join(filter(None, (way.name, "mirrored" * way.mirrored)))
         first = int(own[0]), int(theirs[0])
         found = Segment(self.place.query, self.place.reference, score, pair[0], pair[1], *first, len(own), run.speed, view)
-        # A path that stays on one or two training frames may only cross the true one, such as that of a copy in reverse.
-        advances = len({*theirs.tolist()}) >= min(SHORTEST, self.video.recording.frames, self.sample.recording.frames)
-        fit = float(np.quantile(run.correlations, 0.75))
-        return replace(found, fit=fit if fit >= ALIGNED and advances else 0.0)
+        return replace(found, fit=run.fit(min(SHORTEST, self.video.recording.frames, self.sample.recording.frames)))
 
     def _unaligned(self, seeds: Sequence[Seed], way: Geometry) -> Segment:
         """The best seed, tried against the frames around it. The segment spans the seeds that are about as good."""
