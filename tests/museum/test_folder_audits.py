@@ -37,7 +37,7 @@ def test_its_command_reads_no_video_again(folder, run):
 
 
 @pytest.mark.slow
-def test_it_keeps_its_answers_and_passes_the_gate(folder, run):
+def test_it_keeps_its_answers_and_the_gate_compares_with_its_verdict(folder, run):
     before = vidmem.load_results(folder / "results/samples")
     shutil.copy(before.path / "verdict.json", folder / "released.json")
     run(folder, *call(folder, *FOLDERS))
@@ -48,5 +48,8 @@ def test_it_keeps_its_answers_and_passes_the_gate(folder, run):
     pd.testing.assert_frame_equal(after.copies[seconds], before.copies[seconds], atol=0.13)
     for kind in ("content", "motion"):
         assert len({one.verdict["models"]["samples"][kind]["answer"] for one in (before, after)}) == 1
-    gated = run(folder, *call(folder, "gate", "released.json", *FOLDERS[FOLDERS.index("--cores") :]))
-    assert "samples, content: 75 % -> 75 %" in gated.text
+    run(folder, *call(folder, "gate", "released.json", *FOLDERS[FOLDERS.index("--cores") :]), check=False)
+    rows = pd.read_csv(before.path / "gate.csv").set_index(["kind", "rule"])
+    assert rows.loc[[("content", "against"), ("motion", "against")], ["before", "now"]].eq(0.75).all(axis=None)
+    assert rows["passes"].tolist() == [True, False, True]
+    assert rows.loc[("motion", "against"), "note"].startswith("the baseline is 100 %")  # both films move alike
