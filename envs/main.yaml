@@ -6,6 +6,7 @@ dependencies:
   - pip:
       - av==18.1.0
       - diffusers==0.42.1
+      - filelock==4.2.11
       - huggingface_hub==2.4.0
       - jsonschema==4.26.0
       - numpy==2.4.6

@@ -7,6 +7,7 @@ dependencies:
       - ale-py==0.12.1
       - av==18.1.0
       - faiss-cpu==1.15.1
+      - filelock==4.2.11
       - numpy==2.4.6
       - onnxruntime==1.31.1
       - opencv-python-headless==5.0.0.93

@@ -7,6 +7,7 @@ dependencies:
       - ale-py==0.12.1
       - av==18.1.0
       - faiss-gpu==1.15.1
+      - filelock==4.2.11
       - numpy==2.4.6
       - onnx==1.23.2
       - onnxruntime==1.31.1

@@ -8,6 +8,7 @@ dependencies:
       - ale-py==0.12.1
       - av==18.1.0
       - diffusers==0.42.1
+      - filelock==4.2.11
       - ftfy==6.3.1
       - huggingface_hub==2.4.0
       - numpy==2.4.6

@@ -57,6 +57,15 @@ properties:
       properties:
         path: {type: string, minLength: 1, description: Local file.}
         sha256: {type: string, pattern: "^[0-9a-f]{64}$", description: "Expected hash, replacing the pinned one."}
+  cache:
+    description: >-
+      The feature cache, which all runs and Python calls share. It holds thumbnails of the videos, and changes no result.
+    type: object
+    additionalProperties: false
+    properties:
+      use: {type: boolean, description: "False turns it off, as VIDMEM_CACHE=off does."}
+      path: {type: string, minLength: 1, description: "Its folder; by default VIDMEM_CACHE, or vidmem/features in the user's cache."}
+      limit_gb: {type: number, exclusiveMinimum: 0, description: "Its largest size; by default VIDMEM_CACHE_GB, or 5."}
   obtain:
     expert: true
     description: A command or URL for obtaining each missing file, by path. Only vidmem preflight reads it.

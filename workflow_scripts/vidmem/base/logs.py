@@ -12,6 +12,7 @@ from types import TracebackType
 from typing import TypeVar
 
 from ..errors import VidmemError
+from ._cache import activate, chosen_cache
 from .code_digest import library_of
 from .stale_files import job_recipe
 from .store import write_as
@@ -38,9 +39,10 @@ def start_logging(path: Path | str | None, checkout: Path | str, parameters: Map
     """Write the library's log, warnings and the traceback of a failure to a file. Errors also go to the terminal.
 
     From then on, arrays and tables that the job writes state its recipe: a digest of its parameters.
+    The job also uses the feature cache.
 
     Args:
-        path: log file of the rule; None for a job that runs in the process of a user, which is left as it is.
+        path: log file of the rule; None leaves the process as it is.
         checkout: folder of the running script.
         parameters: snakemake.params.
 
@@ -54,6 +56,7 @@ def start_logging(path: Path | str | None, checkout: Path | str, parameters: Map
         raise VidmemError(f"the library of the workflow, {expected}", library, "import vidmem", "unset PYTHONPATH")
     write_as(job_recipe(parameters, Path(path)))
     allow_open_files()
+    activate(chosen_cache())
     Path(path).parent.mkdir(parents=True, exist_ok=True)
     handler = logging.FileHandler(path, mode="w", encoding="utf-8")
     handler.setFormatter(Lines("%(asctime)s %(levelname)s %(message)s"))

@@ -5,9 +5,10 @@ from __future__ import annotations
 import hashlib
 import json
 import math
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field, fields, replace
+from functools import cached_property
 from itertools import takewhile
 from typing import Any
 
@@ -16,6 +17,7 @@ import cv2
 import numpy as np
 from av.video.reformatter import VideoReformatter
 
+from ..base._cache import Entry, array_hash, load_all, save_all
 from ..errors import ClipError
 from ._contents import Content
 from ._pictures import USUAL, Look
@@ -28,7 +30,7 @@ from .frames import crop_fraction, fit_frames
 from .gameplay import FRAMES_PER_SECOND
 from .item import Item, Place
 from .layouts import LAYOUTS, is_still
-from .reading import Wanted, _content_of, _record_footage
+from .reading import Wanted, _content_key, _content_of, _record_footage
 from .video import Shown, Video
 
 BLOCKS, BLOCK = 64, 2**16
@@ -40,7 +42,7 @@ SLACK_S = 0.5
 
 @dataclass(frozen=True)
 class Recording:
-    """Footage at a fixed rate. Frame n is the one that is shown n / fps seconds after start_s.
+    """Footage at a fixed rate. Frame n is the one that is shown (offset + n) / fps seconds after start_s.
 
     Attributes:
         file, part, kind: where it lies, and the name of the layout that reads the part.
@@ -51,6 +53,7 @@ class Recording:
         fingerprint: of the source when it was first read; '' before that.
         look: how transparency and levels of more than 8 bits are read.
         held: frames uint8 [T, H, W, 3] that stand for the source, such as those of a model that ran here.
+        offset: frames before an excerpt.
     """
 
     file: str
@@ -65,6 +68,7 @@ class Recording:
     fingerprint: str = ""
     look: Look = USUAL
     held: np.ndarray | None = field(default=None, compare=False, repr=False)
+    offset: float = 0
 
     @classmethod
     def of_item(cls, item: Item, wanted: Wanted) -> Recording:
@@ -100,18 +104,40 @@ class Recording:
 
     def stated(self) -> dict[str, Any]:
         """What of_provenance reads, under the key 'recording'."""
-        return {name: value for name, value in vars(self).items() if name != "held"} | {"look": self.look._asdict()}
+        names = (one.name for one in fields(self) if one.name not in ("held", "offset"))
+        return {name: getattr(self, name) for name in names} | {"look": self.look._asdict()}
+
+    def source_key(self) -> tuple:
+        """What determines the frames of the whole video, for an Entry of the cache. Its path does not."""
+        content = _content_key(self.kind, Place(self.file, self.part), self.look) if self.held is None else self._held_hash
+        return content, self.fingerprint, self.fps, self.size, self.fit, self.start_s, self.crop, self.look
+
+    def key(self) -> tuple:
+        """What determines the frames of this excerpt; see source_key."""
+        return self.source_key(), self.offset, self.frames
+
+    @cached_property
+    def _held_hash(self) -> str:
+        return array_hash(np.asarray(self.held))
 
     def excerpt(self, first: float, count: int) -> Recording:
         """So many frames from a frame on. A fraction of a frame gives other pictures, where the source has a higher rate."""
         if self.held is not None or not self.fps or LAYOUTS[self.kind].recorded:
             taken = np.stack([picture for _, picture, _ in self.pictures(range(int(first), int(first) + count))])
             return replace(self, held=taken, frames=len(taken))
-        return replace(self, start_s=self.start_s + first / self.fps, frames=count)
+        return replace(self, offset=self.offset + first, frames=count)
 
     def fitted(self, picture: np.ndarray) -> np.ndarray:
         """One of its pictures at the size of its set: uint8 [H, W, 3]."""
         return fit_frames(picture[None], self.size, self.fit)[0]
+
+    def padded(self, frame: np.ndarray) -> np.ndarray:
+        """All of one of its frames at the size of its set, between black bars: uint8 [H, W, 3]."""
+        scale = min(side / own for side, own in zip(self.size, frame.shape))
+        height, width = (max(1, round(own * scale)) for own in frame.shape[:2])
+        padded, top, left = np.zeros((*self.size, 3), np.uint8), (self.size[0] - height) // 2, (self.size[1] - width) // 2
+        padded[top : top + height, left : left + width] = fit_frames(frame[None], (height, width), "stretch")[0]
+        return padded
 
     def pictures(self, numbers: Iterable[int]) -> Iterator[tuple[int, np.ndarray, bool]]:
         """Yield number, picture and whether it is damaged, for ascending numbers of frames, until the footage ends.
@@ -132,10 +158,24 @@ class Recording:
             def times() -> Iterator[float]:
                 for number in wanted:
                     asked.append(number)
-                    yield self.start_s + number / self.fps
+                    yield self.start_s + (self.offset + number) / self.fps
 
             for shown, _ in source.shown_at(times()):
                 yield asked.pop(), self._painted(source, shown, reformatter), shown.damaged
+
+    def kept_frames(self, numbers: Sequence[int], shape: Callable[[np.ndarray], np.ndarray]) -> dict[int, np.ndarray]:
+        """Some frames by their ascending numbers, through the cache. Frames past the end are left out. Errors: see pictures.
+
+        Args:
+            shape: brings a whole frame to the size of the set. Its name tells it apart in the cache.
+        """
+        entries = [Entry(self.key, shape.__name__, number, are_frames=True) for number in numbers]
+        found = {number: frame for number, frame in zip(numbers, load_all(entries)) if frame is not None}
+        if missing := [number for number in numbers if number not in found]:
+            decoded = {number: shape(frame) for number, frame, _ in self.pictures(missing)}
+            save_all([(entry, decoded[number]) for number, entry in zip(numbers, entries) if number in decoded])
+            found |= decoded
+        return dict(sorted(found.items()))
 
     def seconds(self) -> tuple[float, float] | None:
         """Seconds of frames from start_s on, and seconds that the file says it has; None if neither is known.

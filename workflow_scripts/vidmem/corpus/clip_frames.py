@@ -14,7 +14,6 @@ from ..base.shards import load_shards
 from ..base.store import CheckedArray, load_table
 from ..errors import ClipError, VidmemError
 from ._recording import Recording
-from .frames import fit_frames
 from .listing import find_items
 from .reading import read_clips
 
@@ -25,15 +24,6 @@ _SHOWN = 16
 def _span(video: Recording, frame: int, length: int) -> range:
     first = max(0, min(frame - length // 4, video.frames - length))
     return range(first, min(video.frames, first + length))
-
-
-def _padded(picture: np.ndarray, size: tuple[int, int]) -> np.ndarray:
-    """All of a picture uint8 [h, w, 3] in a frame of a size, between black bars."""
-    scale = min(side / own for side, own in zip(size, picture.shape))
-    height, width = (max(1, round(own * scale)) for own in picture.shape[:2])
-    frame, top, left = np.zeros((*size, 3), np.uint8), (size[0] - height) // 2, (size[1] - width) // 2
-    frame[top : top + height, left : left + width] = fit_frames(picture[None], (height, width), "stretch")[0]
-    return frame
 
 
 class Frames:
@@ -172,10 +162,9 @@ class Frames:
         for clip_id, video in ((clip_id, video) for clip_id, video in videos.items() if video):
             spans = {_span(video, frame, length) for frame in wanted[clip_id]}
             spans = {span for span in spans if (name, clip_id, span, fitted) not in self._windows}
-            numbers, shown, shape = sorted({number for span in spans for number in span}), {}, video.fitted if fitted else None
+            numbers, shown = sorted({number for span in spans for number in span}), {}
             try:
-                for number, picture, _ in video.pictures(numbers) if numbers else ():
-                    shown[number] = shape(picture) if shape else _padded(picture, video.size)
+                shown = video.kept_frames(numbers, video.fitted if fitted else video.padded)
             except ClipError as error:
                 self._lost[name, clip_id] = error.reason
             grey = np.full((*video.size, 3), 128, np.uint8)

@@ -11,16 +11,17 @@ from typing import Any
 
 import numpy as np
 
+from ..base._cache import Entry, array_hash, content_hash
 from ..base.clip_table import clip_row
-from ..base.information import frame_information
+from ..base.information import frame_information, why_empty
 from ..base.logs import LOGGER
-from ..base.store import hash_frames
+from ..base.store import hash_file, hash_frames, hash_text
 from ..errors import USABLE, ClipError, VidmemError
 from ._contents import Content, content_at
 from ._internal_errors import InternalErrors, as_failure, is_internal
 from ._limits import MAX_FRAME_PIXELS, check_size
 from ._pictures import USUAL, Look
-from ._places import parse_part
+from ._places import files_of, parse_part
 from ._reels import Reel
 from ._shapes import draw_shapes
 from .availability import locate_item
@@ -44,6 +45,7 @@ class ClipRecord:
         reason: what was noticed, or why the item could not be read; '' for nothing.
         found: path of the file if it was recovered by its hash, else ''.
         start_s: where the frames begin in the video, seconds.
+        _summary: count and hash of the frames, and why they show nothing, if the frames themselves are left out.
     """
 
     frames: np.ndarray
@@ -53,17 +55,22 @@ class ClipRecord:
     reason: str
     found: str = ""
     start_s: float = 0.0
+    _summary: Sequence[Any] = ()
 
     def fields(self) -> dict:
         """Columns of the clip table that describe the outcome."""
+        count, pixels = self._summary[:2] or (len(self.frames), hash_frames(self.frames))
         return {
-            "count": len(self.frames),
+            "count": count,
             "fps": float(self.fps),
             "information": self.information,
-            "pixels": hash_frames(self.frames),
+            "pixels": pixels,
             "status": self.status,
             "reason": self.reason,
         }
+
+    def _why_empty(self) -> str:
+        return self._summary[2] if self._summary else why_empty(self.frames) if len(self.frames) else ""
 
 
 @dataclass(frozen=True)
@@ -78,6 +85,7 @@ class Wanted:
         min_information: a clip with less information than so many bits per pixel is skipped.
         max_damaged: a clip with a larger share of damaged frames is undecodable, 0 to 1.
         _look: how transparency and levels of more than 8 bits are read.
+        _with_frames: false where only the row of a clip is needed.
     """
 
     frames: int
@@ -87,6 +95,7 @@ class Wanted:
     min_information: float = 0.0
     max_damaged: float = 1.0
     _look: Look = USUAL
+    _with_frames: bool = True
 
 
 def read_item(item: Item, *wanted: Any, **named: Any) -> ClipRecord:
@@ -108,7 +117,7 @@ def _with_noticed(record: ClipRecord, noticed: str) -> ClipRecord:
 def _records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
     try:
         place, recovered, noticed = locate_item(items[0])
-        found = _read([replace(item, place=place) for item in items], wanted)
+        found = _kept_records([replace(item, place=place) for item in items], wanted)
     except ImportError as error:  # no item is to blame, and all would be lost
         where, hint = f"{items[0].kind} {items[0].place}", "pip install -r requirements.txt"
         raise VidmemError("packages that read this footage", error, where, hint) from error
@@ -116,9 +125,37 @@ def _records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
         if len(items) > 1:
             return [record for item in items for record in _records([item], wanted)]
         return [_failed(error, wanted.size)]
-    told = replace(NOTHING, status="recovered", found=str(place)) if recovered else NOTHING
-    told = replace(told, reason="; ".join(filter(None, (recovered, noticed))))
-    return [_record(footage, wanted, told) for footage in found]
+
+    def as_located(record: ClipRecord) -> ClipRecord:
+        record = replace(record, reason="; ".join(filter(None, (recovered, noticed, record.reason))))
+        return replace(record, status="recovered", found=str(place)) if recovered else record
+
+    return [as_located(record) if record.status == "ok" else record for record in found]
+
+
+def _kept_records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
+    """Records of located items of one file. The cache keeps rows and images; the frames of windows lie among the results."""
+
+    def read() -> list[ClipRecord]:
+        return [_record(footage, wanted) for footage in _read(items, wanted)]
+
+    first = items[0]
+    if wanted._with_frames and wanted.frames > 1 and not is_still(first):
+        return read()
+    source = partial(_content_key, first.kind, first.place, wanted._look)
+    windows = [(item.start_s, item.crop, item.window) for item in items]
+    entry = Entry(source, is_still(first), windows, vars(wanted), are_frames=wanted._with_frames)
+    if kept := entry.load():
+        return [ClipRecord(**one) for one in kept]
+    records = read() if wanted._with_frames else [*map(_without_frames, read())]
+    if all(record.status in ("ok", "skipped") for record in records):  # a failure may be one of the disk
+        entry.save([vars(record) for record in records])
+    return records
+
+
+def _without_frames(record: ClipRecord) -> ClipRecord:
+    summary = len(record.frames), hash_frames(record.frames), record._why_empty()
+    return replace(record, frames=record.frames[:0].copy(), _summary=summary)
 
 
 Box = tuple[float, float, float, float]
@@ -134,18 +171,14 @@ def _failed(error: Exception, size: tuple[int, int]) -> ClipRecord:
     return ClipRecord(np.zeros((0, *size, 3), np.uint8), 0.0, 0.0, known.status, known.reason)
 
 
-def _record(footage: Footage | ClipError, wanted: Wanted, told: ClipRecord) -> ClipRecord:
-    """Record of the frames of an item, of which `told` has the status, what was noticed, and where it was found."""
+def _record(footage: Footage | ClipError, wanted: Wanted) -> ClipRecord:
     if isinstance(footage, ClipError):
         return _failed(footage, wanted.size)
     information = frame_information(footage.frames)
     if information < wanted.min_information:
         low = f"information {information:.2f} bits, below {wanted.min_information:g}"
         return _failed(ClipError("skipped", low), wanted.size)
-    reason = "; ".join(filter(None, (told.reason, footage.reason)))
-    return replace(
-        told, frames=footage.frames, fps=footage.fps, information=information, reason=reason, start_s=footage.start_s
-    )
+    return ClipRecord(footage.frames, footage.fps, information, "ok", footage.reason, start_s=footage.start_s)
 
 
 TOGETHER = 32  # clips of one file that are read in one pass; their frames are in memory at once
@@ -164,7 +197,9 @@ def together(work: Iterable[tuple[dict, Item]]) -> Iterator[list[tuple[dict, Ite
             yield part
 
 
-def read_clips(corpus: dict, name: str, work: Iterable[tuple[dict, Item]]) -> Iterator[tuple[dict, np.ndarray]]:
+def read_clips(
+    corpus: dict, name: str, work: Iterable[tuple[dict, Item]], _with_frames: bool = True
+) -> Iterator[tuple[dict, np.ndarray]]:
     """Read listed items, those of one file together.
 
     Args:
@@ -179,11 +214,11 @@ def read_clips(corpus: dict, name: str, work: Iterable[tuple[dict, Item]]) -> It
     """
     first, errors = 0, InternalErrors()
     for group in together(work):
-        records = read_items([item for _, item in group], wanted_of(corpus, group[0][0]))
+        records = read_items([item for _, item in group], replace(wanted_of(corpus, group[0][0]), _with_frames=_with_frames))
         errors.see(_own_file(group[0][1]), [record.reason for record in records])
         for (_, item), record in zip(group, records):
             yield _row(f"corpus-{name}", item, record, first), record.frames
-            first += len(record.frames)
+            first += record._summary[0] if record._summary else len(record.frames)
     errors.end()
 
 
@@ -251,6 +286,23 @@ def _content_of(kind: str, place: Place, look: Look) -> Content:
         return content_at(place, look)
     container = LAYOUTS[kind].container
     return (container.read if container else _read_stack)(Path(place.file), place.part)
+
+
+def _content_key(kind: str, place: Place, look: Look) -> str:
+    """Hash of all bytes of the footage at a place, and of the ending by which decoders may choose a format.
+
+    Raises:
+        OSError, ClipError: it cannot be read, or lies in no file.
+    """
+    files = files_of(*place)
+
+    def compute() -> str:
+        content = _content_of(kind, place, look)
+        if isinstance(content, Path | Reel):
+            return hash_text(*map(hash_file, files), ascii((place.part, Path(place.file).suffix.lower())))
+        return array_hash(np.frombuffer(content, np.uint8) if isinstance(content, bytes) else content)
+
+    return content_hash(files, f"{kind} {place.part} {look}", compute)
 
 
 def _record_footage(kind: str, name: str, frames: int, stride: int) -> tuple[np.ndarray, float]:

@@ -73,14 +73,14 @@ def without_bars(picture: np.ndarray) -> Box:
     return FRAME
 
 
-def aspect_of(picture: np.ndarray, box: Box = FRAME) -> float:
-    """Width / height of a part of a picture."""
-    return picture.shape[1] * box.width / (picture.shape[0] * box.height)
+def aspect_of(shape: tuple[int, ...], box: Box = FRAME) -> float:
+    """Width / height of a part of a frame, whose shape begins with its height and width."""
+    return shape[1] * box.width / (shape[0] * box.height)
 
 
-def centred(picture: np.ndarray, box: Box, aspect: float) -> Box:
+def centred(shape: tuple[int, ...], box: Box, aspect: float) -> Box:
     """The largest central part of a box that has an aspect ratio, width / height."""
-    ratio = aspect / aspect_of(picture, box)
+    ratio = aspect / aspect_of(shape, box)
     width, height = box.width * min(1.0, ratio), box.height * min(1.0, 1 / ratio)
     return Box(box.left + (box.width - width) / 2, box.top + (box.height - height) / 2, width, height)
 
@@ -91,4 +91,4 @@ def indexed_part(picture: np.ndarray, size: tuple[int, int], fit: str) -> Box:
     A narrow picture keeps its height, because it may be cut out of a wide one.
     """
     box, aspect = without_bars(picture), size[1] / size[0]
-    return centred(picture, box, aspect) if fit == "crop" and aspect_of(picture, box) > aspect else box
+    return centred(picture.shape, box, aspect) if fit == "crop" and aspect_of(picture.shape, box) > aspect else box

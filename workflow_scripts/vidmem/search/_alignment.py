@@ -1,4 +1,4 @@
-"""Which frames of a sample show which frames of a training video, by thumbnails of every frame.
+"""The path search: which frames of a sample show which frames of a training video, by thumbnails of every frame.
 
 Thumbnails only propose pairs of frames and the ends of a segment. The score of a pair is always that of SSCD.
 """
@@ -14,28 +14,34 @@ import numpy as np
 from ..features._keyframes import aspect_of, centred, without_bars
 from ..features.regions import FRAME, Box, cut_region
 
-SIDE, WORK = 24, 80
-"""Pixels along a side of a thumbnail, and about as many along the shorter side of the grey picture that it is cut from."""
+THUMBNAIL_SIDE = 80
+"""Pixels along the shorter side of a thumbnail, to within a half."""
+COMPARED_SIDE = 24
+"""Pixels along a side of the part of a thumbnail that is correlated."""
 USUAL_SPEEDS = (1.0, 0.5, 2.0, 2 / 3, 1.5, 0.8, 1.25, 1 / 3, 3.0)
 SPEEDS = (*USUAL_SPEEDS, 0.4, 2.5, 0.25, 4.0)
 """Seconds of the training video that pass in a second of the sample. A path starts from one of these. Only an aligned path may
 leave the usual speeds: each further one is another chance for a different take of the scene."""
-ALIGNED = 0.7
+MIN_FIT = 0.7
 """Upper quartile of the correlations of a path from which it gives seconds. Weaker paths also run through other moments of a
 scene. The mean would be too strict: in fast motion most frames fall between two frames of the other video."""
 SPEED_STEPS = (1.08, 1.04, 1.02)
 """Factors by which the speed of a path is then adjusted. Together they reach halfway to the next of SPEEDS."""
-OTHER_SPEED = 0.9
+OTHER_SPEED_WEIGHT = 0.9
 """Weight of a path at another speed than 1, and again of an adjusted one. Where little moves, every speed fits."""
-ALIKE, SURE = 0.5, 0.85
-"""Correlation of two thumbnails from which they may show one frame, and from which no other pair needs to be tried."""
-MARGIN = 0.6
+BACKWARDS_WEIGHT = 0.5
+"""Weight of a path that runs backwards. In another take of a scene, a hand that sinks resembles one that rises."""
+MIN_CORRELATION = 0.5
+"""Correlation of two thumbnails from which they may show one frame."""
+SURE_CORRELATION = 0.85
+"""Correlation from which no other pair of frames needs to be tried."""
+LOG_MARGIN = 0.6
 """A frame belongs to a segment while its distance, 1 - correlation, is within this logarithm of its smallest distance."""
-NOISE = 0.002
+NOISE_DISTANCE = 0.002
 """Distance that compression leaves between thumbnails of one frame."""
-BARRED = -1e6
+BARRED_GAIN = -1e6
 """Gain of a pair of frames that no path may take."""
-SHORTEST = 3
+MIN_SEGMENT_FRAMES = 3
 """Frames of a segment, unless the sample has fewer."""
 
 
@@ -49,60 +55,75 @@ class Geometry(NamedTuple):
 
     def parts(self, wanted: Box) -> tuple[Box, Box]:
         """The part of the sample within `wanted` that the training frame has, too, and that part of the training frame."""
-        own, theirs = self.sample, self.training
-        left, top = max(own.left, wanted.left), max(own.top, wanted.top)
-        width = min(own.left + own.width, wanted.left + wanted.width) - left
-        height = min(own.top + own.height, wanted.top + wanted.height) - top
+        sample, source = self.sample, self.training
+        left, top = max(sample.left, wanted.left), max(sample.top, wanted.top)
+        width = min(sample.left + sample.width, wanted.left + wanted.width) - left
+        height = min(sample.top + sample.height, wanted.top + wanted.height) - top
         if min(width, height) <= 0:
-            return own, theirs
-        across = (own.left + own.width - left - width if self.mirrored else left - own.left) / own.width
+            return sample, source
+        across = (sample.left + sample.width - left - width if self.mirrored else left - sample.left) / sample.width
         mapped = Box(
-            theirs.left + across * theirs.width, theirs.top + (top - own.top) / own.height * theirs.height,
-            width / own.width * theirs.width, height / own.height * theirs.height,
+            source.left + across * source.width, source.top + (top - sample.top) / sample.height * source.height,
+            width / sample.width * source.width, height / sample.height * source.height,
         )  # fmt: skip
         return wanted if width * height > 0.97 * wanted.area else Box(left, top, width, height), mapped
 
 
-class Run(NamedTuple):
+class Thumbnail(NamedTuple):
+    """What alignment needs of a frame.
+
+    Attributes:
+        grey: its grey levels, halved down to about THUMBNAIL_SIDE; uint8 [h, w].
+        shape: height and width of the frame itself.
+        content: the part of it without bars.
+    """
+
+    grey: np.ndarray
+    shape: tuple[int, int]
+    content: Box
+
+    @classmethod
+    def of(cls, frame: np.ndarray) -> Thumbnail:
+        """The thumbnail of a frame uint8 [h, w, 3]."""
+        grey = cv2.cvtColor(np.ascontiguousarray(frame), cv2.COLOR_RGB2GRAY)
+        while min(grey.shape) > 1.5 * THUMBNAIL_SIDE:
+            grey = cv2.resize(grey, None, fx=0.5, fy=0.5, interpolation=cv2.INTER_AREA)
+        return cls(grey, frame.shape[:2], without_bars(frame))
+
+
+class Path(NamedTuple):
     """Consecutive frames of a sample, and the frames of a training video that they show.
 
     Attributes:
-        own, theirs: places in the two lists of pictures, int [n].
-        correlations: of their thumbnails, float [n], -1..1.
+        rows, columns: their indices in the matrix of correlations, int [n].
+        speed: seconds of the training video in a second of the sample; negative where it runs backwards.
+        gain: how much better these pairs are than others, in all.
     """
 
-    own: np.ndarray
-    theirs: np.ndarray
-    correlations: np.ndarray
+    rows: np.ndarray
+    columns: np.ndarray
     speed: float
+    gain: float
 
-    def fit(self, frames: int = SHORTEST) -> float:
-        """Upper quartile of its correlations; 0 if that is below ALIGNED, or if it shows fewer training frames than `frames`.
+    def fit(self, correlations: np.ndarray, min_frames: int = MIN_SEGMENT_FRAMES) -> float:
+        """Upper quartile of its correlations; 0 if that is below MIN_FIT, or if it shows fewer than `min_frames` frames.
 
-        A path that stays on one or two training frames may only cross the true one, such as that of a copy in reverse.
+        A path that stays on one or two training frames may only cross the true one.
         """
-        quartile = float(np.quantile(self.correlations, 0.75))
-        return quartile if quartile >= ALIGNED and len(np.unique(self.theirs)) >= frames else 0.0
+        quartile = float(np.quantile(correlations[self.rows, self.columns], 0.75)) if len(self.rows) else 0.0
+        return quartile if quartile >= MIN_FIT and len(np.unique(self.columns)) >= min_frames else 0.0
 
 
-def grey(picture: np.ndarray) -> np.ndarray:
-    """A picture uint8 [h, w, 3] in grey levels, halved until it is about WORK pixels along its shorter side."""
-    levels = cv2.cvtColor(np.ascontiguousarray(picture), cv2.COLOR_RGB2GRAY)
-    while min(levels.shape) > 1.5 * WORK:
-        levels = cv2.resize(levels, None, fx=0.5, fy=0.5, interpolation=cv2.INTER_AREA)
-    return levels
-
-
-def geometries(sample: np.ndarray, training: np.ndarray) -> list[Geometry]:
-    """The ways in which trainers bring footage to their frame, for two similar pictures uint8 [h, w, 3]. Cropping is first."""
+def geometries(sample: Thumbnail, source: Thumbnail) -> list[Geometry]:
+    """The ways in which trainers bring footage to their frame size, for two similar frames. Cropping is first."""
     found: dict[tuple, Geometry] = {}
-    for own, theirs in ((without_bars(sample), without_bars(training)), (FRAME, FRAME)):
-        cropped = centred(training, theirs, aspect_of(sample, own))
+    for inner, outer in ((sample.content, source.content), (FRAME, FRAME)):
+        cropped = centred(source.shape, outer, aspect_of(sample.shape, inner))
         ways = [
-            Geometry("padded" if own != FRAME else "cropped" if cropped.area < 0.97 * theirs.area else "", own, cropped),
-            Geometry("squashed", own, theirs),
-            Geometry("padded", centred(sample, own, aspect_of(training, theirs)), theirs),
-            Geometry("cropped", own, _shifted(cut_region(grey(sample), own), grey(training), cropped)),
+            Geometry("padded" if inner != FRAME else "cropped" if cropped.area < 0.97 * outer.area else "", inner, cropped),
+            Geometry("squashed", inner, outer),
+            Geometry("padded", centred(sample.shape, inner, aspect_of(source.shape, outer)), outer),
+            Geometry("cropped", inner, _shifted(cut_region(sample.grey, inner), source.grey, cropped)),
         ]
         for way in ways:
             found.setdefault(tuple(np.round([*way.sample, *way.training], 2)), way)
@@ -117,91 +138,105 @@ def _shifted(sample: np.ndarray, training: np.ndarray, box: Box) -> Box:
     return box._replace(left=left / training.shape[1], top=top / training.shape[0])
 
 
-def _thumbnails(pictures: Sequence[np.ndarray], box: Box) -> np.ndarray:
-    """Unit vectors float32 [n, SIDE, SIDE] without the broad light and dark, which unrelated pictures share."""
-    small = [
-        cv2.resize(cut_region(one, box), (SIDE, SIDE), interpolation=cv2.INTER_AREA).astype(np.float32) for one in pictures
-    ]
+def _details(thumbnails: Sequence[Thumbnail], box: Box) -> np.ndarray:
+    """Unit vectors float32 [n, COMPARED_SIDE, COMPARED_SIDE] without the broad light and dark that unrelated frames share."""
+    size = COMPARED_SIDE, COMPARED_SIDE
+    small = [cv2.resize(cut_region(one.grey, box), size, interpolation=cv2.INTER_AREA).astype(np.float32) for one in thumbnails]
     detail = np.stack([one - cv2.blur(one, (9, 9)) for one in small])
-    return detail / np.maximum(np.linalg.norm(detail, axis=(1, 2), keepdims=True), SIDE / 4)
+    return detail / np.maximum(np.linalg.norm(detail, axis=(1, 2), keepdims=True), COMPARED_SIDE / 4)
 
 
-def correlations(
-    sample: Sequence[np.ndarray], training: Sequence[np.ndarray], ways: Sequence[Geometry]
-) -> tuple[Geometry, np.ndarray]:
-    """The geometry that fits best, and its correlations of all pairs of grey pictures, float [len(sample), len(training)]."""
-    own = {box: _thumbnails(sample, box) for box in {way.sample for way in ways}}
-    theirs = {box: _thumbnails(training, box).reshape(len(training), -1) for box in {way.training for way in ways}}
+def correlate(sample: Sequence[Thumbnail], source: Sequence[Thumbnail], ways: Sequence[Geometry]) -> tuple[Geometry, np.ndarray]:
+    """The geometry that fits best, and its correlations of all pairs of frames, float [len(sample), len(source)]."""
+    rows = {box: _details(sample, box) for box in {way.sample for way in ways}}
+    columns = {box: _details(source, box).reshape(len(source), -1) for box in {way.training for way in ways}}
 
     def tried() -> Iterator[tuple[Geometry, np.ndarray]]:
         for way in ways:
             for mirrored in (False, True):
-                mine = own[way.sample][:, :, :: -1 if mirrored else 1].reshape(len(sample), -1)
-                yield way._replace(mirrored=mirrored), mine @ theirs[way.training].T
+                seen = rows[way.sample][:, :, :: -1 if mirrored else 1].reshape(len(sample), -1)
+                yield way._replace(mirrored=mirrored), seen @ columns[way.training].T
 
-    return max(tried(), key=lambda pair: float(np.sort(pair[1].max(axis=1))[-SHORTEST:].mean()))
+    return max(tried(), key=lambda pair: float(np.sort(pair[1].max(axis=1))[-MIN_SEGMENT_FRAMES:].mean()))
 
 
-def runs_of(similar: np.ndarray, step: float = 1.0) -> list[Run]:
+def best_paths(correlations: np.ndarray, step: float = 1.0) -> list[Path]:
     """Straight paths through a matrix of correlations, the strongest first. No frame of the sample is in two of them.
 
+    A sample that plays forwards and then backwards has a path for each part.
+
     Args:
-        similar: float [frames of the sample, frames of the training video].
+        correlations: float [frames of the sample, frames of the training video].
         step: frames of the training video that last as long as a frame of the sample.
     """
-    close = closeness(similar)
-    gains = close - np.maximum(close.max(axis=1, keepdims=True) - MARGIN, -np.log(1 - ALIKE))
-    found = list[Run]()
-    while True:
-        paths = [_best_path(gains, speed, step) for speed in SPEEDS]
-        if (path := max(paths[: len(USUAL_SPEEDS)], key=_gain)).gain <= 0:
-            return found
-        best = max(paths, key=_gain)
-        if len(best.own) >= SHORTEST and _run(best := _adjusted(best, gains, step), similar).fit():
-            path = best
-        if len(path.own) >= min(SHORTEST, len(similar)):
-            found.append(_run(path, similar))
-        gains[path.own] = BARRED
+    closeness = -np.log(1 - np.minimum(correlations, 1) + NOISE_DISTANCE)  # this tells the frames of one shot apart
+    gains = closeness - np.maximum(closeness.max(axis=1, keepdims=True) - LOG_MARGIN, -np.log(1 - MIN_CORRELATION))
+    found = list[Path]()
+    while (path := _best_path(gains, correlations, step, 1)).gain > 0:
+        if step and BACKWARDS_WEIGHT * np.maximum(gains.max(axis=1), 0).sum() > path.gain:  # else no path can win
+            backwards = _best_path(gains, correlations, step, -1)
+            is_aligned = backwards.fit(correlations) >= SURE_CORRELATION
+            path = backwards if is_aligned and BACKWARDS_WEIGHT * backwards.gain > path.gain else path
+        if len(path.rows) >= min(MIN_SEGMENT_FRAMES, len(correlations)):
+            found.append(path)
+        gains[path.rows] = BARRED_GAIN
+    return found
 
 
-def closeness(correlations: np.ndarray) -> np.ndarray:
-    """Negative logarithm of the distance of thumbnails, which tells frames of one shot apart; see MARGIN."""
-    return -np.log(1 - np.minimum(correlations, 1) + NOISE)
+def paths_near(similarity: np.ndarray, anchor: tuple[int, int], step: float, reach: float) -> list[tuple[int, tuple[int, ...]]]:
+    """All straight paths that pass near a pair of frames, each as its first row and its columns, sorted.
+
+    A path ends with the shot, or with the copied part of the sample.
+
+    Args:
+        similarity: float [frames of the sample, frames of the training video].
+        anchor: row and column of the pair.
+        step: as for best_paths; negative for paths that run backwards.
+        reach: columns by which a path may miss the pair.
+    """
+    padded, rows, paths = np.pad(similarity, ((0, 0), (1, 1)), constant_values=-1), np.arange(len(similarity)), set()
+    for speed in SPEEDS:
+        lines = _lines(anchor[1] - reach, anchor[1] + reach + 0.5, rows - anchor[0], speed, step)
+        for columns in np.clip(np.floor(lines + 0.5), -1, similarity.shape[1]).astype(int):
+            ends = np.flatnonzero(padded[rows, columns + 1] < 0.6 * padded[anchor[0]].max())
+            first, last = max(ends[ends <= anchor[0]], default=-1) + 1, min(ends[ends >= anchor[0]], default=len(rows))
+            paths.add((int(first), tuple(columns[first:last].tolist())))
+    return sorted(paths)
 
 
-class _Path(NamedTuple):
-    gain: float
-    speed: float
-    own: np.ndarray
-    theirs: np.ndarray
+def _lines(first: float, last: float, rows: np.ndarray, speed: float, step: float) -> np.ndarray:
+    """Columns of the lines at one speed that cross row 0 at every half column of a range, float [lines, rows]."""
+    return np.arange(first, last, 0.5)[:, None] + rows * speed * step
 
 
-def _run(path: _Path, similar: np.ndarray) -> Run:
-    return Run(path.own, path.theirs, similar[path.own, path.theirs], path.speed)
+def _best_path(gains: np.ndarray, correlations: np.ndarray, step: float, direction: int) -> Path:
+    """The best path at the usual speeds, or an aligned one at any speed; `direction` is 1, or -1 for backwards."""
 
+    def weighted(path: Path) -> float:
+        return path.gain * (1.0 if abs(path.speed) == 1 else OTHER_SPEED_WEIGHT)
 
-def _gain(path: _Path) -> float:
-    return path.gain * (1.0 if path.speed == 1 else OTHER_SPEED)
-
-
-def _adjusted(path: _Path, gains: np.ndarray, step: float) -> _Path:
-    """A path at a speed between those of SPEEDS, if that fits clearly better."""
-    best = path
+    paths = [_best_stretch(gains, direction * speed, step) for speed in SPEEDS]
+    usual, best = max(paths[: len(USUAL_SPEEDS)], key=weighted), max(paths, key=weighted)
+    if usual.gain <= 0 or len(best.rows) < MIN_SEGMENT_FRAMES:
+        return usual
+    adjusted = best
     for factor in SPEED_STEPS if step else ():
-        best = max(best, *(_best_path(gains, best.speed * one, step) for one in (factor, 1 / factor)), key=lambda one: one.gain)
-    return best if OTHER_SPEED * best.gain > path.gain and len(best.own) >= SHORTEST else path
+        nearby = (_best_stretch(gains, adjusted.speed * one, step) for one in (factor, 1 / factor))
+        adjusted = max(adjusted, *nearby, key=lambda path: path.gain)
+    best = adjusted if OTHER_SPEED_WEIGHT * adjusted.gain > best.gain and len(adjusted.rows) >= MIN_SEGMENT_FRAMES else best
+    return best if best.fit(correlations) else usual
 
 
-def _best_path(gains: np.ndarray, speed: float, step: float) -> _Path:
-    """The stretch of a diagonal with the largest sum. A point between two frames takes the better one."""
-    rows, columns = gains.shape
-    own = np.arange(rows)
-    exact = np.arange(-np.ceil(rows * speed * step), columns, 0.5)[:, None] + own * speed * step
-    padded = np.pad(gains.astype(float), ((0, 0), (1, 1)), constant_values=BARRED)
-    low, high = (np.clip(end(exact), -1, columns).astype(int) for end in (np.floor, np.ceil))
-    theirs = np.where(padded[own, high + 1] > padded[own, low + 1], high, low)
-    sums = np.pad(np.cumsum(padded[own, theirs + 1], axis=1), ((0, 0), (1, 0)))
+def _best_stretch(gains: np.ndarray, speed: float, step: float) -> Path:
+    """The stretch of a line with the largest sum. A point between two frames takes the better one."""
+    rows, width = np.arange(len(gains)), gains.shape[1]
+    rise = np.ceil(len(rows) * abs(speed) * step)
+    lines = _lines(-rise * (speed > 0), width + rise * (speed < 0), rows, speed, step)
+    padded = np.pad(gains.astype(float), ((0, 0), (1, 1)), constant_values=BARRED_GAIN)
+    low, high = (np.clip(end(lines), -1, width).astype(int) for end in (np.floor, np.ceil))
+    columns = np.where(padded[rows, high + 1] > padded[rows, low + 1], high, low)
+    sums = np.pad(np.cumsum(padded[rows, columns + 1], axis=1), ((0, 0), (1, 0)))
     rises = sums - np.minimum.accumulate(sums, axis=1)
-    path, last = np.unravel_index(int(rises.argmax()), rises.shape)
-    first = int(sums[path, : last + 1].argmin())
-    return _Path(float(rises[path, last]), speed, own[first:last], theirs[path, first:last])
+    line, last = np.unravel_index(int(rises.argmax()), rises.shape)
+    first = int(sums[line, : last + 1].argmin())
+    return Path(rows[first:last], columns[line, first:last], speed, float(rises[line, last]))

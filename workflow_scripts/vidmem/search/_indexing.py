@@ -1,18 +1,20 @@
-"""Descriptors of the keyframes of whole videos: what the coarse pass of the search compares."""
+"""The features of a whole video: descriptors of its keyframes and thumbnails of all frames, from one decoding."""
 
 from __future__ import annotations
 
 import json
 import math
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import nullcontext
 from dataclasses import dataclass, replace
-from functools import partial
+from functools import cached_property, partial
 from itertools import islice
 from pathlib import Path
 
 import numpy as np
 import pandas as pd
 
+from ..base._cache import Entry, get_all, load_all
 from ..base.clip_table import clip_table
 from ..base.information import frame_information, why_empty
 from ..base.store import ArrayWriter, hash_file, hash_frames, save_table
@@ -27,101 +29,160 @@ from ..features._keyframes import indexed_part, keyframes, spacing
 from ..features.clip_features import ClipFeatures
 from ..features.descriptors import DIMENSION, describe_frames, load_encoder, memoised, preset_named, resized
 from ..features.plain_pictures import plain_descriptors, without_plain
-from ..features.regions import cut_region
+from ..features.regions import Box, cut_region
+from ._alignment import Thumbnail
 
-OF_THE_BEGINNING = ("information ", "every frame is", "frames are damaged")
+REASONS_OF_FIRST_WINDOW = ("information ", "every frame is", "frames are damaged")
 """Parts of reasons that hold for the first window of a video, and perhaps not for the rest."""
-BATCH = 16
-
-
-def described_by(preset: str, weights: Path | str) -> str:
-    """What descriptors state in computed_by."""
-    return f"{preset} {hash_file(weights)[:16]}"
+KEYFRAMES_AT_ONCE = 16
+"""Keyframes in a batch of the network."""
+THUMBNAILS_AT_ONCE = 64
+"""Thumbnails in an entry of the cache."""
 
 
 class Describer:
-    """Describes pictures of any sizes as the frames of a corpus are described. A plain picture gets zeros.
+    """Embeds frames by SSCD, through the cache. A plain frame gets zeros. The network is loaded when it is first needed.
 
     Args:
         preset: name of a preset, see preset_named.
         weights, threads, device: see load_encoder.
+        batch: most frames that the network takes at once.
 
     Attributes:
         computed_by: the preset and the hash of the weights, as tables of features state them.
+        key: what determines its descriptors, for an Entry of the cache.
     """
 
-    def __init__(self, preset: str, weights: Path | str, threads: int = 1, device: str = "cpu"):
-        self._preset, self.computed_by = preset_named(preset), described_by(preset, weights)
-        encode, reusable = load_encoder(self._preset, weights, threads, device), self._preset.backend == "onnx"
-        self._describe = partial(describe_frames, encode=memoised(encode) if reusable else encode, preset=self._preset)
-        self._plain = plain_descriptors(self._describe, Path(weights).parent if reusable else None)
+    def __init__(self, preset: str, weights: Path | str, threads: int = 1, device: str = "cpu", batch: int = 32):
+        self._preset, self._network = preset_named(preset), (Path(weights), threads, device)
+        self.computed_by, self._batch = f"{preset} {hash_file(weights)[:16]}", batch
+        self.key = self.computed_by, "cpu" if self._preset.backend == "onnx" else device
         self._known: dict[str, np.ndarray] = {}
 
-    def knows(self, frames: np.ndarray, vectors: np.ndarray) -> None:
-        """Take the stored descriptors of the frames of a clip, in place of those of the clip before."""
-        self._known = {hash_frames(frame): vector for frame, vector in zip(frames, vectors, strict=True)}
+    @cached_property
+    def _embed(self) -> Callable[[np.ndarray], np.ndarray]:
+        encode, reusable = load_encoder(self._preset, *self._network), self._preset.backend == "onnx"
+        describe = partial(describe_frames, encode=memoised(encode) if reusable else encode, batch=self._batch)
+        plain = plain_descriptors(partial(describe, preset=self._preset), self._network[0].parent if reusable else None)
+        unshrunk = replace(self._preset, shrink=None)  # `resized` has shrunk them
+        return lambda frames: without_plain(np.concatenate(list(describe(frames, preset=unshrunk))), plain)
 
-    def __call__(self, pictures: Sequence[np.ndarray], size: tuple[int, int]) -> np.ndarray:
-        """Descriptors float16 [n, d] of pictures uint8 [h, w, 3], which are first brought to `size`."""
-        if not pictures:
+    def knows(self, frames: np.ndarray, descriptors: np.ndarray) -> None:
+        """Take the stored descriptors of the frames of a clip, in place of those of the clip before."""
+        self._known = {hash_frames(frame): descriptor for frame, descriptor in zip(frames, descriptors, strict=True)}
+
+    def __call__(self, frames: Sequence[np.ndarray], size: tuple[int, int] | None = None) -> np.ndarray:
+        """Descriptors float16 [n, d] of frames uint8 [h, w, 3], which are first stretched to `size` if it is given."""
+        if not frames:
             return np.zeros((0, DIMENSION), np.float16)
-        fitted = [fit_frames(picture[None], size, "stretch")[0] for picture in pictures]
-        if self._known and {*(keys := [*map(hash_frames, fitted)])} <= self._known.keys():
-            return np.stack([self._known[key] for key in keys])
-        whole = replace(self._preset, shrink=None)  # resized has shrunk them
-        return without_plain(np.concatenate(list(self._describe(resized(fitted, self._preset), preset=whole))), self._plain)
+        fitted = [fit_frames(frame[None], size, "stretch")[0] for frame in frames] if size else frames
+        if self._known and {*(hashes := [*map(hash_frames, fitted)])} <= self._known.keys():
+            return np.stack([self._known[one] for one in hashes])
+        entries = [Entry(frame, self.key) for frame in fitted]
+        return np.stack(get_all(entries, lambda new: self._embed(resized([fitted[index] for index in new], self._preset))))
 
 
 @dataclass(frozen=True)
-class Indexed:
-    """A video with the descriptors of its keyframes.
+class Features:
+    """What is compared of one video. An image is a video of one frame.
 
     Attributes:
-        frames: numbers of the keyframes, int [n], ascending.
-        vectors: their descriptors, float [n, d].
+        keyframes: numbers of the frames that are embedded, int [n], ascending.
+        descriptors: theirs, float [n, d].
         damaged: frames that could not be decoded whole, and were left out.
+        seconds: see Recording.seconds.
+        flows: optical flow of its frame pairs, float16 [P, 2, g, g]; None if it was not asked for.
+        flow_measures: what the natural motion filter reads, float [P, 5]; see FlowFeatures.
     """
 
     recording: Recording
-    frames: np.ndarray
-    vectors: np.ndarray
+    keyframes: np.ndarray
+    descriptors: np.ndarray
     damaged: int = 0
+    seconds: Sequence[float] | None = None
+    flows: np.ndarray | None = None
+    flow_measures: np.ndarray | None = None
 
 
-def index_video(recording: Recording, describe: Describer, sample: bool, longest_s: float = _LONGEST_VIDEO_S) -> Indexed:
-    """Read a recording once, and describe its keyframes. The recording that is returned knows its number of frames.
+def index_video(
+    recording: Recording, describe: Describer, sample: bool, longest_s: float = _LONGEST_VIDEO_S,
+    observe: Callable[[Recording, np.ndarray], None] | None = None,
+) -> Features:  # fmt: skip
+    """Decode a video once and embed its keyframes, unless the cache has them. The recording then knows its length.
 
     Args:
         sample: whether it is looked up, and so gets at least four keyframes.
+        observe: is called with the recording and each frame that is decoded.
 
     Raises:
         ClipError: it cannot be read, or has no frame that is whole.
     """
-    most = recording.frames or max(1, math.ceil(longest_s * recording.fps))
-    expected = recording.frames or (sample and math.ceil((recording.seconds() or (0,))[0] * recording.fps - 1e-6))
-    read = damaged = 0
 
-    def whole() -> Iterator[tuple[int, np.ndarray]]:
-        nonlocal read, damaged
-        for number, picture, spoilt in recording.pictures(range(most)):
-            read, damaged = number + 1, damaged + spoilt
-            if not spoilt:
-                yield number, picture
+    def compute() -> tuple:
+        seconds, count, damaged = recording.seconds(), 0, 0
+        most = recording.frames or max(1, math.ceil(longest_s * recording.fps))
+        expected = recording.frames or math.ceil((seconds or (0,))[0] * recording.fps - 1e-6)
 
-    chosen, numbers, vectors = keyframes(whole(), spacing(recording.fps, expected if sample else 0)), [], []
-    while batch := list(islice(chosen, BATCH)):
-        numbers += [number for number, _ in batch]
-        parts = [cut_region(picture, indexed_part(picture, recording.size, recording.fit)) for _, picture in batch]
-        vectors.append(describe(parts, recording.size))
-    if not numbers:
-        raise ClipError("undecodable", f"{damaged} of {read} frames are damaged")
-    return Indexed(replace(recording, frames=read), np.array(numbers), np.concatenate(vectors), damaged)
+        def undamaged() -> Iterator[tuple[int, np.ndarray]]:
+            nonlocal count, damaged
+            for number, frame, is_damaged in _keeping_thumbnails(recording, most):
+                count, damaged = number + 1, damaged + is_damaged
+                if observe:
+                    observe(recording, frame)
+                if not is_damaged:
+                    yield number, frame
+
+        chosen, numbers, descriptors = keyframes(undamaged(), spacing(recording.fps, expected if sample else 0)), [], []
+        while batch := list(islice(chosen, KEYFRAMES_AT_ONCE)):
+            numbers += [number for number, _ in batch]
+            parts = [cut_region(frame, indexed_part(frame, recording.size, recording.fit)) for _, frame in batch]
+            descriptors.append(describe(parts, recording.size))
+        if not numbers:
+            raise ClipError("undecodable", f"{damaged} of {count} frames are damaged")
+        return count, np.array(numbers), np.concatenate(descriptors), damaged, seconds
+
+    count, *found = Entry(recording.key, lambda: describe.key, sample, longest_s).get(compute)
+    return Features(replace(recording, frames=count), *found)
+
+
+def _thumbnail_entry(recording: Recording, number: int) -> Entry:
+    """Entry with the thumbnail of a frame of the whole video."""
+    return Entry(recording.source_key, "thumbnails", number // THUMBNAILS_AT_ONCE, are_frames=True)
+
+
+def _keeping_thumbnails(recording: Recording, count: int) -> Iterator[tuple[int, np.ndarray, bool]]:
+    """The first frames of a recording, as `pictures` gives them. Those of a whole file leave their thumbnails in the cache."""
+    entry, thumbnails = None, list[Thumbnail]()
+    for number, frame, is_damaged in recording.pictures(range(count)):
+        if not recording.frames and not number % THUMBNAILS_AT_ONCE:
+            if entry:
+                entry.save(thumbnails)
+            entry, thumbnails = _thumbnail_entry(recording, number), []
+        thumbnails += [Thumbnail.of(frame)] if entry and entry.key else []
+        yield number, frame, is_damaged
+    if entry:
+        entry.save(thumbnails)
+
+
+def kept_thumbnails(recording: Recording, frames: range) -> list[Thumbnail] | None:
+    """The thumbnails of some frames from the cache; None unless it has them all."""
+    if recording.held is not None or recording.offset % 1:
+        return None
+    first = int(recording.offset) + frames.start
+    skipped = first % THUMBNAILS_AT_ONCE
+    starts = range(first - skipped, first + len(frames), THUMBNAILS_AT_ONCE)
+    chunks = load_all([_thumbnail_entry(recording, start) for start in starts])
+    if not all(chunk and len(chunk) >= min(THUMBNAILS_AT_ONCE, first + len(frames) - start) for start, chunk in zip(starts, chunks)):
+        return None
+    found = [Thumbnail(grey, (height, width), Box(*content)) for chunk in chunks for grey, (height, width), content in chunk]
+    return found[skipped : skipped + len(frames)]
 
 
 def indexed_rows(
-    read: Iterable[tuple[dict, Item, Wanted]], describe: Describer, sample: bool, longest_s: float
-) -> Iterator[tuple[dict, Indexed | None]]:
-    """Index the videos of a shard. Their rows gain the keys 'recording' and 'seconds' in their provenance.
+    read: Iterable[tuple[dict, Item, Wanted]], describe: Describer, sample: bool, longest_s: float,
+    observe: Callable[[Recording, np.ndarray], None] | None = None,
+) -> Iterator[tuple[dict, Features | None]]:  # fmt: skip
+    """Index listed videos; see index_video. Their rows gain the keys 'recording' and 'seconds' in their provenance.
 
     The other columns stay those of the first window, or 'first_window' has them. So the hash of a corpus stays.
 
@@ -134,16 +195,15 @@ def indexed_rows(
     errors = InternalErrors()
     for row, item, wanted in read:
         doubted = row["status"] not in USABLE
-        if doubted and (item.problem or not any(part in row["reason"] for part in OF_THE_BEGINNING)):
+        if doubted and (item.problem or not any(part in row["reason"] for part in REASONS_OF_FIRST_WINDOW)):
             yield row, None
             continue
-        found: tuple[dict, Indexed | None]
+        found: tuple[dict, Features | None]
         try:
-            recording = Recording.of_item(item, wanted)
-            video = index_video(recording, describe, sample, longest_s)
+            video = index_video(Recording.of_item(item, wanted), describe, sample, longest_s, observe)
             if doubted and not _shows_something(video, wanted, sample):
                 raise ClipError(row["status"], row["reason"])
-            found = _with_video(row, video, recording.seconds(), wanted, longest_s), video
+            found = _with_video(row, video, wanted, longest_s), video
         except Exception as error:  # decoders may raise anything on a damaged file; other items go on
             failed = _failed(error, wanted.size)
             provenance = json.loads(row["provenance"]) | {"first_window": {key: row[key] for key in ("status", "count")}}
@@ -153,17 +213,15 @@ def indexed_rows(
     errors.end()
 
 
-def _shows_something(video: Indexed, wanted: Wanted, sample: bool) -> bool:
+def _shows_something(video: Features, wanted: Wanted, sample: bool) -> bool:
     """Whether some keyframe passes the test that the first window failed."""
-    for _, picture, _ in video.recording.pictures(video.frames.tolist()):
-        frames = video.recording.fitted(picture)[None]
-        if frame_information(frames) >= wanted.min_information and not (sample and why_empty(frames)):
-            return True
-    return False
+    frames = (video.recording.fitted(frame)[None] for _, frame, _ in video.recording.pictures(video.keyframes.tolist()))
+    passes = (frame_information(one) >= wanted.min_information and not (sample and why_empty(one)) for one in frames)
+    return Entry(video.recording.key, "shows", video.keyframes, wanted.min_information, sample).get(lambda: any(passes))
 
 
-def _with_video(row: dict, video: Indexed, seconds: tuple[float, float] | None, wanted: Wanted, longest_s: float) -> dict:
-    recording = video.recording
+def _with_video(row: dict, video: Features, wanted: Wanted, longest_s: float) -> dict:
+    recording, seconds = video.recording, video.seconds
     read_s, damaged_s = (count / recording.fps if recording.fps else 0.0 for count in (recording.frames, video.damaged))
     limited = bool(recording.fps) and recording.frames >= longest_s * recording.fps
     present_s = read_s if seconds is None else seconds[1]
@@ -183,36 +241,42 @@ def _with_video(row: dict, video: Indexed, seconds: tuple[float, float] | None, 
     return row | {"provenance": json.dumps(provenance, sort_keys=True), "reason": reason}
 
 
-def _rows(videos: Mapping[str, np.ndarray], computed_by: str) -> pd.DataFrame:
-    """Row table of keyframes. Searches state the frame of a row, not its place, where the table has the column box."""
-    names = np.repeat(np.array([*videos], object), [len(frames) for frames in videos.values()])
-    table = pd.DataFrame({"clip_id": names, "frame": np.concatenate([np.zeros(0, int), *videos.values()]), "box": ""})
-    return table.assign(computed_by=computed_by).astype({"clip_id": "str", "frame": "int32", "box": "str"})
+def _row_table(keyframes: Mapping[str, np.ndarray], computed_by: str, every_frame: bool = False) -> pd.DataFrame:
+    """Row table of descriptors. Searches state the frame of a row, not its index, where the table has the column box."""
+    names = np.repeat(np.array([*keyframes], object), [len(frames) for frames in keyframes.values()])
+    table = pd.DataFrame({"clip_id": names, "frame": np.concatenate([np.zeros(0, int), *keyframes.values()]), "box": ""})
+    table = table.assign(computed_by=computed_by).astype({"clip_id": "str", "frame": "int32", "box": "str"})
+    return table.drop(columns="box") if every_frame else table
 
 
-def save_indexed(found: Iterable[tuple[dict, Indexed | None]], computed_by: str, clips: str, array: str, rows: str) -> None:
-    """Save the clip table of a shard, the descriptors of its keyframes and their row table, one video after another."""
-    listed, frames = [], {}
-    with ArrayWriter(array, (DIMENSION,), "float16") as writer:
+def save_indexed(
+    found: Iterable[tuple[dict, Features | None]], computed_by: str, clips: str | None, array: str | None, rows: str | None,
+    every_frame: bool = False,
+) -> None:  # fmt: skip
+    """Save those of a shard's clip table, descriptors and their row table that have a path, one video after another."""
+    listed, numbers = [], {}
+    with ArrayWriter(array, (DIMENSION,), "float16") if array else nullcontext() as writer:
         for row, video in found:
             listed.append(row)
-            if video is not None:
-                writer.append(video.vectors)
-                frames[row["clip_id"]] = video.frames
-    save_table(rows, _rows(frames, computed_by))
-    save_table(clips, clip_table(listed))
+            if video and writer:
+                writer.append(video.descriptors)
+                numbers[row["clip_id"]] = video.keyframes
+    if rows:
+        save_table(rows, _row_table(numbers, computed_by, every_frame))
+    if clips:
+        save_table(clips, clip_table(listed))
 
 
-def as_features(videos: Mapping[str, Indexed], computed_by: str) -> ClipFeatures:
-    """Videos in memory as a set of clips that a search takes."""
-    ends = np.cumsum([0, *(len(video.frames) for video in videos.values())]).tolist()
+def as_set(videos: Mapping[str, Features], computed_by: str) -> ClipFeatures:
+    """The descriptors of videos in memory, as a search takes them."""
+    ends = np.cumsum([0, *(len(video.keyframes) for video in videos.values())]).tolist()
     spans = {name: (0, first, last) for name, first, last in zip(videos, ends, ends[1:])}
-    array = np.concatenate([np.zeros((0, DIMENSION), np.float16), *(video.vectors for video in videos.values())])
+    array = np.concatenate([np.zeros((0, DIMENSION), np.float16), *(video.descriptors for video in videos.values())])
     clips = pd.DataFrame({"clip_id": [*videos], "set": "videos", "split": "member", "status": "ok"}, dtype="str")
-    rows = _rows({name: video.frames for name, video in videos.items()}, computed_by)
+    rows = _row_table({name: video.keyframes for name, video in videos.items()}, computed_by)
     return ClipFeatures(clips, spans, [array], rows, computed_by)
 
 
-def stored_video(features: ClipFeatures, clip_id: str, recording: Recording) -> Indexed:
+def stored_video(descriptors: ClipFeatures, clip_id: str, recording: Recording) -> Features:
     """A video of a set whose descriptors are stored."""
-    return Indexed(recording, features.table_of([clip_id])["frame"].to_numpy(np.int64), features.of(clip_id))
+    return Features(recording, descriptors.table_of([clip_id])["frame"].to_numpy(np.int64), descriptors.of(clip_id))

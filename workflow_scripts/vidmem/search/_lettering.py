@@ -12,8 +12,8 @@ from ..base.identity import video_of
 from ..corpus._recording import Recordings
 from ..errors import ClipError, VidmemError
 from ..features.clip_features import ClipFeatures
-from ._copies import MANY
-from ._overlay import EQUAL, Picture
+from ._copies import TEMPLATE_ITEMS
+from ._overlay import EQUAL_CORRELATION, Image
 from ._templates import PAIR, keyframes_of
 from .references import ReferenceShards
 
@@ -37,18 +37,18 @@ def plain_pairs(
     found: dict[str, list[dict]] = {}
     for name, frame, picture in own if theirs else ():
         fits = np.maximum(known @ picture.ravel(), known @ picture[:, ::-1].ravel())
-        among = _items([known[owners == video] for video in np.unique(owners[fits >= EQUAL])])
+        among = _items([known[owners == video] for video in np.unique(owners[fits >= EQUAL_CORRELATION])])
         for place in np.argsort(-fits, kind="stable")[:2]:
             pair = dict(zip(PAIR, (name, theirs[place][0], frame, theirs[place][1], 0.0)))
             found.setdefault(name, []).append(pair | {"among": among, "fit": float(fits[place])})
-    return {name: sorted(pairs, key=lambda one: (one["among"] >= MANY, -one["fit"])) for name, pairs in found.items()}
+    return {name: sorted(pairs, key=lambda one: (one["among"] >= TEMPLATE_ITEMS, -one["fit"])) for name, pairs in found.items()}
 
 
 def _items(clips: Sequence[np.ndarray]) -> int:
     """How many clips show something that no earlier one does; each is thumbnails float [n, d]."""
     kept: list[np.ndarray] = []
     for clip in clips:
-        if not kept or (len(clip) > 1 and all((clip @ other.T).max(axis=1).min() < EQUAL for other in kept)):
+        if not kept or (len(clip) > 1 and all((clip @ other.T).max(axis=1).min() < EQUAL_CORRELATION for other in kept)):
             kept.append(clip)
     return len(kept)
 
@@ -60,6 +60,6 @@ def _thumbnails(names: Sequence[str], features: ClipFeatures, footage: Recording
             for name, recording in footage(names[first : first + AT_ONCE]).items():
                 with suppress(ClipError):
                     for frame, picture, _ in recording.pictures(keyframes_of(features, name)[0].tolist()):
-                        detail = cv2.resize(Picture(picture).detail, (SIDE, SIDE), interpolation=cv2.INTER_AREA)
+                        detail = cv2.resize(Image(picture).detail, (SIDE, SIDE), interpolation=cv2.INTER_AREA)
                         if np.abs(detail).max() > BLANK:
                             yield name, frame, detail / np.linalg.norm(detail)

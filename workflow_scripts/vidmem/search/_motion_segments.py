@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from functools import cache, partial
 
 import numpy as np
 
-from ..features._compensated import Query, Reference
+from ..base._cache import Entry, array_hash, get_all
+from ..features._compensated import Alignment, Query, Reference
 from ..features.motion_rule import MotionRule
 from .exact_motion import MotionBlock, MotionMatch, _few_clips
 from .references import Candidates
@@ -44,21 +46,26 @@ class Aligner:
 
     def __init__(self, queries: MotionBlock, rule: MotionRule, sides: str | None) -> None:
         self._queries, self._rule, self._sides = queries, rule, sides
-        self._prepared: dict[int, Query] = {}
+        self._query = cache(lambda index: Query(self._fields(index), queries.views[index]))
+        self._query_hash = cache(lambda index: array_hash(self._fields(index)))
 
     def matches(self, asked: list[int], block: MotionBlock, place: int = 0) -> list[MotionMatch]:
         """The match of each of some query clips with one clip of a block, both given by their places."""
-        reference = Reference(counted_fields(block, place, self._rule.k, self._sides in ("either", "both", "reference")))
-        return [self._match(index, reference, block.clip_ids[place]) for index in asked]
+        fields = counted_fields(block, place, self._rule.k, self._sides in ("either", "both", "reference"))
+        reference, source = cache(partial(Reference, fields)), array_hash(fields)
+        aligned = self._rule.pairing == "aligned"
+        entries = [Entry(source, self._query_hash(index), self._queries.views[index], aligned) for index in asked]
+        found = get_all(entries, lambda new: (self._query(asked[one]).best_in(reference(), aligned) or () for one in new))
+        return [self._match(index, one, block.clip_ids[place], len(fields)) for index, one in zip(asked, found)]
 
-    def _match(self, index: int, reference: Reference, name: str) -> MotionMatch:
+    def _fields(self, index: int) -> np.ndarray:
+        return counted_fields(self._queries, index, self._rule.k, self._sides in ("either", "both", "query"))
+
+    def _match(self, index: int, alignment: Sequence, name: str, length: int) -> MotionMatch:
         queries, k = self._queries, self._rule.k
-        if index not in self._prepared:
-            fields = counted_fields(queries, index, k, self._sides in ("either", "both", "query"))
-            self._prepared[index] = Query(fields, queries.views[index])
-        found = self._prepared[index].best_in(reference, self._rule.pairing == "aligned")
-        if found is None:
+        if not alignment:
             return MotionMatch(queries.clip_ids[index], name, None, -1, -1)
+        found = Alignment(*alignment)
         # Figures show a whole window from these places on.
-        places = min(found.first, int(queries.counts[index]) - k), min(found.second, len(reference.fields) - k)
+        places = min(found.first, int(queries.counts[index]) - k), min(found.second, length - k)
         return MotionMatch(queries.clip_ids[index], name, found.score, *places, queries.views[index], found.fields, found.speed)

@@ -1,50 +1,61 @@
-"""The fine pass of the search: around keyframes that resemble each other, every frame of both videos is decoded and aligned."""
+"""The fine pass of the search: around keyframes that resemble each other, the thumbnails of both videos are aligned."""
 
 from __future__ import annotations
 
 import math
+from collections import deque
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import astuple, dataclass, replace
+from functools import cached_property
 from typing import NamedTuple
 
 import numpy as np
 
+from ..base._cache import Entry
 from ..corpus._recording import Recording
 from ..errors import ClipError
 from ..features._keyframes import indexed_part
 from ..features.regions import cut_region
-from ._alignment import SHORTEST, SURE, Geometry, Run, correlations, geometries, grey, runs_of
-from ._indexing import Describer, Indexed
-from ._overlay import registered
+from ._alignment import MIN_SEGMENT_FRAMES, SURE_CORRELATION, Geometry, Path, Thumbnail, best_paths, correlate, geometries
+from ._indexing import Describer, Features, kept_thumbnails
+from ._overlay import registered_crop
 
-FLOOR, NEAR, CLOSE = 0.2, 0.1, 0.3
-"""Keyframes are refined from the score FLOOR on, within NEAR of the best one for that frame of the sample. Where thumbnails do
-not align, frames around them are described from the score CLOSE on."""
-REACH_S, SPAN_S = 2.0, 16.0
-"""Seconds that are decoded on either side of a keyframe, and the longest stretch of keyframes that is aligned at once."""
-PLACES = 4
-"""Places in the training data that are refined for each SPAN_S of a sample."""
-PAIRS, CLEAR = 4, 0.85
-"""Most pairs of aligned frames that are described for a segment, and the score after which no further one is."""
-REGISTERED = 2
+MIN_REFINED_SCORE = 0.2
+"""Score from which two keyframes are refined."""
+MAX_SCORE_GAP = 0.1
+"""Most by which they may score below the best pair for that frame of the sample."""
+MIN_EMBEDDED_SCORE = 0.3
+"""Score from which the frames around two keyframes are embedded, where thumbnails do not align."""
+CLEAR_SCORE = 0.85
+"""Score after which no further pair of a segment is embedded."""
+REACH_S = 2.0
+"""Seconds that are aligned on either side of a keyframe."""
+MAX_SPAN_S = 16.0
+"""Longest stretch of keyframes that is aligned at once."""
+PLACES_PER_SPAN = 4
+"""Places in the training data that are refined for each such stretch of a sample."""
+MAX_EMBEDDED_PAIRS = 4
+"""Most pairs of aligned frames that are embedded for a segment."""
+MAX_REGISTERED_PAIRS = 2
 """Best pairs of keyframes of a place that are registered by keypoints, if no usual geometry fits."""
-AROUND_S = (0.0, -0.25, 0.25, -0.5, 0.5)
+SHIFTS_S = (0.0, -0.25, 0.25, -0.5, 0.5)
+"""Seconds by which the frames that are tried lie from a keyframe, where thumbnails do not align."""
 
 
 @dataclass(frozen=True)
 class Segment:
-    """A stretch of a sample that shows a stretch of a training video. Places are numbers of frames.
+    """A stretch of a sample that shows a stretch of a training video. Positions are numbers of frames.
 
     Attributes:
-        score: GSSCD, the largest cosine of the pairs of frames that were described.
+        score: GSSCD, the largest cosine of the pairs of frames that were embedded.
         query_frame, reference_frame: the pair that gave it.
         query_first, reference_first: where the segment begins.
         frames: its length in the sample.
-        speed: seconds of the training video in a second of the sample.
+        speed: seconds of the training video in a second of the sample; negative where it runs backwards.
         view: how the training frame was changed, such as 'squashed'; '' for not at all.
         note: why it was not refined; '' if it was, or did not need to be.
         fit: upper quartile of the correlations of its thumbnails; 0 if they did not align. Then only the pair of frames is
-            known to match, and the other places say which part of the sample that pair stands for.
+            known to match, and the other positions say which part of the sample that pair stands for.
     """
 
     query: str
@@ -65,8 +76,8 @@ class Seed(NamedTuple):
     """Two keyframes that resemble each other, by the numbers of their frames."""
 
     score: float
-    own: int
-    theirs: int
+    sample_frame: int
+    source_frame: int
 
 
 class Place(NamedTuple):
@@ -77,13 +88,13 @@ class Place(NamedTuple):
 
     query: str
     reference: str
-    own: range
-    theirs: range
+    sample_frames: range
+    source_frames: range
     seeds: list[Seed]
     leading: bool = False
 
 
-def places_of(query: str, sample: Indexed, candidates: Mapping[str, Indexed], target: str = "") -> list[Place]:
+def places_of(query: str, sample: Features, candidates: Mapping[str, Features], target: str = "") -> list[Place]:
     """Where a sample is refined.
 
     Args:
@@ -91,16 +102,16 @@ def places_of(query: str, sample: Indexed, candidates: Mapping[str, Indexed], ta
         target: one of them that is refined even if others are closer.
     """
     similar = {
-        name: sample.vectors.astype(np.float32) @ video.vectors.astype(np.float32).T for name, video in candidates.items()
+        name: sample.descriptors.astype(np.float32) @ video.descriptors.astype(np.float32).T for name, video in candidates.items()
     }
     best = np.max([scores.max(axis=1) for scores in similar.values()], axis=0)
-    spans, found = sample.frames // max(1, round(SPAN_S * sample.recording.fps)), list[Place]()
+    spans, found = sample.keyframes // max(1, round(MAX_SPAN_S * sample.recording.fps)), list[Place]()
     for span in np.unique(spans):
         places: list[Place] = []
         for name, scores in similar.items():
-            least = np.maximum(FLOOR, (scores.max(axis=1) if name == target else best) - NEAR)
+            least = np.maximum(MIN_REFINED_SCORE, (scores.max(axis=1) if name == target else best) - MAX_SCORE_GAP)
             seeds = [
-                Seed(float(scores[row, column]), int(sample.frames[row]), int(candidates[name].frames[column]))
+                Seed(float(scores[row, column]), int(sample.keyframes[row]), int(candidates[name].keyframes[column]))
                 for row in np.flatnonzero(spans == span)
                 for column in np.argsort(-scores[row], kind="stable")[:8]
                 if scores[row, column] >= least[row]
@@ -112,28 +123,28 @@ def places_of(query: str, sample: Indexed, candidates: Mapping[str, Indexed], ta
 
 
 def _spread(places: Sequence[Place], target: str) -> Iterator[Place]:
-    """The PLACES best places, and the best one for every other frame of the sample that is close to one, and for the target."""
+    """The PLACES_PER_SPAN best places, and the best one for every other frame of the sample that is close to one, and for the target."""
     seen: set[int] = set()
     names: set[str] = set()
     for rank, place in enumerate(places):
-        close = {seed.own for seed in place.seeds if seed.score >= CLOSE + NEAR}
+        close = {seed.sample_frame for seed in place.seeds if seed.score >= MIN_EMBEDDED_SCORE + MAX_SCORE_GAP}
         leading = not rank or bool(close - seen)
-        if rank < PLACES or leading or (place.reference == target and target not in names):
+        if rank < PLACES_PER_SPAN or leading or (place.reference == target and target not in names):
             seen |= close
             names.add(place.reference)
             yield place._replace(leading=leading)
 
 
-def _grouped(query: str, reference: str, seeds: list[Seed], own: Recording, theirs: Recording) -> Iterator[Place]:
+def _grouped(query: str, reference: str, seeds: list[Seed], sample: Recording, source: Recording) -> Iterator[Place]:
     groups: list[list[Seed]] = []
-    for seed in sorted(seeds, key=lambda seed: seed.theirs):
-        near = groups and seed.theirs - groups[-1][-1].theirs <= 2 * REACH_S * theirs.fps
-        if near and seed.theirs - groups[-1][0].theirs <= SPAN_S * theirs.fps:
+    for seed in sorted(seeds, key=lambda seed: seed.source_frame):
+        near = groups and seed.source_frame - groups[-1][-1].source_frame <= 2 * REACH_S * source.fps
+        if near and seed.source_frame - groups[-1][0].source_frame <= MAX_SPAN_S * source.fps:
             groups[-1].append(seed)
         else:
             groups.append([seed])
     for group in groups:
-        frames = _reach([seed.own for seed in group], own), _reach([seed.theirs for seed in group], theirs)
+        frames = _reach([seed.sample_frame for seed in group], sample), _reach([seed.source_frame for seed in group], source)
         yield Place(query, reference, *frames, sorted(group, reverse=True))
 
 
@@ -142,130 +153,145 @@ def _reach(frames: Sequence[int], recording: Recording) -> range:
     return range(max(0, min(frames) - more), min(recording.frames, max(frames) + more + 1))
 
 
-def refine(places: Sequence[Place], samples: Mapping[str, Indexed], video: Indexed, describe: Describer) -> list[Segment]:
-    """Segments at the places of one training video, which is read once. If a source is gone, the coarse pair stands."""
-    ordered = sorted(places, key=lambda place: (place.theirs.start, place.query, place.own.start))
-    reader = video.recording.pictures(sorted({number for place in ordered for number in place.theirs}))
-    held: dict[int, tuple[np.ndarray, np.ndarray]] = {}
-    found, lost = [], ""
-    for place in ordered:
-        held = {number: pair for number, pair in held.items() if number >= place.theirs.start}
+def refine(places: Sequence[Place], samples: Mapping[str, Features], source: Features, describe: Describer) -> list[Segment]:
+    """Segments at the places of one training video, which is read once at most. If a file is gone, the coarse pair stands."""
+    frames, found = _Frames(source.recording), list[Segment]()
+    for place in sorted(places, key=lambda place: (place.source_frames.start, place.query, place.sample_frames.start)):
+        sample = samples[place.query]
+        entry = Entry(sample.recording.key, source.recording.key, describe.key, sample.keyframes, sample.descriptors, place[2:])
+        pair = _Pair(place, sample, source, _Frames(sample.recording), frames, describe)
         try:
-            while place.theirs[-1] not in held and (read := next(reader, None)):
-                held[read[0]] = read[1], grey(read[1])
+            found += [Segment(place.query, place.reference, *values) for values in entry.get(pair.segment_values)]
         except ClipError as error:
-            lost = error.reason
-        try:
-            own = [picture for _, picture, _ in samples[place.query].recording.pictures(place.own)]
-            if len(own) < len(place.own) or not held.keys() >= {*place.theirs}:
-                raise ClipError("undecodable", lost or "its frames could not be read again")
-        except ClipError as error:
-            found.append(
-                replace(coarse_segment(place.query, place.reference, place.seeds[0]), note=f"not refined: {error.reason}")
-            )
-            continue
-        found += _Pair(place, samples[place.query], video, own, [held[number] for number in place.theirs], describe).segments()
+            coarse = coarse_segment(place.query, place.reference, place.seeds[0])
+            found.append(replace(coarse, note=f"not refined: {error.reason}"))
     return found
 
 
 def coarse_segment(query: str, reference: str, seed: Seed) -> Segment:
     """Two keyframes as a segment of one frame."""
-    return Segment(query, reference, seed.score, seed.own, seed.theirs, seed.own, seed.theirs)
+    return Segment(query, reference, *seed, seed.sample_frame, seed.source_frame)
+
+
+class _Frames:
+    """Frames of a recording, which are decoded only when they are asked for. The spans must begin in ascending order."""
+
+    def __init__(self, recording: Recording) -> None:
+        self._recording, self._asked, self._held = recording, deque[int](), dict[int, np.ndarray]()
+        self._reader, self._fault = recording.pictures(iter(self._asked.popleft, None)), "its frames could not be read again"
+
+    def of(self, span: range) -> dict[int, np.ndarray]:
+        """Frames uint8 [h, w, 3] by their numbers, at least those of a span. Raises ClipError if they cannot be read."""
+        self._held = {number: frame for number, frame in self._held.items() if number >= span.start}
+        for number in (number for number in span if number not in self._held):
+            self._asked.append(number)
+            try:
+                self._held[number] = next(self._reader)[1]
+            except (ClipError, StopIteration) as error:
+                self._fault = getattr(error, "reason", self._fault)
+                raise ClipError("undecodable", self._fault) from error
+        return self._held
+
+    def thumbnails(self, span: range) -> list[Thumbnail]:
+        """Thumbnails of a span, from the cache if it has them."""
+        return kept_thumbnails(self._recording, span) or [*map(Thumbnail.of, map(self.of(span).__getitem__, span))]
 
 
 @dataclass
 class _Pair:
-    """The decoded frames of a place: pictures of the sample, and pictures of the training video with their grey copies."""
+    """A sample and a training video at one place."""
 
     place: Place
-    sample: Indexed
-    video: Indexed
-    own: list[np.ndarray]
-    theirs: list[tuple[np.ndarray, np.ndarray]]
+    sample: Features
+    source: Features
+    sample_frames: _Frames
+    source_frames: _Frames
     describe: Describer
 
-    def segments(self) -> list[Segment]:
-        place, ways = self.place, geometries(*self._frames_of(self.place.seeds[0]))
-        way, similar = self._correlations(ways)
-        runs = runs_of(similar, self._step)
-        found = [self._aligned(run, way) for run in runs]
-        sure = {int(frame) + place.own.start for run in runs if run.correlations.mean() >= SURE for frame in run.own}
-        if left := [seed for seed in place.seeds if seed.own not in sure]:
-            loose = self._unaligned(left, way if runs else ways[0])
+    def segment_values(self) -> list[tuple]:
+        """The fields of its segments, without the names of the videos, which the cache does not know."""
+        place, seed = self.place, self.place.seeds[0]
+        sample, source = self._thumbnails
+        ways = geometries(sample[place.sample_frames.index(seed.sample_frame)], source[place.source_frames.index(seed.source_frame)])
+        way, correlations = self._correlate(ways)
+        paths = best_paths(correlations, self._step)
+        found = [self._aligned(path, correlations, way) for path in paths]
+        sure = [path for path in paths if correlations[path.rows, path.columns].mean() >= SURE_CORRELATION]
+        placed = {place.sample_frames[row] for path in sure for row in path.rows}
+        if left := [seed for seed in place.seeds if seed.sample_frame not in placed]:
+            loose = self._unaligned(left, way if paths else ways[0])
             # Thumbnails of a loose copy tell where it begins and ends, even if another pair of frames has the best score.
             found = [_with_pair(one, loose) if _holds(one, loose.query_frame) else one for one in found]
             found += [] if any(_holds(one, loose.query_frame) for one in found) else [loose]
-        return found
+        return [astuple(segment)[2:] for segment in found]
 
-    def _correlations(self, ways: Sequence[Geometry]) -> tuple[Geometry, np.ndarray]:
-        """See `correlations`. If none of the usual geometries fits, keypoints look for a crop."""
-        greys, seed = ([*map(grey, self.own)], [small for _, small in self.theirs]), self.place.seeds[0]
-        row = seed.own - self.place.own.start
-        way, similar = correlations(*greys, ways)
-        if not self.place.leading or seed.score < CLOSE or similar[row].max() >= SURE:
-            return way, similar
-        pairs = map(self._frames_of, self.place.seeds[:REGISTERED])
-        if not (crops := [crop for sample, training in pairs for crop in registered(sample, [training])]):
-            return way, similar
-        way, similar = correlations(*greys, [way, *crops])
-        if similar[row].max() < SURE:
-            return way, similar
-        # Under a moving camera a crop of another moment fits nearly as well, and would shift all seconds.
-        frames = [frame for frame, _ in self.theirs[:: max(1, round(self.video.recording.fps / 2))]]
-        return correlations(*greys, [way, *registered(self.own[row], frames)])
+    @cached_property
+    def _thumbnails(self) -> tuple[list[Thumbnail], list[Thumbnail]]:
+        return self.sample_frames.thumbnails(self.place.sample_frames), self.source_frames.thumbnails(self.place.source_frames)
 
-    def _frames_of(self, seed: Seed) -> tuple[np.ndarray, np.ndarray]:
-        return self.own[seed.own - self.place.own.start], self.theirs[seed.theirs - self.place.theirs.start][0]
+    def _frames(self, sample_frame: int, source_frame: int) -> tuple[np.ndarray, np.ndarray]:
+        sample, source = self.sample_frames.of(self.place.sample_frames), self.source_frames.of(self.place.source_frames)
+        return sample[sample_frame], source[source_frame]
 
     @property
     def _step(self) -> float:
-        return self.video.recording.fps / self.sample.recording.fps if self.sample.recording.fps else 0.0
+        return self.source.recording.fps / self.sample.recording.fps if self.sample.recording.fps else 0.0
 
-    def _aligned(self, run: Run, way: Geometry) -> Segment:
-        own, theirs = run.own + self.place.own.start, run.theirs + self.place.theirs.start
-        indexed = np.isin(own, self.sample.frames)  # their descriptors are known
-        chosen = np.lexsort((-run.correlations, ~indexed))[: max(1, min(PAIRS, int(indexed.sum())))]
+    def _correlate(self, ways: Sequence[Geometry]) -> tuple[Geometry, np.ndarray]:
+        """See `correlate`. If none of the usual geometries fits, keypoints look for a crop."""
+        seed = self.place.seeds[0]
+        row = self.place.sample_frames.index(seed.sample_frame)
+        way, correlations = correlate(*self._thumbnails, ways)
+        if not self.place.leading or seed.score < MIN_EMBEDDED_SCORE or correlations[row].max() >= SURE_CORRELATION:
+            return way, correlations
+        pairs = [self._frames(*one[1:]) for one in self.place.seeds[:MAX_REGISTERED_PAIRS]]
+        if not (crops := [crop for sample, source in pairs for crop in registered_crop(sample, [source])]):
+            return way, correlations
+        way, correlations = correlate(*self._thumbnails, [way, *crops])
+        if correlations[row].max() < SURE_CORRELATION:
+            return way, correlations
+        # Under a moving camera a crop of another moment fits nearly as well, and would shift all seconds.
+        numbers = self.place.source_frames[:: max(1, round(self.source.recording.fps / 2))]
+        sources = [self._frames(seed.sample_frame, number)[1] for number in numbers]
+        return correlate(*self._thumbnails, [way, *registered_crop(pairs[0][0], sources)])
+
+    def _aligned(self, path: Path, correlations: np.ndarray, way: Geometry) -> Segment:
+        sample, source = path.rows + self.place.sample_frames.start, path.columns + self.place.source_frames.start
+        is_keyframe = np.isin(sample, self.sample.keyframes)  # their descriptors are known
+        order = np.lexsort((-correlations[path.rows, path.columns], ~is_keyframe))
         seeds: list[Seed] = []
-        for place in chosen:
-            if not seeds or CLOSE <= max(seeds).score < CLEAR:
-                seeds += self._described([(int(own[place]), int(theirs[place]))], way)
-        shown = dict(zip(own.tolist(), theirs.tolist()))
-        near = [
-            seed for seed in self.place.seeds if abs(shown.get(seed.own, math.inf) - seed.theirs) <= self.video.recording.fps
-        ]
-        score, *pair = max([*seeds, *near])
+        for index in order[: max(1, min(MAX_EMBEDDED_PAIRS, int(is_keyframe.sum())))]:
+            if not seeds or MIN_EMBEDDED_SCORE <= max(seeds).score < CLEAR_SCORE:
+                seeds += self._embedded([(int(sample[index]), int(source[index]))], way)
+        shown, fps = dict(zip(sample.tolist(), source.tolist())), self.source.recording.fps
+        seeds += [seed for seed in self.place.seeds if abs(shown.get(seed.sample_frame, math.inf) - seed.source_frame) <= fps]
         view = ", ".join(filter(None, (way.name, "mirrored" * way.mirrored)))
-        first = int(own[0]), int(theirs[0])
-        found = Segment(self.place.query, self.place.reference, score, pair[0], pair[1], *first, len(own), run.speed, view)
-        return replace(found, fit=run.fit(min(SHORTEST, self.video.recording.frames, self.sample.recording.frames)))
+        fit = path.fit(correlations, min(MIN_SEGMENT_FRAMES, self.source.recording.frames, self.sample.recording.frames))
+        return Segment("", "", *max(seeds), int(sample[0]), int(source[0]), len(sample), path.speed, view, fit=fit)
 
     def _unaligned(self, seeds: Sequence[Seed], way: Geometry) -> Segment:
         """The best seed, tried against the frames around it. The segment spans the seeds that are about as good."""
-        seed, fps = seeds[0], self.video.recording.fps
-        around = sorted({frame for shift in AROUND_S if (frame := seed.theirs + round(shift * fps)) in self.place.theirs})
-        best = max([seed, *self._described([(seed.own, frame) for frame in around if seed.score >= CLOSE], way)])
-        alike = [one.own for one in seeds if one.score >= 0.8 * seed.score]
-        first = max(self.place.theirs.start, best.theirs - round((best.own - min(alike)) * self._step))
-        found = coarse_segment(self.place.query, self.place.reference, best)
-        return replace(found, query_first=min(alike), reference_first=first, frames=max(alike) - min(alike) + 1)
+        seed, span = seeds[0], self.place.source_frames
+        around = {seed.source_frame + round(shift * self.source.recording.fps) for shift in SHIFTS_S}
+        pairs = [(seed.sample_frame, frame) for frame in sorted(around) if frame in span and seed.score >= MIN_EMBEDDED_SCORE]
+        best, alike = max([seed, *self._embedded(pairs, way)]), [one.sample_frame for one in seeds if one.score >= 0.8 * seed.score]
+        first = max(span.start, best.source_frame - round((best.sample_frame - min(alike)) * self._step))
+        return Segment("", "", *best, min(alike), first, max(alike) - min(alike) + 1)
 
-    def _described(self, pairs: Sequence[tuple[int, int]], way: Geometry) -> list[Seed]:
+    def _embedded(self, pairs: Sequence[tuple[int, int]], way: Geometry) -> list[Seed]:
         """SSCD of pairs of frames, each by the parts that show the same."""
-        recording, pictures, known = self.sample.recording, [], {}
-        for place, (own, theirs) in enumerate(pairs):
-            picture = self.own[own - self.place.own.start]
-            indexed = indexed_part(picture, recording.size, recording.fit)
-            mine, other = way.parts(indexed)
-            pictures.append(cut_region(self.theirs[theirs - self.place.theirs.start][0], other))
-            if mine == indexed and own in self.sample.frames:
-                known[place] = self.sample.vectors[np.searchsorted(self.sample.frames, own)]
+        recording, parts, known = self.sample.recording, [], {}
+        for pair in pairs:
+            sample, source = self._frames(*pair)
+            indexed = indexed_part(sample, recording.size, recording.fit)
+            inner, outer = way.parts(indexed)
+            parts.append(cut_region(source, outer))
+            if inner == indexed and pair[0] in self.sample.keyframes:
+                known[pair] = self.sample.descriptors[np.searchsorted(self.sample.keyframes, pair[0])].astype(np.float32)
             else:
-                pictures.append(cut_region(picture, mine))
-        vectors, found = iter(self.describe(pictures, self.video.recording.size).astype(np.float32)), []
-        for place, pair in enumerate(pairs):
-            score = next(vectors) @ (known[place].astype(np.float32) if place in known else next(vectors))
-            found.append(Seed(min(1.0, float(score)), *pair))
-        return found
+                parts.append(cut_region(sample, inner))
+        embedded = iter(self.describe(parts, self.source.recording.size).astype(np.float32))
+        return [Seed(min(1.0, float(next(embedded) @ (known[pair] if pair in known else next(embedded)))), *pair) for pair in pairs]
 
 
 def _holds(segment: Segment, frame: int) -> bool:
@@ -278,16 +304,17 @@ def _with_pair(segment: Segment, other: Segment) -> Segment:
     return replace(segment, score=best.score, query_frame=best.query_frame, reference_frame=best.reference_frame)
 
 
-def joined_segments(segments: Sequence[Segment], own_fps: float, their_fps: float) -> list[Segment]:
+def joined_segments(segments: Sequence[Segment], sample_fps: float, source_fps: float) -> list[Segment]:
     """Segments of one pair of videos, in which those that continue each other within half a second are one."""
-    found, step = list[Segment](), their_fps / (own_fps or 1)
+    found, step = list[Segment](), source_fps / (sample_fps or 1)
     for segment in sorted(segments, key=lambda one: (one.query_first, -one.frames, -one.score)):
-        for place, before in enumerate(found):
+        for index, before in enumerate(found):
             passed = segment.query_first - before.query_first
             speed = max(before, segment, key=lambda one: (bool(one.fit), one.frames)).speed
             apart = abs(segment.reference_first - before.reference_first - passed * speed * step)
-            if passed <= before.frames + own_fps / 2 and apart < max(1, their_fps / 2):
-                found[place] = _joined(before, segment, speed, step)
+            turns = before.fit and segment.fit and before.speed * segment.speed < 0
+            if passed <= before.frames + sample_fps / 2 and apart < max(1, source_fps / 2) and not turns:
+                found[index] = _joined(before, segment, speed, step)
                 break
         else:
             found.append(segment)
@@ -301,6 +328,6 @@ def _joined(before: Segment, after: Segment, speed: float, step: float) -> Segme
     frames = max(before.frames, after.query_first + after.frames - before.query_first)
     last = after if frames > before.frames else before
     covered = last.reference_first + last.frames * last.speed * step - before.reference_first
-    if before.fit and step and abs(covered - frames * speed * step) > max(1, speed * step):
+    if before.fit and step and abs(covered - frames * speed * step) > max(1, abs(speed) * step):
         speed = covered / (frames * step)
     return replace(_with_pair(before, after), frames=frames, speed=speed, fit=max(before.fit, after.fit))

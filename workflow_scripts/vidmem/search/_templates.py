@@ -11,7 +11,7 @@ import pandas as pd
 from ..base.identity import video_of
 from ..features.clip_features import ClipFeatures
 from ..features.metrics import GSSCD, metric_of
-from ._copies import MANY, RIVALS
+from ._copies import TEMPLATE_ITEMS, COMPARED_ITEMS
 from .content_search import exact_matches
 from .references import ReferenceShards
 
@@ -50,7 +50,7 @@ def look_up(queries: Mapping[str, Keyframes], references: ReferenceShards, top: 
 def with_rivals(queries: ClipFeatures, pairs: pd.DataFrame, references: ReferenceShards) -> pd.DataFrame:
     """The pairs, with further ones where a search kept too few, or where duplicates may have taken the places of all rivals."""
     best = pairs.groupby(["query", "reference"])["score"].max().groupby("query").agg(["size", "min", "max"])
-    short = best[(best["max"] >= LOOK) & (best["size"] < CROWD) & ((best["size"] < RIVALS) | (best["min"] >= OWN))]
+    short = best[(best["max"] >= LOOK) & (best["size"] < CROWD) & ((best["size"] < COMPARED_ITEMS) | (best["min"] >= OWN))]
     more = look_up({name: keyframes_of(queries, name) for name in short.index}, references, CROWD)
     known = {*zip(pairs["query"], pairs["reference"])}
     new = np.array([pair not in known for pair in zip(more["query"], more["reference"])], bool)
@@ -78,10 +78,10 @@ def without_templates(
     found, asked = list[tuple](), pairs
     for _ in range(ROUNDS):
         ranked = asked[asked["score"] >= LOOK].groupby("query")["reference"].unique()
-        ranked = {name: tuple(names[:CROWD]) for name, names in ranked.items() if len(names) >= MANY}
+        ranked = {name: tuple(names[:CROWD]) for name, names in ranked.items() if len(names) >= TEMPLATE_ITEMS}
         videos, again = _Videos(references.features_of({one for names in ranked.values() for one in names})), {}
         for name, crowd in ranked.items():
-            names = tuple(dict.fromkeys([*crowd[:RIVALS], *videos.items(crowd)]))
+            names = tuple(dict.fromkeys([*crowd[:COMPARED_ITEMS], *videos.items(crowd)]))
             if any(videos.templates(names)[one].any() for one in names):
                 numbers, vectors = left[name] if name in left else keyframes_of(queries, name)
                 if shown := [(name, *row) for row in videos.shown((numbers, vectors), names)]:
@@ -100,7 +100,7 @@ def without_templates(
     sharing = look_up({key: (np.zeros(1, int), row[-1][None]) for key, row in zip(keys, found)}, references, DEPTH)
     sharing = sharing[sharing["score"] >= SHARED]
     counts = sharing["reference"].map(video_of).groupby(sharing["query"]).nunique()
-    return pairs, templates.assign(shared=[max(MANY, int(counts.get(key, 0))) for key in keys])
+    return pairs, templates.assign(shared=[max(TEMPLATE_ITEMS, int(counts.get(key, 0))) for key in keys])
 
 
 class _Videos:
@@ -128,10 +128,10 @@ class _Videos:
         return similar.max(axis=1) >= SHARED, ((similar >= SHARED) & placed).any(axis=1)
 
     def items(self, names: Sequence[str]) -> list[str]:
-        """The first RIVALS of some videos that are different items."""
+        """The first COMPARED_ITEMS of some videos that are different items."""
         found: list[str] = []
         for name in names:
-            if len(found) < RIVALS and len(self._features.of(name)) > 1 and all(self._common(name, other) for other in found):
+            if len(found) < COMPARED_ITEMS and len(self._features.of(name)) > 1 and all(self._common(name, other) for other in found):
                 found.append(name)
         return found
 
@@ -140,7 +140,7 @@ class _Videos:
         for name in names:
             common = [both for other in items if (both := self._common(name, other))]
             anywhere, placed = np.sum(common, axis=0) if common else np.zeros((2, len(self._features.of(name))))
-            found[name] = (anywhere >= RIVALS - 1) | (placed >= MANY - 1)
+            found[name] = (anywhere >= COMPARED_ITEMS - 1) | (placed >= TEMPLATE_ITEMS - 1)
         return found
 
     def shown(self, query: Keyframes, names: Sequence[str]) -> Iterator[tuple[str, int, int, float, np.ndarray]]:

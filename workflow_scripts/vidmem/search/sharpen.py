@@ -15,6 +15,7 @@ import numpy as np
 
 from ..features.descriptors import Describe
 from ..features.regions import Box, cut_region
+from ._overlay import Keypoints, register
 
 ALIGNED = 12
 """Matching points that agree, from which on two frames may show the same thing."""
@@ -212,22 +213,10 @@ def alignment(query: np.ndarray, reference: np.ndarray) -> tuple[np.ndarray | No
     Returns:
         float [2, 3], None if there are too few matching points; and the number of points that agree with it.
     """
-    finder = cv2.SIFT.create(1000)
-    (points, theirs), (others, ours) = (
-        finder.detectAndCompute(cv2.cvtColor(np.ascontiguousarray(picture), cv2.COLOR_RGB2GRAY), None)
-        for picture in (reference, query)
-    )
-    if min(len(points), len(others)) < 2:
-        return None, 0
-    pairs = [pair for pair in cv2.BFMatcher().knnMatch(theirs, ours, k=2) if len(pair) == 2]
-    good = [first for first, second in pairs if first.distance < RATIO * second.distance]
-    if len(good) < 4:
-        return None, 0
-    start, end = (np.array([place], np.float32)[0] for place in (
-        [points[match.queryIdx].pt for match in good], [others[match.trainIdx].pt for match in good]))  # fmt: skip
-    cv2.setRNGSeed(0)  # RANSAC draws at random
-    matrix, agree = cv2.estimateAffine2D(start, end, method=cv2.RANSAC, ransacReprojThreshold=3)
-    return matrix, 0 if matrix is None else len({tuple(place) for place in np.round(end[agree[:, 0] > 0]).tolist()})
+    greys = (cv2.cvtColor(np.ascontiguousarray(frame), cv2.COLOR_RGB2GRAY) for frame in (reference, query))
+    source, sample = (Keypoints.of(grey, 1000, 0.04) for grey in greys)
+    matrix, inliers = register(source, sample, RATIO, 3, mutual=False)
+    return matrix, len(np.unique(inliers.round(), axis=0))
 
 
 def agreeing_blocks(seen: np.ndarray, reference: np.ndarray) -> np.ndarray:

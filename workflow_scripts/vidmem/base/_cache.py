@@ -1,0 +1,318 @@
+"""The feature cache: work on unchanged files is done once, by whichever run or Python call comes first.
+
+An entry's key holds everything that determines its value: the content of the files, the settings, and the code.
+Entries lie in 16 SQLite files. Each is opened only under a lock file and closed at once, which is safe on NFS, too.
+A value carries its key and a checksum. So whatever happens to the files, a lookup gives the right value or none.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import logging
+import math
+import os
+import shutil
+import sqlite3
+import time
+import zlib
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import closing, contextmanager, suppress
+from contextvars import ContextVar
+from functools import cache, lru_cache
+from importlib import metadata
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+from filelock import FileLock, Timeout
+from platformdirs import user_cache_path
+
+from ..errors import ClipError, VidmemError
+
+DEFAULT_LIMIT_GB = 5.0
+"""Size of the cache unless it is set. That holds the features of about 100 hours of video."""
+N_FILES = 16
+"""Files among which the entries are spread, so that concurrent jobs seldom wait for each other."""
+MAX_WAIT_S = 5.0
+"""Longest wait for a lock. Its holder may be a suspended job."""
+PAUSE_S = 120.0
+"""Seconds for which a process leaves a file alone that it could not lock or write."""
+MIN_FREE_BYTES = 10**9
+"""Room that the cache leaves on its disk, because results must still fit."""
+FRAMES_AGE_S = 30 * 86400
+"""Frames count as so much older than they are, and are evicted first. They are large, and need no network."""
+SETTLED_S = 2.0
+"""Age from which a file's ctime shows its next change. Some file systems count in steps of two seconds."""
+LIBRARIES = ("av", "numpy", "onnxruntime", "opencv-python-headless", "pillow", "pillow-heif", "scipy", "torch")
+"""Distributions whose versions may change a value."""
+NO_DAMAGE = ("SQLITE_FULL", "SQLITE_IOERR", "SQLITE_CANTOPEN", "SQLITE_READONLY", "SQLITE_PERM")
+"""Errors of SQLite that a new file would not cure."""
+
+
+class Cache:
+    """A folder of entries. Whatever goes wrong with it costs time, and raises no error.
+
+    Args:
+        limit_gb: size from which the entries that were used least recently are evicted, in units of 10^9 bytes.
+    """
+
+    def __init__(self, folder: Path, limit_gb: float = DEFAULT_LIMIT_GB) -> None:
+        self.folder, self._file_bytes = folder, int(limit_gb * 1e9 / N_FILES)
+        self._paused_until: dict[int, float] = {}
+
+    def load(self, keys: Sequence[bytes]) -> dict[bytes, bytes]:
+        """The values of those keys that have one."""
+        found: dict[bytes, bytes] = {}
+
+        def read(database: sqlite3.Connection, keys: list[bytes]) -> None:
+            now = int(time.time())
+            for key in keys:
+                for value, used in database.execute("SELECT value, used FROM entries WHERE key = ?", (key,)).fetchall():
+                    found[key] = value
+                    if used < now - 3600:  # most lookups then write nothing
+                        database.execute("UPDATE entries SET used = ? WHERE key = ?", (now, key))
+
+        self._in_each_file(keys, read)
+        return found
+
+    def save(self, values: Mapping[bytes, bytes], are_frames: bool) -> None:
+        """Store values by their keys, and evict others to stay within the limit."""
+
+        def write(database: sqlite3.Connection, keys: list[bytes]) -> None:
+            if shutil.disk_usage(self.folder).free < MIN_FREE_BYTES:
+                raise OSError("its disk is nearly full")
+            rows = [(key, int(time.time()), FRAMES_AGE_S * are_frames, values[key]) for key in keys]
+            database.executemany("REPLACE INTO entries VALUES (?, ?, ?, ?)", rows)
+            size = "SELECT (page_count - freelist_count) * page_size"
+            size += " FROM pragma_page_count, pragma_freelist_count, pragma_page_size"
+            oldest = "DELETE FROM entries WHERE rowid = (SELECT rowid FROM entries ORDER BY used - age LIMIT 1)"
+            while database.execute(size).fetchone()[0] > self._file_bytes and database.execute(oldest).rowcount:
+                pass
+
+        self._in_each_file([key for key, value in values.items() if len(value) < self._file_bytes / 2], write)
+
+    def _in_each_file(self, keys: Iterable[bytes], work: Callable[[sqlite3.Connection, list[bytes]], None]) -> None:
+        by_file = defaultdict[int, list[bytes]](list)
+        for key in keys:
+            by_file[key[0] % N_FILES].append(key)
+        for number, own in by_file.items():
+            if time.monotonic() < self._paused_until.get(number, -math.inf):
+                continue
+            try:
+                self.folder.mkdir(0o700, parents=True, exist_ok=True)  # it holds frames of the user's videos
+                with FileLock(self.folder / f"{number:02d}.lock", MAX_WAIT_S).acquire(poll_interval=0.005):
+                    with _transaction(self.folder / f"{number:02d}.sqlite") as database:
+                        work(database, own)
+            except (OSError, NotImplementedError, sqlite3.Error, ValueError, TypeError, MemoryError) as error:
+                if not self._paused_until:
+                    logging.getLogger("vidmem").warning("The feature cache %s is left out for now: %s", self.folder, error)
+                # One holder that does not let go has one file. Other faults are those of the folder.
+                numbers = [number] if isinstance(error, Timeout) else range(N_FILES)
+                self._paused_until |= dict.fromkeys(numbers, time.monotonic() + PAUSE_S)
+
+
+@contextmanager
+def _transaction(path: Path) -> Iterator[sqlite3.Connection]:
+    """A file of entries, whose lock the caller holds. A damaged file is deleted, and the block then ends without an error."""
+    database = sqlite3.connect(f"{path.absolute().as_uri()}?nolock=1", uri=True)
+    try:
+        with closing(database), database:
+            with suppress(sqlite3.DatabaseError):  # the block meets the same error
+                database.executescript(
+                    "PRAGMA synchronous = OFF; PRAGMA secure_delete = OFF;"
+                    + "PRAGMA auto_vacuum = FULL;" * (not path.stat().st_size)
+                    + "CREATE TABLE IF NOT EXISTS entries (key BLOB UNIQUE, used INTEGER, age INTEGER, value BLOB);"
+                    "CREATE INDEX IF NOT EXISTS eviction ON entries (used - age);"
+                )
+            yield database
+    except (sqlite3.Error, ValueError, TypeError, MemoryError) as error:
+        if getattr(error, "sqlite_errorname", "").startswith(NO_DAMAGE):
+            raise
+        for file in (path, path.with_name(f"{path.name}-journal")):
+            file.unlink(missing_ok=True)
+
+
+_ACTIVE: ContextVar[Cache | None] = ContextVar("cache", default=None)
+
+
+def chosen_cache(folder: Path | str | bool | None = None) -> Cache | None:
+    """The cache in a folder; None for False or 'off'. Without a folder, VIDMEM_CACHE or the user's cache folder counts.
+
+    Raises:
+        VidmemError: VIDMEM_CACHE_GB is no positive number, or the folder was named and cannot be written.
+    """
+    named = os.environ.get("VIDMEM_CACHE") if folder is None or folder is True else folder
+    if named is False or str(named).lower() in ("off", "false", "no", "none", "0"):
+        return None
+    limit_gb, stated = math.nan, os.environ.get("VIDMEM_CACHE_GB") or DEFAULT_LIMIT_GB
+    with suppress(ValueError):
+        limit_gb = float(stated)
+    if not 0 < limit_gb < math.inf:
+        raise VidmemError("a positive number of gigabytes", stated, "VIDMEM_CACHE_GB", "VIDMEM_CACHE=off turns the cache off")
+    if not named:
+        return Cache(user_cache_path("vidmem") / "features", limit_gb)
+    path = Path(named).expanduser().absolute()
+    with suppress(OSError):
+        path.mkdir(0o700, parents=True, exist_ok=True)
+    if not path.is_dir() or not os.access(path, os.W_OK | os.X_OK):
+        raise VidmemError("a folder that can be written", path, "the feature cache", "name another one, or off")
+    return Cache(path, limit_gb)
+
+
+def activate(active: Cache | None) -> None:
+    """Use a cache, or none, for the rest of this process."""
+    _ACTIVE.set(active)
+
+
+@contextmanager
+def using(active: Cache | None) -> Iterator[None]:
+    """Use a cache, or none, inside a block. Outside such a block and outside a job, the library keeps nothing."""
+    token = _ACTIVE.set(active)
+    try:
+        yield
+    finally:
+        _ACTIVE.reset(token)
+
+
+class Entry:
+    """The place of one value in the active cache. A value consists of what JSON holds, and of arrays. Tuples load as lists.
+
+    Args:
+        parts: all that determines the value: texts, numbers, arrays, sequences of them, and functions that give the hash
+            of a file. Nothing is kept if such a function fails, or gives another hash when the value is saved.
+            Entries with the same first part share a file, and are loaded together at the price of one.
+        are_frames: whether the value is mostly pixels.
+    """
+
+    def __init__(self, *parts: Any, are_frames: bool = False) -> None:
+        self._parts, self.are_frames = parts, are_frames
+        self.key = self.current_key()
+
+    def current_key(self) -> bytes | None:
+        """Its key with the files as they are now; None if there is no cache, or a file cannot be read."""
+        if _ACTIVE.get() is not None:
+            with suppress(OSError, ClipError, VidmemError):
+                first, rest = (json.dumps(part, default=_as_text).encode() for part in (self._parts[0], self._parts[1:]))
+                return hashlib.sha256(first).digest()[:1] + hashlib.sha256(_code() + first + rest).digest()[:23]
+        return None
+
+    def load(self) -> Any:
+        """Its value; None if it has none."""
+        return load_all([self])[0]
+
+    def save(self, value: Any) -> None:
+        """Keep a value."""
+        save_all([(self, value)])
+
+    def get(self, compute: Callable[[], Any]) -> Any:
+        """Its value, which is computed and kept if it has none."""
+        return get_all([self], lambda _: [compute()])[0]
+
+
+def load_all(entries: Sequence[Entry]) -> list[Any]:
+    """The value of each entry; None where it has none."""
+    active = _ACTIVE.get()
+    found = active.load([entry.key for entry in entries if entry.key]) if active else {}
+    return [_unpacked(entry.key, found[entry.key]) if entry.key and entry.key in found else None for entry in entries]
+
+
+def save_all(values: Sequence[tuple[Entry, Any]]) -> None:
+    """Keep values in their entries."""
+    valid = {entry.key: value for entry, value in values if entry.key and entry.key == entry.current_key()}
+    if valid and (active := _ACTIVE.get()):
+        active.save({key: _packed(key, value) for key, value in valid.items()}, values[0][0].are_frames)
+
+
+def get_all(entries: Sequence[Entry], compute: Callable[[list[int]], Iterable[Any]]) -> list[Any]:
+    """The value of each entry. `compute` takes the indices of the entries that have none, and gives their values."""
+    values = load_all(entries)
+    if missing := [index for index, value in enumerate(values) if value is None]:
+        for index, value in zip(missing, compute(missing), strict=True):
+            values[index] = value
+        save_all([(entries[index], values[index]) for index in missing])
+    return values
+
+
+def array_hash(array: np.ndarray) -> str:
+    """Type, shape and SHA-256 of an array, for an array that is a part of many keys."""
+    return f"{array.dtype.str} {array.shape} {hashlib.sha256(np.ascontiguousarray(array)).hexdigest()}"
+
+
+def content_hash(files: Sequence[str], part: str, compute: Callable[[], str]) -> str:
+    """The hash of a part of some files, which is computed again only if an inode or its ctime has changed.
+
+    Raises:
+        OSError: a file cannot be read.
+    """
+    states = []
+    for file in files:
+        with open(file, "rb") as opened:  # NFS answers a plain stat from memory, for up to a minute
+            state = os.fstat(opened.fileno())
+        states.append((os.path.abspath(file), state.st_ino, state.st_size, state.st_mtime_ns, state.st_ctime_ns))
+    # On Windows, ctime is the time of creation.
+    if os.name == "nt" or any(time.time() - state[-1] / 1e9 < SETTLED_S for state in states):
+        return compute()
+    known = _known_hash(hashlib.sha256(ascii((part, states)).encode()).hexdigest())
+    if not known:
+        known.append(Entry(ascii((part, states))).get(compute))
+    return known[0]
+
+
+@lru_cache(65536)
+def _known_hash(state: str) -> list[str]:
+    """A slot for the hash of files in one state, which saves this process the lookup."""
+    return []
+
+
+@cache
+def _code() -> bytes:
+    """Hash of this library and of the versions of LIBRARIES."""
+    digest = hashlib.sha256()
+    for source in sorted(Path(__file__).parents[1].glob("**/*.py")):
+        digest.update(source.read_bytes())
+    for name in LIBRARIES:
+        with suppress(metadata.PackageNotFoundError):
+            digest.update(f"{name} {metadata.version(name)}".encode())
+    return digest.digest()
+
+
+def _as_text(part: Any) -> Any:
+    """A part of a key that JSON does not hold."""
+    if isinstance(part, np.ndarray):
+        return array_hash(part)
+    if isinstance(part, range):
+        return part.start, part.stop
+    return part.item() if isinstance(part, np.generic) else part()
+
+
+def _packed(key: bytes, value: Any) -> bytes:
+    """The key, the value as a line of JSON, and the bytes of its arrays, in gzip for its checksum."""
+    arrays: list[bytes] = []
+
+    def as_json(item: np.ndarray | np.generic) -> Any:
+        if isinstance(item, np.generic):
+            return item.item()
+        arrays.append(item.tobytes())
+        return {"array": item.dtype.str, "shape": item.shape}
+
+    return zlib.compress(b"".join([key, json.dumps(value, default=as_json).encode(), b"\n", *arrays]), 1, wbits=31)
+
+
+def _unpacked(key: bytes, packed: bytes) -> Any:
+    """The value of _packed; None if it is damaged, or is that of another key."""
+
+    def as_array(item: dict[str, Any]) -> Any:
+        nonlocal offset
+        if item.keys() != {"array", "shape"}:
+            return item
+        array = np.frombuffer(content, item["array"], math.prod(item["shape"]), offset)
+        offset += array.nbytes
+        return array.reshape(item["shape"]).copy()
+
+    with suppress(zlib.error, TypeError, ValueError):
+        if (content := zlib.decompress(packed, wbits=31)).startswith(key):
+            offset = content.index(b"\n", len(key)) + 1
+            return json.loads(content[len(key) : offset], object_hook=as_array)
+    return None
