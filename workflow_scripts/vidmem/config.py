@@ -130,7 +130,7 @@ def complete_config(
     _follow_corpora(completed, config)
     _check_finite(completed, "")
     _place_checkpoints(completed, families)
-    _check_references(completed, families)
+    _check_references(completed, schema, families)
     _check_against(completed)
     _check_sources(completed, schema)
     _check_reading(completed)
@@ -374,7 +374,7 @@ def _check_against(config: Config) -> None:
         raise VidmemError("the verdict of another run", config["against"], "config key against", hint)
 
 
-def _check_references(config: Config, families: Mapping[str, str]) -> None:
+def _check_references(config: Config, schema: Config, families: Mapping[str, str]) -> None:
     corpora = sorted(config["corpora"])
     for name, model in config["models"].items():
         if model["corpus"] not in corpora:
@@ -416,8 +416,8 @@ def _check_references(config: Config, families: Mapping[str, str]) -> None:
     if config["search"]["method"] == "index" and (motion["pairing"], motion["filter"]["sides"]) != ("max", "either"):
         got = {"pairing": motion["pairing"], "sides": motion["filter"]["sides"]}
         raise VidmemError("pairing max and sides either", got, "config key search.method: index", "use method: exact")
-    if (motion["metric"], motion["filter"]["sides"]) == ("cofs", "both"):
-        raise VidmemError("either, query or reference with motion.metric: cofs", "both", "config key motion.filter.sides")
+    if motion["filter"]["sides"] == "both" and (name := motion["metric"]) in schema["$defs"]["aligning"].get("enum", ()):
+        raise VidmemError(f"either, query or reference with motion.metric: {name}", "both", "config key motion.filter.sides")
     if config["flow"]["grid"] % config["search"]["motion_grid"]:
         got, hint = config["search"]["motion_grid"], "as large as flow.grid at most"
         raise VidmemError(f"a divisor of flow.grid = {config['flow']['grid']}", got, "config key search.motion_grid", hint)

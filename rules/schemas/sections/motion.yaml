@@ -2,6 +2,8 @@ description: What counts as motion memorization.
 type: object
 additionalProperties: false
 default: {}
+$defs:
+  aligning: {names: aligning_metrics, description: A metric that aligns segments cannot filter both sides at once.}
 properties:
   metric:
     names: motion_metrics

@@ -6,11 +6,11 @@ import pytest
 from scipy.ndimage import gaussian_filter
 
 from vidmem.features import _compensated as cofs
+from vidmem.features._compensated import CEILING, raised_threshold
 from vidmem.features.flow_measures import FlowFeatures
 from vidmem.features.motion import ofs_k
 from vidmem.features.motion_comparison import _verdict_filter
 from vidmem.features.natural_motion import natural_windows
-from vidmem.scoring._alike import CEILING, raised_threshold
 from vidmem.scoring.calibration import choose_thresholds
 from vidmem.scoring.thresholds import choose_in_force
 
@@ -127,7 +127,7 @@ def test_the_papers_cosine_is_the_mean_over_all_pixels(stream):
 
 
 def test_a_threshold_is_raised_only_where_most_real_clips_are_alike():
-    motion, apart, alike = np.linspace(0.4, 0.55, 12), np.full(12, 0.2), np.full(12, 0.8)
+    motion, apart, alike = np.linspace(0.4, 0.55, 12), np.zeros(12, bool), np.ones(12, bool)
     assert raised_threshold(motion - 0.05, apart, 0.01) == raised_threshold(motion[:4], alike, 0.01) == {}
     found = raised_threshold(motion, alike, 0.01)
     assert (found["least"] > motion.max(), found["raised"]) == (True, "12 of 12 real videos look like another video")
@@ -136,7 +136,7 @@ def test_a_threshold_is_raised_only_where_most_real_clips_are_alike():
 
 def test_a_raised_threshold_keeps_about_its_rate(stream):
     chance = np.vectorize(cofs.score_of)(stream.gumbel(0.55, 0.08, (600, 212)))
-    rates = [np.mean(row[12:] >= raised_threshold(row[:12], np.ones(12), 0.01)["least"]) for row in chance]
+    rates = [np.mean(row[12:] >= raised_threshold(row[:12], np.ones(12, bool), 0.01)["least"]) for row in chance]
     assert 0.003 < np.mean(rates) < 0.02
 
 

@@ -1,12 +1,17 @@
 """The records of the metrics, and the rules that travel with them."""
 
+from dataclasses import replace
+
 import numpy as np
 import pytest
+import yaml
 
+from vidmem.config import complete_config, load_schema
 from vidmem.errors import VidmemError
 from vidmem.features.content import FrameMatch, gsscd, gsscd_of_pairs
 from vidmem.features.metrics import METRICS, Metric, metric_names, metric_of, metrics_of, register_metric, searched_metrics
 from vidmem.features.motion import best_window, ofs_k
+from vidmem.features.motion_comparison import variants_of
 from vidmem.features.motion_rule import MotionRule
 from vidmem.features.statistics import IntervalRule, auc_interval, share_interval
 from vidmem.planning.registries import registered_names
@@ -39,6 +44,18 @@ def test_a_metric_that_is_registered_is_known_everywhere(registry):
     assert [metric.name for metric in searched_metrics("content", "toy")] == ["gsscd", "toy"]
     assert [metric.name for metric in searched_metrics("content", "gsscd")] == ["gsscd"]
     assert metric_of("toy") is metrics_of("content")[-1]
+
+
+@pytest.mark.parametrize("name", ["cofs", "twin"])
+def test_the_record_of_cofs_decides_and_not_its_name(root, registry, name):
+    register_metric(replace(metric_of("cofs"), name="twin"))
+    variants = variants_of({"metric": name, "cosine": "field", "pairing": "max"})
+    assert variants == {"ofs_k": "field max", "wofs_k": "whitened max", name: "compensated max"}
+    config, both = yaml.safe_load((root / "config.yaml").read_text()), {"filter": {"sides": "both"}}
+    schema = load_schema(root / "rules/schemas/config.schema.yaml", registered_names())
+    assert complete_config(config | {"motion": both}, schema)["motion"]["filter"]["sides"] == "both"
+    with pytest.raises(VidmemError, match=f"either, query or reference with motion.metric: {name}"):
+        complete_config(config | {"motion": both | {"metric": name}}, schema)
 
 
 def test_records_that_cannot_be(registry):

@@ -144,6 +144,22 @@ def test_cofs_finds_copies_and_states_their_segments_beside_the_other_metrics(tm
     assert (list(best.index[best["score"] >= 0.5]), best.at["d", "natural"]) == (["a", "b", "e"], "short")
 
 
+@pytest.mark.parametrize("pairing", ["max", "aligned"])
+def test_the_pair_function_of_cofs_gives_what_the_search_gives(tmp_path, clips, asked, pairing):
+    asked |= {"late": clips["f09"][2:], "still": np.zeros_like(asked["a"])}
+    comparison = replace(by_cofs(clips), rule=MotionRule(3, pairing=pairing, filter=OPEN))
+    pair, rule = metric_of("cofs").pair, comparison.rule_of(metric_of("cofs"))
+    table = searched(tmp_path, comparison, clips, asked).query("metric == 'cofs_unfiltered'")
+    for name, flows in asked.items():
+        found = {other: one for other in list(clips)[:-1] if (one := pair(flows, clips[other], rule))}  # the members
+        rows = table[(table["query"] == name) & table["score"].notna()]
+        assert bool(found) == (name not in ("d", "still"))
+        assert list(rows["reference"]) == sorted(found, key=lambda other: -found[other].score)[:3]
+        for row in rows.itertuples():
+            one = found[row.reference]
+            assert (row.score, row.frames, row.speed) == pytest.approx((one.score, one.fields, one.speed), abs=1e-6)
+
+
 def test_cofs_does_not_depend_on_shards_pieces_or_passes(tmp_path, stream, clips, asked, monkeypatch):
     clips = {"long": smooth(stream, 700)} | clips
     asked |= {"late": clips["long"][290:320]}

@@ -9,7 +9,7 @@ import numpy as np
 import pandas as pd
 
 from ..base.clip_table import is_usable
-from ..features.metrics import _COFS, KINDS
+from ..features.metrics import KINDS, _aligning_metrics
 from ..generation.supplied_clips import file_of
 from ._grades import FLAGGED, LOOK, VERIFIED, grade, template_words
 from .clip_rows import training_file
@@ -51,14 +51,14 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
     sets, threshold = (f"generated-{model}", f"corpus-{corpus}"), run.thresholds(corpus)[metric]
     made, training = run.clips(sets[0]), run.clips(sets[1]).set_index("clip_id")
     matches = run.parts(f"matches/{sets[0]}/*.{kind}.parquet")
-    matches = matches[matches["metric"] == metric]
+    matches, has_ends = matches[matches["metric"] == metric], metric in _aligning_metrics()
     why = dict(zip(matches["query"], matches["natural"])) if (training["count"] > 1).any() else {}
     if aligned := kind == "content" and run.files(f"segments/{sets[0]}/*.parquet"):
         segments = run.parts(f"segments/{sets[0]}/*.parquet")
     else:
         frames = run.settings["motion"]["k"] if kind == "motion" else 1
         segments = matches.dropna(subset="score").assign(note="")
-        if metric == _COFS and len(segments):  # it knows the ends of its matches, and their speed in frames
+        if has_ends and len(segments):  # it knows the ends of its matches, and their speed in frames
             rates = segments["query"].map(made.set_index("clip_id")["fps"]) / segments["reference"].map(training["fps"])
             segments = segments.assign(frames=segments["frames"].astype(int), speed=segments["speed"] * rates)
         else:
@@ -80,9 +80,7 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
                 NO_SCORE.get(why.get(clip.clip_id, ""), "nothing to compare") if is_read else f"{clip.status}: {clip.reason}"
             )
             yield about | {"reason": reason}
-        for segment in _distinct(
-            found.get(clip.clip_id, []), threshold, clip.fps * (0.0 if aligned or metric == _COFS else APART_S)
-        ):
+        for segment in _distinct(found.get(clip.clip_id, []), threshold, clip.fps * (0.0 if aligned or has_ends else APART_S)):
             source = training.loc[segment["reference"]]
             file, start = training_file(source["provenance"])
             dismissed = is_dismissed((clip.clip_id, segment["reference"]), sets, kind, gone)

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import PurePosixPath
 from typing import Any
 
-from ..features.metrics import _COFS, KINDS, REGIONS
+from ..features.metrics import KINDS, REGIONS, _aligning_metrics
 from ..features.statistics import Interval
 from ._copy_words import as_shown, copy_notes, headline
 from ._coverage_words import coverage_sentences, match_sentence, unread
@@ -157,9 +157,9 @@ def _places(models: Sequence[Model], best: Mapping[str, Any]) -> list[str]:
 
 
 def _moving_alike(models: Sequence[Model]) -> list[str]:
-    """The strongest flagged matches by COFS with their files and times. Other metrics of motion know no segment."""
+    """The strongest flagged matches by motion with their files and times, if the metric aligns segments."""
     told = []
-    for model in (model for model in models if model["motion"]["definition"]["metric"] == _COFS):
+    for model in (model for model in models if model["motion"]["definition"]["metric"] in _aligning_metrics()):
         flagged = [match for match in model["motion"]["worst"] if match["memorised"] and "duration_s" in match]
         shown, count = flagged[: max(2, _PLACES // len(models))], len(model["replayed"]["motion"])
         head = (

@@ -21,8 +21,7 @@ from ..base.clip_table import REFERENCE_SPLITS
 from ..base.code_digest import code_commit
 from ..base.store import hash_text, stacked
 from ..errors import VidmemError
-from ..features._compensated import AMONG, BY_CHANCE, THRESHOLD
-from ..features.metrics import _COFS, KINDS, REGIONS, metric_of
+from ..features.metrics import KINDS, REGIONS, metric_of
 from ..features.statistics import Interval, IntervalRule
 from ..generation.supplied_clips import file_of
 from ..past._wrong_models import why_wrong
@@ -474,13 +473,14 @@ def _answer(kind: str, own: _Evidence, advised: bool = True) -> Answer:
 
 
 def _by_benchmark(kind: str, share: Interval | None, own: _Evidence, rule: AnswerRule) -> Answer | None:
-    """'Replays' by COFS against the baseline of our benchmark, for a corpus that is too small to have its own; else None."""
+    """'Replays' against the metric's baseline in our benchmark, for a corpus that is too small to have its own; else None."""
     definition = _definition(kind, own)
-    if definition["metric"] != _COFS or (definition["threshold"] or 0) < THRESHOLD or len(own.training) > AMONG:
+    metric = metric_of(definition["metric"])
+    if not (known := metric._baseline) or (definition["threshold"] or 0) < metric._threshold or len(own.training) > known[2]:
         return None
-    found = answer_of(share, Floor(IntervalRule(**own.config["interval"]).share(*BY_CHANCE), own.tries(kind)), [], rule)
+    found = answer_of(share, Floor(IntervalRule(**own.config["interval"]).share(*known[:2]), own.tries(kind)), [], rule)
     reason = "the rate is above that of unrelated samples in our benchmark ({} of {}); add held-out data for your own baseline"
-    return replace(found, reason=reason.format(*BY_CHANCE)) if found.answer == REPLAYS else None
+    return replace(found, reason=reason.format(*known[:2])) if found.answer == REPLAYS else None
 
 
 def _among_scored(kind: str, row: pd.Series, own: _Evidence) -> Interval | None:

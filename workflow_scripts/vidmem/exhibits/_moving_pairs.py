@@ -9,7 +9,7 @@ import numpy as np
 
 from ..features._compensated import without_camera
 from ..features.flow import colour_flow
-from ..features.metrics import _COFS
+from ..features.metrics import _aligning_metrics
 from ..features.motion import mirror_flows
 from .best_matches import Match
 from .playable_clips import side_by_side
@@ -24,7 +24,7 @@ class MovingPairs:
 
     def __init__(self, run: Run, matches: Sequence[Match]) -> None:
         self._run, places = run, dict[str, list[tuple[str, int]]]()
-        self._compensated = run.settings["motion"]["metric"] == _COFS
+        self._aligns = run.settings["motion"]["metric"] in _aligning_metrics()
         for name, clip_id, frame in (side for match in matches for side in self._sides(match)):
             places.setdefault(name, []).append((clip_id, frame))
         for name, own in places.items():
@@ -47,7 +47,7 @@ class MovingPairs:
         size = round(real.shape[2] * height / real.shape[1]), height
         segment = self._segments.get((match.model, match.generated, match.training), {})
         theirs, fps = (self._run.frames.fps(*side[:2]) for side in self._sides(match))
-        speed = segment["speed"] * theirs / fps if segment and self._compensated else 1.0
+        speed = segment["speed"] * theirs / fps if segment and self._aligns else 1.0
         steps = np.arange(-int(first / speed), int((len(real) - 1 - first) / speed) + 1)
         left = above_flow(real, real_flows, size)[first + np.rint(steps * speed).astype(int)]
         length = round(segment.get("duration_s", 0) * fps) or self._run.settings["motion"]["k"]
@@ -58,7 +58,7 @@ class MovingPairs:
     def _shown(self, name: str, clip_id: str, frame: int) -> tuple[np.ndarray, np.ndarray, int]:
         frames, place = self._run.frames._around(name, clip_id, frame, fitted=True)
         flows = self._flows[name].of(clip_id)[frame - place :][: len(frames)].astype(np.float32)
-        return frames, without_camera(flows) if self._compensated else flows, place
+        return frames, without_camera(flows) if self._aligns else flows, place
 
 
 def above_flow(frames: np.ndarray, flows: np.ndarray, size: tuple[int, int]) -> np.ndarray:

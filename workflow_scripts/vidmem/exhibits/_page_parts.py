@@ -9,7 +9,7 @@ import pandas as pd
 
 from ..analysis._coverage_words import match_sentence
 from ..corpus._recording import Recording
-from ..features.metrics import _COFS, _WOFS, KINDS
+from ..features.metrics import _WOFS, KINDS, metric_of
 from .best_matches import Match
 from .report_page import _matches, chosen_pairs, playing_pairs
 from .run import Run
@@ -35,8 +35,8 @@ def add_places(rows: Sequence[Mapping[str, Any]], matches: pd.DataFrame) -> None
 
 
 def add_wofs(run: Run, rows: Sequence[dict[str, Any]]) -> None:
-    """Where COFS gives the verdict, give the rows of sample_rows the key 'wofs': score and training clip by WOFS-k."""
-    if run.settings["motion"]["metric"] == _COFS:
+    """Where WOFS-k is shown beside the verdict, give the rows of sample_rows the key 'wofs': its score and training clip."""
+    if metric_of(run.settings["motion"]["metric"])._beside == _WOFS:
         scores = {name: run.scores(f"generated-{name}") for name in run.models}
         best = {name: _matches(own[own["metric"] == _WOFS]) for name, own in scores.items()}
         for row in rows:

@@ -11,7 +11,7 @@ from ..analysis._conditions import prompts_asked, repeated
 from ..analysis.answers import percent
 from ..analysis.rates import HELD_OUT
 from ..analysis.summary import SHOWN
-from ..features.metrics import _COFS, _WOFS, KINDS
+from ..features.metrics import _COFS, _WOFS, KINDS, metric_of
 from .calibration import CONFIGURED
 from .detection import steps_read
 
@@ -170,17 +170,16 @@ def calibrated(table: pd.DataFrame, shares: pd.DataFrame, metrics: Mapping[str, 
 
 
 def _on_transfers(rows: pd.DataFrame, metric: str) -> list[str]:
-    """What a motion metric finds of real copies of motion, and what WOFS-k finds of the edited ones beside COFS."""
+    """What a motion metric finds of real copies of motion, and what the metric beside it finds of the edited ones."""
+    harder = "Real motion copies are harder to find than edited ones"
     if metric not in _TRANSFERS_FOUND:
-        return [f"Real motion copies are harder to find than edited ones, and {metric} has many false positives: try {_COFS}."]
+        return [f"{harder}, and {metric} has many false positives: try {_COFS}."]
     found = f"At the threshold 0.5, {metric} found {_TRANSFERS_FOUND[metric]} of {_TRANSFERS} real motion transfers"
-    said = [
-        f"Real motion copies are harder to find than edited ones. {found} in our benchmark, which this audit does not repeat."
-    ]
+    said = [f"{harder}. {found} in our benchmark, which this audit does not repeat."]
     said += [] if metric == _COFS else [f"motion: {{metric: {_COFS}}} found {_TRANSFERS_FOUND[_COFS]}."]
-    beside = rows[(rows["metric"] == _WOFS) & rows["recall"].notna()] if metric == _COFS else rows[:0]
-    said += [f"{_WOFS}, not used for the verdict, has a recall of {percent(row.recall)} on the edited copies of {row.corpus}."
-             for row in beside.itertuples()]  # fmt: skip
+    beside = rows[(rows["metric"] == metric_of(metric)._beside) & rows["recall"].notna()]
+    said += [f"{name}, not used for the verdict, has a recall of {percent(recall)} on the edited copies of {corpus}."
+             for name, recall, corpus in beside[["metric", "recall", "corpus"]].to_numpy()]  # fmt: skip
     return [" ".join(said)]
 
 

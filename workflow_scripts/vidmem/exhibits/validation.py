@@ -9,8 +9,7 @@ import numpy as np
 import pandas as pd
 
 from ..analysis.baseline import unseen_clips
-from ..features._compensated import THRESHOLD
-from ..features.metrics import _COFS, METRICS
+from ..features.metrics import METRICS
 from ..features.motion_comparison import variants_of
 from ..features.statistics import IntervalRule, precision_recall
 from ..scoring.control_plan import STAGED
@@ -33,8 +32,8 @@ WORDS = {True: "fires", False: "silent", None: "either"}
 def make(run: Run) -> None:
     """Make the tables of a run."""
     variants, tables, ablations = variants_of(run.settings["motion"]), [], []
-    # Where COFS gives no verdict, the threshold of the configuration is not meant for it.
-    beside = {} if _COFS in variants else {_COFS: THRESHOLD}
+    # The threshold of the configuration is not meant for a metric that has its own and gives no verdict.
+    beside = {name: metric._threshold for name, metric in METRICS.items() if metric._threshold and name not in variants}
     for corpus in run.corpora:
         pairs = run.scores(f"validation-{corpus}").assign(corpus=corpus)
         thresholds = thresholds_of(run.file("thresholds.json"), corpus, {*variants, *pairs["metric"]} - {*beside}) | beside

@@ -43,8 +43,10 @@ STEADY = 1.5
 HALF = 0.64
 """Evidence that has the score 0.5: one unrelated real clip in 100 reaches it among 20 videos."""
 THRESHOLD = 0.5
-BY_CHANCE, AMONG = (0, 47), 17
-"""So many of so many unrelated samples of real models reached it, each among at least so many videos."""
+CEILING = 2 * HALF
+"""Evidence that a threshold never exceeds. A motion that truly recurs in the corpus would else hide its own copies."""
+FEWEST_NEGATIVES = 5
+"""Negatives from which a threshold is extrapolated."""
 REACH = round(LONGEST * max(SPEEDS))
 """Most fields of the reference in one segment."""
 
@@ -210,3 +212,21 @@ def score_of(evidence: float) -> float:
 def evidence_of(scores: np.ndarray) -> np.ndarray:
     """The inverse of score_of, for scores float [n] between -1 and 1."""
     return np.sqrt(3) * HALF * scores / np.sqrt(1 - scores**2)
+
+
+def raised_threshold(motion: np.ndarray, look_alike: np.ndarray, rate: float) -> dict[str, float | str]:
+    """The `least` threshold for a false-positive rate, and why it is `raised`; {} unless most negatives match another video.
+
+    In one scene the same things move at the same places, so chance scores higher. Best scores follow Gumbel's distribution.
+    Few values leave its moments uncertain, so the quantile is widened as the prediction limit of a normal distribution is.
+    `motion` has the best COFS of the negatives, float [n]; `look_alike` says which negatives match by content, bool [m].
+    """
+    reached = {"move": motion >= THRESHOLD, "look": look_alike}
+    how = next((verb for verb, own in reached.items() if 2 * own.sum() > len(own)), "")
+    if not how or (count := len(motion)) < FEWEST_NEGATIVES:
+        return {}
+    gumbel, evidence = scipy.stats.gumbel_r, evidence_of(motion)
+    widening = scipy.stats.t.isf(rate, count - 1) / scipy.stats.norm.isf(rate) * np.sqrt(1 + 1 / count) if rate < 0.5 else 1.0
+    fitted = evidence.mean() + evidence.std(ddof=1) * widening * (gumbel.isf(rate) - gumbel.mean()) / gumbel.std()
+    why = f"{reached[how].sum()} of {len(reached[how])} real videos {how} like another video"
+    return {"least": round(score_of(min(fitted, CEILING)), 2), "raised": why}

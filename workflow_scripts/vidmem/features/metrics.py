@@ -10,8 +10,9 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from ..errors import VidmemError
+from ._compensated import CEILING, THRESHOLD, raised_threshold, score_of
 from .content import best_aligned, gsscd, gsscd_of_pairs, gsscd_stacked, vsscd_match, vsscd_stacked
-from .motion_rule import ofs_by_rule
+from .motion_rule import MotionRule, _cofs_by_rule, _cofs_rule, ofs_by_rule
 
 KINDS = ("content", "motion")
 """What every audit gives a verdict on."""
@@ -37,7 +38,7 @@ class Metric:
             configuration that states the threshold and how many samples must reach it.
         pair: function that compares two clips. A metric of content or of regions takes the descriptors of two clips, float
             [T, d] and [U, d] of unit norm, and returns a FrameMatch. A motion metric takes the flows of two clips and a
-            MotionRule, and returns the scores of all pairs of windows, float [I, J].
+            MotionRule, and returns the scores of all pairs of windows, float [I, J], or an Alignment if its rule aligns.
         search: name of the search that finds candidates; the modules content_search and motion_search know the searches.
             'frames' finds clips by their most similar frames, and 'aligned' by frames at equal times: both are matrix products.
             'pairs' compares every pair of clips by `pair`: it is exact for every content metric, and slow. 'windows' is for
@@ -49,6 +50,11 @@ class Metric:
         stacked: function that compares many pairs of clips of equal lengths as `pair` compares two, content only. It takes
             float [n, T, d] and [n, U, d], and returns FrameMatches. Without it every pair is compared by itself.
         whitened: whether flows are compared without the background of common motion, see background.py; motion only.
+        _rule: turns the configured MotionRule into the metric's own, with its cosine and its filter.
+        _beside: metric that is searched and shown beside this one. Table 1 of an audit by either has both.
+        _threshold, _ceiling: its default threshold, and the highest calibrated one that is used; motion only.
+        _baseline: so many of so many unrelated samples in our benchmark reached `_threshold`, each among so many videos.
+        _raised: function that raises the threshold of a corpus too small to calibrate it, as raised_threshold does.
 
     Raises:
         VidmemError: an unknown kind, or a name that ends with OWN or UNFILTERED.
@@ -63,12 +69,23 @@ class Metric:
     pairs: Callable | None = None
     whitened: bool = False
     stacked: Callable | None = None
+    _rule: Callable[[MotionRule], MotionRule] = lambda rule: rule
+    _beside: str = ""
+    _threshold: float = 0.0
+    _ceiling: float = float("inf")
+    _baseline: tuple[int, int, int] | None = None
+    _raised: Callable | None = None
 
     def __post_init__(self) -> None:
         if self.kind not in (*KINDS, REGIONS):
             raise VidmemError(f"kind one of {(*KINDS, REGIONS)}", self.kind, f"metric {self.name}")
         if self.name.endswith((OWN, UNFILTERED)):
             raise VidmemError(f"a name without the endings {OWN} and {UNFILTERED}", self.name, "metric")
+
+    @property
+    def _pools(self) -> bool:
+        """Whether flows are compared on the grid of the background, whatever grid they are stored on."""
+        return self.whitened or self._rule(MotionRule())._pools
 
 
 METRICS: dict[str, Metric] = {}
@@ -102,11 +119,15 @@ def metrics_of(kind: str) -> list[Metric]:
     return [metric for metric in METRICS.values() if metric.kind == kind]
 
 
+def _aligning_metrics() -> list[str]:
+    """Names of the metrics that align whole segments, so that their matches have ends and a speed."""
+    return [name for name, metric in METRICS.items() if metric._rule(MotionRule())._aligns]
+
+
 def searched_metrics(kind: str, configured: str) -> list[Metric]:
     """The metrics of one kind that the search uses: GSSCD or OFS-k, and the configured metric if it is another."""
-    # WOFS-k finds more of the short copies than COFS does, so it is shown beside it.
-    always = {"content": [GSSCD], "motion": [OFS, *[_WOFS] * (configured == _COFS)]}.get(kind, [])
-    return [metric_of(name) for name in dict.fromkeys([*always, configured])]
+    names = {"content": GSSCD, "motion": OFS}.get(kind), metric_of(configured)._beside, configured
+    return [metric_of(name) for name in dict.fromkeys(names) if name]
 
 
 def metric_names() -> list[str]:
@@ -130,5 +151,7 @@ register_metric(Metric(GSSCD, "content", gsscd, "frames", "GSSCD", pairs=gsscd_o
 register_metric(Metric("vsscd", "content", vsscd_match, "aligned", "VSSCD", shown=best_aligned, stacked=vsscd_stacked))
 register_metric(Metric(OFS, "motion", ofs_by_rule, "windows", "OFS-{k}"))
 register_metric(Metric(_WOFS, "motion", ofs_by_rule, "windows", "WOFS-{k}", whitened=True))
-register_metric(Metric(_COFS, "motion", ofs_by_rule, "windows", "COFS"))
+# WOFS-k finds more of the short copies than COFS does, so it is shown beside it.
+register_metric(Metric(_COFS, "motion", _cofs_by_rule, "windows", "COFS", _rule=_cofs_rule, _beside=_WOFS, _threshold=THRESHOLD,
+                       _ceiling=score_of(CEILING), _baseline=(0, 47, 17), _raised=raised_threshold))  # fmt: skip
 register_metric(Metric("gsscd_region", REGIONS, gsscd, "frames", "GSSCD of regions", stacked=gsscd_stacked))

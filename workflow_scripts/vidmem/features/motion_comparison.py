@@ -8,9 +8,8 @@ from pathlib import Path
 
 import pandas as pd
 
-from ._compensated import CAMERA
 from .background import Background, load_background
-from .metrics import _COFS, _WOFS, Metric, metric_of, searched_metrics
+from .metrics import OFS, Metric, metric_of, searched_metrics
 from .motion_rule import MotionRule
 from .natural_motion import NaturalMotionFilter
 
@@ -24,20 +23,13 @@ def variants_of(section: Mapping) -> dict[str, str]:
     >>> variants_of({"metric": "wofs_k", "cosine": "field", "pairing": "max"})
     {'ofs_k': 'field max', 'wofs_k': 'whitened max'}
     """
-    cosines = {metric.name: "whitened" if metric.whitened else section["cosine"]
-               for metric in searched_metrics("motion", section["metric"])}  # fmt: skip
-    return {name: f"{'compensated' if name == _COFS else cosine} {section['pairing']}" for name, cosine in cosines.items()}
-
-
-def _compensating(natural: NaturalMotionFilter) -> NaturalMotionFilter:
-    """The filter of COFS. It subtracts the camera's motion, so a window is natural only if hardly anything else is left."""
-    return replace(natural, affine=max(natural.affine or 0, CAMERA), entropy=None, _repeats=True)
+    rule, metrics = MotionRule(cosine=section["cosine"]), searched_metrics("motion", section["metric"])
+    return {one.name: f"{'whitened' if one.whitened else one._rule(rule).cosine} {section['pairing']}" for one in metrics}
 
 
 def _verdict_filter(section: Mapping) -> NaturalMotionFilter:
     """The filter of the metric of the verdict, from a section `motion` of the configuration."""
-    natural = NaturalMotionFilter(**section["filter"])
-    return _compensating(natural) if section.get("metric") == _COFS else natural
+    return metric_of(section.get("metric", OFS))._rule(MotionRule(filter=NaturalMotionFilter(**section["filter"]))).filter
 
 
 def configured_rule(section: Mapping, backgrounds: Sequence[Path | str]) -> MotionRule | None:
@@ -82,21 +74,14 @@ class MotionComparison:
         """The metric of the verdict."""
         return self.metrics[-1]
 
-    def _with_cofs(self) -> MotionComparison:
-        """The comparison of Table 1, which has COFS wherever it has WOFS-k."""
-        return replace(self, metrics=(*self.metrics, metric_of(_COFS))) if self.configured.name == _WOFS else self
-
     def rule_of(self, metric: Metric, fold: int | None = None) -> MotionRule:
         """The rule by which a metric compares.
 
         Args:
             fold: part of the background that is left out; None for the whole background.
         """
-        if metric.name == _COFS:
-            return replace(self.rule, cosine="compensated", filter=_compensating(self.rule.filter))
-        if not metric.whitened:
-            return self.rule
-        return replace(self.rule, cosine="whitened", weights=self.background.weights[fold])
+        rule = metric._rule(self.rule)
+        return replace(rule, cosine="whitened", weights=self.background.weights[fold]) if metric.whitened else rule
 
     def preset(self, metric: Metric, estimator: str) -> str:
         """What computed the scores of a metric: the estimator of the flows, and the background if it uses one."""

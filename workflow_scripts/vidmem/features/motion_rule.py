@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 import numpy as np
 
 from ..errors import VidmemError
-from ._compensated import compensated_fields
+from ._compensated import CAMERA, Alignment, Query, Reference, compensated_fields
 from .background import whitened_fields
 from .motion import _ALL_PIXELS, COSINES, PAIRINGS, VIEWS, normalise_flows, window_scores
 from .natural_motion import NaturalMotionFilter
@@ -65,16 +65,17 @@ class MotionRule:
         """Flows as vectors whose inner product is their cosine by this rule: float [P, 2, h, w] to float32 [P, d]."""
         if self.weights is not None:
             return whitened_fields(flows, self.weights)
-        return compensated_fields(flows) if self._compensates else normalise_flows(flows, self.cosine)
+        return compensated_fields(flows) if self._aligns else normalise_flows(flows, self.cosine)
 
     @property
-    def _compensates(self) -> bool:
+    def _aligns(self) -> bool:
+        """Whether whole segments are aligned, at any speed and without the camera's motion."""
         return self.cosine == "compensated"
 
     @property
     def _pools(self) -> bool:
         """Whether `fields` brings flows to the grid of the background itself."""
-        return self._compensates or self.weights is not None
+        return self._aligns or self.weights is not None
 
     def seen(self, flows: np.ndarray) -> dict[str, np.ndarray]:
         """The flows of a query clip as they are looked up, by view: as they are (''), and in the views of the rule."""
@@ -103,3 +104,15 @@ def ofs_by_rule(first: np.ndarray, second: np.ndarray, rule: MotionRule) -> np.n
     if np.shape(first)[2:] != np.shape(second)[2:]:
         raise VidmemError("flows on one grid", (np.shape(first), np.shape(second)), "ofs_by_rule")
     return window_scores(rule.fields(first) @ rule.fields(second).T, rule.k)
+
+
+def _cofs_by_rule(first: np.ndarray, second: np.ndarray, rule: MotionRule) -> Alignment | None:
+    """COFS of flows float [P, 2, h, w] and [Q, 2, h, w], unfiltered; None if a clip is still or shorter than a window."""
+    query, reference = Query(compensated_fields(first)), Reference(compensated_fields(second))
+    return query.best_in(reference, rule.pairing == "aligned") if min(len(first), len(second)) >= rule.k else None
+
+
+def _cofs_rule(rule: MotionRule) -> MotionRule:
+    """COFS subtracts the camera's motion, so a window is natural only if hardly anything else is left."""
+    natural = replace(rule.filter, affine=max(rule.filter.affine or 0, CAMERA), entropy=None, _repeats=True)
+    return replace(rule, cosine="compensated", filter=natural)

@@ -16,7 +16,7 @@ from ..corpus.hub_datasets import located
 from ..errors import VidmemError
 from ..features._keyframes import FEWEST
 from ..features.descriptors import DIMENSION, PRESETS
-from ..features.metrics import _COFS, metric_of, searched_metrics
+from ..features.metrics import metric_of, searched_metrics
 from ..generation.detector_records import of_every_step
 from ..models.kept_conversions import kept_record
 from ..models.weights import WEIGHTS, _cached
@@ -367,8 +367,7 @@ def storage_rows(config: Config, work: Workload) -> dict[str, Span]:
 
 def indexed_grid(config: Config) -> int:
     """Side of the grid of the windows in an index of motion."""
-    metric = metric_of(config["motion"]["metric"])
-    return BACKGROUND_GRID if metric.whitened or metric.name == _COFS else config["search"]["motion_grid"]
+    return BACKGROUND_GRID if metric_of(config["motion"]["metric"])._pools else config["search"]["motion_grid"]
 
 
 def _pixel_bytes(size: tuple[int, int]) -> int:

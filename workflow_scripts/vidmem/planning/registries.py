@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ..corpus.layouts import LAYOUTS
-from ..features.metrics import metrics_of
+from ..features.metrics import _aligning_metrics, metrics_of
 from ..generation.detector_records import baselines
 from ..models.families.records import official_families
 
@@ -14,6 +14,7 @@ def registered_names() -> dict[str, list[str]]:
         "content_metrics": [metric.name for metric in metrics_of("content")],
         "region_metrics": [metric.name for metric in metrics_of("regions")],
         "motion_metrics": [metric.name for metric in metrics_of("motion")],
+        "aligning_metrics": _aligning_metrics(),
         "baselines": baselines(),
         "source_kinds": list(LAYOUTS),
         "rooted_kinds": [name for name, layout in LAYOUTS.items() if layout.rooted],

@@ -20,7 +20,7 @@ from ..corpus.listing import list_corpus
 from ..errors import VidmemError
 from ..features.background import GRID
 from ..features.descriptors import DIMENSION
-from ..features.metrics import _COFS, Metric
+from ..features.metrics import Metric
 from ..features.regions import region_boxes
 from ..generation.detector_records import asked, probed_steps
 from ..generation.supplied_clips import list_made
@@ -405,7 +405,7 @@ def region_products(config: Config, work: Workload) -> Span:
 
 def compared_numbers(config: Config, metrics: Sequence[Metric]) -> int:
     """Numbers of a frame pair that motion metrics compare: a field, or its frequencies, for every view of a query clip."""
-    grids = [GRID if metric.whitened or metric.name == _COFS else config["flow"]["grid"] for metric in metrics]
+    grids = [GRID if metric._pools else config["flow"]["grid"] for metric in metrics]
     return sum(2 * grid * grid for grid in grids) * (1 + len(config["motion"]["views"]))
 
 

@@ -14,9 +14,8 @@ import pandas as pd
 from ..base.clip_table import choose_negatives, query_clips, usable
 from ..base.identity import video_of
 from ..base.seeding import seed_of
-from ..features._compensated import score_of
 from ..features.clip_features import ClipFeatures
-from ..features.metrics import _COFS, GSSCD, REGIONS, SCENES, Metric, metric_names, metric_of, metrics_of
+from ..features.metrics import GSSCD, REGIONS, SCENES, Metric, metric_names, metric_of, metrics_of
 from ..features.motion_comparison import MotionComparison
 from ..features.motion_rule import MotionRule
 from ..features.statistics import negatives_needed, threshold_at
@@ -26,7 +25,6 @@ from ..search.exact_motion import MotionBlock
 from ..search.matches import COLUMNS as MATCH_COLUMNS
 from ..search.matches import SPARE, _scan_shard, block_of, motion_matches, rescored_motion
 from ..search.references import Candidates, OpenReferences, ReferenceShards, no_candidates, scan
-from ._alike import CEILING, raised_threshold
 from .control_plan import STAGED
 from .scores import UNDEFINED
 from .thresholds import _PAPERS
@@ -124,7 +122,7 @@ def _nearest_motion(
     tables = [pd.DataFrame(columns=MATCH_COLUMNS)]
     for rule, group in comparison.by_rule(metric, queries.clips, names):
         for block, found in _candidates(queries, group, references, rule):
-            depth = 2 * CANDIDATES if rule._compensates else DEPTH  # those of a sample, and as many of the clip's own scene
+            depth = 2 * CANDIDATES if rule._aligns else DEPTH  # those of a sample, and as many of the clip's own scene
             matches = rescored_motion(block, references, found, rule, rule.filter.sides, depth)
             tables.append(motion_matches(block, matches, metric.name, "exact", preset))
     return pd.concat(tables[1:] or tables, ignore_index=True)
@@ -402,14 +400,14 @@ def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
         }  # fmt: skip
         if threshold is not None and (why := _why_blind(scores, metric, threshold)):
             chosen[metric]["unused"] = why
-        if metric == _COFS and not enough:
-            chosen[metric] |= raised_threshold(values[values > FLOOR], negatives_of(scores, GSSCD), rate)
+        if not enough and (raised := metric_of(metric)._raised):
+            chosen[metric] |= raised(values[values > FLOOR], negatives_of(scores, GSSCD) >= _PAPERS, rate)
     return chosen
 
 
 def _why_blind(scores: pd.DataFrame, metric: str, threshold: float) -> str:
     """Why a calibrated threshold must not be used; '' if copies reach it. `scores`: see calibration_scores."""
-    if metric == _COFS and threshold > score_of(CEILING):
+    if threshold > metric_of(metric)._ceiling:
         return f"motions recur among the real videos, so the threshold would be {threshold:.2f}, which few copies reach"
     if metric_of(metric).kind != "content":
         return ""

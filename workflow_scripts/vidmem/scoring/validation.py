@@ -72,7 +72,8 @@ def pair_scores(
     vectors = _vectors(descriptors, names)
     seen_to_move = pairs[~pairs["control"].isin(["unrelated", "picture-of-motion-twin"])]
     preset = (corpus.provenance.split() or [""])[0]
-    tables = [content_values(pairs, vectors, preset), motion_values(seen_to_move, flows, comparison._with_cofs())]
+    shown = (*comparison.metrics, *(metric for metric in metrics_of("motion") if metric._beside == comparison.configured.name))
+    tables = [content_values(pairs, vectors, preset), motion_values(seen_to_move, flows, replace(comparison, metrics=shown))]
     if regions:
         looked_up, compared = _vectors(regions.looked_up, names), _vectors(regions.compared, names)
         tables.append(region_values(pairs, looked_up, compared, preset))
@@ -211,7 +212,7 @@ def motion_values(pairs: pd.DataFrame, flows: Sequence[ClipFeatures], comparison
         for rule, names in comparison.by_rule(metric, clips, list(dict.fromkeys(chosen["first"]))):
             group = chosen[chosen["first"].isin(names)]
             rules = [rule] if rule._pools else [replace(rule, cosine=own) for own in dict.fromkeys([*COSINES, rule.cosine])]
-            values = _segment_values if rule._compensates else _values_by_rule
+            values = _segment_values if rule._aligns else _values_by_rule
             tables += [values(group, owner, varied).assign(metric=metric.name) for varied in rules]
     result = pd.concat(tables[1:] or tables, ignore_index=True)[COLUMNS]
     return result.sort_values(["metric", "variant", "filter"], kind="stable", ignore_index=True)

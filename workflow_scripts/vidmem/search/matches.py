@@ -12,7 +12,7 @@ import pandas as pd
 from ..features._compensated import REACH
 from ..features.clip_features import ClipFeatures, clip_blocks, motion_features
 from ..features.content import FrameMatch
-from ..features.metrics import _COFS, Metric
+from ..features.metrics import UNFILTERED, Metric, _aligning_metrics
 from ..features.motion import pool_flows
 from ..features.motion_rule import MotionRule
 from ._motion_segments import CANDIDATES, Aligner, passes
@@ -137,7 +137,7 @@ def _pieces(features: ClipFeatures, clip_id: str, rule: MotionRule) -> Iterator[
         yield 0, features
         return
     for first in range(0, end - begin - rule.k + 1, _PIECE):
-        span = shard, begin + first, min(end, begin + first + _PIECE + (REACH if rule._compensates else rule.k - 1))
+        span = shard, begin + first, min(end, begin + first + _PIECE + (REACH if rule._aligns else rule.k - 1))
         yield first, replace(features, spans={clip_id: span}, places={clip_id: features._first_row(clip_id) + first})
 
 
@@ -190,7 +190,7 @@ def nearest_motion(
         Candidates for each of `sides`.
     """
 
-    most = max(top + SPARE, CANDIDATES if rule._compensates else 0)
+    most = max(top + SPARE, CANDIDATES if rule._aligns else 0)
 
     def look(number: int) -> list[Candidates]:
         return _scan_shard(queries, references.shard(number), references.names(number), rule, sides, most)
@@ -212,7 +212,7 @@ def rescored_motion(
     Returns:
         Matches of each query clip, in the order of the block. A reference has one match, by the best view.
     """
-    if not rule._compensates:
+    if not rule._aligns:
         return _rescored_windows(queries, references, found, rule, sides, top)
     each = (_compared(references, some, rule, Aligner(queries, rule, sides).matches) for some in passes(queries, found, top))
     return _ranked(queries, chain.from_iterable(each), top)
@@ -262,7 +262,7 @@ def motion_matches(
         estimator: what computed the flows.
 
     Returns:
-        Table of COLUMNS. That of COFS has the `frames` and the `speed` of each segment, too.
+        Table of COLUMNS. That of a metric that aligns segments has the `frames` and the `speed` of each segment, too.
     """
     rows, segments = [], list[tuple[float, float]]()
     for index, (query, matches) in enumerate(zip(dict.fromkeys(queries.clip_ids), found, strict=True)):
@@ -274,4 +274,5 @@ def motion_matches(
             reason = why_natural(queries, index) or "no reference window"
             rows.append((query, "", -1, -1, np.nan, 1, search, metric, reason, estimator, "", "", ""))
     table = pd.DataFrame(rows, columns=COLUMNS)
-    return table.join(pd.DataFrame(segments, columns=["frames", "speed"], dtype=float)) if metric.startswith(_COFS) else table
+    aligns = metric.removesuffix(UNFILTERED) in _aligning_metrics()
+    return table.join(pd.DataFrame(segments, columns=["frames", "speed"], dtype=float)) if aligns else table
