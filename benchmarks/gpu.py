@@ -42,11 +42,11 @@ TOLERANCE = 5.0
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "workflow_scripts"))
 
+from vidmem.base._weights import fetch_weights
 from vidmem.errors import VidmemError
 from vidmem.features.descriptors import PRESETS, describe_frames, load_encoder, normalise
 from vidmem.features.flow import clip_flows, load_estimator
 from vidmem.generation.adapter import GenerationSpec, PipelineAdapter, Request
-from vidmem.models.weights import fetch_weights
 
 Measured = dict[str, float | str]
 """Numbers of a part by what they are, units included."""

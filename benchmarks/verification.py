@@ -20,9 +20,9 @@ from PIL import Image
 from vidmem.analysis._samples import Counts, with_copies
 from vidmem.analysis._verification import verify
 from vidmem.analysis.answers import NO_EVIDENCE, REPLAYS, Answer
+from vidmem.base._weights import fetch_weights
 from vidmem.corpus._recording import Recording
 from vidmem.features.descriptors import PRESETS
-from vidmem.models.weights import fetch_weights
 from vidmem.search._copies import RIVALS
 from vidmem.search._indexing import Describer, Indexed, as_features
 from vidmem.search._templates import look_up

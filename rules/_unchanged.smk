@@ -62,7 +62,7 @@ def _weights_since(path, expected, stated):
 
 def _same_weights(dag, known):
     """Yield the edges from weights to the jobs that were finished with them. Jobs that had other weights are forced."""
-    from vidmem.models.weights import WEIGHTS
+    from vidmem.base._weights import WEIGHTS
 
     for fetch in [job for job in dag.jobs if job.rule.name == "fetch_weights" and job.wildcards.name in WEIGHTS]:
         name, path = fetch.wildcards.name, str(fetch.output[0])

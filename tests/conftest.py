@@ -157,7 +157,7 @@ def common(tmp_path_factory) -> Callable[[str, Callable[[Path], object]], Path]:
 @pytest.fixture(scope="session")
 def weights(root, common) -> Path:
     """Fetched once, by the library itself."""
-    from vidmem.models.weights import fetch_weights
+    from vidmem.base._weights import fetch_weights
 
     def fetch(folder: Path) -> None:
         for name in ("sscd_distilled", "sscd_int8"):

@@ -2,8 +2,8 @@
 
 from pathlib import Path
 
+from vidmem.base._weights import fetch_weights
 from vidmem.base.logs import LOGGER, Progress, start_logging
-from vidmem.models.weights import fetch_weights
 
 MEGABYTE = 10**6
 

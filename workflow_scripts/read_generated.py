@@ -8,9 +8,8 @@ from vidmem.base.clip_table import GUIDANCE_COLUMNS, clip_table
 from vidmem.base.identity import shard_of
 from vidmem.base.logs import LOGGER, progress, start_logging
 from vidmem.base.store import ArrayWriter, save_table
+from vidmem.corpus._samples import list_made, read_made, stray_files, with_targets
 from vidmem.features.clip_features import listed_clips
-from vidmem.generation.made_clips import read_made, with_targets
-from vidmem.generation.supplied_clips import list_made, stray_files
 
 
 def read_generated(corpus: str, model: str, spec: dict, shard: int, shards: int, output) -> None:

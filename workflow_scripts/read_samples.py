@@ -11,9 +11,8 @@ from vidmem.base.devices import device_of_job
 from vidmem.base.identity import shard_of
 from vidmem.base.logs import LOGGER, progress, start_logging
 from vidmem.base.store import save_table
+from vidmem.corpus._samples import _wanted, list_made, read_made, stray_files, with_targets
 from vidmem.features.clip_features import listed_clips
-from vidmem.generation.made_clips import _wanted, read_made, with_targets
-from vidmem.generation.supplied_clips import list_made, stray_files
 from vidmem.search._indexing import Describer, indexed_rows, save_indexed
 
 

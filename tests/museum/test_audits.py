@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from museum.make import MUSEUM, UNFINISHED, unpack
-from vidmem.models.weights import WEIGHTS
+from vidmem.base._weights import WEIGHTS
 
 EXHIBITS = sorted(path.name.removesuffix(".tar.xz") for path in (MUSEUM / "audits").iterdir())
 CALL = ("--configfile", "museum.yaml")

@@ -120,5 +120,5 @@ def films(tmp_path) -> dict:
 def user_cache(tmp_path_factory, monkeypatch, request):
     """An empty cache of weights: a test neither depends on what its user has downloaded, nor adds to it."""
     folder = tmp_path_factory.getbasetemp() / f"cache-{id(request.node)}"
-    monkeypatch.setattr("vidmem.models.weights.user_cache_path", lambda name: folder)
+    monkeypatch.setattr("vidmem.base._weights.user_cache_path", lambda name: folder)
     return folder

@@ -160,6 +160,6 @@ def has(place: Path, name: str) -> bool:
 
 def test_decisions_load_no_plotting_library(root):
     names = [f"vidmem.analysis.{path.stem}" for path in (root / "workflow_scripts/vidmem/analysis").glob("*.py")]
-    program = f"import sys, {', '.join(names)}, vidmem.exhibits.statement; print('matplotlib' in sys.modules)"
+    program = f"import sys, {', '.join(names)}; print('matplotlib' in sys.modules)"
     ended = subprocess.run([sys.executable, "-c", program], cwd=root / "workflow_scripts", capture_output=True, text=True)
     assert ended.stdout == "False\n", ended.stderr

@@ -2,9 +2,9 @@
 
 import copy
 
+from vidmem.analysis._statement import statement_of
 from vidmem.analysis.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED
 from vidmem.analysis.summary import comparison_of, notes_of, summary_lines
-from vidmem.exhibits.statement import statement_of
 
 FLOOR = {"n": 60, "n_scored": 60, "share": 0.0667, "low": 0.026, "high": 0.16}
 MODEL = {

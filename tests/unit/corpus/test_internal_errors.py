@@ -9,9 +9,8 @@ from refusals import refused
 from small_data import write_clip
 from vidmem.corpus import decode, display, reading
 from vidmem.corpus._internal_errors import InternalErrors
+from vidmem.corpus._samples import list_made, read_made
 from vidmem.corpus.listing import list_corpus
-from vidmem.generation.made_clips import read_made
-from vidmem.generation.supplied_clips import list_made
 
 SOURCE = {"name": "a", "kind": "folder", "split": "member", "captions": "none", "windows": 1, "fps": 8, "fit": "crop"}
 CORPUS = {"frames": 2, "size": [16, 16], "min_information": 0}

@@ -6,10 +6,10 @@ import pandas as pd
 import pytest
 
 from list_forms import FORMS, ROWS, UNCLEAR, save
+from vidmem.corpus._samples import list_made, provenance_of
 from vidmem.corpus.item import file_state
 from vidmem.corpus.listing import list_source
 from vidmem.errors import VidmemError
-from vidmem.generation.supplied_clips import list_made, provenance_of
 from vidmem.prompts.prompt_lists import load_prompt_list
 from vidmem.scoring.labels import listed_labels
 

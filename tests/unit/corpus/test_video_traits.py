@@ -12,14 +12,13 @@ from PIL import Image
 
 from footage import as_stored, read_video
 from numbered_footage import SIZE, as_avi_track, encode, hide_sound, mux_sound, numbers_in, pack_b_frames, still_stream
+from vidmem.corpus._samples import list_made, read_made
 from vidmem.corpus.availability import hash_of, listed_otherwise
 from vidmem.corpus.decode import Window, read_image, read_windows
 from vidmem.corpus.listing import list_source
 from vidmem.corpus.reading import read_item
 from vidmem.corpus.video import open_video
 from vidmem.errors import ClipError
-from vidmem.generation.made_clips import read_made
-from vidmem.generation.supplied_clips import list_made
 
 COMMON = {"name": "s", "split": "member", "captions": "none"}
 WANTED = (12, SIZE, 25.0, "stretch")

@@ -9,8 +9,10 @@ import pytest
 
 from footage import read_video
 from vidmem.analysis.rates import HELD_OUT, memorization_rows, real_rows
+from vidmem.analysis.results import Results
 from vidmem.base.clip_table import clip_row, clip_table
-from vidmem.detection._tables import not_done_table
+from vidmem.corpus._samples import NOT_DONE, not_done_for_files
+from vidmem.detection._tables import judged_tables, not_done_table
 from vidmem.detection.evaluation import why_not_defined
 from vidmem.exhibits.detection import detection_roc, magnitude_steps
 from vidmem.exhibits.figures import pair_words, plain_text, save_figure, strip
@@ -20,7 +22,6 @@ from vidmem.exhibits.playable_clips import MARK, save_mp4, side_by_side
 from vidmem.exhibits.score_distributions import score_distributions
 from vidmem.exhibits.table_files import save_exhibit, to_latex, to_markdown
 from vidmem.features.statistics import IntervalRule
-from vidmem.generation.supplied_clips import NOT_DONE
 from vidmem.scoring.scores import VerdictRule, prompt_verdicts
 from workflow_helpers import ROOT
 
@@ -314,3 +315,9 @@ def test_empty_figures_say_why():
     for figure, words in drawn:
         (text,) = (found.get_text() for found in figure.axes[0].texts)
         assert words in text
+
+
+def test_what_supplied_samples_lack_is_known_without_the_detectors(tmp_path):
+    models = {"one": {"kind": "files"}, "other": {"kind": "files"}}
+    judged = judged_tables(Results(tmp_path, [], {"models": models}), {})["not_done"]
+    pd.testing.assert_frame_equal(not_done_for_files(models | {"open": {"kind": "diffusers"}}), judged)

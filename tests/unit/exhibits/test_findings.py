@@ -6,7 +6,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem.analysis._conditions import prompts_asked, repeated
+from vidmem.analysis._statement import prompts_asked, repeated
 from vidmem.analysis.rates import HELD_OUT
 from vidmem.exhibits.findings import (
     calibrated,

@@ -8,8 +8,7 @@ from footage import write_video
 from hostile_names import NAMES, UNDECODABLE
 from vidmem.base.clip_table import clip_table
 from vidmem.base.store import load_table, save_table
-from vidmem.generation.made_clips import read_made, with_targets
-from vidmem.generation.supplied_clips import digest_made, file_of, list_made
+from vidmem.corpus._samples import digest_made, file_of, list_made, read_made, with_targets
 
 
 def table(tmp_path, path, captions="none"):

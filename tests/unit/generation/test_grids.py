@@ -8,8 +8,8 @@ import skimage.data
 from long_videos import write
 from trainer_folders import encoded, fill, grid, pan, view
 from vidmem.corpus._grids import layouts_of
+from vidmem.corpus._samples import digest_made, list_made
 from vidmem.corpus.reading import Wanted, read_items
-from vidmem.generation.supplied_clips import digest_made, list_made
 
 
 def made(path, **keys):

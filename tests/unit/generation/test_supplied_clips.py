@@ -7,9 +7,9 @@ import pytest
 from PIL import Image
 
 from footage import picture, write_video
+from vidmem.corpus._samples import digest_made, list_made, stray_files
 from vidmem.corpus.reading import read_item
 from vidmem.errors import VidmemError
-from vidmem.generation.supplied_clips import digest_made, list_made, stray_files
 
 
 def made(path, captions="sidecar"):

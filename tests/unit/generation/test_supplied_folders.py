@@ -9,9 +9,8 @@ from footage import write_video
 from hostile_prompts import REFUSED
 from packed_footage import png
 from permissions import ordinary_user
+from vidmem.corpus._samples import digest_made, list_made, read_made, stray_files, with_targets
 from vidmem.corpus.reading import read_item
-from vidmem.generation.made_clips import read_made, with_targets
-from vidmem.generation.supplied_clips import digest_made, list_made, stray_files
 
 
 def made(path, captions="sidecar"):

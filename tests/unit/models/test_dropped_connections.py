@@ -10,7 +10,7 @@ import threading
 import pytest
 
 from refusals import refused
-from vidmem.models.weights import WEIGHTS, Weights, fetch_weights
+from vidmem.base._weights import WEIGHTS, Weights, fetch_weights
 
 COMMIT = "a" * 40
 # The retries of huggingface_hub wait for half a minute in all.

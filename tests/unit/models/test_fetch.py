@@ -8,8 +8,8 @@ import threading
 import pytest
 
 from refusals import refused
+from vidmem.base._weights import WEIGHTS, Weights, fetch_weights
 from vidmem.errors import VidmemError
-from vidmem.models.weights import WEIGHTS, Weights, fetch_weights
 
 CONTENT = bytes(range(256)) * 9000
 DIGEST = hashlib.sha256(CONTENT).hexdigest()

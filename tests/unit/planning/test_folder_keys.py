@@ -10,11 +10,11 @@ from long_videos import write
 from refusals import refused
 from trainer_folders import POINTER, animated, fill, grid, pan, view
 from vidmem.config import complete_config
+from vidmem.corpus._samples import list_made
 from vidmem.corpus.listing import list_source
-from vidmem.generation.supplied_clips import list_made
 from vidmem.planning._inventory import inventory
 from vidmem.planning._sides import add_keys, settle
-from vidmem.planning.folder_audit import write_audit
+from vidmem.planning.folder_audit import _audit_of, _completed, write_audit
 
 
 @pytest.fixture(autouse=True)
@@ -135,3 +135,11 @@ def test_options_become_keys_and_stay(tmp_path, schema):
     assert (source["levels"], source["repeats"], source["exclude"]) == ([0, 4095], False, ["*.7z", "/val"])
     assert (model["grid"], model["captions"], written()) == ("1x3", "sidecar", first)
     refused(lambda: complete_config(written("--levels", "9,1"), schema), "black before that of white")
+
+
+def test_a_scan_is_configured_as_the_workflow_would_do_it(tmp_path, schema):
+    fill(tmp_path, {"t/a.png": view(0), "m/b.png": view(1)})
+    settings = _audit_of({"training": {"path": "t"}, "generated": {"path": "m"}})
+    assert _completed(settings | {"shards": 2}) == complete_config(settings, schema)
+    with refused("descriptors.preset"):
+        _completed(settings | {"descriptors": {"preset": "nothing"}})

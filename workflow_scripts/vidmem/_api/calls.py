@@ -12,17 +12,15 @@ from typing import Any
 from ..analysis._segments import matches_table
 from ..analysis.results import Results
 from ..audit import Audit
-from ..base.code_digest import workflow_folder
 from ..base.store import save_csv
-from ..config import _over, complete_config, load_schema
+from ..config import _over
 from ..corpus._places import parse_part
 from ..corpus.layouts import is_still
 from ..errors import VidmemError
 from ..features._compensated import THRESHOLD
 from ..planning import _sides
 from ..planning._inventory import inventory
-from ..planning.folder_audit import _audit_of, _footage
-from ..planning.registries import registered_names
+from ..planning.folder_audit import _audit_of, _completed, _footage
 from .inputs import many_items, one_item
 from .jobs import Jobs
 from .results import Comparison, Result, load_results
@@ -118,7 +116,6 @@ def _audit(
     given = zip(("content", "motion"), thresholds)
     stated: dict[str, Any] = {kind: {"threshold": float(value)} for kind, value in given if value is not None}
     stated |= {"descriptors": {"preset": preset}} if preset else {}
-    schema = load_schema(workflow_folder() / "rules/schemas/config.schema.yaml", registered_names())
-    audit = Audit(complete_config(_over(settings, stated | {"shards": 1}), schema))
+    audit = Audit(_completed(_over(settings, stated)))
     audit.root = str(folder / "results" / audit.run)
     return audit

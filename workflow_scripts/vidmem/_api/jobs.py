@@ -17,11 +17,11 @@ import cv2
 from tqdm import tqdm
 
 from ..audit import LISTED_SHARDS, Audit
+from ..base._weights import fetch_weights
 from ..base.code_digest import workflow_folder
 from ..base.shards import save_shards
 from ..config import _LONGEST_VIDEO_S
-from ..generation.supplied_clips import list_made
-from ..models.weights import fetch_weights
+from ..corpus._samples import list_made
 
 
 class Named(list):

@@ -15,12 +15,12 @@ from ..base.shards import load_shards
 from ..base.store import load_table
 from ..config import _is_whole, _why_not_whole
 from ..corpus._recording import SLACK_S, Recording
+from ..corpus._samples import list_made
 from ..corpus.item import Item
 from ..corpus.listing import find_items
 from ..corpus.reading import Wanted
 from ..errors import VidmemError
 from ..features.metrics import GSSCD
-from ..generation.supplied_clips import list_made
 from .results import Results
 
 ASKED = 1000

@@ -9,8 +9,8 @@ import numpy as np
 import pandas as pd
 
 from ..base.clip_table import is_usable
+from ..corpus._samples import file_of
 from ..features.metrics import KINDS, _aligning_metrics
-from ..generation.supplied_clips import file_of
 from ._grades import FLAGGED, LOOK, VERIFIED, grade, template_words
 from .clip_rows import training_file
 from .dismissed import _findings_of, dismissed_pairs, is_dismissed

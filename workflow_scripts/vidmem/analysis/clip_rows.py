@@ -10,12 +10,12 @@ import pandas as pd
 
 from ..base.clip_table import REFERENCE_SPLITS
 from ..base.store import stacked
+from ..corpus._samples import file_of
 from ..features.clip_features import ClipFeatures, motion_features
 from ..features.metrics import GSSCD, KINDS, OWN, REGIONS
 from ..features.motion_comparison import _verdict_filter
 from ..features.motion_rule import MotionRule
 from ..features.natural_motion import natural_windows
-from ..generation.supplied_clips import file_of
 from ._clip_counts import is_clip
 from .dismissed import Dismissed, _findings_of, dismissed_pairs, dismissed_rows
 from .results import Results

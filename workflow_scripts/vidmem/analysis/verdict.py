@@ -20,10 +20,10 @@ from ..audit import CALIBRATED, is_prompted
 from ..base.clip_table import REFERENCE_SPLITS
 from ..base.code_digest import code_commit
 from ..base.store import hash_text, stacked
+from ..corpus._samples import file_of
 from ..errors import VidmemError
 from ..features.metrics import KINDS, REGIONS, metric_of
 from ..features.statistics import Interval, IntervalRule
-from ..generation.supplied_clips import file_of
 from ..past._wrong_models import why_wrong
 from ..scoring.scores import VerdictRule, prompt_verdicts
 from ..scoring.thresholds import Threshold

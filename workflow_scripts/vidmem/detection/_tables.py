@@ -7,9 +7,9 @@ from collections.abc import Mapping
 import pandas as pd
 
 from ..analysis.results import Results
+from ..corpus._samples import NOT_DONE, NOT_DONE_COLUMNS
 from ..features.metrics import KINDS
 from ..features.statistics import negatives_needed
-from ..generation.supplied_clips import NOT_DONE
 from ..scoring.scores import prompt_verdicts
 from .evaluation import (
     RATE,
@@ -23,7 +23,6 @@ from .evaluation import (
 )
 from .probed_model import ModelGuidance, load_model
 
-NOT_DONE_COLUMNS = ["model", "what", "status", "reason"]
 FEWEST_MOVING = 20
 """Prompts that replay motion of which Table 4 says how well a detector finds them. Fewer would say next to nothing."""
 _STUDY = "vidmem configs/motion-study.yaml"

@@ -16,9 +16,9 @@ import numpy as np
 import pandas as pd
 
 from ..audit import _BY_CLASS
+from ..corpus._samples import NOT_DONE
 from ..features.statistics import Interval, IntervalRule, negatives_needed, tpr_at_fpr
 from ..generation.detector_records import DETECTORS, DetectorRecord
-from ..generation.supplied_clips import NOT_DONE
 
 RATE = 0.01
 STEPS = {"1": 1, "first 10": 10, "all": None}

@@ -21,6 +21,7 @@ from platformdirs import user_cache_path
 from ..analysis._grades import LEFT_OUT, graded
 from ..analysis._verification import verify_videos
 from ..audit import CALIBRATED
+from ..base._weights import fetch_weights
 from ..base.clip_table import choose_negatives
 from ..base.seeding import seed_of, torch_stream
 from ..base.store import load_csv, save_csv
@@ -34,7 +35,6 @@ from ..features.metrics import GSSCD
 from ..generation._memory import check_decoder, free_memory
 from ..generation.adapter import out_of_memory
 from ..generation.output import as_frames
-from ..models.weights import fetch_weights
 from ..scoring._negatives import DEPTH
 from ..scoring.calibration import choose_thresholds
 from ..scoring.thresholds import choose_in_force

@@ -10,9 +10,9 @@ import numpy as np
 import pandas as pd
 
 from ..base.store import load_table
+from ..corpus._samples import file_of
 from ..corpus.clip_frames import Frames
 from ..corpus.frames import fit_frames
-from ..generation.supplied_clips import file_of
 from .playable_clips import side_by_side
 from .run import Run
 

@@ -10,13 +10,7 @@ import numpy as np
 import pandas as pd
 from matplotlib.ticker import MaxNLocator
 
-from ..detection._tables import (
-    FEWEST_MOVING,
-    JUDGED,
-    judged_tables,
-    probed_models,
-    verdicts_of,
-)
+from ..detection._tables import FEWEST_MOVING, JUDGED, judged_tables, probed_models, verdicts_of
 from ..detection.evaluation import (
     RATE,
     detector_scores,

@@ -7,7 +7,7 @@ from typing import Any
 
 import pandas as pd
 
-from ..analysis._conditions import prompts_asked, repeated
+from ..analysis._statement import prompts_asked, repeated
 from ..analysis.answers import percent
 from ..analysis.rates import HELD_OUT
 from ..analysis.summary import SHOWN

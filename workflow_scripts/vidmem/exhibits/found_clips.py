@@ -14,11 +14,11 @@ import pandas as pd
 from ..analysis._grades import TEMPLATE
 from ..analysis._text import on_one_line
 from ..analysis.clip_rows import training_file
+from ..corpus._samples import file_of
 from ..corpus.clip_frames import Frames
 from ..corpus.frames import fit_frames
 from ..corpus.whole_file import file_items, read_file
 from ..features.metrics import KINDS
-from ..generation.supplied_clips import file_of
 from .best_matches import _around
 from .playable_clips import side_by_side, write_mp4
 from .report_page import HEIGHT, data_address, render_page

@@ -19,9 +19,9 @@ from ..analysis.answers import percent
 from ..analysis.dismissed import Dismissed, is_dismissed
 from ..analysis.summary import region_sentence, sentence
 from ..base.logs import progress
+from ..corpus._samples import file_of
 from ..corpus.clip_frames import Frames
 from ..features.metrics import KINDS
-from ..generation.supplied_clips import file_of
 from ._moving_pairs import MovingPairs
 from .best_matches import Match, _shown, playing_frames
 from .playable_clips import flickers, write_mp4

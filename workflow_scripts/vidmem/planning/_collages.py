@@ -9,10 +9,10 @@ from itertools import islice
 
 from ..config import Config
 from ..corpus._guesses import Guesses
+from ..corpus._samples import list_made
 from ..corpus.item import Place, _names_image
 from ..corpus.listing import listed_items
 from ..errors import VidmemError
-from ..generation.supplied_clips import list_made
 
 MOST = 2000
 """Training items of a source that are looked at, from its first."""

@@ -19,6 +19,7 @@ from ..corpus._guesses import spread
 from ..corpus._pictures import COMPOSITED, SCALED, Look
 from ..corpus._places import MEMBER, parse_part
 from ..corpus._recording import Recording
+from ..corpus._samples import _as_source, _is_folder, list_made
 from ..corpus._sequences import PHOTOGRAPHS
 from ..corpus._side_files import HIDDEN, MASK
 from ..corpus._tree import UNREAD, is_hidden
@@ -29,7 +30,6 @@ from ..corpus.layouts import is_still
 from ..corpus.listing import LISTED_FILES, listed_items
 from ..corpus.reading import Wanted
 from ..errors import ClipError, VidmemError
-from ..generation.supplied_clips import _as_source, _is_folder, list_made
 from ..prompts._sample_prompts import n_changed
 
 TIMED, OPENED, NAMED = 100, 24, 3

@@ -148,8 +148,7 @@ def corpus_files(corpus: dict, work: Iterable[tuple[dict, Item]]) -> Iterator[tu
 
 def sample_files(name: str, model: dict) -> list[tuple[Item, Wanted]]:
     """Items of a model whose samples were generated elsewhere, each with what is read of it."""
-    from ..generation.made_clips import _wanted
-    from ..generation.supplied_clips import list_made
+    from ..corpus._samples import _wanted, list_made
 
     wanted = _wanted(model)
     return [(made.item, wanted) for made in list_made(name, model)]

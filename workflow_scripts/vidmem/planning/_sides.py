@@ -18,12 +18,12 @@ from typing import Any
 from ..base.list_files import read_list
 from ..config import Config, _is_whole
 from ..corpus._folders import Folder
+from ..corpus._samples import _as_source, _is_folder
 from ..corpus._tree import is_packed, matcher
 from ..corpus.files import walk_folder
 from ..corpus.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES
 from ..corpus.own_layouts import PATH
 from ..errors import VidmemError
-from ..generation.supplied_clips import _as_source, _is_folder
 from ._collages import copied_collages
 
 FOOTAGE = IMAGE_SUFFIXES | VIDEO_SUFFIXES

@@ -10,12 +10,12 @@ from typing import NamedTuple
 
 from ..config import Config
 from ..corpus._recording import Recording
+from ..corpus._samples import list_made
 from ..corpus.item import Item
 from ..corpus.listing import each_item
 from ..corpus.reading import Wanted
 from ..errors import VidmemError
 from ..features._keyframes import EVERY_S, FEWEST
-from ..generation.supplied_clips import list_made
 from .workload import ClipSet, Span
 
 ASKED = 20

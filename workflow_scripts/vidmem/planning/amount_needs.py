@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 from ..base.clip_table import REFERENCE_SPLITS
 from ..config import Config, _is_whole
+from ..corpus._samples import list_made
 from ..corpus.hub_datasets import FETCHED
 from ..corpus.layouts import is_still
 from ..corpus.listing import each_item, find_items
@@ -20,7 +21,6 @@ from ..errors import VidmemError
 from ..features.descriptors import DIMENSION
 from ..features.metrics import metric_of
 from ..features.statistics import negatives_needed
-from ..generation.supplied_clips import list_made
 from ..prompts.prompt_lists import load_prompt_list
 from ..scoring.labels import listed_labels
 from .needs import Need, correction, in_words

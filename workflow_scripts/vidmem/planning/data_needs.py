@@ -9,6 +9,7 @@ from itertools import islice
 from pathlib import Path
 
 from ..config import Config
+from ..corpus._samples import list_made, stray_files
 from ..corpus.files import walk_folder
 from ..corpus.hub_datasets import located
 from ..corpus.item import DOWNLOADED, HASHES, IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, file_state
@@ -16,7 +17,6 @@ from ..corpus.layouts import LAYOUTS
 from ..corpus.listing import LISTED_FILES, listed_items
 from ..corpus.published_layouts import root_of
 from ..errors import VidmemError, fetch_command
-from ..generation.supplied_clips import list_made, stray_files
 from ..prompts.negatives import prompts_of_grammar
 from ..prompts.prompt_lists import load_prompt_list
 from ..scoring.labels import listed_labels

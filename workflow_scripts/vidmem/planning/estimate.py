@@ -9,6 +9,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
+from ..base._weights import WEIGHTS, _cached
 from ..base.clip_table import REFERENCE_SPLITS
 from ..base.devices import visible_gpus
 from ..config import BACKGROUND_GRID, Config, _is_whole, hub_repository, model_places, named_models
@@ -19,7 +20,6 @@ from ..features.descriptors import DIMENSION, PRESETS
 from ..features.metrics import metric_of, searched_metrics
 from ..generation.detector_records import of_every_step
 from ..models.kept_conversions import kept_record
-from ..models.weights import WEIGHTS, _cached
 from ._whole_videos import Footage, footage_of
 from .rates import MODEL_RULES, Rate, evaluation_rate, find_rate, known_rate, rates_by_class
 from .workload import (

@@ -12,13 +12,15 @@ from typing import Any
 
 import yaml
 
+from ..base.code_digest import workflow_folder
 from ..base.identity import slug
+from ..config import Config, complete_config, load_schema
+from ..corpus._samples import _as_source
 from ..corpus._tree import is_packed
 from ..corpus.item import VIDEO_SUFFIXES, Item, readable
 from ..corpus.layouts import is_still
 from ..corpus.own_layouts import list_folder
 from ..errors import VidmemError
-from ..generation.supplied_clips import _as_source
 from ._folder_options import OF_MODEL, READING, Parser, add_options
 
 FEW_FILES = 200
@@ -127,6 +129,14 @@ def _audit_of(sides: Mapping[str, _Keys]) -> _Keys:
     """The configuration of a new audit, from the keys of its sides: training, generated, and perhaps held-out."""
     sources = {name: keys for name, keys in sides.items() if name != "generated"}
     return _follow_folders(_settings("scan", sources, {"generated": sides["generated"]}), {}, "")
+
+
+def _completed(settings: _Keys) -> Config:
+    """The checked and completed configuration of a scan, which has one shard. Errors: see complete_config.
+
+    A scan lets nobody choose a metric, a detector, a model family or a layout, so their names are not looked up.
+    """
+    return complete_config(settings | {"shards": 1}, load_schema(workflow_folder() / "rules/schemas/config.schema.yaml"))
 
 
 def labels_of(folders: Sequence[Path]) -> list[str]:

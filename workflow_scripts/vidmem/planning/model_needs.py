@@ -10,6 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from ..base._cuda import hide_unusable
+from ..base._weights import WEIGHTS, _cached
 from ..base.devices import check_precision, visible_gpus
 from ..base.store import check_hash
 from ..config import Config, check_place, hub_repository, model_places
@@ -32,7 +33,6 @@ from ..models.saved_files import (
 )
 from ..models.signatures import call_of, check_arguments, own_scale
 from ..models.trainings import NEEDS_BASE, is_part, loose_notice
-from ..models.weights import WEIGHTS, _cached
 from .estimate import DOWNLOADS, size_of, weight_names
 from .machine_needs import gpu_memory
 from .model_sizes import (

@@ -15,6 +15,7 @@ import pandas as pd
 
 from ..base.clip_table import REFERENCE_SPLITS
 from ..config import Config
+from ..corpus._samples import list_made
 from ..corpus.layouts import is_still
 from ..corpus.listing import list_corpus
 from ..errors import VidmemError
@@ -23,7 +24,6 @@ from ..features.descriptors import DIMENSION
 from ..features.metrics import Metric
 from ..features.regions import region_boxes
 from ..generation.detector_records import asked, probed_steps
-from ..generation.supplied_clips import list_made
 from ..models.signatures import EMBEDDED, FRAMES, call_of
 from ..prompts.prompt_lists import load_prompt_list
 from ..scoring.region_controls import REGION_CONTROLS

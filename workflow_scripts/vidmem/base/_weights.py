@@ -19,8 +19,8 @@ from typing import TYPE_CHECKING
 
 from platformdirs import user_cache_path
 
-from ..base.store import check_hash, hash_file, write_atomic
 from ..errors import VidmemError
+from .store import check_hash, hash_file, write_atomic
 
 if TYPE_CHECKING:
     import requests

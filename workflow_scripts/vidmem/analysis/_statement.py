@@ -4,21 +4,25 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
 from types import MappingProxyType
 from typing import Any
 
 import pandas as pd
 
-from ..analysis._conditions import prompts_asked, repeated
-from ..analysis._copy_words import as_shown, headline
-from ..analysis._coverage_words import coverage_sentences, match_sentence
-from ..analysis._text import on_one_line
-from ..analysis.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, percent
-from ..analysis.baseline import copies_found
-from ..analysis.results import Results
-from ..analysis.summary import SHOWN, Model, at_least, sentence, strongest_match, things
 from ..base.clip_table import REFERENCE_SPLITS
+from ..base.code_digest import workflow_folder
+from ..base.store import save_json, save_text
 from ..features.metrics import KINDS
+from ._copy_words import as_shown, headline
+from ._coverage_words import coverage_sentences, match_sentence
+from ._text import on_one_line
+from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, percent
+from .baseline import copies_found
+from .rates import shares
+from .results import Results
+from .summary import SHOWN, Model, at_least, sentence, strongest_match, things
+from .verdict import check_verdict, verdict_of
 
 SAYS = {
     REPLAYS: "The model has memorized {what} from its training data.",
@@ -27,6 +31,14 @@ SAYS = {
     INCONCLUSIVE: "The audit is inconclusive on whether the model has memorized {what} from its training data. {reason}",
 }
 """Answer -> what the statement says of a kind of replay. Nothing is said where the answer is not defined."""
+
+
+def save_verdict(run: Results, verdict_path: Path | str, statement_path: Path | str) -> None:
+    """Write the verdict of a run as JSON, and its statement. Raises VidmemError if the verdict does not fit its schema."""
+    verdict = verdict_of(run)
+    check_verdict(verdict, workflow_folder() / "rules/schemas/verdict.schema.yaml")
+    save_text(statement_path, statement_of(verdict, run.settings, copies_of(run), asked_with(run, shares(run))))
+    save_json(verdict_path, verdict)
 
 
 def asked_with(run: Results, shares: pd.DataFrame) -> dict[str, list[str]]:
@@ -179,3 +191,34 @@ def _versions(verdict: Mapping[str, Any]) -> str:
              "corpus": about["corpus_sha256"]}  # fmt: skip
     known |= {f"samples of {plain(model['label'])}": model["generated_sha256"] for model in verdict["models"].values()}
     return "\n".join(f"* {name}: {value}" for name, value in known.items())
+
+
+def prompts_asked(shares: pd.DataFrame, model: str) -> list[str]:
+    """What the prompts of a model describe: training clips, held-out clips, or nothing known.
+
+    Args:
+        shares: table 2.
+        model: name of the model.
+    """
+    counts = shares[shares["model"] == model].set_index("kind")["n_prompts"].fillna(0).astype(int)
+    total, held_out = int(counts.get("all", 0)), int(counts.get("heldout", 0))
+    training = sum(int(counts.get(kind, 0)) for kind in REFERENCE_SPLITS)
+    known = f"{training} of its {total} prompts are captions of training items, and {held_out} of held-out items"
+    other = total - training - held_out
+    return [f"{known}{f'; {other} describe no known item' if other else ''}."] if total else []
+
+
+def repeated(training: pd.DataFrame) -> list[str]:
+    """How often training saw a clip, where the corpus lists copies.
+
+    Args:
+        training: table of training_rows.
+    """
+    most = int(training["copies"].max()) if len(training) else 0
+    if most < 2:
+        return []
+    often = int((training["copies"] > 1).sum())
+    return [
+        f"{often} of {len(training)} training items were duplicated in training, up to {most} times. "
+        "Duplication promotes memorization, so these rates do not apply to items that occur once."
+    ]

@@ -1,33 +1,44 @@
-"""Clips generated elsewhere, for example by a closed model: a list of files with prompts, or a folder of files.
+"""Samples that were generated elsewhere, for example by a closed model: listed from a list or a folder, and read.
 
-The model itself is not at hand: an audit can look at its clips, but not into the model.
-Standard library only, until a file has to be opened: the workflow lists the clips to know whether any changed.
+A file that is a grid, or has panels side by side, gives a sample for each tile.
+Standard library only, until a file has to be opened: the workflow lists the samples to know whether any changed.
 """
 
 from __future__ import annotations
 
 import hashlib
 import json
+import math
 import os
 import re
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from itertools import count
+from itertools import count, product
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+import pandas as pd
 
 from ..base.caption_text import checked_text
 from ..base.identity import hash_text, slug
 from ..base.list_cells import LEFT_OUT, not_negative, whole_number
 from ..base.list_faults import Faults, each_made
 from ..base.list_files import read_list
-from ..corpus._folders import SIDE_FILES
-from ..corpus._tree import is_hidden, is_packed, matcher
-from ..corpus.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, file_state, parse_place, readable
-from ..corpus.listing import LISTED_FILES
-from ..corpus.own_layouts import PATH, list_folder
 from ..errors import VidmemError
-from ._tiles import Tile, tiles_of
+from ._folders import SIDE_FILES
+from ._guesses import Guesses, spread
+from ._places import files_of
+from ._tree import is_hidden, is_packed, matcher
+from .item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place, file_state, parse_place, readable
+from .listing import LISTED_FILES
+from .own_layouts import PATH, list_folder
+
+if TYPE_CHECKING:
+    import numpy as np
+    import pandas as pd
+
+    from .reading import Wanted
 
 NOTED = ("model", "version", "created", "settings")
 """Columns that say how a clip was made. They are kept as provenance, and so is `seed`."""
@@ -43,6 +54,13 @@ NOT_DONE = {
     "mitigation": f"{REASON}: its prompts cannot be generated again",
 }
 """Stages that need more than clips, and why they are left out."""
+NOT_DONE_COLUMNS = ["model", "what", "status", "reason"]
+PROBED = 200
+"""If so many of the files of a folder are no grids, the others are not opened."""
+RARE = 0.7
+"""Strength that up to four tiles need where less than a third of the files of a size clearly have their layout."""
+TIMES = (0.0, 0.5, 1.5, 3.5, 7.5)
+"""Seconds of the frames of a video that are looked at. The later ones count if the first has seams, or is black in part."""
 
 
 @dataclass(frozen=True)
@@ -119,6 +137,16 @@ def _split(made: Made, tiles: Sequence[Tile], samples: dict[str, dict[int, str]]
             known[sample], clip_id = made.where, f"{prompt_id}-s{sample}"
         item = replace(made.item, clip_id=clip_id, crop=tile.crop, _read_as=(*made.item._read_as, "grids"))
         yield replace(made, item=item, file=file, prompt_id=prompt_id)
+
+
+def not_done_for_files(models: Mapping[str, Mapping]) -> pd.DataFrame:
+    """The stages that the models of kind 'files' lack, as detection/tables/not_done.parquet has them. Others get no row."""
+    import pandas as pd
+
+    stages = "content detection", "motion detection", "inversion", "mitigation"
+    names = [name for name, model in models.items() if model["kind"] == "files"]
+    rows = [(name, stage, "not_defined", NOT_DONE[stage.split()[-1]]) for name in names for stage in stages]
+    return pd.DataFrame(rows, columns=NOT_DONE_COLUMNS)
 
 
 def stray_files(name: str, model: dict) -> list[str]:
@@ -256,3 +284,163 @@ def digest_made(name: str, model: dict, named: bool = True) -> str:
         if "input" in one.noted:
             digest.update(file_state(Item("", "", "folder", parse_place(one.noted["input"]))).encode())
     return digest.hexdigest()[:12]
+
+
+class Tile(NamedTuple):
+    """A part of a file: its position in words, its crop as in Item, and whether the parts of the file share one prompt."""
+
+    position: str
+    crop: tuple[float, float, float, float]
+    together: bool
+
+
+def tiles_of(places: Sequence[Place], model: Mapping[str, Any]) -> dict[Place, list[Tile]]:
+    """The tiles of those files that are split, by the key `grid` of their model.
+
+    A weak seam counts if at least a third of the files of that size in the same folder clearly have the same layout.
+    """
+    grid = model.get("grid", "auto")
+    if grid == "none" or not places:
+        return {}
+    folders = defaultdict[Path, list[Place]](list)
+    for place in dict.fromkeys(places):
+        folders[Path(place.file) if place.part else Path(place.file).parent].append(place)
+    found: dict[Place, list[Tile]] = {}
+    with Guesses("grids", model["path"]) as guesses:
+
+        def look(place: Place) -> dict[str, Any]:
+            return guesses.of(f"{grid} {place.part}", files_of(*place)[:1], lambda: _look(place, grid))
+
+        for own in folders.values():
+            if any(layout["sure"] for place in spread(own, PROBED) for layout in look(place)["layouts"]):
+                found |= _chosen({place: look(place) for place in own})
+    return found
+
+
+def _look(place: Place, grid: str) -> dict[str, Any]:
+    """Size of a file's frames, and the layouts that it may have."""
+    from ._contents import glimpses
+    from ._grids import DARK, Layout, even_spans, layouts_of, shown
+
+    frames = glimpses(place)
+    if not frames:
+        return {"size": [0, 0], "layouts": []}
+    height, width = frames[0].shape[:2]
+    if grid != "auto":
+        rows, columns = map(int, grid.split("x"))
+        if rows > height or columns > width:
+            raise VidmemError(f"at least {grid} pixels", f"{height}x{width}", f"{place.file}, config key grid")
+        frames = glimpses(place, TIMES) or frames
+        layouts = [Layout(even_spans(height, rows), even_spans(width, columns), 1.0)]
+    else:
+        layouts = layouts_of(frames)
+        if layouts or frames[0].std() < 16 or (frames[0][::8, ::8] < DARK).mean() > 0.3:
+            layouts = layouts_of(frames := glimpses(place, TIMES) or frames)
+    told = [
+        {"spans": one[:2], "sure": one.is_sure, "strength": one.strength, "shown": shown(frames, one)} for one in layouts[:8]
+    ]
+    return {"size": [height, width], "layouts": told}
+
+
+def _chosen(looks: Mapping[Place, Mapping[str, Any]]) -> dict[Place, list[Tile]]:
+    sizes, votes = Counter(str(look["size"]) for look in looks.values()), Counter[str]()
+    for look in looks.values():
+        votes.update([f"{look['size']} {layout['spans']}" for layout in look["layouts"] if layout["sure"]][:1])
+    found = {}
+    for place, look in looks.items():
+        usual = [one for one in look["layouts"] if 3 * votes[f"{look['size']} {one['spans']}"] >= sizes[str(look["size"])]]
+        large = [] if usual else [one for one in look["layouts"] if one["sure"] and math.prod(map(len, one["spans"])) > 4]
+        if layouts := [one for one in look["layouts"] if one in usual + large or one["strength"] >= RARE]:
+            found[place] = _tiles(layouts[0], *look["size"])
+    return found
+
+
+def _tiles(layout: Mapping[str, Any], height: int, width: int) -> list[Tile]:
+    """The tiles of a layout, without the blank ones that fill up its last row."""
+    rows, columns = layout["spans"]
+    count, line = len(rows) * len(columns), 1 in (len(rows), len(columns))
+    while not line and count > (len(rows) - 1) * len(columns) + 1 and not layout["shown"][count - 1]:
+        count -= 1
+    tiles = []
+    for (row, (top, bottom)), (column, (left, right)) in product(enumerate(rows, 1), enumerate(columns, 1)):
+        position = f"panel {row * column} of {count}" if line else f"row {row}, column {column}"
+        crop = left / width, top / height, (right - left) / width, (bottom - top) / height
+        tiles.append(Tile(position, crop, line or count <= 4))
+    return tiles[:count]
+
+
+Targeted = tuple[Made, str, int]
+"""A clip with the split and the copies of its target in the corpus; '' and 0 if it has no target."""
+
+
+def with_targets(made: Iterable[Made], corpus: pd.DataFrame, folder: Path) -> list[Targeted]:
+    """Clips, each with the split and the copies of its target.
+
+    Args:
+        made: clips, as list_made returns them.
+        corpus: clips of the corpus with the columns split and copies, indexed by clip id.
+        folder: folder of the clip tables of the corpus, for the error message.
+
+    Raises:
+        VidmemError: a target that is no clip of the corpus.
+    """
+    found = []
+    for one in made:
+        if one.target and one.target not in corpus.index:
+            hint = f"clip ids are in {folder}/*.clips.parquet; leave the column empty where unknown"
+            raise VidmemError("a clip id of the corpus in target, or nothing", one.target, one.where, hint)
+        known = (corpus.loc[one.target, "split"], int(corpus.loc[one.target, "copies"])) if one.target else ("", 0)
+        found.append((one, *known))
+    return found
+
+
+def read_made(name: str, model: dict, made: Iterable[Targeted]) -> Iterator[tuple[dict, np.ndarray]]:
+    """Read clips generated elsewhere, one at a time.
+
+    Args:
+        name: name of the model; model: its entry in the configuration.
+        made: clips, as with_targets returns them.
+
+    Yields:
+        The row of the clip table, and the frames uint8 [T, H, W, 3]; T = 0 if the clip cannot be read.
+
+    Raises:
+        VidmemError: our own code fails on several files; see InternalErrors.
+    """
+    from ..base.clip_table import clip_row
+    from ..base.information import why_empty
+    from ._internal_errors import InternalErrors
+    from .reading import read_items
+
+    first, errors, wanted = 0, InternalErrors(), _wanted(model)
+    for one, split, copies in made:
+        record = read_items([one.item], wanted)[0]
+        if one.file:  # without one, the reason is the user's text
+            errors.see(one.item.place.file, [record.reason])
+        empty = why_empty(record.frames) if len(record.frames) else ""
+        row = clip_row(
+            provenance_of(one),
+            clip_id=one.item.clip_id,
+            set=f"generated-{name}",
+            source=name,
+            caption=one.item.caption,
+            prompt_id=one.prompt_id,
+            target=one.target,
+            split=split,
+            copies=copies,
+            seed=one.seed,
+            first=first,
+            **record.fields() | ({"status": "failed", "reason": empty} if empty else {}),
+        )
+        first += len(record.frames)
+        yield row, record.frames
+    errors.end()
+
+
+def _wanted(model: dict) -> Wanted:
+    """What the clips of a model are to be, as its entry in the configuration says."""
+    from ._pictures import Look
+    from .reading import Wanted
+
+    about = model["frames"], tuple(model["size"]), model["fps"], model["fit"]
+    return Wanted(*about, max_damaged=model["max_damaged"], _look=Look.of(model))
