@@ -17,7 +17,7 @@ def _reading_jobs(dag):
 @functools.cache
 def _reader():
     """Digest of the decoders and of our code that reads footage."""
-    return hash_text(_reread.decoder_state(), digest_of("read_videos" if audit._whole else "read_corpus"))[:16]
+    return hash_text(_reread.decoder_state(), digest_of("read_corpus"))[:16]
 
 
 def _state_of(table):

@@ -15,6 +15,10 @@ rule calibrate:
         controls_regions=region_lists("controls"),
         findings=collect("results/{{run}}/verified/corpus-{{corpus}}/{part}.parquet", part=audit.sample_shards),
         background="results/{run}/background/{corpus}.parquet",
+        frames=_of_whole("data/controls-{corpus}/shards-frames.json"),
+        excerpts=_of_whole("data/corpus-{corpus}/excerpts.parquet"),
+        negatives=_of_whole(*(f"negatives/{{corpus}}/{part}.parquet" for part in audit.sample_shards)),
+        weights=_REFINING_WEIGHTS,
     output:
         scores="results/{run}/scores/calibration-{corpus}.parquet",
         thresholds="results/{run}/scores/thresholds-{corpus}.json",
@@ -25,14 +29,17 @@ rule calibrate:
     wildcard_constraints:
         corpus=one_of([] if audit._whole else config["corpora"]),
     conda:
-        "../envs/search-cpu.yaml"
+        DESCRIPTOR_ENVIRONMENT if audit._whole else "../envs/search-cpu.yaml"
     threads: share_of_cores(2)
     resources:
+        gpu=_REFINING_GPUS,
         mem_mb=growing(4000),
     params:
         seed=config["seed"],
         calibration=config["calibration"],
-        search={"block": config["search"]["block"]},
+        search=_EXACT,
+        corpus=corpus_footage,
+        preset=_corpus_preset,
         motion=audit.motion_search,
         regions=config["regions"]["use"],
         code=digest_of("calibrate"),

@@ -120,7 +120,10 @@ audit = Audit(config)
 AUDITED = {key: value for key, value in config.items() if key not in ("estimate", "obtain", "clip", "against", "cache")}
 # Every job finds the feature cache by these variables. They are no parameters, because the cache changes no result.
 _cache = config.get("cache", {})
-_cache_variables = {"VIDMEM_CACHE": _cache.get("path") if _cache.get("use", True) else "off", "VIDMEM_CACHE_GB": _cache.get("limit_gb")}
+_cache_variables = {
+    "VIDMEM_CACHE": _cache.get("path") if _cache.get("use", True) else "off",
+    "VIDMEM_CACHE_GB": _cache.get("limit_gb"),
+}
 os.environ.update({name: str(value) for name, value in _cache_variables.items() if value})
 CLIP_RANKS = range(1, PLAYED + 1)
 # Where no job can get a GPU, `--sdm conda` installs torch without CUDA. The nodes of a cluster may have GPUs.

@@ -39,7 +39,7 @@ rule describe_frames:
         batch=config["descriptors"]["batch"],
         code=RECIPES["describe_frames"],
     script:
-        "../workflow_scripts/describe_frames.py"
+        "../workflow_scripts/extract_features.py"
 
 
 rule choose_negatives:
@@ -94,7 +94,7 @@ rule compute_flow:
     input:
         frames="results/{run}/data/{set}/{shard}.frames.npy",
         clips="results/{run}/data/{set}/{shard}.clips.parquet",
-        weights=[weights_of(name) for name in audit.flow_weights],
+        flow_weights=[weights_of(name) for name in audit.flow_weights],
     output:
         flows="results/{run}/data/{set}/{shard}.flows.npy",
         pooled="results/{run}/data/{set}/{shard}.pooled.npy",
@@ -115,7 +115,7 @@ rule compute_flow:
         flow=config["flow"],
         code=RECIPES["compute_flow"],
     script:
-        "../workflow_scripts/compute_flow.py"
+        "../workflow_scripts/extract_features.py"
 
 
 rule fit_background:
@@ -173,4 +173,4 @@ rule read_features:
         flow=config["flow"],
         code=RECIPES["read_features"],
     script:
-        "../workflow_scripts/read_features.py"
+        "../workflow_scripts/read_corpus.py"

@@ -55,6 +55,8 @@ check_folder()
 
 def check_needs(dag):
     """Check before the first job that the run has all it needs: the user's files, pinned commits, and fetched files."""
+    from vidmem.base._cache import chosen_cache
+
     made = {path for job in dag.jobs for path in job.output}
     due = set(dag.needrun_jobs())
     records = {path for job in due for path in records_of(job)} - {path for job in due for path in job.output}
@@ -63,6 +65,10 @@ def check_needs(dag):
         errors |= missing_files(job) | missing_model(job, made) | missing_sources(job)
     errors |= unfit_models({named for job in due for named in models_of(job)}) | missing_gpu(due)
     errors |= unfit_weights(due) | unreadable_lists(due)
+    try:
+        chosen_cache()
+    except VidmemError as error:
+        errors["cache"] = error
     errors |= wrong_corpora(due, errors)
     errors |= {} if errors else too_little(due)  # it reads the lists and sources
     if errors:

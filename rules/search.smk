@@ -7,6 +7,7 @@ Regions of frames are looked up among whole frames, through the index of content
 
 
 include: "inputs/search.smk"
+include: "inputs/videos.smk"
 
 
 # Only a search on a GPU needs a conda environment with torch.
@@ -140,25 +141,31 @@ rule search_content:
     input:
         unpack(searched_content),
         given=_given_frames,
+        frames=_frames_of_part,
+        weights=_REFINING_WEIGHTS,
     output:
-        "results/{run}/matches/{set}/{part}.content.parquet",
+        matches="results/{run}/matches/{set}/{part}.content.parquet",
+        segments="results/{run}/segments/{set}/{part}.parquet" if audit._whole else [],
     log:
         "results/{run}/logs/search_content/{set}.{part}.log",
     benchmark:
         "results/{run}/benchmarks/search_content/{set}.{part}.tsv"
     wildcard_constraints:
         set=one_of([]) if audit._whole else none_of([]),
+    priority: 3  # people wait for the answer on content
     conda:
-        SEARCH_ENVIRONMENT
+        "../envs/search-gpu.yaml" if _REFINING_GPUS else SEARCH_ENVIRONMENT
     threads: share_of_cores(2 * len(audit.sample_shards))  # content and motion are looked up at once
     resources:
-        gpu=_SEARCH_GPUS,
+        gpu=max(_REFINING_GPUS, _SEARCH_GPUS),
         mem_mb=growing(3000),
     params:
         # Which held-out clips of a corpus are looked up here.
         parts=len(audit.sample_shards),
         search=_SEARCH,
         metric=config["content"]["metric"],
+        corpus=lambda wildcards: audit.footage(corpus_of_set(wildcards)),
+        preset=lambda wildcards: audit.preset_of(wildcards.set),
         given=_given_corpus,
         code=digest_of("search_content"),
     script:
@@ -185,7 +192,7 @@ rule search_motion:
     input:
         unpack(searched_motion),
         # It says which frames of a sample are its input.
-        content=lambda wildcards: rules.search_content.output if _given_frames(wildcards) else [],
+        content=lambda wildcards: [rules.search_content.output.matches] if _given_frames(wildcards) else [],
     output:
         "results/{run}/matches/{set}/{part}.motion.parquet",
     log:

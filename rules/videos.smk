@@ -1,11 +1,8 @@
-"""Whole videos (`coverage: whole`). These rules then take the place of those that read, search and calibrate windows.
+"""Whole videos (`coverage: whole`). These rules then run the steps of windows with other settings, under their own names.
 
 Takes: the files of the corpora and of samples that were generated elsewhere; stored frames of all other sets.
 Makes: descriptors of keyframes; pooled flows; content matches with their segments; negatives at the length of the samples.
 """
-
-
-include: "inputs/videos.smk"
 
 
 rule read_videos:
@@ -36,7 +33,7 @@ rule read_videos:
         longest_s=_LONGEST_S,
         code=RECIPES["read_videos"],
     script:
-        "../workflow_scripts/read_videos.py"
+        "../workflow_scripts/read_corpus.py"
 
 
 rule read_samples:
@@ -68,40 +65,16 @@ rule read_samples:
         longest_s=_LONGEST_S,
         code=RECIPES["read_samples"],
     script:
-        "../workflow_scripts/read_samples.py"
+        "../workflow_scripts/read_generated.py"
 
 
-rule search_videos:
-    input:
-        unpack(searched_content),
-        frames=_frames_of_part,
-        given=_given_frames,
-        weights=weights_of(audit.descriptor_weights),
-    output:
-        matches="results/{run}/matches/{set}/{part}.content.parquet",
-        segments="results/{run}/segments/{set}/{part}.parquet",
+use rule search_content as search_videos with:
     log:
         "results/{run}/logs/search_videos/{set}.{part}.log",
     benchmark:
         "results/{run}/benchmarks/search_videos/{set}.{part}.tsv"
     wildcard_constraints:
         set=_if_whole("(controls|generated|mitigated)-[a-z0-9-]+"),
-    priority: 3  # people wait for the answer on content
-    conda:
-        _REFINING_ENVIRONMENT
-    threads: share_of_cores(2 * len(audit.sample_shards))  # samples and negatives are looked up at once
-    resources:
-        gpu=max(audit.descriptor_gpus, _SEARCH_GPUS),
-        mem_mb=growing(3000),
-    params:
-        parts=len(audit.sample_shards),
-        search=_SEARCH,
-        corpus=lambda wildcards: audit.footage(corpus_of_set(wildcards)),
-        preset=lambda wildcards: audit.preset_of(wildcards.set),
-        given=_given_corpus,
-        code=digest_of("search_videos"),
-    script:
-        "../workflow_scripts/search_videos.py"
 
 
 rule choose_excerpts:
@@ -159,7 +132,7 @@ rule flow_videos:
     input:
         clips="results/{run}/data/{set}/{shard}.clips.parquet",
         frames=_frames_of_shard,
-        weights=[weights_of(name) for name in audit.flow_weights],
+        flow_weights=[weights_of(name) for name in audit.flow_weights],
         after=ancient(_content_first),
     output:
         flows="results/{run}/data/{set}/{shard}.flows.npy",
@@ -181,42 +154,13 @@ rule flow_videos:
         moves=lambda wildcards: config["corpora"][corpus_of_set(wildcards)]["frames"] > 1,
         code=RECIPES["flow_videos"],
     script:
-        "../workflow_scripts/flow_videos.py"
+        "../workflow_scripts/extract_features.py"
 
 
-rule calibrate_videos:
-    input:
-        corpus_content="results/{run}/data/corpus-{corpus}/shards-content.json",
-        corpus_motion="results/{run}/data/corpus-{corpus}/shards-motion.json",
-        controls_content="results/{run}/data/controls-{corpus}/shards-content.json",
-        controls_motion="results/{run}/data/controls-{corpus}/shards-motion.json",
-        controls_frames="results/{run}/data/controls-{corpus}/shards-frames.json",
-        excerpts="results/{run}/data/corpus-{corpus}/excerpts.parquet",
-        negatives=collect("results/{{run}}/negatives/{{corpus}}/{part}.parquet", part=audit.sample_shards),
-        findings=collect("results/{{run}}/verified/corpus-{{corpus}}/{part}.parquet", part=audit.sample_shards),
-        background="results/{run}/background/{corpus}.parquet",
-        weights=weights_of(audit.descriptor_weights),
-    output:
-        scores="results/{run}/scores/calibration-{corpus}.parquet",
-        thresholds="results/{run}/scores/thresholds-{corpus}.json",
+use rule calibrate as calibrate_videos with:
     log:
         "results/{run}/logs/calibrate_videos/{corpus}.log",
     benchmark:
         "results/{run}/benchmarks/calibrate_videos/{corpus}.tsv"
     wildcard_constraints:
         corpus=one_of(audit._whole),
-    conda:
-        DESCRIPTOR_ENVIRONMENT
-    threads: share_of_cores(2)
-    resources:
-        gpu=audit.descriptor_gpus,
-        mem_mb=growing(4000),
-    params:
-        calibration=config["calibration"],
-        search=_EXACT,
-        motion=audit.motion_search,
-        corpus=corpus_footage,
-        preset=_corpus_preset,
-        code=digest_of("calibrate_videos"),
-    script:
-        "../workflow_scripts/calibrate_videos.py"

@@ -25,6 +25,7 @@ from vidmem.base.allocation import keep_freed_memory
 from workflow_helpers import SMOKE
 
 ROOT = Path(__file__).resolve().parents[1]
+os.environ["VIDMEM_CACHE"] = "off"  # else a test could pass on what another one has computed
 
 FORKS.set_forkserver_preload([*LIBRARIES, *script_forks.LIBRARIES, *script_forks.NETWORKS])
 keep_freed_memory(os.environ)  # for the processes of pytest-xdist and of forked_snakemake, which start after this one

@@ -1,32 +1,39 @@
 """Score negatives (no true match in the corpus) and copies (a true match), and write the thresholds they support."""
 
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
-from vidmem.base.logs import LOGGER, start_logging
+from vidmem._pipeline.calibrate import score_calibration
+from vidmem._pipeline.files import section_of, start_job, stated_footage
+from vidmem._pipeline.records import Calibration, Corpus, Matches, Queries, Settings
+from vidmem.base.logs import LOGGER
 from vidmem.base.store import load_tables, save_json, save_table
-from vidmem.features.clip_features import listed_clips, listed_features
+from vidmem.corpus.clip_frames import Frames
+from vidmem.features.clip_features import listed_features
 from vidmem.features.motion_comparison import MotionComparison
-from vidmem.scoring.calibration import Footage, References, calibration_scores, choose_thresholds
+from vidmem.scoring.calibration import choose_thresholds
 from vidmem.search.references import ReferenceShards
 
 
-def calibrate(
-    inputs, calibration: dict, block: int, motion: dict, both: bool, seed: int, scores: Path, thresholds: Path
-) -> None:
+def calibrate(inputs, calibration, block, motion, both: bool, seed: int, scores: Path, thresholds: Path, settings=None) -> None:
     """`both` says whether regions are compared with regions, not with whole frames."""
-    clips = listed_clips(inputs.corpus_content, ["clip_id", "set", "source", "split", "status"])
-    corpora = [(inputs.corpus_content, "content"), (inputs.corpus_motion, "motion")]
-    made = [(inputs.controls_content, "content"), (inputs.controls_motion, "motion")]
-    corpora += [(path, "content") for path in inputs.corpus_regions]
-    made += [(path, "content") for path in inputs.controls_regions]
-    corpus = References(*(ReferenceShards.listed(*listed) for listed in corpora))._replace(both=both)
-    controls = Footage(*(listed_features(*listed) for listed in made))
-    for references, own in zip(corpus[:3], controls, strict=True):
-        if own is not None:
-            references.check_preset(own)
-    comparison = MotionComparison.of(motion, inputs.background)
-    findings = load_tables(inputs.findings) if hasattr(inputs, "findings") else None  # programs for releases give none
-    table = calibration_scores(clips, corpus, controls, calibration, block, comparison, seed, findings)
+    settings = replace(settings or Settings(), calibration=section_of(Calibration, calibration), seed=seed)
+    settings = replace(settings, search=settings.search._replace(block=block))
+    lists = {
+        kind: (getattr(inputs, f"corpus_{kind}"), getattr(inputs, f"controls_{kind}"), kind) for kind in ("content", "motion")
+    }
+    lists |= {"regions": (*inputs.corpus_regions, *inputs.controls_regions, "content")} if inputs.corpus_regions else {}
+    references = {kind: ReferenceShards.listed(real, listed) for kind, (real, _, listed) in lists.items()}
+    corpus = Corpus(references, stated_footage(references["content"]), MotionComparison.of(motion, inputs.background), {}, both)
+    controls = Queries({kind: listed_features(made, listed) for kind, (_, made, listed) in lists.items()})
+    if settings.whole:
+        controls = replace(
+            controls, footage=partial(Frames.listed(inputs.frames)._recordings, Path(inputs.frames[0]).parent.name)
+        )
+    given = (getattr(inputs, name, []) for name in ("excerpts", "negatives", "findings"))
+    excerpts, content, findings = (load_tables(paths) if paths else None for paths in given)
+    table = score_calibration(Matches(Queries({}), corpus, content, findings=findings), excerpts, controls, settings)
     chosen = choose_thresholds(table, calibration["false_positive_rate"])
     for metric, choice in chosen.items():
         LOGGER.info("%s: %s negatives of %s, threshold %s", metric, choice["n_negative"], choice["needs"], choice["threshold"])
@@ -35,7 +42,6 @@ def calibrate(
 
 
 if "snakemake" in globals():
-    start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     params, outputs = snakemake.params, [Path(path) for path in (snakemake.output.scores, snakemake.output.thresholds)]
-    settings = params.calibration, params.search["block"], params.motion, params.regions == "both", params.seed
-    calibrate(snakemake.input, *settings, *outputs)
+    sections = params.calibration, params.search["block"], params.motion, params.regions == "both", params.seed
+    calibrate(snakemake.input, *sections, *outputs, start_job(snakemake))

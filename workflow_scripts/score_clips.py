@@ -2,32 +2,33 @@
 
 from pathlib import Path
 
-import pandas as pd
-
+from vidmem._pipeline.decide import decide, limits_of
+from vidmem._pipeline.records import Corpus, Matches, Queries, Settings
 from vidmem.base.logs import LOGGER, start_logging
-from vidmem.base.store import load_tables, save_table
-from vidmem.features.clip_features import listed_clips, listed_features
-from vidmem.features.metrics import GSSCD, OFS, OWN, SCENES, UNFILTERED
+from vidmem.base.store import load_tables, save_table, stacked
+from vidmem.features.clip_features import ClipFeatures, listed_clips, listed_features
+from vidmem.features.metrics import GSSCD, OWN, SCENES, metric_of
 from vidmem.features.motion_comparison import MotionComparison
 from vidmem.scoring import scores
 from vidmem.scoring._given import after_inputs, counted_from_start, given_pairs, with_own_capped
-from vidmem.scoring.thresholds import shown_thresholds, thresholds_of
+from vidmem.scoring.thresholds import load_in_force, thresholds_of
 
 
 def score_clips(inputs, corpus: str, metrics: list[str], motion: dict, destination: Path) -> None:
-    # OFS-k has verdicts in every audit, whichever metric counts.
-    thresholds = {OFS: shown_thresholds(inputs.thresholds, corpus)[OFS]} | thresholds_of(inputs.thresholds, corpus, metrics)
-    thresholds |= {metric + UNFILTERED: thresholds[metric] for metric in (OFS, motion["metric"])}
-    thresholds |= {GSSCD + OWN: thresholds[GSSCD]} if GSSCD in thresholds else {}
-    clips = listed_clips(inputs.own_content)
-    prompts = dict(zip(clips["clip_id"], clips["prompt_id"]))
-    found = [matches for matches in (inputs.content, inputs.motion, inputs.regions) if matches]
-    tables = [scores.top_scores(load_tables(matches), prompts, thresholds) for matches in found]
+    thresholds_of(inputs.thresholds, corpus, metrics)  # its error names the corpus
+    in_force, settings = (
+        load_in_force(inputs.thresholds)[corpus],
+        Settings(metrics={metric_of(one).kind: one for one in metrics}),
+    )
+    clips, found = listed_clips(inputs.own_content), {kind: getattr(inputs, kind) for kind in ("content", "motion", "regions")}
+    queries = Queries({"content": ClipFeatures(clips, {}, [], clips[:0], "")})
+    matches = Matches(queries, Corpus({}), **{kind: load_tables(paths) for kind, paths in found.items() if paths})
+    tables, thresholds = [decide(matches, in_force, settings).scores], limits_of(in_force, settings)
     if (clips["target"] != "").any():
         targets = set(clips["target"])
         own = [listed_features(inputs[f"own_{kind}"], kind) for kind in ("content", "motion")]
         theirs = [listed_features(inputs[f"corpus_{kind}"], kind, targets) for kind in ("content", "motion")]
-        given = given_pairs(load_tables(inputs.content))
+        given = given_pairs(matches.content)
         own[1] = after_inputs(own[1], given)
         paired = scores.own_scores(clips, own, theirs, MotionComparison.of(motion, inputs.background), thresholds)
         moving = paired["clip_id"].mask(paired["metric"].isin([GSSCD + OWN, SCENES + OWN]))
@@ -35,7 +36,7 @@ def score_clips(inputs, corpus: str, metrics: list[str], motion: dict, destinati
         # The search of whole videos has refined these pairs, and their keyframes are at no equal times.
         refined = (tables[0]["metric"] == GSSCD + OWN).any()
         tables.append(paired[~paired["metric"].isin([GSSCD + OWN, SCENES + OWN] if refined else [])])
-    result = pd.concat([table for table in tables if len(table)] or tables[:1], ignore_index=True)
+    result = stacked(tables)
     LOGGER.info("%d scores of %d clips", len(result), len(clips))
     save_table(destination, with_own_capped(result, [GSSCD, SCENES]))
 

@@ -1,47 +1,45 @@
-"""Find the best matches of a part of a set of clips among the references of its corpus, by frames or by regions of frames."""
+"""Find the best matches of a part of a set in its corpus: by frames, by regions of frames, or in whole videos."""
 
-from collections.abc import Mapping
+from dataclasses import replace
+from functools import partial
 from pathlib import Path
-from types import MappingProxyType
 
-from vidmem.base.devices import device_of_job
-from vidmem.base.logs import LOGGER, start_logging
+from vidmem._pipeline import search as step
+from vidmem._pipeline.files import section_of, start_job, stated_footage
+from vidmem._pipeline.records import Corpus, Queries, Search, Settings
+from vidmem.base.logs import LOGGER
 from vidmem.base.store import hash_text, save_table
+from vidmem.corpus.clip_frames import Frames
 from vidmem.features.clip_features import load_queries
-from vidmem.features.metrics import metric_of, searched_metrics
 from vidmem.scoring._given import beyond_inputs
-from vidmem.search import content_search
 from vidmem.search.references import ReferenceShards, ScanState
 from vidmem.search.through_index import CertifiedIndex
 
 
-def search_content(
-    inputs,
-    search: dict,
-    metric: str,
-    code: str,
-    threads: int,
-    device: str,
-    destination: Path,
-    given: Mapping = MappingProxyType({}),
-) -> None:
-    asked = inputs.query_clips, inputs.query_arrays, inputs.query_rows
-    queries, references = load_queries(*asked), ReferenceShards.listed(inputs.references, "content")
-    stamps = ReferenceShards(*asked).stamp(), references.stamp()
-    state = ScanState(destination.with_suffix(".scan"), hash_text(code, search, *stamps))
-    index = CertifiedIndex.open(inputs.index, inputs.certificate, search, threads)
-    matches = content_search.search_content(
-        searched_metrics(metric_of(metric).kind, metric), queries, references, search, index, state, device
+def search_content(inputs, search, metric, code, threads, device, destination: Path, given=None, settings=None, segments=None):
+    settings = replace(settings or Settings(), search=section_of(Search, search), metrics={"content": metric}, device=device)
+    asked, references = (
+        (inputs.query_clips, inputs.query_arrays, inputs.query_rows),
+        ReferenceShards.listed(inputs.references, "content"),
     )
-    (matches,) = beyond_inputs([matches], queries.clips, getattr(inputs, "given", []), given)
-    LOGGER.info("%d matches in %d shards", len(matches), len(references))
-    save_table(destination, matches)
+    queries = Queries({"content": load_queries(*asked)})
+    if settings.whole:
+        queries = replace(queries, footage=partial(Frames(asked[0], inputs.frames)._recordings, Path(asked[0][0]).parent.name))
+    state = ScanState(
+        destination.with_suffix(".scan"), hash_text(code, search, ReferenceShards(*asked).stamp(), references.stamp())
+    )
+    indexes = {"content": CertifiedIndex.open(inputs.index, inputs.certificate, search, threads)}
+    found = step.search(
+        queries, Corpus({"content": references}, stated_footage(references), None, indexes), settings, lambda _: state
+    )
+    tables = {destination: found.content} | ({segments: found.segments} if segments else {})
+    for path, table in zip(tables, beyond_inputs([*tables.values()], queries.clips, getattr(inputs, "given", []), given or {})):
+        save_table(path, table)
+    LOGGER.info("%d matches in %d shards", len(found.content), len(references))
     state.drop()
 
 
 if "snakemake" in globals():
-    start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
-    params, destination = snakemake.params, Path(snakemake.output[0])
-    device = device_of_job(snakemake.config["device"], snakemake.resources.get("gpu", 0))
-    how = params.search, params.metric, params.code, snakemake.threads, device
-    search_content(snakemake.input, *how, destination, params.get("given") or {})
+    settings, params, output = start_job(snakemake), snakemake.params, snakemake.output
+    how = params.search, params.metric, params.code, snakemake.threads, settings.device
+    search_content(snakemake.input, *how, Path(output[0]), params.get("given"), settings, output.get("segments"))

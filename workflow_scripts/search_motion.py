@@ -2,14 +2,15 @@
 
 from pathlib import Path
 
-from vidmem.base.devices import device_of_job
-from vidmem.base.logs import LOGGER, start_logging
+from vidmem._pipeline import search as step
+from vidmem._pipeline.files import section_of, start_job
+from vidmem._pipeline.records import Corpus, Queries, Search, Settings
+from vidmem.base.logs import LOGGER
 from vidmem.base.store import hash_text, load_tables, save_table
 from vidmem.features.clip_features import load_queries
 from vidmem.features.motion_comparison import MotionComparison
 from vidmem.scoring._given import after_inputs, counted_from_start, given_pairs
 from vidmem.scoring._negatives import narrowed
-from vidmem.search.motion_search import search_motion_set
 from vidmem.search.references import ReferenceShards, ScanState
 from vidmem.search.through_index import CertifiedIndex
 
@@ -30,8 +31,9 @@ def search_motion(inputs, search: dict, motion: dict, code: str, threads: int, d
         states.append(ScanState(destination.with_suffix(f".{first}.scan"), f"{key} {first}"))
         return states[-1]
 
-    index = CertifiedIndex.open(inputs.index, inputs.certificate, search, threads)
-    matches = search_motion_set(comparison, queries, references, search, state_of, index)
+    indexes = {"motion": CertifiedIndex.open(inputs.index, inputs.certificate, search, threads)}
+    corpus, settings = Corpus(references, comparison=comparison, indexes=indexes), Settings(search=section_of(Search, search))
+    matches = step.search(Queries({"motion": queries}), corpus, settings, state_of).motion
     matches["query_frame"] = counted_from_start(matches["query_frame"], matches["query"], given)
     save_table(destination, matches)
     LOGGER.info("%d matches in %d shards", len(matches), max(map(len, references.values())))
@@ -40,8 +42,6 @@ def search_motion(inputs, search: dict, motion: dict, code: str, threads: int, d
 
 
 if "snakemake" in globals():
-    start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
+    start_job(snakemake)  # it claims the GPUs that FAISS takes
     params, destination = snakemake.params, Path(snakemake.output[0])
-    # FAISS takes the GPUs that this leaves visible.
-    device_of_job(snakemake.config["device"], snakemake.resources.get("gpu", 0))
     search_motion(snakemake.input, params.search, params.motion, params.code, snakemake.threads, destination)

@@ -6,7 +6,7 @@ from vidmem.base.logs import start_logging
 from vidmem.base.store import save_table
 from vidmem.features.clip_features import listed_clips, listed_features
 from vidmem.features.motion_comparison import MotionComparison
-from vidmem.scoring._video_calibration import apart
+from vidmem.scoring._control_sets import apart
 from vidmem.scoring.validation import RegionPairs, pair_scores, sample_clips
 
 

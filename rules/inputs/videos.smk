@@ -1,12 +1,12 @@
-"""What the rules of videos.smk take: functions of their wildcards."""
+"""What rules take where videos are searched whole: functions of their wildcards."""
 
 from vidmem.config import _LONGEST_VIDEO_S
 
 _LONGEST_S = float(config.get("longest_video_s", _LONGEST_VIDEO_S))
 _EXACT = {key: config["search"][key] for key in ("top_k", "block")}  # an index is certified at the threshold that these give
-_REFINING_ENVIRONMENT = (
-    "../envs/search-gpu.yaml" if config["search"]["gpu"] or audit.descriptor_gpus else "../envs/search-cpu.yaml"
-)
+# Refinement embeds frames. So the search and the calibration then need the network, and all that it depends on.
+_REFINING_WEIGHTS = weights_of(audit.descriptor_weights) if audit._whole else []
+_REFINING_GPUS = audit.descriptor_gpus if audit._whole else 0
 
 
 def _if_whole(pattern):
@@ -24,8 +24,14 @@ def _frames_of_shard(wildcards):
 
 
 def _frames_of_part(wildcards):
-    """Path of the frames of the shard that a part of a set of samples is."""
-    return [] if wildcards.set in audit._unstored else [f"{audit.root}/data/{wildcards.set}/{wildcards.part}.frames.npy"]
+    """Path of the stored frames that the refinement of a part of a set reads; [] if there are none, or for windows."""
+    stored = audit._whole and wildcards.set not in audit._unstored
+    return [f"{audit.root}/data/{wildcards.set}/{wildcards.part}.frames.npy"] if stored else []
+
+
+def _of_whole(*names):
+    """Paths of files that only an audit of whole videos has; [] for windows."""
+    return [f"{audit.root}/{name}" for name in names] if audit._whole else []
 
 
 def _samples_of_corpus(wildcards):

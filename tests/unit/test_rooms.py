@@ -19,6 +19,7 @@ FLOORS = (
     ("prompts", "search", "generation", "inversion"),
     ("scoring",),
     ("analysis",),
+    ("_pipeline",),
     ("detection",),
     ("exhibits", "planning"),
     ("_api",),

@@ -2,27 +2,42 @@
 
 from __future__ import annotations
 
+import os
 import sys
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
+import cv2
+from platformdirs import user_cache_path
+from tqdm import tqdm
+
+from .._pipeline import steps
+from .._pipeline.files import sample_videos, settings_of, training_videos
+from .._pipeline.folder import RunFolder
 from ..analysis._segments import matches_table
-from ..analysis.results import Results
+from ..analysis._statement import save_verdict
 from ..audit import Audit
-from ..base.store import save_csv
+from ..base._cache import chosen_cache, using
+from ..base._weights import fetch_weights
+from ..base.logs import _BAR
+from ..base.store import save_csv, save_table
 from ..config import _over
 from ..corpus._places import parse_part
+from ..corpus._samples import list_made, not_done_for_files
 from ..corpus.layouts import is_still
+from ..corpus.listing import list_corpus
 from ..errors import VidmemError
 from ..features._compensated import THRESHOLD
 from ..planning import _sides
 from ..planning._inventory import inventory
 from ..planning.folder_audit import _audit_of, _completed, _footage
+from ..scoring.thresholds import choose_in_force
 from .inputs import many_items, one_item
-from .jobs import Jobs
 from .results import Comparison, Result, load_results
 
 CONTENT_THRESHOLD = 0.5
@@ -31,7 +46,7 @@ CONTENT_THRESHOLD = 0.5
 
 def compare(
     generated: Any, training: Any, *, content_threshold: float = CONTENT_THRESHOLD, motion_threshold: float = THRESHOLD,
-    fps: float | None = None, descriptors: str | None = None, progress: bool = True,
+    fps: float | None = None, descriptors: str | None = None, progress: bool = True, cache: Path | str | bool | None = None,
 ) -> Comparison:  # fmt: skip
     """Compare one sample with one training video or image, by content and by motion. All seconds of both are searched.
 
@@ -42,15 +57,15 @@ def compare(
         content_threshold, motion_threshold: scores from which a segment is flagged in `matches`.
         fps: rate in Hz of frames that are no video file. Without it, 24 or more frames have 24 Hz, and fewer have 8 Hz.
         descriptors: a preset of SSCD, as the key descriptors.preset names it; None for that of an audit.
-        progress: whether a progress bar is shown.
+        progress: whether progress bars are shown.
+        cache: folder of the feature cache, which keeps descriptors and thumbnails of both; False to keep nothing.
+            By default VIDMEM_CACHE, or vidmem/features in the user's cache folder.
 
     Raises:
         VidmemError: an argument is no image or video, or cannot be read.
     """
-    with tempfile.TemporaryDirectory(prefix="vidmem-") as folder:
-        sides = {
-            name: one_item(value, Path(folder, name)) for name, value in (("training", training), ("generated", generated))
-        }
+    with tempfile.TemporaryDirectory(prefix="vidmem-") as root:
+        sides = {name: one_item(value, Path(root, name)) for name, value in (("training", training), ("generated", generated))}
         for name, keys in sides.items():
             source = {"name": name, "kind": "folder", "split": "member", "captions": "none"} | keys
             items = _footage(source)
@@ -60,9 +75,10 @@ def compare(
             if fps is None and items and {"frames", "arrays"} & {*items[0]._read_as} and not is_still(items[0]):
                 rate = parse_part(items[0].place.part)[1]
                 print(f"{name} states no frame rate, so {rate:g} Hz is assumed: set fps, or --frame-rate.", file=sys.stderr)
-        audit = _audit(Path(folder), sides, fps, descriptors, content_threshold, motion_threshold)
-        Jobs(audit).run(False, progress)
-        run = _results(audit)
+        audit = _audit(Path(root), sides, fps, descriptors, content_threshold, motion_threshold)
+        with _prepared(audit, progress, cache) as (training, generated, settings, folder):
+            folder.save_matches(steps.match(training, generated, settings, folder), choose_in_force(settings.thresholds, {}))
+        run = folder.results()
         for name, clips in zip(sides, ("corpus-training", "generated-generated")):
             table = run.clips(clips)
             if not (table["status"] == "ok").any():
@@ -73,7 +89,7 @@ def compare(
 def scan(
     training: Any, generated: Any, held_out: Any = None, *, content_threshold: float | None = None,
     motion_threshold: float | None = None, fps: float | None = None, descriptors: str | None = None, progress: bool = True,
-    **reading: Any,
+    cache: Path | str | bool | None = None, **reading: Any,
 ) -> Result:  # fmt: skip
     """Audit samples against training data, as `vidmem audit --training --generated` does, on the CPU and without figures.
 
@@ -83,8 +99,8 @@ def scan(
             The keys of a dictionary name its items. A list of PIL images is so many images.
         held_out: real videos or images that the model never saw, in the same forms. They give the baseline.
         content_threshold, motion_threshold: None to calibrate them on real clips.
-        fps, descriptors: see `compare`.
-        progress: whether the inventory of the folders and a progress bar are shown.
+        fps, descriptors, cache: see `compare`.
+        progress: whether the inventory of the folders and progress bars are shown.
         reading: keys that say how folders are read, such as ``grid="1x3"`` or ``exclude=["*.7z"]``.
 
     Raises:
@@ -99,13 +115,40 @@ def scan(
     print(
         *(f"{line}\n" for line in (*notices, *(inventory(audit.config) if progress else ()))), sep="", end="", file=sys.stderr
     )
-    Jobs(audit).run(True, progress)
-    save_csv(Path(audit.root, "tables/matches.csv"), matches_table(_results(audit)))
+    with _prepared(audit, progress, cache) as (training, generated, settings, folder):
+        folder.save_audit(*steps.audit(training, generated, settings, folder))
+        save_table(folder.root / "detection/tables/not_done.parquet", not_done_for_files(audit.config["models"]))
+        save_verdict(folder.results(), folder.root / "verdict.json", folder.root / "statement.md")
+        save_csv(folder.root / "tables/matches.csv", matches_table(folder.results()))
     return replace(load_results(audit.root), _owner=owner)
 
 
-def _results(audit: Audit) -> Results:
-    return Results(audit.root, sorted(Path(audit.root).rglob("*")), audit.config)
+@contextmanager
+def _prepared(audit: Audit, progress: bool, cache: Path | str | bool | None) -> Iterator[tuple]:
+    """Training videos, samples, settings and folder of an audit; for the block, also its cache and its progress bars."""
+    (corpus,), ((name, model),), active = audit.audited, audit.config["models"].items(), chosen_cache(cache)
+    samples = [(made, "", 0) for made in list_made(name, model)]  # no sample of a folder has a target
+    footage = audit.footage(corpus)
+    listed = list_corpus(footage["sources"])
+    settings = settings_of(audit, f"corpus-{corpus}", _weights(audit), threads=os.cpu_count() or 1)
+    videos = training_videos(footage, corpus, listed, settings.whole), sample_videos(name, model, samples, settings.whole)
+    threads, bar = cv2.getNumThreads(), _BAR.set(partial(tqdm, leave=False) if progress else None)
+    cv2.setNumThreads(1)  # its threads would spin while the network needs the cores
+    try:
+        with using(active):
+            yield *videos, settings, RunFolder(audit, settings)
+    finally:
+        cv2.setNumThreads(threads)
+        _BAR.reset(bar)
+
+
+def _weights(audit: Audit) -> Path:
+    """File of the descriptor's network. In the user's cache folder it finds its descriptors of plain images again."""
+    shared = user_cache_path("vidmem") / audit.descriptor_weights
+    is_writable = os.access(next(folder for folder in shared.parents if folder.exists()), os.W_OK)
+    path = shared if is_writable else Path(audit.root, shared.name)
+    fetch_weights(shared.name, path)
+    return path
 
 
 def _audit(

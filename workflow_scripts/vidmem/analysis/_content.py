@@ -7,7 +7,7 @@ from functools import cached_property
 import pandas as pd
 
 from ..config import _is_whole
-from ..scoring._video_calibration import content_negatives
+from ..scoring._negatives import content_negatives
 from ..scoring.calibration import choose_thresholds
 from ..scoring.scores import top_scores
 from ..scoring.thresholds import Threshold, choose_in_force
@@ -49,7 +49,7 @@ class ContentResults(Results):
     def _negatives(self, corpus: str) -> pd.DataFrame:
         excerpts = self.parts(f"data/corpus-{corpus}/excerpts.parquet")
         matches, findings = self.parts(f"negatives/{corpus}/*.parquet"), self._findings(f"corpus-{corpus}")
-        return content_negatives(matches, excerpts, self.settings["calibration"], findings)
+        return content_negatives(matches, excerpts, self.settings["calibration"]["duplicate"], findings)
 
 
 def content_answer(run: ContentResults) -> tuple[list[str], pd.DataFrame]:

@@ -12,8 +12,7 @@ from ..base.clip_table import usable
 from ..base.identity import video_of
 from ..features.metrics import GSSCD
 from ..features.statistics import IntervalRule, threshold_at
-from ..scoring._negatives import by_negative
-from ..scoring.calibration import _why_blind, negatives_of
+from ..scoring.calibration import _by_negative, _why_blind, negatives_of
 from ._grades import graded
 from .answers import AnswerRule, Floor, is_clear
 from .results import Results
@@ -63,7 +62,7 @@ def unseen_clips(run: Results, corpus: str) -> Unseen:
     left = held[~held["clip_id"].isin(leaks["held_out"])]
     scores = scores[~scores["clip_id"].isin(leaks["held_out"])]
     if run.files(f"data/corpus-{corpus}/excerpts.parquet"):  # several short videos may be one negative
-        scores = by_negative(scores, run.parts(f"data/corpus-{corpus}/excerpts.parquet"))
+        scores = _by_negative(scores, run.parts(f"data/corpus-{corpus}/excerpts.parquet"))
         left = held[held["clip_id"].isin(scores["clip_id"])]
     if len(usable(left)):
         return Unseen("heldout", left, scores, leaks)

@@ -237,7 +237,7 @@ def get_all(entries: Sequence[Entry], compute: Callable[[list[int]], Iterable[An
 
 def array_hash(array: np.ndarray) -> str:
     """Type, shape and SHA-256 of an array, for an array that is a part of many keys."""
-    return f"{array.dtype.str} {array.shape} {hashlib.sha256(np.ascontiguousarray(array)).hexdigest()}"
+    return f"{array.dtype.str} {array.shape} {hashlib.sha256(np.ascontiguousarray(array).reshape(-1).data).hexdigest()}"
 
 
 def content_hash(files: Sequence[str], part: str, compute: Callable[[], str]) -> str:
@@ -302,6 +302,7 @@ def _packed(key: bytes, value: Any) -> bytes:
 
 def _unpacked(key: bytes, packed: bytes) -> Any:
     """The value of _packed; None if it is damaged, or is that of another key."""
+    offset = 0
 
     def as_array(item: dict[str, Any]) -> Any:
         nonlocal offset

@@ -6,7 +6,8 @@ import logging
 import resource
 import sys
 import time
-from collections.abc import Iterable, Iterator, Mapping, Sized
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sized
+from contextvars import ContextVar
 from pathlib import Path
 from types import TracebackType
 from typing import TypeVar
@@ -23,6 +24,8 @@ LONGEST = 2000
 """Most characters of a line in a log."""
 EVERY_S = 10.0
 """Shortest time in seconds between two lines that tell how far a job is."""
+_BAR: ContextVar[Callable[..., Iterable] | None] = ContextVar("bar", default=None)
+"""What shows progress outside a job, called as tqdm is."""
 
 
 class Lines(logging.Formatter):
@@ -131,8 +134,9 @@ def progress(items: Iterable[Item], label: str, total: int | None = None, unit: 
         items: things to iterate over.
         total: number of items; None for the length of `items`, if it has one.
     """
-    shown = Progress(label, len(items) if total is None and isinstance(items, Sized) else total, unit)
-    for done, item in enumerate(items, 1):
+    total = len(items) if total is None and isinstance(items, Sized) else total
+    shown, bar = Progress(label, total, unit), _BAR.get()
+    for done, item in enumerate(bar(items, label, total, unit=unit) if bar else items, 1):
         yield item
         shown.show(done)
     shown.end()

@@ -122,6 +122,8 @@ class Recording:
 
     def excerpt(self, first: float, count: int) -> Recording:
         """So many frames from a frame on. A fraction of a frame gives other pictures, where the source has a higher rate."""
+        if (first, count) == (0, self.frames):
+            return self
         if self.held is not None or not self.fps or LAYOUTS[self.kind].recorded:
             taken = np.stack([picture for _, picture, _ in self.pictures(range(int(first), int(first) + count))])
             return replace(self, held=taken, frames=len(taken))

@@ -394,7 +394,7 @@ def with_targets(made: Iterable[Made], corpus: pd.DataFrame, folder: Path) -> li
     return found
 
 
-def read_made(name: str, model: dict, made: Iterable[Targeted]) -> Iterator[tuple[dict, np.ndarray]]:
+def read_made(name: str, model: dict, made: Iterable[Targeted], _with_frames: bool = True) -> Iterator[tuple[dict, np.ndarray]]:
     """Read clips generated elsewhere, one at a time.
 
     Args:
@@ -408,16 +408,15 @@ def read_made(name: str, model: dict, made: Iterable[Targeted]) -> Iterator[tupl
         VidmemError: our own code fails on several files; see InternalErrors.
     """
     from ..base.clip_table import clip_row
-    from ..base.information import why_empty
     from ._internal_errors import InternalErrors
     from .reading import read_items
 
-    first, errors, wanted = 0, InternalErrors(), _wanted(model)
+    first, errors, wanted = 0, InternalErrors(), replace(_wanted(model), _with_frames=_with_frames)
     for one, split, copies in made:
         record = read_items([one.item], wanted)[0]
         if one.file:  # without one, the reason is the user's text
             errors.see(one.item.place.file, [record.reason])
-        empty = why_empty(record.frames) if len(record.frames) else ""
+        empty = record._why_empty()
         row = clip_row(
             provenance_of(one),
             clip_id=one.item.clip_id,
@@ -432,7 +431,7 @@ def read_made(name: str, model: dict, made: Iterable[Targeted]) -> Iterator[tupl
             first=first,
             **record.fields() | ({"status": "failed", "reason": empty} if empty else {}),
         )
-        first += len(record.frames)
+        first += row["count"]
         yield row, record.frames
     errors.end()
 

@@ -217,8 +217,8 @@ def read_clips(
         records = read_items([item for _, item in group], replace(wanted_of(corpus, group[0][0]), _with_frames=_with_frames))
         errors.see(_own_file(group[0][1]), [record.reason for record in records])
         for (_, item), record in zip(group, records):
-            yield _row(f"corpus-{name}", item, record, first), record.frames
-            first += record._summary[0] if record._summary else len(record.frames)
+            yield (row := _row(f"corpus-{name}", item, record, first)), record.frames
+            first += row["count"]
     errors.end()
 
 

@@ -7,8 +7,8 @@ import math
 import time
 import warnings
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager, suppress
-from dataclasses import asdict, dataclass, replace
+from contextlib import contextmanager
+from dataclasses import asdict, dataclass
 from inspect import signature
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -18,28 +18,31 @@ import pandas as pd
 import torch
 from platformdirs import user_cache_path
 
+from .._pipeline.calibrate import search_negatives
+from .._pipeline.decide import decide
+from .._pipeline.extract import extract
+from .._pipeline.files import training_videos
+from .._pipeline.records import Calibration, Corpus, Queries, Settings, Video
+from .._pipeline.search import search
+from .._pipeline.verify import verify
 from ..analysis._grades import LEFT_OUT, graded
-from ..analysis._verification import verify_videos
 from ..audit import CALIBRATED
+from ..base._cache import chosen_cache, using
 from ..base._weights import fetch_weights
 from ..base.clip_table import choose_negatives
 from ..base.seeding import seed_of, torch_stream
 from ..base.store import load_csv, save_csv
-from ..config import _LONGEST_VIDEO_S
 from ..corpus._recording import Recording
 from ..corpus.listing import mark_repeats
 from ..corpus.own_clips import listed_clips
-from ..corpus.reading import read_clips, wanted_of
-from ..errors import ClipError, VidmemError
+from ..errors import VidmemError
 from ..features.metrics import GSSCD
 from ..generation._memory import check_decoder, free_memory
 from ..generation.adapter import out_of_memory
 from ..generation.output import as_frames
-from ..scoring._negatives import DEPTH
 from ..scoring.calibration import choose_thresholds
-from ..scoring.thresholds import choose_in_force
-from ..search._indexing import Describer, Indexed, as_features, index_video, indexed_rows
-from ..search._videos import VideoSearch
+from ..scoring.thresholds import Threshold, choose_in_force
+from ..search._indexing import Describer
 from ..search.references import OpenReferences
 from ._borrowing import borrowed
 
@@ -98,6 +101,7 @@ class Watch:
         cost: largest share of the training's time that all looks take together, if `every` is None.
         weights: file of the SSCD weights; None fetches them once.
         call: further arguments of the pipeline's call, such as num_inference_steps.
+        cache: folder of the feature cache, or False; see vidmem.compare.
 
     Attributes:
         last: the last Look; None before the first.
@@ -107,7 +111,7 @@ class Watch:
     def __init__(
         self, pipeline: DiffusionPipeline, corpus: Path | str, every: int | None = None, samples: int = 16,
         threshold: float | None = None, stop_at: float | None = None, log: Path | str | None = None, cost: float = 0.02,
-        weights: Path | str | None = None, call: Mapping[str, Any] | None = None,
+        weights: Path | str | None = None, call: Mapping[str, Any] | None = None, cache: Path | str | bool | None = None,
     ):  # fmt: skip
         if samples < 1 or (every is not None and every < 1):
             raise VidmemError("samples and every >= 1", (samples, every), "vidmem.watch")
@@ -118,7 +122,7 @@ class Watch:
         self._weights = Path(weights) if weights else user_cache_path("vidmem") / WEIGHTS
         items = sorted(listed_clips(self._path), key=lambda item: seed_of("watch", item.clip_id))
         self._captions = [item.caption for item in items][:samples]
-        self._samples = self._batch = samples
+        self._samples, self._batch, self._cache = samples, samples, chosen_cache(cache)
         self._known: TrainingClips | None = None
         self._began, self._steps, self._spent = time.monotonic(), 0, 0.0
         self._looks = load_csv(log).to_dict("records") if log and Path(log).is_file() else []  # a training that goes on
@@ -151,7 +155,8 @@ class Watch:
         began = time.monotonic()
         with borrowed(self.pipeline), torch.random.fork_rng(), self._own_settings():
             clips = self._generate()
-        self.last = self._found(step, clips, began)
+        with using(self._cache):
+            self.last = self._found(step, clips, began)
         self._spent += self.last.seconds
         self.stop = self._stop_at is not None and self.last.replayed >= self._stop_at
         self._looks.append(asdict(self.last))
@@ -254,25 +259,19 @@ class TrainingClips:
     def __init__(self, path: Path, shape: tuple[int, ...], weights: Path):
         if not weights.is_file():
             fetch_weights(WEIGHTS, weights)
-        describe, self._size = Describer(PRESET, weights, torch.get_num_threads()), (shape[1], shape[2])
-        source = {"fps": _FPS, "fit": "crop"}
-        corpus = {"frames": shape[0], "size": self._size, "min_information": 0}
-        work = mark_repeats([(source, item) for item in listed_clips(path)])
-        read = ((row, item, wanted_of(corpus, source)) for (row, _), (_, item) in zip(read_clips(corpus, "own", work), work))
-        videos = {row["clip_id"]: video for row, video in indexed_rows(read, describe, False, _LONGEST_VIDEO_S) if video}
+        describe, size = Describer(PRESET, weights, torch.get_num_threads()), (shape[1], shape[2])
+        self._settings = settings = Settings(True, shape[0], size, describe=describe, calibration=Calibration(duplicate=ALIKE))
+        work = mark_repeats([({"fps": _FPS, "fit": "crop"}, item) for item in listed_clips(path)])
+        listed = training_videos({"frames": shape[0], "size": size, "min_information": 0}, "own", work, whole=True)
+        videos = {row["clip_id"]: video for row, video in extract(listed, settings, ["content"]) if video}
         if not videos:
             raise VidmemError("training videos or images that can be read", "none", str(path), "vidmem.watch")
-        references = OpenReferences(as_features(videos, describe.computed_by), [*videos])
-        self._search = VideoSearch(references, describe, recordings=lambda name: videos[name].recording)
-        excerpts = {}
-        for name in choose_negatives([*videos], _NEGATIVES, 0):
-            whole = videos[name].recording
-            count = min(shape[0], whole.frames)
-            with suppress(ClipError):
-                excerpts[name] = index_video(whole.excerpt((whole.frames - count) // 2, count), describe, sample=True)
-        deeper = replace(self._search, search={**self._search.search, "top_k": DEPTH})
-        matches = deeper(excerpts, duplicate=ALIKE)[0]
-        findings = verify_videos(excerpts, matches, deeper, dict.fromkeys(excerpts, LEFT_OUT))
+        known = Queries.of(videos, settings)
+        self._corpus = Corpus({"content": OpenReferences(known.features["content"], [*videos])}, known.footage)
+        lengths = pd.Series({name: videos[name].recording.frames for name in choose_negatives([*videos], _NEGATIVES, 0)})
+        counts = lengths.clip(upper=shape[0])
+        middles = pd.DataFrame({"clip_id": lengths.index, "kind": LEFT_OUT, "first": (lengths - counts) // 2, "count": counts})
+        findings = search_negatives(self._corpus, middles, settings).table("findings")
         others = findings[findings["counted"]].set_index("query")["score"]
         negatives = pd.DataFrame({"value": others, "metric": GSSCD, "normalisation": "raw", "kind": LEFT_OUT})
         chosen = choose_thresholds(negatives, max(1 - CHANCE, 1 / max(2, len(negatives))))
@@ -280,18 +279,16 @@ class TrainingClips:
 
     def nearest(self, clips: np.ndarray) -> tuple[np.ndarray, list[str]]:
         """For each of some clips, uint8 [N, T, H, W, 3]: the score of its most similar training clip, and the id of that."""
-        best = self._searched(clips)[2]
+        best = self._graded(clips, LOWEST, verified=False)
         return best["value"].to_numpy(), list(best["match"])
 
-    def _searched(self, clips: np.ndarray) -> tuple[dict[str, Indexed], pd.DataFrame, pd.DataFrame]:
-        """Clips as samples under their places, their matches, and the best one of each: clip_id, match and value."""
-        held = (Recording.of_frames(clip, _FPS * (len(clip) > 1), self._size) for clip in clips)
-        samples = {str(place): index_video(one, self._search.describe, sample=True) for place, one in enumerate(held)}
-        matches = self._search(samples)[0]
-        best = matches[matches["rank"] == 1].set_index("query").loc[[*samples]]
-        return samples, matches, pd.DataFrame({"clip_id": [*samples], "match": [*best["reference"]], "value": [*best["score"]]})
-
-    def _graded(self, clips: np.ndarray, threshold: float) -> pd.DataFrame:
-        """A row for each clip, by the rule of an audit; see graded."""
-        samples, matches, best = self._searched(clips)
-        return graded(best.assign(verdict=best["value"] >= threshold), verify_videos(samples, matches, self._search), threshold)
+    def _graded(self, clips: np.ndarray, threshold: float, verified: bool = True) -> pd.DataFrame:
+        """A row for each clip, whose id is its index, by the rule of an audit; see graded."""
+        settings, names = self._settings, [*map(str, range(len(clips)))]
+        held = (Recording.of_frames(clip, _FPS * (len(clip) > 1), settings.size) for clip in clips)
+        found = extract((Video({"set": "generated"}, one) for one in held), settings, ["content"])
+        matches = search(
+            Queries.of({name: video for name, (_, video) in zip(names, found) if video}, settings), self._corpus, settings
+        )
+        scores = decide(matches, {GSSCD: Threshold(threshold)}, settings).scores.set_index("clip_id").loc[names].reset_index()
+        return graded(scores, verify(matches).table("findings"), threshold) if verified else scores

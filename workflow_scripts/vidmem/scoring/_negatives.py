@@ -5,41 +5,25 @@ The best score of a longer clip is higher by chance. Where a video is too short,
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 
 import numpy as np
 import pandas as pd
 
 from ..base.clip_table import REFERENCE_SPLITS, choose_negatives, usable
-from ..base.logs import LOGGER, progress
 from ..base.seeding import random_stream, seed_of
 from ..corpus._recording import Recording
-from ..errors import ClipError
-from ..features._keyframes import EVERY_S
+from ..features._keyframes import EVERY_S, FEWEST, spacing
 from ..features.clip_features import ClipFeatures
-from ..features.metrics import GSSCD, metric_of
-from ..search._indexing import Indexed, as_features, index_video
-from ..search._videos import VideoSearch
-from ..search.content_search import exact_matches
-from ..search.references import OpenReferences
-from .calibration import (
-    NEGATIVES,
-    _as_verified,
-    _with_duplicates,
-    background_level,
-    best_elsewhere,
-    choose_background,
-    is_alike,
-    same_scene,
-)
+from ..features.metrics import GSSCD
+from ..search._indexing import Features
+from .calibration import _negative_rows, _with_duplicates, choose_background, is_alike, same_scene
 
 TYPES = {"clip_id": "str", "kind": "str", "group": "str", "first": "float64", "count": "int64", "seconds": "float64"}
 """Columns of a table of excerpts. Kind is one of NEGATIVES, or 'background'. A group has the id of its first video."""
-ENOUGH = 0.75
+MIN_LENGTH_SHARE = 0.75
 """A negative has at least this share of the length of its sample."""
-DEPTH = 64
-"""Matches kept for an excerpt, so that some are left beside its near-duplicates."""
 
 
 def seconds_of(clips: pd.DataFrame) -> np.ndarray:
@@ -49,18 +33,19 @@ def seconds_of(clips: pd.DataFrame) -> np.ndarray:
     return np.array([(whole.frames if whole else count) / fps if fps else 0.0 for whole, count, fps in found])
 
 
-def choose_excerpts(clips: pd.DataFrame, lengths: Sequence[np.ndarray], calibration: Mapping, seed: int) -> pd.DataFrame:
+def choose_excerpts(clips: pd.DataFrame, lengths: Sequence[np.ndarray], count: int, share: float, seed: int) -> pd.DataFrame:
     """Choose an excerpt of every held-out video, and of a sample of the training videos; a table of TYPES.
 
     Args:
         clips: clip table of the corpus.
         lengths: seconds of the samples of each model. The model with the longest samples on average counts.
-        calibration: section `calibration` of the configuration.
+        count: most training videos.
+        share: of the held-out videos that become the background.
     """
     clips, longest = usable(clips), max((own for own in lengths if len(own)), key=np.mean, default=np.zeros(1))
-    training = choose_negatives(list(usable(clips, REFERENCE_SPLITS)["clip_id"]), calibration["negatives"], seed)
+    training = choose_negatives(list(usable(clips, REFERENCE_SPLITS)["clip_id"]), count, seed)
     held = set(usable(clips, ["heldout"])["clip_id"])
-    background = choose_background({name: name for name in held}, calibration["background"], seed)
+    background = choose_background({name: name for name in held}, share, seed)
     kinds = {"held-out": held - {*background}, "background": background, "leave-one-out": training}
     provenance, rows = clips.set_index("clip_id")["provenance"], list[tuple]()
     for kind, names in kinds.items():
@@ -73,10 +58,10 @@ def choose_excerpts(clips: pd.DataFrame, lengths: Sequence[np.ndarray], calibrat
             drawn = float(np.quantile(longest, stream.random(), method="inverted_cdf"))
             if not group:
                 leader, wanted, has = name, drawn, 0.0
-            count = int(np.clip(round((wanted - has) * video.fps), 1, video.frames))
-            seconds = count / video.fps if video.fps else min(wanted, EVERY_S / 2)
-            group.append((name, kind, leader, float(stream.integers(video.frames - count + 1)), count, seconds))
-            if (has := has + seconds) >= ENOUGH * wanted:
+            frames = int(np.clip(round((wanted - has) * video.fps), 1, video.frames))
+            seconds = frames / video.fps if video.fps else min(wanted, EVERY_S / 2)
+            group.append((name, kind, leader, float(stream.integers(video.frames - frames + 1)), frames, seconds))
+            if (has := has + seconds) >= MIN_LENGTH_SHARE * wanted:
                 rows, group, closed = rows + group, [], True
         rows += [] if closed else group  # a short negative is better than none
     return pd.DataFrame(rows, columns=[*TYPES]).astype(TYPES)
@@ -93,28 +78,22 @@ def narrowed(flows: ClipFeatures, excerpts: pd.DataFrame) -> ClipFeatures:
     return replace(own, spans=spans, places=places)
 
 
-def excerpt_samples(excerpts: pd.DataFrame, search: VideoSearch) -> dict[str, Indexed]:
-    """Excerpts as samples, under the ids of their videos. One whose file cannot be read again is left out, with a warning."""
-    clips, samples = search.references.features_of(set(excerpts["clip_id"])).clips.set_index("clip_id"), {}
-    for name, first, count in progress(list(zip(excerpts["clip_id"], excerpts["first"], excerpts["count"])), "excerpts"):
-        if video := Recording.of_provenance(clips.at[name, "provenance"]):
-            try:
-                samples[name] = index_video(video.excerpt(first, int(count)), search.describe, sample=True)
-            except ClipError as error:
-                LOGGER.warning("%s is no negative: %s", name, error.reason)
-    return samples
+def excerpt_of(video: Features, first: int, count: int) -> Features:
+    """The stored keyframes of so many frames from a frame on, with the frames that they stand for. Nothing is decoded.
 
-
-def search_excerpts(
-    samples: Mapping[str, Indexed], background: Sequence[str], search: VideoSearch, calibration: Mapping
-) -> pd.DataFrame:
-    """Content matches of excerpts outside their own video, with the column `level`; see background_level."""
-    deeper = replace(search, search={**search.search, "top_k": DEPTH})
-    matches = deeper(samples, duplicate=calibration["duplicate"])[0]
-    among = OpenReferences(search.references.features_of(set(background)), background)
-    queries = as_features(samples, search.describe.computed_by)
-    near = exact_matches(metric_of(GSSCD), queries, [*samples], among, calibration["top"], search.search["block"], "")
-    return matches.assign(level=matches["query"].map(background_level(near, calibration["top"])).astype(float))
+    Samples that are a little longer or shorter mostly give the same excerpt, whose refinement the cache then has.
+    """
+    outside = np.maximum(first - video.keyframes, video.keyframes - (first + count - 1))
+    # A short sample has more than one keyframe a second, so keyframes just outside its length count, too.
+    reach = min(count, spacing(video.recording.fps)) // 2
+    chosen = outside <= max(outside.min(), reach if count < FEWEST * spacing(video.recording.fps) else 0)
+    begin, end = (
+        max(0, video.keyframes[chosen][0] - reach),
+        min(video.recording.frames, video.keyframes[chosen][-1] + reach + 1),
+    )
+    return Features(
+        video.recording.excerpt(int(begin), int(end - begin)), video.keyframes[chosen] - begin, video.descriptors[chosen]
+    )
 
 
 def scenes_of(matches: pd.DataFrame, excerpts: pd.DataFrame, duplicate: float, findings: pd.DataFrame) -> dict[str, set[str]]:
@@ -124,18 +103,7 @@ def scenes_of(matches: pd.DataFrame, excerpts: pd.DataFrame, duplicate: float, f
     return _with_duplicates(same_scene(matches[:0], names, 1.0) if is_alike(scenes, list(training)) else scenes, findings)
 
 
-def negative_rows(
-    matches: pd.DataFrame, excerpts: pd.DataFrame, scenes: Mapping[str, set[str]], findings: pd.DataFrame | None
-) -> pd.DataFrame:
-    """Best match outside its scene of every negative by one metric: the columns of best_elsewhere, kind and control."""
-    asked = excerpts[excerpts["kind"].isin(NEGATIVES)]
-    rows = best_elsewhere(matches[matches["query"].isin(asked["clip_id"])], list(asked["clip_id"]), scenes)
-    rows = rows.assign(kind=asked["kind"].to_numpy(), control="").astype({"clip_id": "str", "value": float})
-    return by_negative(_as_verified(rows, findings), excerpts)
-
-
-def by_negative(scores: pd.DataFrame, excerpts: pd.DataFrame) -> pd.DataFrame:
-    """The best score of each negative under its id, from scores of videos: clip_id, value, and perhaps metric."""
-    named = scores.assign(clip_id=scores["clip_id"].map(excerpts.set_index("clip_id")["group"])).dropna(subset="clip_id")
-    keys = [key for key in ("metric", "clip_id") if key in named]
-    return named.sort_values("value", ascending=False, kind="stable").drop_duplicates(keys).sort_index()
+def content_negatives(matches: pd.DataFrame, excerpts: pd.DataFrame, duplicate: float, findings: pd.DataFrame) -> pd.DataFrame:
+    """Raw scores of the negatives by GSSCD, from their matches: all that the content threshold needs."""
+    rows = _negative_rows(matches, excerpts, scenes_of(matches, excerpts, duplicate, findings), findings)
+    return rows.assign(metric=GSSCD, normalisation="raw")

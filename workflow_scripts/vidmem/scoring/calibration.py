@@ -363,20 +363,55 @@ def calibration_scores(
     copies = nearest(controls, sorted(plan["clip_id"]), corpus, block, comparison)
     ours = nearest(known, looked_up, known.references(background, corpus.both), block, comparison)
     theirs = nearest(controls, sorted(plan["clip_id"]), known.references(background, corpus.both), block, comparison)
-    tables = []
+    searched = {}
     for metric in found:
-        copied = {name: scenes[name] for name in targets}
-        parts = [best_elsewhere(found[metric][found[metric]["query"].isin(names)], names, scenes).assign(kind=kind, control="")
-                 for kind, names in asked.items()]  # fmt: skip
-        parts = [_as_verified(part, findings) for part in parts] if metric == GSSCD else parts
-        parts += [right_answers(copies[metric], known_answers(plan, metric, copied), copied).assign(kind="positive")]
-        rows = pd.concat([part.assign(target=part.get("target", part["clip_id"])) for part in parts], ignore_index=True)
-        rows = rows.assign(source=rows["target"].map(source), cluster=rows["target"].map(named), metric=metric)
         estimator = (corpus.flows if metric_of(metric).kind == "motion" else corpus.descriptors).provenance
-        preset = comparison.preset(metric_of(metric), estimator)
         level = pd.concat([background_level(side[metric], calibration["top"]) for side in (ours, theirs)])
-        tables.append(normalise(rows.assign(preset=preset), level, calibration["beta"]))
-    return pd.concat(tables, ignore_index=True)[COLUMNS].astype({"value": float, "left_out": int})
+        searched[metric] = found[metric], copies[metric], level, comparison.preset(metric_of(metric), estimator)
+    windows = pd.DataFrame([(name, kind, name) for kind in asked for name in asked[kind]], columns=["clip_id", "kind", "group"])
+    table = _score_table(
+        searched, windows, scenes, plan, {name: scenes[name] for name in targets}, findings, calibration["beta"]
+    )
+    return table.assign(source=table["target"].map(source), cluster=table["target"].map(named))[COLUMNS]
+
+
+def _score_table(
+    searched: Mapping[str, tuple[pd.DataFrame, pd.DataFrame, pd.Series, str]], excerpts: pd.DataFrame,
+    scenes: Mapping[str, set[str]], plan: pd.DataFrame, targets: Mapping[str, set[str]], findings: pd.DataFrame | None,
+    beta: float,
+) -> pd.DataFrame:  # fmt: skip
+    """Raw and normalised scores of negatives and controls: COLUMNS, with the real video as `target` for source and cluster.
+
+    Args:
+        searched: metric -> matches of the excerpts, matches of the controls, background levels, and preset.
+        excerpts: clip_id, kind and group of the real videos. A group is one negative.
+        scenes, targets: video -> the videos of its scene, for the excerpts and for the origins of the controls.
+        plan: clip table of the controls.
+    """
+    tables = []
+    for metric, (real, copies, level, preset) in searched.items():
+        negatives = _negative_rows(real, excerpts, scenes, findings if metric == GSSCD else None)
+        positives = right_answers(copies, known_answers(plan, metric, targets), targets).assign(kind="positive")
+        rows = pd.concat([negatives.assign(target=negatives["clip_id"]), positives], ignore_index=True)
+        tables.append(normalise(rows.assign(metric=metric, preset=preset), level, beta))
+    return pd.concat(tables, ignore_index=True).astype({"value": float, "left_out": int})
+
+
+def _negative_rows(
+    matches: pd.DataFrame, excerpts: pd.DataFrame, scenes: Mapping[str, set[str]], findings: pd.DataFrame | None
+) -> pd.DataFrame:
+    """Best match outside its scene of every negative by one metric: the columns of best_elsewhere, kind and control."""
+    asked = excerpts[excerpts["kind"].isin(NEGATIVES)]
+    rows = best_elsewhere(matches[matches["query"].isin(asked["clip_id"])], list(asked["clip_id"]), scenes)
+    rows = rows.assign(kind=asked["kind"].to_numpy(), control="").astype({"clip_id": "str", "value": float})
+    return _by_negative(_as_verified(rows, findings), excerpts)
+
+
+def _by_negative(scores: pd.DataFrame, excerpts: pd.DataFrame) -> pd.DataFrame:
+    """The best score of each negative under its id, from scores of videos: clip_id, value, and perhaps metric."""
+    named = scores.assign(clip_id=scores["clip_id"].map(excerpts.set_index("clip_id")["group"])).dropna(subset="clip_id")
+    keys = [key for key in ("metric", "clip_id") if key in named]
+    return named.sort_values("value", ascending=False, kind="stable").drop_duplicates(keys).sort_index()
 
 
 def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:

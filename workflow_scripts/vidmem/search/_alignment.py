@@ -146,7 +146,9 @@ def _details(thumbnails: Sequence[Thumbnail], box: Box) -> np.ndarray:
     return detail / np.maximum(np.linalg.norm(detail, axis=(1, 2), keepdims=True), COMPARED_SIDE / 4)
 
 
-def correlate(sample: Sequence[Thumbnail], source: Sequence[Thumbnail], ways: Sequence[Geometry]) -> tuple[Geometry, np.ndarray]:
+def correlate(
+    sample: Sequence[Thumbnail], source: Sequence[Thumbnail], ways: Sequence[Geometry]
+) -> tuple[Geometry, np.ndarray]:
     """The geometry that fits best, and its correlations of all pairs of frames, float [len(sample), len(source)]."""
     rows = {box: _details(sample, box) for box in {way.sample for way in ways}}
     columns = {box: _details(source, box).reshape(len(source), -1) for box in {way.training for way in ways}}

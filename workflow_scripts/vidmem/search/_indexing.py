@@ -15,7 +15,7 @@ import numpy as np
 import pandas as pd
 
 from ..base._cache import Entry, get_all, load_all
-from ..base.clip_table import clip_table
+from ..base.clip_table import DEFAULTS, clip_table
 from ..base.information import frame_information, why_empty
 from ..base.store import ArrayWriter, hash_file, hash_frames, save_table
 from ..config import _LONGEST_VIDEO_S
@@ -47,22 +47,25 @@ class Describer:
         preset: name of a preset, see preset_named.
         weights, threads, device: see load_encoder.
         batch: most frames that the network takes at once.
-
-    Attributes:
-        computed_by: the preset and the hash of the weights, as tables of features state them.
-        key: what determines its descriptors, for an Entry of the cache.
     """
 
     def __init__(self, preset: str, weights: Path | str, threads: int = 1, device: str = "cpu", batch: int = 32):
-        self._preset, self._network = preset_named(preset), (Path(weights), threads, device)
-        self.computed_by, self._batch = f"{preset} {hash_file(weights)[:16]}", batch
-        self.key = self.computed_by, "cpu" if self._preset.backend == "onnx" else device
-        self._known: dict[str, np.ndarray] = {}
+        self._name, self._preset, self._network = preset, preset_named(preset), (Path(weights), threads, device)
+        self.batch, self._known = batch, dict[str, np.ndarray]()
+
+    @cached_property
+    def computed_by(self) -> str:
+        """The preset and the hash of the weights, as tables of features state them."""
+        return f"{self._name} {hash_file(self._network[0])[:16]}"
+
+    def key(self) -> tuple[str, str]:
+        """What determines its descriptors, for an Entry of the cache."""
+        return self.computed_by, "cpu" if self._preset.backend == "onnx" else self._network[2]
 
     @cached_property
     def _embed(self) -> Callable[[np.ndarray], np.ndarray]:
         encode, reusable = load_encoder(self._preset, *self._network), self._preset.backend == "onnx"
-        describe = partial(describe_frames, encode=memoised(encode) if reusable else encode, batch=self._batch)
+        describe = partial(describe_frames, encode=memoised(encode) if reusable else encode, batch=self.batch)
         plain = plain_descriptors(partial(describe, preset=self._preset), self._network[0].parent if reusable else None)
         unshrunk = replace(self._preset, shrink=None)  # `resized` has shrunk them
         return lambda frames: without_plain(np.concatenate(list(describe(frames, preset=unshrunk))), plain)
@@ -141,7 +144,7 @@ def index_video(
             raise ClipError("undecodable", f"{damaged} of {count} frames are damaged")
         return count, np.array(numbers), np.concatenate(descriptors), damaged, seconds
 
-    count, *found = Entry(recording.key, lambda: describe.key, sample, longest_s).get(compute)
+    count, *found = Entry(recording.key, lambda: describe.key(), sample, longest_s).get(compute)
     return Features(replace(recording, frames=count), *found)
 
 
@@ -172,7 +175,9 @@ def kept_thumbnails(recording: Recording, frames: range) -> list[Thumbnail] | No
     skipped = first % THUMBNAILS_AT_ONCE
     starts = range(first - skipped, first + len(frames), THUMBNAILS_AT_ONCE)
     chunks = load_all([_thumbnail_entry(recording, start) for start in starts])
-    if not all(chunk and len(chunk) >= min(THUMBNAILS_AT_ONCE, first + len(frames) - start) for start, chunk in zip(starts, chunks)):
+    if not all(
+        chunk and len(chunk) >= min(THUMBNAILS_AT_ONCE, first + len(frames) - start) for start, chunk in zip(starts, chunks)
+    ):
         return None
     found = [Thumbnail(grey, (height, width), Box(*content)) for chunk in chunks for grey, (height, width), content in chunk]
     return found[skipped : skipped + len(frames)]
@@ -264,7 +269,7 @@ def save_indexed(
     if rows:
         save_table(rows, _row_table(numbers, computed_by, every_frame))
     if clips:
-        save_table(clips, clip_table(listed))
+        save_table(clips, clip_table(listed, [name for row in listed[:1] for name in row if name not in DEFAULTS]))
 
 
 def as_set(videos: Mapping[str, Features], computed_by: str) -> ClipFeatures:

@@ -157,14 +157,20 @@ class Overlay:
 
     def warped(self, grey: np.ndarray, border: int = cv2.BORDER_REPLICATE) -> np.ndarray:
         """A grey frame of the training clip in the place of the sample."""
-        return cv2.warpAffine(grey, self.warp, self.sample.size, flags=cv2.INTER_LINEAR | cv2.WARP_INVERSE_MAP, borderMode=border)
+        return cv2.warpAffine(
+            grey, self.warp, self.sample.size, flags=cv2.INTER_LINEAR | cv2.WARP_INVERSE_MAP, borderMode=border
+        )
 
     @cached_property
     def inside(self) -> np.ndarray:
         """The pixels of the grid that both frames have, bool [h, w]. Detail at the rim of the overlap would be the rim's."""
         known = self.warped(np.full_like(self.source.grey, 255), cv2.BORDER_CONSTANT)
         return (
-            cv2.erode(cv2.resize(known, self.sample.grid, interpolation=cv2.INTER_AREA), np.ones((NEIGHBOURHOOD_SIDE, NEIGHBOURHOOD_SIDE), np.uint8)) > 127
+            cv2.erode(
+                cv2.resize(known, self.sample.grid, interpolation=cv2.INTER_AREA),
+                np.ones((NEIGHBOURHOOD_SIDE, NEIGHBOURHOOD_SIDE), np.uint8),
+            )
+            > 127
         )
 
     @cached_property

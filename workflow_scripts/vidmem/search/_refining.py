@@ -102,7 +102,8 @@ def places_of(query: str, sample: Features, candidates: Mapping[str, Features], 
         target: one of them that is refined even if others are closer.
     """
     similar = {
-        name: sample.descriptors.astype(np.float32) @ video.descriptors.astype(np.float32).T for name, video in candidates.items()
+        name: sample.descriptors.astype(np.float32) @ video.descriptors.astype(np.float32).T
+        for name, video in candidates.items()
     }
     best = np.max([scores.max(axis=1) for scores in similar.values()], axis=0)
     spans, found = sample.keyframes // max(1, round(MAX_SPAN_S * sample.recording.fps)), list[Place]()
@@ -123,7 +124,7 @@ def places_of(query: str, sample: Features, candidates: Mapping[str, Features], 
 
 
 def _spread(places: Sequence[Place], target: str) -> Iterator[Place]:
-    """The PLACES_PER_SPAN best places, and the best one for every other frame of the sample that is close to one, and for the target."""
+    """The best places, and the best one for every other frame of the sample that is close to one, and for the target."""
     seen: set[int] = set()
     names: set[str] = set()
     for rank, place in enumerate(places):
@@ -212,7 +213,9 @@ class _Pair:
         """The fields of its segments, without the names of the videos, which the cache does not know."""
         place, seed = self.place, self.place.seeds[0]
         sample, source = self._thumbnails
-        ways = geometries(sample[place.sample_frames.index(seed.sample_frame)], source[place.source_frames.index(seed.source_frame)])
+        ways = geometries(
+            sample[place.sample_frames.index(seed.sample_frame)], source[place.source_frames.index(seed.source_frame)]
+        )
         way, correlations = self._correlate(ways)
         paths = best_paths(correlations, self._step)
         found = [self._aligned(path, correlations, way) for path in paths]
@@ -274,7 +277,10 @@ class _Pair:
         seed, span = seeds[0], self.place.source_frames
         around = {seed.source_frame + round(shift * self.source.recording.fps) for shift in SHIFTS_S}
         pairs = [(seed.sample_frame, frame) for frame in sorted(around) if frame in span and seed.score >= MIN_EMBEDDED_SCORE]
-        best, alike = max([seed, *self._embedded(pairs, way)]), [one.sample_frame for one in seeds if one.score >= 0.8 * seed.score]
+        best, alike = (
+            max([seed, *self._embedded(pairs, way)]),
+            [one.sample_frame for one in seeds if one.score >= 0.8 * seed.score],
+        )
         first = max(span.start, best.source_frame - round((best.sample_frame - min(alike)) * self._step))
         return Segment("", "", *best, min(alike), first, max(alike) - min(alike) + 1)
 
@@ -291,7 +297,9 @@ class _Pair:
             else:
                 parts.append(cut_region(sample, inner))
         embedded = iter(self.describe(parts, self.source.recording.size).astype(np.float32))
-        return [Seed(min(1.0, float(next(embedded) @ (known[pair] if pair in known else next(embedded)))), *pair) for pair in pairs]
+        return [
+            Seed(min(1.0, float(next(embedded) @ (known[pair] if pair in known else next(embedded)))), *pair) for pair in pairs
+        ]
 
 
 def _holds(segment: Segment, frame: int) -> bool:

@@ -11,7 +11,7 @@ import pandas as pd
 from ..base.identity import video_of
 from ..features.clip_features import ClipFeatures
 from ..features.metrics import GSSCD, metric_of
-from ._copies import TEMPLATE_ITEMS, COMPARED_ITEMS
+from ._copies import COMPARED_ITEMS, TEMPLATE_ITEMS
 from .content_search import exact_matches
 from .references import ReferenceShards
 
@@ -131,7 +131,11 @@ class _Videos:
         """The first COMPARED_ITEMS of some videos that are different items."""
         found: list[str] = []
         for name in names:
-            if len(found) < COMPARED_ITEMS and len(self._features.of(name)) > 1 and all(self._common(name, other) for other in found):
+            if (
+                len(found) < COMPARED_ITEMS
+                and len(self._features.of(name)) > 1
+                and all(self._common(name, other) for other in found)
+            ):
                 found.append(name)
         return found
 

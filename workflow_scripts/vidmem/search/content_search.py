@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 import pandas as pd
 
@@ -14,7 +14,9 @@ from ..features.clip_features import ClipFeatures
 from ..features.metrics import Metric
 from .matches import content_matches, nearest_aligned, nearest_clips, nearest_pairs
 from .references import Candidates, ReferenceShards, ScanState
-from .through_index import CertifiedIndex, content_candidates
+
+if TYPE_CHECKING:
+    from .through_index import CertifiedIndex
 
 
 class Request(NamedTuple):
@@ -89,6 +91,8 @@ def search_content(
         elif index is None:
             found = _scan_of_frames(request, search["block"], state, device)
         else:
+            from .through_index import content_candidates
+
             found, method = content_candidates(index.index, queries, names, references, search, top), index.words
         tables.append(content_matches(metric, queries, names, references, found, top, method, preset))
     return pd.concat(tables, ignore_index=True)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
+from typing import TYPE_CHECKING
 
 import pandas as pd
 
@@ -14,7 +15,9 @@ from ..features.motion_comparison import MotionComparison
 from ..features.motion_rule import MotionRule
 from .matches import COLUMNS, block_of, motion_matches, nearest_motion, rescored_motion
 from .references import ReferenceShards, ScanState
-from .through_index import CertifiedIndex, index_grid, motion_candidates
+
+if TYPE_CHECKING:
+    from .through_index import CertifiedIndex
 
 QUERY_CLIPS = 128  # bounds the memory of a block: 128 clips of 7 pairs, each seen twice, on a 64 x 64 grid are 59 MB
 SEARCHES = {"windows": nearest_motion}
@@ -60,6 +63,8 @@ def _matches_of_block(
     block = block_of(queries, names, rule, query=True)
     sides, methods, found = [rule.filter.sides, None], ["exact", "exact"], []
     if index is not None:
+        from .through_index import index_grid, motion_candidates
+
         coarse = block_of(queries, names, rule, index_grid(rule, search), query=True)
         methods[0], found = index.words, [motion_candidates(index.index, coarse, references, rule, search)]
     found += SEARCHES[metric.search](block, references, rule, sides[len(found) :], search["top_k"], state)

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 import numpy as np
 
 from ..base.clip_table import usable
 from ..base.identity import video_of
+from ..base.logs import LOGGER
 from ..base.seeding import seed_of
+from ..features.background import LEAST, Background, _blended, check_origin, fit_background, load_background
 from ..features.clip_features import ClipFeatures
+from ..features.metrics import metric_of
 from .references import ReferenceShards
 
 SEEDS = 2.0**63
@@ -43,3 +46,25 @@ def sampled_flows(
         for name in clips_with_flows(features, splits):
             if seed_of("background sample", seed, video_of(name)) < share * SEEDS:
                 yield name, features.of(name)
+
+
+def _background_of(references: ReferenceShards, corpus: str, metric: str, section: Mapping, seed: int) -> Background:
+    """The background of a corpus from its pooled flows, or that of another audit. `section` is motion.background."""
+    pairs, estimator = count_pairs(references, section["splits"]), references.provenance
+    everything = count_pairs(references, ())
+    if section["file"]:
+        fitted = load_background(section["file"])
+        check_origin(fitted, estimator, section["file"])
+    else:
+        flows = sampled_flows(references, section["splits"], section["fields"] / max(1, pairs), seed)
+        fitted = fit_background(f"corpus-{corpus}", estimator, flows)
+    LOGGER.info("%d fields with motion of %d frame pairs", fitted.counts.sum(), pairs)
+    # An audit by WOFS-k that had enough fields of its own keeps its numbers.
+    if everything and (metric_of(metric)._beside or fitted.counts.sum() < LEAST):
+        fitted = _blended(fitted)
+        LOGGER.info("%d fields with the shipped spectrum", fitted.counts.sum())
+    if metric_of(metric).whitened:
+        smallest = min(int(fitted.counts.sum() - own) for own in fitted.counts)
+        if everything and smallest < LEAST:
+            LOGGER.warning("few videos: without the part of one of them the background has %d fields", smallest)
+    return fitted

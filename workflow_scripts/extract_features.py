@@ -1,0 +1,26 @@
+"""Extract the descriptors or the optical flow of one shard that has been read, from its stored frames or from its files."""
+
+from collections.abc import Iterator
+from typing import Any
+
+from vidmem._pipeline.files import extract_shard, start_job
+from vidmem._pipeline.records import Video
+from vidmem.base.clip_table import usable
+from vidmem.base.logs import progress
+from vidmem.base.store import load_table
+from vidmem.corpus._recording import Recording
+from vidmem.features.clip_features import frame_rows
+
+
+def stored_videos(clips: str, frames: str | None) -> Iterator[Video]:
+    table = usable(load_table(clips))
+    stored = frame_rows(table, frames) if frames else {}
+    for row in progress(table.to_dict("records"), "extract", unit="clip"):
+        if (source := stored[row["clip_id"]] if frames else Recording.of_provenance(row["provenance"])) is not None:
+            yield Video(row, source)
+
+
+if "snakemake" in globals():
+    snakemake: Any
+    settings, frames = start_job(snakemake), [path for path in snakemake.input if path.endswith(".frames.npy")]
+    extract_shard(stored_videos(snakemake.input.clips, next(iter(frames), None)), settings, dict(snakemake.output.items()))

@@ -1,0 +1,150 @@
+"""Step 4: search and verify real videos as if they were samples. Their scores give the thresholds and the baseline."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+import numpy as np
+import pandas as pd
+
+from ..analysis._grades import HELD_OUT, LEFT_OUT
+from ..base.clip_table import REFERENCE_SPLITS, usable
+from ..features.clip_features import ClipFeatures
+from ..features.content import gsscd
+from ..features.metrics import GSSCD, metric_of
+from ..scoring import calibration
+from ..scoring._control_sets import apart
+from ..scoring._negatives import choose_excerpts, excerpt_of, narrowed, scenes_of
+from ..scoring.calibration import References, background_level, calibration_scores, choose_thresholds
+from ..scoring.control_plan import STAGED
+from ..scoring.thresholds import choose_in_force
+from ..search._templates import DEPTH, keyframes_of, look_up
+from ..search.content_search import exact_matches
+from ..search.references import OpenReferences
+from .decide import decide
+from .records import Baseline, Corpus, Matches, Queries, Settings
+from .search import search, videos_of
+from .verify import verify
+
+MATCHES_PER_EXCERPT = 64
+"""Matches kept for an excerpt of a whole video, so that some are left beside its near-duplicates."""
+
+
+def calibrate(corpus: Corpus, sample_seconds: np.ndarray, controls: Queries, settings: Settings) -> Baseline:
+    """The baseline of a corpus for samples of some lengths, float [n]. `controls` are edited copies of its videos."""
+    excerpts = excerpts_of(corpus.clips("clip_id", "split", "status", "provenance"), [sample_seconds], settings)
+    negatives = search_negatives(corpus, excerpts, settings)
+    scores = score_calibration(negatives, excerpts, controls, settings)
+    chosen = choose_thresholds(scores, settings.calibration.false_positive_rate)
+    thresholds = choose_in_force(settings.thresholds, chosen, settings.calibration.otherwise)
+    if settings.whole:
+        moving = Queries({"motion": narrowed(corpus.held_out("motion"), excerpts)})
+        held_out = replace(search(moving, corpus, settings), content=held_out_matches(negatives, settings))
+    else:
+        held_out = search(Queries({kind: corpus.held_out(kind) for kind in ("content", "motion")}), corpus, settings)
+    return Baseline(excerpts, negatives, decide(held_out, thresholds, settings), scores, thresholds)
+
+
+def excerpts_of(clips: pd.DataFrame, sample_seconds: Sequence[np.ndarray], settings: Settings) -> pd.DataFrame:
+    """The negatives of a corpus; see choose_excerpts. A window is its own excerpt, and needs only clip_id and kind."""
+    if settings.whole:
+        return choose_excerpts(
+            clips, sample_seconds, settings.calibration.negatives, settings.calibration.background, settings.seed
+        )
+    training = list(usable(clips, REFERENCE_SPLITS)["clip_id"])
+    kinds = dict.fromkeys(usable(clips, ["heldout"])["clip_id"], HELD_OUT)
+    kinds |= dict.fromkeys(calibration.choose_negatives(training, settings.calibration.negatives, settings.seed), LEFT_OUT)
+    return pd.DataFrame({"clip_id": [*kinds], "kind": [*kinds.values()]})
+
+
+def search_negatives(corpus: Corpus, excerpts: pd.DataFrame, settings: Settings, part: tuple[int, int] = (0, 1)) -> Matches:
+    """Search excerpts by content outside their own videos, from their stored features, and verify their matches.
+
+    The matches of whole videos have the further column `level`; see background_level.
+
+    Args:
+        part: number of the part of the excerpts that is taken, and number of parts.
+    """
+    references, own = corpus.references["content"], excerpts.iloc[part[0] :: part[1]]
+    roles = {name: LEFT_OUT if kind == LEFT_OUT else HELD_OUT for name, kind in zip(own["clip_id"], own["kind"])}
+    if not settings.whole:
+        stored = references.features_of(roles.keys())
+        pairs = look_up({name: keyframes_of(stored, name) for name in sorted(stored.spans)}, references, DEPTH)
+        return verify(Matches(Queries({"content": stored}, corpus.footage, roles), corpus, pairs))
+    videos = videos_of(corpus, {*roles}, settings)
+    cut = {
+        name: excerpt_of(videos[name], int(first), count) for name, first, count in own[["clip_id", "first", "count"]].values
+    }
+    queries = Queries.of(cut, settings, roles)
+    matches = search(queries, corpus, replace(settings, search=settings.search._replace(top_k=MATCHES_PER_EXCERPT)))
+    background = _background(excerpts)
+    level = _content_level(
+        queries.features["content"], OpenReferences(references.features_of({*background}), background), settings
+    )
+    content = matches.table("content")
+    return verify(replace(matches, content=content.assign(level=content["query"].map(level).astype(float))))
+
+
+def held_out_matches(negatives: Matches, settings: Settings) -> pd.DataFrame:
+    """The content matches of the held-out videos among the negatives of whole videos, as a search of samples gives them."""
+    content = negatives.table("content")
+    is_held_out = content["query"].map(dict(negatives.queries.roles)) == HELD_OUT
+    return content[is_held_out & (content["rank"] <= settings.search.top_k)].drop(columns="level")
+
+
+def score_calibration(negatives: Matches, excerpts: pd.DataFrame, controls: Queries, settings: Settings) -> pd.DataFrame:
+    """Scores of the negatives and of the controls by every metric; see calibration_scores.
+
+    Windows tell scenes apart by VSSCD, which needs frames at equal times. Keyframes are not, so whole videos go by GSSCD.
+    Their further column `dense` has the GSSCD of all frames of a control and its origin.
+    """
+    corpus, comparison, section = negatives.corpus, negatives.corpus.comparison, settings.calibration
+    assert comparison is not None
+    references = References(*map(corpus.references.get, ("content", "motion", "regions")), corpus.regions_with_regions)  # type: ignore[arg-type, call-arg]
+    for kind, features in controls.features.items():
+        corpus.references[kind].check_preset(features)
+    if not settings.whole:
+        made = calibration.Footage(controls.features["content"], controls.features["motion"], controls.features.get("regions"))
+        how = section._asdict(), settings.search.block, comparison, settings.seed, negatives.findings
+        return calibration_scores(corpus.clips("clip_id", "set", "source", "split", "status"), references, made, *how)
+    (origins, copies), real, background = apart(controls.features["content"]), negatives.table("content"), _background(excerpts)
+    plan, known = usable(copies.clips), references.features_of({*excerpts["clip_id"], *origins.spans})
+    edited = copies.only(list(copies.clips.loc[~copies.clips["control"].isin(STAGED), "clip_id"]))
+    found = search(Queries({"content": edited}, controls.footage), corpus, settings).table("content")
+    # A control is found in every video that shows its scene as well as its own video does.
+    close = found[found["score"] >= section.duplicate].groupby("query")["reference"].agg(set)
+    targets = {name: {name} for name in usable(known.descriptors.clips, REFERENCE_SPLITS)["clip_id"] if name in origins.spans}
+    for control, shown in zip(plan["clip_id"], plan["picture"]):
+        if shown in targets and shown in close.get(control, ()):
+            targets[shown] |= close[control]
+    level = _content_level(copies, OpenReferences(known.descriptors, background), settings)
+    searched = {GSSCD: (real, found, pd.concat([real.groupby("query")["level"].first().dropna(), level]), copies.provenance)}
+    asked = (narrowed(known.flows, excerpts), list(excerpts["clip_id"])), (controls.features["motion"], sorted(plan["clip_id"]))
+    for metric in comparison.metrics:
+        real_motion, copied_motion, *levels = (
+            calibration._nearest_motion(metric, *queries, among, comparison)
+            for among in (references.flows, OpenReferences(known.flows, background))
+            for queries in asked
+        )
+        level = pd.concat([background_level(table, section.top) for table in levels])
+        searched[metric.name] = real_motion, copied_motion, level, comparison.preset(metric, references.flows.provenance)
+    scenes = scenes_of(real, excerpts, section.duplicate, negatives.table("findings"))
+    table = calibration._score_table(searched, excerpts, scenes, plan, targets, negatives.findings, section.beta)
+    table = table.assign(
+        source=table["target"].map(known.descriptors.clips.set_index("clip_id")["source"]), cluster=table["target"]
+    )
+    dense = table[(table["kind"] == "positive") & (table["metric"] == GSSCD)]
+    scores = [gsscd(copies.of(name), origins.of(target)).score for name, target in zip(dense["clip_id"], dense["target"])]
+    return table[calibration.COLUMNS].assign(dense=pd.Series(scores, dense.index, float))
+
+
+def _background(excerpts: pd.DataFrame) -> list[str]:
+    return list(excerpts.loc[excerpts["kind"] == "background", "clip_id"])
+
+
+def _content_level(queries: ClipFeatures, background: OpenReferences, settings: Settings) -> pd.Series:
+    top = settings.calibration.top
+    return background_level(
+        exact_matches(metric_of(GSSCD), queries, sorted(queries.spans), background, top, settings.search.block, ""), top
+    )

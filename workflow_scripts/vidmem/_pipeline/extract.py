@@ -1,0 +1,139 @@
+"""Step 1: decode each video once, for the descriptors of its keyframes, its optical flow and its thumbnails."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator
+from dataclasses import astuple, replace
+from functools import cached_property
+from itertools import groupby
+from typing import Any, cast
+
+import numpy as np
+
+from ..base._cache import Entry
+from ..base.logs import LOGGER
+from ..base.store import hash_file
+from ..corpus._recording import Recording
+from ..errors import ClipError
+from ..features.background import GRID, _on_grid
+from ..features.borders import without_borders
+from ..features.flow import Estimator, clip_flows, estimator_mark, load_estimator
+from ..features.flow_measures import flow_features
+from ..features.metrics import KINDS
+from ..search._indexing import Features, index_video, indexed_rows
+from .records import Settings, Video
+
+PAIRS_AT_ONCE = 32
+"""Frame pairs of a whole video in memory at once."""
+
+Extracted = Iterator[tuple[dict[str, Any], Features | None]]
+"""Each video's row of the clip table, and its features; None where the row says why there are none."""
+
+
+def extract(videos: Iterable[Video], settings: Settings, kinds: Collection[str] = KINDS) -> Extracted:
+    """The features of videos, in their order. What the cache has for a file's content is not computed again.
+
+    Args:
+        kinds: 'content' for descriptors and thumbnails, 'motion' for flow.
+
+    Raises:
+        VidmemError: our own code fails on several files. A file that cannot be read only gets a status.
+    """
+    flow = _FlowEstimator(settings) if "motion" in kinds else None
+    observe = flow.observe if flow and settings.frames > 1 else None
+    for (form, is_sample), group in groupby(videos, lambda one: (type(one.source), not one.row["set"].startswith("corpus-"))):
+        if form is tuple:
+            listed: Iterator[Any] = ((row, *source) for row, source in cast(Any, group))
+            found = indexed_rows(listed, settings.describe, is_sample, settings.longest_s, observe)
+        else:
+            found = (_of_recordings if form is Recording else _of_windows)(group, settings, "content" in kinds)
+        yield from ((row, flow.added_to(video) if flow and video else video) for row, video in found)
+
+
+def _of_recordings(videos: Iterable[Any], settings: Settings, embed: bool) -> Extracted:
+    """Samples whose length is known; or, without `embed`, any videos that lack only their flow."""
+    for row, recording in videos:
+        try:
+            video = index_video(recording, settings.describe, True) if embed else Features(recording, np.zeros(0), np.zeros(0))
+            yield row | {"count": video.recording.frames}, video
+        except ClipError as error:
+            yield row | {"status": error.status, "reason": error.reason}, None
+
+
+def _of_windows(videos: Iterable[Any], settings: Settings, embed: bool) -> Extracted:
+    """Every frame is a keyframe. A batch of the network takes several windows, because one image would leave a GPU idle."""
+    for batch in _batches(videos, settings.describe.batch * embed):
+        descriptors = settings.describe([frame for _, frames in batch for frame in frames] if embed else [])
+        for row, frames in batch:
+            recording = Recording.of_frames(frames, row["fps"], frames.shape[1:3])
+            yield row, Features(recording, np.arange(len(frames)), descriptors[: len(frames)]) if len(frames) else None
+            descriptors = descriptors[len(frames) :]
+
+
+def _batches(videos: Iterable[Any], frames: int) -> Iterator[list]:
+    batch = []
+    for video in videos:
+        batch.append(video)
+        if sum(len(one.source) for one in batch) >= frames:
+            yield batch
+            batch = []
+    yield batch
+
+
+def flow_mark(settings: Settings) -> str:
+    """What flows state in computed_by."""
+    flow, weights = settings.flow, f" {hash_file(settings.flow_weights)[:16]}" if settings.flow_weights else ""
+    return f"{estimator_mark(flow.estimator)} side {flow.side} grid {flow.grid}{f' pooled {GRID}' * settings.whole}{weights}"
+
+
+class _FlowEstimator:
+    """Estimates the flow of one video after another, from the frames that are decoded for its descriptors if there are any."""
+
+    def __init__(self, settings: Settings) -> None:
+        self._settings, self._key = settings, (flow_mark(settings), settings.device)
+        self._begin(None)
+
+    @cached_property
+    def _estimate(self) -> Estimator:
+        return load_estimator(self._settings.flow.estimator, self._settings.flow_weights, self._settings.device)
+
+    def _begin(self, recording: Recording | None) -> None:
+        self._recording, self._frames, self._parts = recording, list[np.ndarray](), list[tuple]()
+
+    def observe(self, recording: Recording, frame: np.ndarray) -> None:
+        """Take the next frame of a video."""
+        if recording is not self._recording:
+            self._begin(recording)
+        self._frames.append(recording.fitted(frame))
+        if len(self._frames) > PAIRS_AT_ONCE:
+            self._parts.append(self._measure(np.stack(self._frames)))
+            del self._frames[:-1]
+
+    def added_to(self, video: Features) -> Features:
+        """Features with their flow. An image has none, and neither has a video whose file is gone."""
+        recording = video.recording
+        try:
+            if recording.frames > 1 and (recording.held is not None or self._settings.frames > 1):
+                flows, measures = Entry(recording.key, self._key).get(lambda: self._compute(recording))
+                video = replace(video, flows=flows, flow_measures=measures)
+        except ClipError as error:
+            LOGGER.warning("%s could not be read again: %s", recording.file, error)
+        self._begin(None)
+        return video
+
+    def _compute(self, recording: Recording) -> tuple[np.ndarray, ...]:
+        if recording.held is not None:
+            return self._measure(recording.held)
+        if self._recording is None or replace(self._recording, frames=recording.frames) != recording:
+            for _, frame, _ in recording.pictures(range(recording.frames)):
+                self.observe(recording, frame)
+        parts = self._parts + ([self._measure(np.stack(self._frames))] if self._frames[1:] else [])
+        if sum(len(flows) for flows, _ in parts) < recording.frames - 1:
+            raise ClipError("undecodable", "it has fewer frames now")
+        return tuple(map(np.concatenate, zip(*parts)))
+
+    def _measure(self, frames: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
+        """Flows and their measures; see Features. Those of whole videos are measured on the full grid, and kept pooled."""
+        flows = clip_flows(frames, self._estimate, self._settings.flow.side, self._settings.flow.grid)
+        measures = np.column_stack(astuple(flow_features(flows, size=frames.shape[1:3], picture=without_borders(frames))))
+        return _on_grid(flows.astype(np.float32)).astype(np.float16) if self._settings.whole else flows, measures

@@ -1,0 +1,147 @@
+"""Between the steps and the files of a run: settings from a configuration, videos from listings, and shards of features."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import nullcontext
+from dataclasses import fields, replace
+from pathlib import Path
+from typing import Any
+
+import cv2
+import numpy as np
+import pandas as pd
+
+from ..audit import Audit
+from ..base.clip_table import GUIDANCE_COLUMNS
+from ..base.logs import progress, start_logging
+from ..base.store import ArrayWriter, save_table, stacked
+from ..config import _LONGEST_VIDEO_S
+from ..corpus._recording import Recording, Recordings
+from ..corpus._samples import Targeted, _wanted, read_made
+from ..corpus.item import Item
+from ..corpus.reading import read_clips, wanted_of
+from ..features.background import GRID, NUMBERS, pooled_fields
+from ..features.flow_measures import FlowFeatures
+from ..search._indexing import Describer, save_indexed
+from ..search.references import ReferenceShards
+from .extract import Extracted, extract, flow_mark
+from .records import Calibration, Flow, Search, Settings, Video
+
+
+def section_of(record: Any, keys: Mapping[str, Any]) -> Any:
+    """A section of the configuration as a Flow, a Search or a Calibration."""
+    return record(**{name: keys[name] for name in record._fields if name in keys})
+
+
+def settings_of(
+    audit: Audit, name: str, weights: Path | str = "", flow_weights: Sequence[str] = (), threads: int = 1, device: str = "cpu"
+) -> Settings:
+    """The settings of an audit for one of its sets, such as 'corpus-films'; see Describer for the other arguments."""
+    config, corpus = audit.config, audit.config["corpora"][audit.corpus_of(name)]
+    fits = [source["fit"] for source in corpus["sources"]]
+    return Settings(
+        whole=audit.corpus_of(name) in audit._whole,
+        frames=corpus["frames"],
+        size=tuple(corpus["size"]),
+        fit=max(fits, key=fits.count),
+        longest_s=float(config.get("longest_video_s", _LONGEST_VIDEO_S)),
+        describe=Describer(audit.preset_of(name), weights, threads, device, config["descriptors"]["batch"]),
+        flow=section_of(Flow, config["flow"]),
+        flow_weights=Path(flow_weights[0]) if flow_weights else None,
+        search=section_of(Search, config["search"]),
+        calibration=section_of(Calibration, config["calibration"]),
+        metrics={kind: config[kind]["metric"] for kind in audit.kinds},
+        thresholds={kind: config[kind]["threshold"] for kind in audit.kinds},
+        seed=config["seed"],
+        device=device,
+    )
+
+
+def start_job(job: Any) -> Settings:
+    """Start the log of a job, given the object `snakemake` of its script, and return the settings for its set."""
+    from ..base.devices import device_of_job
+
+    start_logging(job.log[0], job.scriptdir, job.params)
+    # Only flow gains by more. Else the threads of OpenCV would spin while the network needs the cores.
+    cv2.setNumThreads(job.threads if job.output.get("flows") else 1)
+    role = "generated" if job.wildcards.get("model") else "corpus"
+    name = job.wildcards.get("set") or f"{role}-{job.wildcards.get('model') or job.wildcards.corpus}"
+    weights, device = job.input.get("weights") or "", device_of_job(job.config["device"], job.resources.get("gpu", 0))
+    settings = settings_of(Audit(job.config), name, weights, job.input.get("flow_weights", ()), job.threads, device)
+    return replace(settings, search=section_of(Search, job.params.get("search", {})))  # a rule may keep it off the GPU
+
+
+def training_videos(corpus: dict, name: str, work: Sequence[tuple[dict, Item]], whole: bool) -> Iterator[Video]:
+    """The listed items of a corpus; see read_clips."""
+    read = zip(read_clips(corpus, name, work, not whole), work, strict=True)
+    for (row, frames), (source, item) in progress(read, f"read {name}", len(work), "video"):
+        yield Video(row, (item, wanted_of(corpus, source)) if whole else frames)
+
+
+def sample_videos(name: str, model: dict, work: Sequence[Targeted], whole: bool) -> Iterator[Video]:
+    """The listed samples of a model; see read_made."""
+    read = zip(read_made(name, model, work, not whole), work, strict=True)
+    for (row, frames), (made, *_) in progress(read, f"read {name}", len(work), "sample"):
+        yield Video(row, (made.item, _wanted(model)) if whole else frames)
+
+
+def stated_footage(references: ReferenceShards) -> Recordings:
+    """The footage of whole videos, as the clip tables of their shards state it."""
+
+    def footage(names: Collection[str]) -> dict[str, Recording]:
+        found: dict[str, Recording | None] = {}
+        for number in sorted({references.number_of(name) for name in names}):
+            clips = (clips := references.shard(number).clips)[clips["clip_id"].isin({*names})]
+            found |= dict(zip(clips["clip_id"], map(Recording.of_provenance, clips["provenance"])))
+        return {name: recording for name, recording in found.items() if recording}
+
+    return footage
+
+
+def extract_shard(videos: Iterable[Video], settings: Settings, paths: Mapping[str, Any], size: Sequence[int] = ()) -> None:
+    """Extract the features that some paths ask for, and save them; see save_shard."""
+    kinds = [kind for kind, group in (("content", "descriptors"), ("motion", "flows")) if group in paths]
+    save_shard(extract(videos, settings, kinds), settings, paths, size)
+
+
+def save_shard(found: Extracted, settings: Settings, paths: Mapping[str, Any], size: Sequence[int] = ()) -> None:
+    """Save a shard video by video.
+
+    Args:
+        paths: groups of LISTED_SHARDS, and 'guidance' -> their files. Other groups are not saved.
+        size: height and width of the frames, if they are saved.
+    """
+    found = _saving_frames(found, paths["frames"], size) if "frames" in paths else found
+    found = _saving_flows(found, settings, paths) if "flows" in paths else found
+    has_keyframes = settings.whole and "clips" in paths and "frames" not in paths
+    computed_by = settings.describe.computed_by if "rows" in paths else ""
+    save_indexed(found, computed_by, paths.get("clips"), paths.get("descriptors"), paths.get("rows"), not has_keyframes)
+    if "guidance" in paths:  # that of samples from elsewhere is not known
+        save_table(paths["guidance"], pd.DataFrame(columns=GUIDANCE_COLUMNS).astype({"value": "float32"}))
+
+
+def _saving_frames(found: Extracted, path: str, size: Sequence[int]) -> Extracted:
+    with ArrayWriter(path, (*size, 3), "uint8") as writer:
+        for row, video in found:
+            if video:
+                writer.append(np.asarray(video.recording.held))
+            yield row, video
+
+
+def _saving_flows(found: Extracted, settings: Settings, paths: Mapping[str, Any]) -> Extracted:
+    """The flows appear last: a shard with flows but without pooled fields is taken for one of the first release."""
+    grid, measures = GRID if settings.whole else settings.flow.grid, [one.name for one in fields(FlowFeatures)]
+    tables = [pd.DataFrame(columns=["clip_id", "pair", *measures])]
+    with ArrayWriter(paths["flows"], (2, grid, grid), "float16") as flows:
+        with nullcontext() if settings.whole else ArrayWriter(paths["pooled"], (NUMBERS,), "float16") as pooled:
+            for row, video in found:
+                if video and video.flows is not None:
+                    flows.append(video.flows)
+                    if pooled:
+                        pooled.append(pooled_fields(video.flows))
+                    table = pd.DataFrame(video.flow_measures, columns=measures)
+                    tables.append(table.assign(clip_id=row["clip_id"], pair=table.index))
+                yield row, video
+        types = {"clip_id": "str", "pair": "int32"} | dict.fromkeys(measures, "float64")
+        save_table(paths["pairs"], stacked(tables).astype(types)[[*types]].assign(computed_by=flow_mark(settings)))

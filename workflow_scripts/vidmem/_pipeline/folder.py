@@ -1,0 +1,100 @@
+"""The folder of an audit that runs in one process. It has one corpus, one model and one shard, under the workflow's names."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from functools import partial
+from pathlib import Path
+
+import pandas as pd
+
+from ..analysis.results import Results
+from ..audit import Audit
+from ..base.shards import save_shards
+from ..base.store import save_table
+from ..corpus.clip_frames import Frames
+from ..features.background import save_background
+from ..features.clip_features import listed_features
+from ..features.metrics import KINDS
+from ..features.motion_comparison import MotionComparison
+from ..scoring._control_sets import controls_of
+from ..scoring.thresholds import Threshold, save_in_force
+from ..search.references import ReferenceShards
+from ..search.sampling import _background_of
+from .extract import Extracted
+from .files import save_shard
+from .records import Baseline, Corpus, Matches, Queries, Settings, Verdict, Video
+
+
+class RunFolder:
+    """Keeps features on disk, so that memory does not grow with them, and saves what the steps have found."""
+
+    def __init__(self, audit: Audit, settings: Settings) -> None:
+        self._audit, self._settings, self.root = audit, settings, Path(audit.root)
+        (self._corpus,), (model,) = audit.audited, audit.models
+        self._sets = {"generated": f"generated-{model}"} | {role: f"{role}-{self._corpus}" for role in ("corpus", "controls")}
+
+    def _list(self, role: str, kind: str) -> str:
+        return self._audit.lists(kind, [self._sets[role]])[0]
+
+    def as_queries(self, role: str, found: Extracted) -> Queries:
+        """Save the features of the set 'generated', 'controls' or 'corpus', and open them."""
+        name = self._sets[role]
+        lists = {kind: self._audit.listed_shards(name, kind) for kind in ("frames", *KINDS)}
+        paths = {group: files[0] for listed in lists.values() for group, files in listed.items() if files}
+        save_shard(found, self._settings, paths, self._audit.frame_size(name))
+        for kind, files in lists.items():
+            save_shards(self._list(role, kind), files)
+        frames = Frames.listed([self._list(role, "frames")], self._audit.config["corpora"])
+        return Queries(
+            {kind: listed_features(self._list(role, kind), kind) for kind in KINDS}, partial(frames._recordings, name)
+        )
+
+    def as_corpus(self, found: Extracted) -> Corpus:
+        """Save the features of the corpus and the background of its motion, and open them."""
+        footage, motion = self.as_queries("corpus", found).footage, self._audit.config["motion"]
+        lists = {"content": "content", "motion": "motion", "pooled": "motion"}
+        references = {kind: ReferenceShards.listed(self._list("corpus", listed), kind) for kind, listed in lists.items()}
+        background = _background_of(
+            references["pooled"], self._corpus, motion["metric"], motion["background"], self._settings.seed
+        )
+        save_background(path := self.root / f"background/{self._corpus}.parquet", background)
+        return Corpus(references, footage, MotionComparison.of(motion, path))
+
+    def controls(self) -> Iterator[Video]:
+        """The controls of the corpus."""
+        config, lists = self._audit.config, (self._list("corpus", "frames"), self._list("corpus", "motion"))
+        whole = {"grid": config["flow"]["grid"], "k": config["motion"]["k"]} if self._settings.whole else {}
+        about = config["corpora"][self._corpus], self._corpus, config["controls"], 0, config["seed"], (0, 1), whole
+        return (Video(*control) for control in controls_of(*lists, *about))
+
+    def save_matches(self, matches: Matches, thresholds: Mapping[str, Threshold]) -> None:
+        """Save the matches of the samples, and the thresholds in force."""
+        self._save_set("generated", matches)
+        save_in_force(self.root / "thresholds.json", {self._corpus: thresholds})
+
+    def save_audit(self, verdict: Verdict, baseline: Baseline) -> None:
+        """Save all that the answers of an audit are made of."""
+        self.save_matches(verdict.matches, baseline.thresholds)
+        self._save_set("corpus", baseline.held_out.matches)
+        real, whole = self._sets["corpus"], self._settings.whole
+        self._save({
+            f"scores/{self._sets['generated']}": verdict.scores, f"scores/{real}": baseline.held_out.scores,
+            f"scores/calibration-{self._corpus}": baseline.scores, f"verified/{real}/0": baseline.negatives.findings,
+            f"data/{real}/excerpts": baseline.excerpts if whole else None,
+            f"negatives/{self._corpus}/0": baseline.negatives.content if whole else None,
+        })  # fmt: skip
+
+    def _save_set(self, role: str, matches: Matches) -> None:
+        name = self._sets[role]
+        self._save({f"matches/{name}/0.{kind}": matches.table(kind) for kind in KINDS})
+        self._save({f"segments/{name}/0": matches.segments, f"verified/{name}/0": matches.findings})
+
+    def _save(self, tables: Mapping[str, pd.DataFrame | None]) -> None:
+        for name, table in tables.items():
+            if table is not None:
+                save_table(self.root / f"{name}.parquet", table)
+
+    def results(self) -> Results:
+        """All that is saved so far, as the analysis reads it."""
+        return Results(self.root, sorted(self.root.rglob("*")), self._audit.config)

@@ -1,0 +1,204 @@
+"""What the five steps take and give. The features of one video are search._indexing.Features."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+import numpy as np
+import pandas as pd
+
+from ..audit import CALIBRATED
+from ..base.store import load_tables
+from ..config import _LONGEST_VIDEO_S
+from ..corpus._recording import Recording, Recordings
+from ..corpus.item import Item
+from ..corpus.reading import Wanted
+from ..features.clip_features import ClipFeatures, load_queries
+from ..features.metrics import GSSCD, KINDS
+from ..features.motion_comparison import MotionComparison
+from ..scoring.thresholds import Threshold
+from ..search._indexing import Describer, Features, as_set
+from ..search.references import ReferenceShards
+
+if TYPE_CHECKING:
+    from ..search.through_index import CertifiedIndex
+
+
+class Flow(NamedTuple):
+    """How optical flow is estimated. The fields of this and the next two records are keys of their configuration sections."""
+
+    estimator: str = "dis"
+    side: int = 256
+    grid: int = 64
+
+
+class Search(NamedTuple):
+    """How many matches are kept, and how they are found."""
+
+    top_k: int = 5
+    block: int = 16384
+    candidates: int = 400
+    motion_grid: int = 16
+    gpu: bool = False
+
+
+class Calibration(NamedTuple):
+    """Which real videos are negatives, and which threshold their scores give."""
+
+    false_positive_rate: float = 0.01
+    otherwise: float | None = None
+    negatives: int = 1000
+    duplicate: float = 0.75
+    background: float = 0.5
+    top: int = 3
+    beta: float = 1.0
+
+
+@dataclass(frozen=True)
+class Settings:
+    """How the videos of one corpus and its samples are compared.
+
+    Attributes:
+        whole: true for keyframes of whole videos, refinement and pooled flow. False for windows, in which every frame is a
+            keyframe, nothing is refined, and flow keeps its full grid.
+        frames, size, fit: of a clip of the corpus; see Wanted. A corpus with one frame has no motion.
+        longest_s: most seconds that are read of a video.
+        flow_weights: file of the flow estimator's network, if it has one.
+        metrics, thresholds: kind of memorization -> its metric; and its threshold, or 'calibrated'.
+        device: 'cpu' or 'cuda', for flow and for an exact scan.
+    """
+
+    whole: bool = False
+    frames: int = 16
+    size: tuple[int, int] = (256, 256)
+    fit: str = "crop"
+    longest_s: float = _LONGEST_VIDEO_S
+    describe: Describer = field(default_factory=lambda: Describer("sscd-288", "results/weights/sscd_int8"))
+    flow: Flow = field(default_factory=Flow)
+    flow_weights: Path | None = None
+    search: Search = field(default_factory=Search)
+    calibration: Calibration = field(default_factory=Calibration)
+    metrics: Mapping[str, str] = field(default_factory=lambda: {"content": GSSCD})
+    thresholds: Mapping[str, float | str] = field(default_factory=lambda: dict.fromkeys(KINDS, CALIBRATED))
+    seed: int = 0
+    device: str = "cpu"
+
+
+class Video(NamedTuple):
+    """A video before its features are extracted.
+
+    Attributes:
+        row: its row of the clip table.
+        source: a listed file that is read whole, a recording, or the frames of a window, uint8 [T, H, W, 3].
+    """
+
+    row: dict[str, Any]
+    source: tuple[Item, Wanted] | Recording | np.ndarray
+
+
+@dataclass(frozen=True)
+class Queries:
+    """Videos that are looked up: samples, controls, or real videos.
+
+    Attributes:
+        features: by kind: 'content', 'motion' or 'regions'. A search covers the kinds that are there.
+        footage: gives their frames. Only whole videos and verification need it.
+        roles: HELD_OUT or LEFT_OUT for each query that is a video of the corpus itself.
+    """
+
+    features: Mapping[str, ClipFeatures]
+    footage: Recordings = lambda _: {}
+    roles: Mapping[str, str] = field(default_factory=dict)
+
+    @classmethod
+    def of(cls, videos: Mapping[str, Features], settings: Settings, roles: Mapping[str, str] | None = None) -> Queries:
+        """Videos in memory, to be looked up by content."""
+        descriptors = as_set(videos, settings.describe.computed_by)
+        return cls({"content": descriptors}, lambda names: {name: videos[name].recording for name in names}, roles or {})
+
+    @property
+    def clips(self) -> pd.DataFrame:
+        """Their clip table."""
+        return next(iter(self.features.values())).clips
+
+
+@dataclass(frozen=True)
+class Corpus:
+    """Videos among which others are looked up, one shard in memory at a time.
+
+    Attributes:
+        references: their features by kind: 'content', 'motion', 'pooled' or 'regions'.
+        footage: as for Queries.
+        comparison: the motion metrics, with the background of this corpus.
+        indexes: 'content' or 'motion' -> the index to search through; none for an exact scan.
+        regions_with_regions: whether regions of queries are compared with its regions, not with its whole frames.
+    """
+
+    references: Mapping[str, ReferenceShards]
+    footage: Recordings = lambda _: {}
+    comparison: MotionComparison | None = None
+    indexes: Mapping[str, CertifiedIndex | None] = field(default_factory=dict)
+    regions_with_regions: bool = False
+
+    def clips(self, *columns: str) -> pd.DataFrame:
+        """Some columns of its clip table."""
+        return load_tables([clips for clips, *_ in self.references["content"].files], columns)
+
+    def held_out(self, kind: str) -> ClipFeatures:
+        """Features of its held-out videos."""
+        return load_queries(*zip(*self.references[kind].files))
+
+
+@dataclass(frozen=True)
+class Matches:
+    """The closest videos of a corpus for some queries.
+
+    Attributes:
+        content, motion, regions: tables of search.matches.COLUMNS; None for a kind that was not searched.
+        segments: where whole videos match by content, a row for each Segment; None for windows.
+        findings: what verification says of the best pairs, a table of analysis._grades.TYPES; None before that step.
+    """
+
+    queries: Queries
+    corpus: Corpus
+    content: pd.DataFrame | None = None
+    segments: pd.DataFrame | None = None
+    motion: pd.DataFrame | None = None
+    regions: pd.DataFrame | None = None
+    findings: pd.DataFrame | None = None
+
+    def table(self, name: str) -> pd.DataFrame:
+        """One of its tables, which a step must have made."""
+        if (table := getattr(self, name)) is None:
+            raise LookupError(f"no step has made the table {name}")
+        return table
+
+
+@dataclass(frozen=True)
+class Verdict:
+    """Matches, and for each query and metric its best score and whether that counts, a table of scoring.scores.COLUMNS."""
+
+    matches: Matches
+    scores: pd.DataFrame
+
+
+@dataclass(frozen=True)
+class Baseline:
+    """What real videos score that are no copies, and the thresholds that follow.
+
+    Attributes:
+        excerpts: the real videos that were looked up; see choose_excerpts.
+        negatives: their matches by content.
+        held_out: the verdict on the held-out videos among them.
+        scores: of the negatives and the controls, a table of scoring.calibration.COLUMNS.
+        thresholds: metric -> its threshold in force.
+    """
+
+    excerpts: pd.DataFrame
+    negatives: Matches
+    held_out: Verdict
+    scores: pd.DataFrame
+    thresholds: Mapping[str, Threshold]

@@ -1,0 +1,153 @@
+"""Step 2: find the closest training videos by content and by motion. In whole videos, the best keyframes are then refined."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import asdict, fields, replace
+
+import pandas as pd
+
+from ..base.clip_table import usable
+from ..base.logs import progress
+from ..corpus._recording import Recording
+from ..features.content import gsscd
+from ..features.metrics import GSSCD, OWN, metric_of, searched_metrics
+from ..search._indexing import Features, as_set, index_video, stored_video
+from ..search._refining import Place, Seed, Segment, coarse_segment, joined_segments, places_of, refine
+from ..search.content_search import search_content
+from ..search.matches import COLUMNS
+from ..search.motion_search import search_motion_set
+from ..search.references import ScanState
+from .records import Corpus, Matches, Queries, Settings
+
+SEGMENT_TYPES = {one.name: str(one.type) for one in fields(Segment)}
+MIN_CANDIDATES = 5
+"""Training videos that are refined for a short sample."""
+SECONDS_PER_CANDIDATE = 2.0
+"""Seconds of a sample for which one more is refined, up to ten minutes."""
+
+
+def search(
+    queries: Queries, corpus: Corpus, settings: Settings, state_of: Callable[[int], ScanState | None] = lambda _: None
+) -> Matches:
+    """The best matches of each query, by every kind of features that the queries have.
+
+    Args:
+        state_of: gives the saved progress of a scan by its number, so that a killed job goes on.
+    """
+    matches, features = Matches(queries, corpus), queries.features
+    if "content" in features and settings.whole:
+        content, segments = _search_whole(queries, corpus, settings, state_of(0))
+        matches = replace(matches, content=content, segments=segments)
+    elif "content" in features:
+        metric = metric_of(settings.metrics["content"])
+        found = _scan(queries, corpus, settings, searched_metrics(metric.kind, metric.name), state_of(0))
+        matches = replace(matches, content=found)
+    if "motion" in features and corpus.comparison:
+        how = corpus.references, settings.search._asdict(), state_of, corpus.indexes.get("motion")
+        matches = replace(matches, motion=search_motion_set(corpus.comparison, features["motion"], *how))
+    return matches
+
+
+def _scan(queries: Queries, corpus: Corpus, settings: Settings, metrics: Sequence, state: ScanState | None) -> pd.DataFrame:
+    """Matches by keyframes alone."""
+    how = settings.search._asdict(), corpus.indexes.get("content"), state, settings.device if settings.search.gpu else "cpu"
+    return search_content(metrics, queries.features["content"], corpus.references["content"], *how)
+
+
+def _search_whole(
+    queries: Queries, corpus: Corpus, settings: Settings, state: ScanState | None
+) -> tuple[pd.DataFrame, pd.DataFrame]:
+    """Matches and segments. The video whose caption prompted a sample gives a further match, of the metric gsscd_own.
+
+    A real video is no match of itself, and its near-duplicates are not refined.
+    """
+    samples, top_k = _with_keyframes(queries, settings), settings.search.top_k
+    counts = {name: _count_candidates(sample.recording) for name, sample in samples.items()}
+    deeper = replace(settings, search=settings.search._replace(top_k=max([top_k, *counts.values()])))
+    keyframes = Queries({"content": as_set(samples, settings.describe.computed_by)})
+    coarse = refinable = (
+        _scan(keyframes, corpus, deeper, [metric_of(GSSCD)], state) if samples else pd.DataFrame(columns=COLUMNS)
+    )
+    if queries.roles:
+        coarse = coarse[coarse["query"] != coarse["reference"]]
+        refinable = coarse[coarse["score"] < settings.calibration.duplicate]
+    ranked = refinable.groupby("query")["reference"].agg(list)
+    candidates = {name: ranked.get(name, [])[: counts[name]] for name in samples}
+    targets = {name: one for name, one in zip(queries.clips["clip_id"], queries.clips.get("target", ())) if name in samples}
+    sources = videos_of(corpus, {*(name for names in candidates.values() for name in names), *targets.values()}, settings)
+    targets = {name: target for name, target in targets.items() if target in sources}
+    refined = _refined(samples, sources, candidates, targets, settings)
+    # Further rows are there only because another sample of the shard is longer.
+    seeds = {
+        (row.query, row.reference): Seed(row.score, row.query_frame, row.reference_frame)
+        for row, is_top in zip(coarse.itertuples(), coarse.groupby("query").cumcount() < top_k)
+        if is_top or row.reference in candidates[row.query]
+    }
+    for name, target in targets.items():
+        score, row, column = gsscd(samples[name].descriptors, sources[target].descriptors)
+        seeds[name, target] = Seed(score, int(samples[name].keyframes[row]), int(sources[target].keyframes[column]))
+    found: list[Segment] = []
+    for pair, seed in seeds.items():
+        found += (own := refined.get(pair, []))
+        found += [] if any(one.score >= seed.score - 1e-4 for one in own) else [coarse_segment(*pair, seed)]
+    segments = pd.DataFrame(map(asdict, found), columns=[*SEGMENT_TYPES]).astype(SEGMENT_TYPES)
+    segments = segments.sort_values(["query", "score", "reference", "query_first"], ascending=[True, False, True, True])
+    best = segments.drop_duplicates(["query", "reference"])
+    best = best.assign(rank=best.groupby("query").cumcount() + 1, metric=GSSCD)
+    of_targets = best[best["reference"] == best["query"].map(targets)].assign(rank=1, metric=GSSCD + OWN)
+    about = dict.fromkeys(("natural", "view", "query_box", "reference_box"), "") | {"preset": settings.describe.computed_by}
+    about["search"] = f"keyframes, refined; {index.words if (index := corpus.indexes.get('content')) else 'exact'}"
+    matches = pd.concat([best[best["rank"] <= top_k], of_targets], ignore_index=True).assign(**about)[COLUMNS]
+    return matches, segments.reset_index(drop=True)
+
+
+def _refined(
+    samples: Mapping[str, Features], sources: Mapping[str, Features], candidates: Mapping[str, Sequence[str]],
+    targets: Mapping[str, str], settings: Settings,
+) -> dict[tuple[str, str], list[Segment]]:  # fmt: skip
+    """Segments of each sample and each of its candidates, one training video after another."""
+    places, found = defaultdict[str, list[Place]](list), defaultdict[tuple[str, str], list[Segment]](list)
+    for name, sample in samples.items():
+        among = {one: sources[one] for one in [*candidates[name], targets.get(name)] if one}
+        for place in places_of(name, sample, among, targets.get(name, "")) if among else []:
+            places[place.reference].append(place)
+    for name in progress(sorted(places), "refine", unit="video"):
+        for segment in refine(places[name], samples, sources[name], settings.describe):
+            found[segment.query, name].append(segment)
+    return {
+        (query, name): joined_segments(segments, samples[query].recording.fps, sources[name].recording.fps)
+        for (query, name), segments in found.items()
+    }
+
+
+def _count_candidates(sample: Recording) -> int:
+    return MIN_CANDIDATES + int(min(sample.frames / (sample.fps or 1), 600) / SECONDS_PER_CANDIDATE)
+
+
+def videos_of(corpus: Corpus, names: set[str], settings: Settings) -> dict[str, Features]:
+    """The stored features of those of some clip ids that a corpus has, shard by shard. Their descriptors stay mapped."""
+    references, videos = corpus.references["content"], dict[str, Features]()
+    for number in sorted({references.number_of(name) for name in names}):
+        shard = references.shard(number)
+        for name, recording in corpus.footage(names & shard.spans.keys()).items():
+            videos[name] = stored_video(shard, name, _as_in_corpus(recording, settings))
+    return videos
+
+
+def _with_keyframes(queries: Queries, settings: Settings) -> dict[str, Features]:
+    """The usable queries. Of those that were embedded frame by frame, such as controls, keyframes are chosen here."""
+    descriptors, found = queries.features["content"], {}
+    for name, recording in queries.footage(list(usable(queries.clips)["clip_id"])).items():
+        if "box" in descriptors.rows or recording.held is None:
+            found[name] = stored_video(descriptors, name, recording)
+        else:
+            settings.describe.knows(recording.held, descriptors.of(name))
+            found[name] = index_video(_as_in_corpus(recording, settings), settings.describe, sample=True)
+    return found
+
+
+def _as_in_corpus(recording: Recording, settings: Settings) -> Recording:
+    """Stored frames are compared at the size and the fit of the corpus."""
+    return recording if recording.file else replace(recording, size=settings.size, fit=settings.fit)

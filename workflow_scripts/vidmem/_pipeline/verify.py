@@ -1,0 +1,206 @@
+"""Step 3: test the best pairs by their pixels, so that a single copy can carry a verdict. Real videos are tested alike."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import lru_cache, partial
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from ..analysis._grades import LEFT_OUT, SAMPLE, findings_table
+from ..base._cache import Entry
+from ..base.logs import progress
+from ..corpus._recording import Recording
+from ..errors import ClipError, VidmemError
+from ..features.metrics import GSSCD
+from ..search._copies import COMPARED_ITEMS, REACH_S, TEMPLATE_ITEMS, Finding, Moment, Pair, Rival, judge_pair
+from ..search._templates import CROWD, DEPTH, LOOK, outside_own_video, with_rivals, without_templates
+from .records import Matches
+
+MIN_DUPLICATE_SCORE = 0.5
+"""Score from which two training clips are tested for being one item."""
+MAX_FAILURES = 2
+"""Pairs that may fail for one part of a sample."""
+MAX_SCORE_GAP = 0.15
+"""Most by which the score of a further pair may lie below that of the first."""
+QUERIES_AT_ONCE = 32
+"""Queries whose footage is fetched together, because that lists a streamed corpus."""
+SAMPLE_SIDE, SOURCE_SIDE = range(2)
+
+Row = Mapping[str, Any]
+"""A pair of frames, with the keys of search._templates.PAIR."""
+
+
+def verify(matches: Matches) -> Matches:
+    """The matches with their findings. A sample is tested segment by segment, and a real video by its best pairs."""
+    queries, references, roles = (
+        matches.queries.features["content"],
+        matches.corpus.references["content"],
+        matches.queries.roles,
+    )
+    pairs = matches.table("content") if roles or matches.segments is None else matches.segments
+    pairs = pairs[pairs["metric"] == GSSCD] if "metric" in pairs else pairs
+    pairs = with_rivals(queries, pairs[pairs["score"].notna() & (pairs["reference"] != "")], references)
+    left_out = pairs["query"].map(dict(roles)).eq(LEFT_OUT)
+    pairs = pd.concat([pairs[~left_out], outside_own_video(pairs[left_out])])
+    pairs = pairs.sort_values(["query", "score", "reference"], ascending=[True, False, True], kind="stable")
+    pairs, templates = without_templates(queries, pairs, references, dict.fromkeys(roles, DEPTH))
+    ranked: dict[str, list[dict]] = {}
+    for pair in pairs.to_dict("records"):
+        ranked.setdefault(pair["query"], []).append(pair)
+    if plain := {name for name in ranked if roles.get(name) != LEFT_OUT and not queries.of(name).any()}:
+        from ..search._lettering import plain_pairs
+
+        ranked |= plain_pairs(sorted(plain), queries, references, (matches.queries.footage, matches.corpus.footage))
+    rows, names = list[dict](), sorted(ranked)
+    for first in progress(range(0, len(names), QUERIES_AT_ONCE), "verify", unit=f"x {QUERIES_AT_ONCE} samples"):
+        batch = _Batch({name: ranked[name] for name in names[first : first + QUERIES_AT_ONCE]}, matches, plain)
+        rows += [row for name in batch.ranked for row in batch.findings(name)]
+    # A sample that shows nothing else is counted by its template.
+    alone = ~templates["query"].isin(ranked.keys()) & ~templates["query"].duplicated()
+    rows += templates.assign(counted=alone).to_dict("records")
+    blank = {"verified": False, "shared": 0, "duplicates": "", "counted": False, "reason": ""}
+    rows = [blank | row | {"role": roles.get(row["query"], SAMPLE)} for row in rows]
+    return replace(matches, findings=findings_table(rows).sort_values("query", kind="stable", ignore_index=True))
+
+
+class _Batch:
+    """Some queries with their pairs, best first. `plain` are the queries without descriptors."""
+
+    def __init__(self, ranked: dict[str, list[dict]], matches: Matches, plain: Collection[str]) -> None:
+        self.ranked, self._roles, self._plain = ranked, matches.queries.roles, plain
+        self._footage, self._recordings = (
+            (matches.queries.footage, matches.corpus.footage),
+            [dict[str, Recording]() for _ in range(2)],
+        )
+        self._moment, self._decoded, self._faults = lru_cache(2 * COMPARED_ITEMS)(self._read), dict[tuple, Moment](), 0
+        self._turning: dict[tuple, list[dict]] = {}  # aligned segments of the pairs of videos in which one runs backwards
+        if (segments := matches.segments) is not None and "fit" in segments:
+            aligned = segments[segments["query"].isin(ranked.keys()) & (segments["fit"] > 0)].groupby(["query", "reference"])
+            self._turning = {names: own.to_dict("records") for names, own in aligned if (own["speed"] < 0).any()}
+        due = [pair for pairs in ranked.values() for pair in pairs[:COMPARED_ITEMS] if self._is_due(pair)]
+        for known, read, column in zip(self._recordings, self._footage, ("query", "reference")):
+            with suppress(VidmemError, ClipError):  # each clip is then asked for alone, and gets its own reason
+                known.update(read({pair[column] for pair in due}))
+
+    def _is_due(self, pair: Row) -> bool:
+        least = MIN_DUPLICATE_SCORE if self._roles.get(pair["query"]) == LEFT_OUT else LOOK
+        return pair["query"] in self._plain or pair["score"] >= least
+
+    def _position(self, side: int, pair: Row) -> tuple:
+        """Clip id and frame of one side of a pair. Where a sample runs backwards or turns, also its segment and direction."""
+        if side == SOURCE_SIDE:
+            return pair["reference"], int(pair["reference_frame"])
+        for segment in self._turning.get((pair["query"], pair["reference"]), ()):
+            if pair["query_frame"] in (frames := range(segment["query_first"], segment["query_first"] + segment["frames"])):
+                return pair["query"], int(pair["query_frame"]), frames, int(np.sign(segment["speed"]))
+        return pair["query"], int(pair["query_frame"])
+
+    def _recording(self, side: int, name: str) -> Recording:
+        if name not in self._recordings[side]:
+            self._recordings[side].update(self._footage[side]([name]))
+        return self._recordings[side][name]
+
+    def _read(self, side: int, name: str, frame: int, *segment: Any) -> Moment:
+        try:
+            moment = Moment(self._recording(side, name), frame, REACH_S[side], *segment)
+            key = side, name, moment.span, moment.direction  # all moments of a short video have one span
+            self._decoded[key] = self._decoded.pop(key, moment)
+            if len(self._decoded) > 3 * COMPARED_ITEMS:
+                del self._decoded[next(iter(self._decoded))]
+            return self._decoded[key].at(frame)
+        except (VidmemError, ClipError):
+            self._faults += 1
+            raise
+
+    def _side(self, side: int, pair: Row) -> Moment:
+        return self._moment(side, *self._position(side, pair))
+
+    def _pair(self, pair: Row) -> Pair:
+        return Pair(self._side(SAMPLE_SIDE, pair), self._side(SOURCE_SIDE, pair))
+
+    def _key(self, side: int, pair: Row) -> Callable[[], tuple]:
+        """What determines one side of a pair, for an Entry of the cache."""
+        name, *position = self._position(side, pair)
+        return lambda: (self._recording(side, name).key(), position)
+
+    def _entry(self, pair: Row, *question: Any) -> Entry:
+        return Entry(self._key(SAMPLE_SIDE, pair), self._key(SOURCE_SIDE, pair), *question)
+
+    def findings(self, name: str) -> list[dict]:
+        """The findings on one query: its counted pair, and every other one that is verified or shows a template."""
+        pairs, rows, failed = self.ranked[name], list[dict](), list[dict]()
+        for pair in filter(self._is_due, pairs):
+            near = [other for other in failed if self._overlap(pair, other)]
+            done = any(self._overlap(pair, row) for row in rows if row["verified"] or row["shared"])
+            if done or len(near) >= MAX_FAILURES or (near and pair["score"] < near[0]["score"] - MAX_SCORE_GAP):
+                continue
+            try:
+                found, reason = self._judged(pair), ""
+            except (VidmemError, ClipError) as error:
+                found, reason = Finding(False), error.reason if isinstance(error, ClipError) else str(error)
+            rows.append(pair | found._asdict() | {"duplicates": " ".join(found.duplicates), "reason": reason})
+            failed += [] if found.verified else [pair]
+            if found.verified and name in self._roles:
+                return self._beside_duplicates(rows[-1], pairs)
+        best = rows[0] if rows else pairs[0]
+        return [best | {"counted": True}, *(row for row in rows[1:] if row["verified"] or row["shared"])]
+
+    def _overlap(self, pair: Row, other: Row) -> bool:
+        """Whether two pairs are about the same part of their query. Only the segments of whole videos have parts."""
+        if pd.isna(first := other.get("query_first", np.nan)) or pair["query"] in self._roles:
+            return True
+        fps = self._recordings[SAMPLE_SIDE][pair["query"]].fps if pair["query"] in self._recordings[SAMPLE_SIDE] else 0.0
+        return other["frames"] == 1 or first - fps / 4 <= pair["query_frame"] < first + other["frames"] + fps / 4
+
+    def _judged(self, pair: Row) -> Finding:
+        """The finding on a pair. The cache keeps it for the rivals that were heard, so weaker ones may come and go."""
+        if pair["query"] in self._plain:  # lettering in one font has matching keypoints whatever it says
+            same = self._entry(pair, "equal").get(
+                lambda: (one := self._pair(pair)).agrees_everywhere and one.change != "differs"
+            )
+            return Finding(False, pair["among"]) if same and pair.get("among", 0) >= TEMPLATE_ITEMS else Finding(same)
+        others = {other["reference"]: other for other in reversed(self.ranked[pair["query"]])}
+        others.pop(pair["reference"])
+        rivals = sorted(others.values(), key=lambda other: -other["score"])[:CROWD]
+        least, faults = max(MIN_DUPLICATE_SCORE, pair["score"] - 2 * MAX_SCORE_GAP), self._faults
+        heard = (count := self._entry(pair, "rivals")).load()
+
+        def against(count: int) -> Entry:
+            return self._entry(pair, least, count, [(self._key(SOURCE_SIDE, one), one["score"]) for one in rivals[:count]])
+
+        def heard_in_turn() -> Iterator[Rival]:
+            nonlocal heard
+            for heard, rival in enumerate(rivals, 1):
+                yield Rival(str(heard - 1), rival["score"], partial(self._side, SOURCE_SIDE, rival))
+            heard = len(rivals) + 1  # one more would have been heard
+
+        if heard is None or (found := against(heard).load()) is None:
+            heard = 0
+            found = judge_pair(self._pair(pair), heard_in_turn(), least)
+            if self._faults == faults:
+                count.save(heard)
+                against(heard).save(found)
+        return Finding(found[0], found[1], tuple(rivals[int(index)]["reference"] for index in found[2]))
+
+    def _beside_duplicates(self, copy: dict, pairs: Sequence[dict]) -> list[dict]:
+        """A real clip's verified pair with all its duplicates, and its best other pair. The score is taken to rank them."""
+
+        def is_same(found: Pair) -> bool:
+            return found.is_same_footage or (found.keypoints_agree and found.change == "still")
+
+        def differs(pair: dict) -> bool:
+            with suppress(VidmemError, ClipError):
+                return not self._entry(pair, "same").get(lambda: is_same(self._pair(pair)))
+            return False
+
+        known = {copy["reference"], *copy["duplicates"].split()}
+        close = [pair for pair in pairs if pair["score"] >= MIN_DUPLICATE_SCORE and pair["reference"] not in known]
+        known |= {pair["reference"] for pair in close[: bisect_left(close, True, key=differs)]}
+        rest = [pair | {"counted": True} for pair in pairs if pair["reference"] not in known]
+        return [copy | {"duplicates": " ".join(sorted(known - {copy["reference"]}))}, *rest[:1]]
