@@ -10,6 +10,8 @@ import pandas as pd
 
 from ..analysis._grades import HELD_OUT, LEFT_OUT
 from ..base.clip_table import REFERENCE_SPLITS, usable
+from ..base.logs import LOGGER
+from ..errors import ClipError
 from ..features.clip_features import ClipFeatures
 from ..features.content import gsscd
 from ..features.metrics import GSSCD, metric_of
@@ -72,10 +74,12 @@ def search_negatives(corpus: Corpus, excerpts: pd.DataFrame, settings: Settings,
         stored = references.features_of(roles.keys())
         pairs = look_up({name: keyframes_of(stored, name) for name in sorted(stored.spans)}, references, DEPTH)
         return verify(Matches(Queries({"content": stored}, corpus.footage, roles), corpus, pairs))
-    videos = videos_of(corpus, {*roles}, settings)
-    cut = {
-        name: excerpt_of(videos[name], int(first), count) for name, first, count in own[["clip_id", "first", "count"]].values
-    }
+    videos, cut = videos_of(corpus, {*roles}, settings), {}
+    for name, first, count in zip(own["clip_id"], own["first"], own["count"]):
+        try:
+            cut[name] = excerpt_of(videos[name], int(first), count, settings.describe)
+        except ClipError as error:
+            LOGGER.warning("%s is no negative: %s", name, error.reason)
     queries = Queries.of(cut, settings, roles)
     matches = search(queries, corpus, replace(settings, search=settings.search._replace(top_k=MATCHES_PER_EXCERPT)))
     background = _background(excerpts)

@@ -17,7 +17,7 @@ from ..corpus._recording import Recording
 from ..features._keyframes import EVERY_S, FEWEST, spacing
 from ..features.clip_features import ClipFeatures
 from ..features.metrics import GSSCD
-from ..search._indexing import Features
+from ..search._indexing import Describer, Features, index_video
 from .calibration import _negative_rows, _with_duplicates, choose_background, is_alike, same_scene
 
 TYPES = {"clip_id": "str", "kind": "str", "group": "str", "first": "float64", "count": "int64", "seconds": "float64"}
@@ -78,22 +78,22 @@ def narrowed(flows: ClipFeatures, excerpts: pd.DataFrame) -> ClipFeatures:
     return replace(own, spans=spans, places=places)
 
 
-def excerpt_of(video: Features, first: int, count: int) -> Features:
-    """The stored keyframes of so many frames from a frame on, with the frames that they stand for. Nothing is decoded.
+def excerpt_of(video: Features, first: int, count: int, describe: Describer) -> Features:
+    """The stored keyframes of `count` frames from `first` on, with the frames that they stand for.
 
-    Samples that are a little longer or shorter mostly give the same excerpt, whose refinement the cache then has.
+    A short sample has four keyframes, and a negative with fewer would score too low. So the nearest ones fill up the excerpt.
+    A video that has too few is indexed once more, as a whole. Neither depends on the exact length of a sample.
+
+    Raises:
+        ClipError: such a video cannot be read again.
     """
+    recording, wanted, every = video.recording, min(count, FEWEST), spacing(video.recording.fps)
+    if len(video.keyframes) < wanted:
+        video, every = index_video(recording, describe, sample=True), spacing(recording.fps, recording.frames)
     outside = np.maximum(first - video.keyframes, video.keyframes - (first + count - 1))
-    # A short sample has more than one keyframe a second, so keyframes just outside its length count, too.
-    reach = min(count, spacing(video.recording.fps)) // 2
-    chosen = outside <= max(outside.min(), reach if count < FEWEST * spacing(video.recording.fps) else 0)
-    begin, end = (
-        max(0, video.keyframes[chosen][0] - reach),
-        min(video.recording.frames, video.keyframes[chosen][-1] + reach + 1),
-    )
-    return Features(
-        video.recording.excerpt(int(begin), int(end - begin)), video.keyframes[chosen] - begin, video.descriptors[chosen]
-    )
+    chosen, reach = outside <= max(0, np.sort(outside)[:wanted][-1]), every // 2 * (count > 1)
+    begin, end = max(0, video.keyframes[chosen][0] - reach), min(recording.frames, video.keyframes[chosen][-1] + reach + 1)
+    return Features(recording.excerpt(int(begin), int(end - begin)), video.keyframes[chosen] - begin, video.descriptors[chosen])
 
 
 def scenes_of(matches: pd.DataFrame, excerpts: pd.DataFrame, duplicate: float, findings: pd.DataFrame) -> dict[str, set[str]]:
