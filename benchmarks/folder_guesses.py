@@ -20,8 +20,7 @@ sys.path.insert(0, str(Path(__file__).parents[1] / "workflow_scripts"))
 from vidmem.corpus._contents import glimpses
 from vidmem.corpus._grids import layouts_of
 from vidmem.corpus._samples import list_made
-from vidmem.corpus.layouts import is_still
-from vidmem.corpus.own_layouts import list_folder
+from vidmem.corpus.layouts import is_still, list_folder
 
 LENGTHS = (4, 5, 8, 16, 50, 200)
 

@@ -12,7 +12,7 @@ from vidmem.base.first_look import _BRIEF
 from vidmem.base.identity import hash_text
 from vidmem.exhibits.undrawn import is_drawn
 from vidmem.past._wrong_models import wrong_samples
-from vidmem.past.verdicts import current_verdict
+from vidmem.past.formats import current_verdict
 
 
 def called_as(cores="1"):
@@ -81,7 +81,7 @@ def nothing_compared(verdict):
 
 def _unread_files():
     """After a job has failed: the files that could not be read. Too few clips are the cause of many later errors."""
-    from vidmem.analysis._unusable import unread_so_far
+    from vidmem.analysis._coverage import unread_so_far
 
     return "\n".join(unread_so_far(Path(audit.root)))
 

@@ -4,7 +4,8 @@ from pathlib import Path
 
 import pandas as pd
 
-from vidmem.analysis.gate import COLUMNS, check_complete, check_limits, compare_verdicts, gate_text, read_verdict
+from vidmem.analysis.gate import COLUMNS, check_complete, check_limits, compare_verdicts, gate_text
+from vidmem.analysis.results import read_verdict
 from vidmem.base.logs import save_status, start_logging
 from vidmem.base.store import save_csv, save_text
 

@@ -6,7 +6,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem.analysis.answers import percent
+from vidmem.analysis._text import percent
 from vidmem.corpus.clip_frames import Frames
 from vidmem.features.descriptors import PRESETS, describer
 from workflow_helpers import ROOT

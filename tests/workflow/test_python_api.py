@@ -23,7 +23,7 @@ from refusals import refused
 from trainer_folders import fill, view
 from vidmem._api.inputs import many_items
 from vidmem.command import snakemake_call
-from vidmem.corpus.own_layouts import list_folder
+from vidmem.corpus.layouts import list_folder
 from vidmem.corpus.reading import read_item
 from vidmem.planning.estimate import parse_job_stats
 from workflow_helpers import ROOT
@@ -190,7 +190,7 @@ def test_an_image_that_a_trainer_squashed_is_verified_and_named_by_its_own_file(
 
 
 def test_the_verdict_and_the_statement_name_wrong_samples(monkeypatch):
-    monkeypatch.setattr("vidmem.analysis.verdict.why_wrong", lambda config, name, root: "its first frame was stretched")
+    monkeypatch.setattr("vidmem.analysis.verdict._why_wrong", lambda run, name: "its first frame was stretched")
     result = vidmem.scan([view(0), view(1)], [view(2)], descriptors=FAST, progress=False)
     for text in (result.verdict["models"]["generated"]["wrong_samples"], (result.path / "statement.md").read_text()):
         assert "must be generated again: its first frame was stretched" in text

@@ -10,7 +10,7 @@ from functools import cached_property
 from pathlib import Path
 
 from .config import Config, _is_whole
-from .past.flows import measured
+from .past.formats import measured
 
 FEATURES = {"content": "descriptors", "motion": "flows", "regions": "regions"}
 """Kind of memorization -> name of the feature files that measure it."""

@@ -4,6 +4,7 @@ import numpy as np
 import pytest
 
 from refusals import refused
+from vidmem.analysis._text import percent
 from vidmem.analysis.answers import (
     INCONCLUSIVE,
     NO_EVIDENCE,
@@ -14,7 +15,6 @@ from vidmem.analysis.answers import (
     answer_of,
     difference_interval,
     lacking_parts,
-    percent,
 )
 from vidmem.features.statistics import Interval, share_interval
 

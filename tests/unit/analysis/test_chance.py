@@ -5,7 +5,7 @@ import pandas as pd
 import pytest
 
 from vidmem.analysis.answers import AnswerRule, Floor, is_clear
-from vidmem.analysis.baseline import Calibrated, Unseen, enough_clips, judged_at, leaked, left_out_scores, not_calibrated_on
+from vidmem.analysis.rates import Calibrated, Unseen, enough_clips, judged_at, leaked, left_out_scores, not_calibrated_on
 from vidmem.features.statistics import Interval, IntervalRule
 
 RULE = AnswerRule(margin=0.1, missing=0.1)

@@ -4,7 +4,7 @@ import json
 
 import pandas as pd
 
-from vidmem.analysis._clip_counts import clips_to_compare
+from vidmem.analysis._coverage import clips_to_compare
 
 
 def table(*rows):

@@ -19,8 +19,8 @@ from vidmem.analysis.gate import (
     mcnemar,
     paired_difference,
     paired_models,
-    read_verdict,
 )
+from vidmem.analysis.results import read_verdict
 from vidmem.config import complete_config
 from workflow_helpers import config_in
 

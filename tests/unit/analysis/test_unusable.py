@@ -6,9 +6,11 @@ import pandas as pd
 import pytest
 
 from refusals import refused
-from vidmem.analysis._unusable import count_unusable, unusable_sentences
+from vidmem.analysis._coverage import count_unusable
+from vidmem.analysis._text import unusable_sentences
 from vidmem.analysis.answers import AnswerRule, lacking_parts
-from vidmem.analysis.gate import compare_verdicts, read_verdict
+from vidmem.analysis.gate import compare_verdicts
+from vidmem.analysis.results import read_verdict
 from vidmem.base.clip_table import clip_row, clip_table
 
 ROWS = [

@@ -7,8 +7,8 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem.analysis._copy_words import as_shown
 from vidmem.analysis._samples import Counts, clustered_rate, with_copies
+from vidmem.analysis._text import as_shown
 from vidmem.analysis.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, Answer, AnswerRule, Floor, answer_of
 from vidmem.analysis.gate import COLUMNS, compare_verdicts, gate_text
 from vidmem.analysis.training_to_fix import clips_to_fix

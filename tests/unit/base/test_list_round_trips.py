@@ -6,8 +6,7 @@ import random
 
 import pytest
 
-from vidmem.base.formula_text import guard_text, unguarded_text
-from vidmem.base.list_cells import EMPTY
+from vidmem.base.list_cells import EMPTY, guard_text, unguarded_text
 from vidmem.base.list_files import read_list
 
 LETTERS = "ab Zé🎉'\"=+-@,;|\t\n[]{}.0123`#\\"

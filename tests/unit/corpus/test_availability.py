@@ -14,8 +14,8 @@ from vidmem.analysis.rates import real_rows
 from vidmem.base.clip_table import query_clips, usable
 from vidmem.corpus.availability import locate_item
 from vidmem.corpus.item import Place
+from vidmem.corpus.layouts import resolve_path
 from vidmem.corpus.listing import digest_shards, list_corpus, list_source
-from vidmem.corpus.own_layouts import resolve_path
 from vidmem.corpus.reading import read_clips, read_item
 from vidmem.errors import ClipError, VidmemError
 from vidmem.features.statistics import IntervalRule

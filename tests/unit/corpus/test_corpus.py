@@ -12,8 +12,8 @@ from vidmem.corpus.decode import read_image
 from vidmem.corpus.frames import crop_fraction, fit_frames
 from vidmem.corpus.gameplay import record_game
 from vidmem.corpus.item import Item, Place
+from vidmem.corpus.layouts import resolve_path
 from vidmem.corpus.listing import digest_shards, list_corpus, list_source
-from vidmem.corpus.own_layouts import resolve_path
 from vidmem.corpus.reading import read_item
 from vidmem.errors import ClipError, VidmemError
 

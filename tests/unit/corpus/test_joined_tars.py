@@ -14,8 +14,8 @@ import pytest
 
 from packed_footage import pixels, png, read, source_of
 from trainer_folders import listed
-from vidmem.corpus import _archives, _guesses, _tars
-from vidmem.corpus._tars import list_tar
+from vidmem.corpus import _archives, _guesses
+from vidmem.corpus._archives import list_tar
 from vidmem.corpus._tree import UNREAD
 from vidmem.corpus.listing import list_corpus
 
@@ -121,8 +121,7 @@ def test_a_stated_size_is_not_allocated(tmp_path, kind, form, before, size):
 
 
 def test_members_are_counted(tmp_path, monkeypatch):
-    for module in (_tars, _archives):
-        monkeypatch.setattr(module, "MAX_MEMBERS", 6)
+    monkeypatch.setattr(_archives, "MAX_MEMBERS", 6)
     (tmp_path / "a.tar").write_bytes(tar([0, 1]) + tar([2, 3]))
     assert found(tmp_path, "folder") == ([], [f"{UNREAD}: it has more than 6 members: unpack it, or split it"])
     numbers, (problem,) = found(tmp_path, "webdataset")

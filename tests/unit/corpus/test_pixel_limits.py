@@ -17,7 +17,7 @@ from PIL import Image, ImageOps
 
 import vidmem
 from trainer_folders import animated, encoded, fill, pan, read_all, view
-from vidmem.corpus import _limits, _pictures, container, video
+from vidmem.corpus import _pictures, container, video
 from vidmem.corpus._pictures import USUAL, scaled
 from vidmem.corpus.decode import read_image
 
@@ -38,7 +38,7 @@ def scaled_at_once(values):
 @pytest.mark.parametrize("seed", range(60))
 def test_levels_in_strips_are_those_of_the_whole_image(monkeypatch, seed):
     rng = np.random.default_rng(seed)
-    monkeypatch.setattr(_limits, "STRIP_PIXELS", int(rng.choice([1, 500, 10**6])))
+    monkeypatch.setattr(_pictures, "STRIP_PIXELS", int(rng.choice([1, 500, 10**6])))
     shape = (*rng.choice([1, 2, 40, 300], 2), rng.choice([1, 3]))
     values = rng.gamma(rng.choice([0.01, 1, 9]), rng.choice([0.05, 3, 200, 5000]), shape)
     values[rng.random(shape) < rng.choice([0, 0.0005, 0.001, 0.01])] = 65535
@@ -52,7 +52,7 @@ def test_an_image_in_strips_is_the_whole_image(monkeypatch, mode):
         file := io.BytesIO(), "tiff" if mode == "CMYK" else "png"
     )
     whole = read_image(file.getvalue())
-    monkeypatch.setattr(_limits, "STRIP_PIXELS", 200)
+    monkeypatch.setattr(_pictures, "STRIP_PIXELS", 200)
     parts = read_image(file.getvalue())
     assert np.array_equal(whole.frames, parts.frames)
     assert whole.reason == parts.reason
@@ -128,10 +128,10 @@ def test_frames_beyond_the_limit_are_not_decoded_wherever_they_begin(tmp_path, m
     monkeypatch.setitem(container._DECODER_LIMIT, "max_pixels", "50000")
     write(tmp_path / name, codec, (320, 320), form=form)
     row, _ = read_all(tmp_path)[name]
-    assert (row["status"], row["reason"].startswith(_limits.TOO_LARGE)) == ("skipped", True)
+    assert (row["status"], row["reason"].startswith(_pictures.TOO_LARGE)) == ("skipped", True)
     write(tmp_path / name, codec, (64, 64), (320, 320), form=form, count=60)
     row, frames = read_all(tmp_path, frames=120)[name]
-    assert (row["status"], 55 < len(frames) <= 60, _limits.TOO_LARGE in row["reason"]) == ("ok", True, True)
+    assert (row["status"], 55 < len(frames) <= 60, _pictures.TOO_LARGE in row["reason"]) == ("ok", True, True)
 
 
 def test_a_decoder_that_holds_too_many_frames_is_stopped(tmp_path, monkeypatch):

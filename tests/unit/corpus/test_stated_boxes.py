@@ -11,10 +11,10 @@ from pillow_heif import from_pillow
 
 from footage import picture, read_video, write_video
 from packed_footage import pixels, source_of
+from vidmem.corpus.display import SEGMENT, TRACK, TRACK_LIST, VIDEO, _elements
 from vidmem.corpus.item import Item, Place
 from vidmem.corpus.listing import list_source
 from vidmem.corpus.reading import read_item
-from vidmem.corpus.stated_boxes import SEGMENT, TRACK, TRACK_LIST, VIDEO, _elements
 
 SIZE, HIDDEN = (48, 96), 16  # a picture of 64 columns between two black borders
 

@@ -13,14 +13,14 @@ import pytest
 
 import vidmem
 from refusals import refused
-from vidmem.analysis.gate import COLUMNS, compare_verdicts, gate_text, read_verdict
+from vidmem.analysis.gate import COLUMNS, compare_verdicts, gate_text
+from vidmem.analysis.results import read_verdict
 from vidmem.base import store
 from vidmem.base.checksums import sign_table
 from vidmem.detection.detectors import Detector, load_detector, save_detectors
 from vidmem.exhibits.table_files import to_latex
 from vidmem.inversion.outcome import join_presets, split_presets
-from vidmem.past.formats import KNOWN
-from vidmem.past.stored_names import NUMBER
+from vidmem.past.formats import KNOWN, NUMBER
 from vidmem.scoring.thresholds import Threshold, load_in_force
 
 FIRST, SECOND, THIRD, FOURTH = "c2f3d33", "653d54d", "b8fa1d5", "17c07a6"

@@ -141,5 +141,4 @@ def test_a_scan_is_configured_as_the_workflow_would_do_it(tmp_path, schema):
     fill(tmp_path, {"t/a.png": view(0), "m/b.png": view(1)})
     settings = _audit_of({"training": {"path": "t"}, "generated": {"path": "m"}})
     assert _completed(settings | {"shards": 2}) == complete_config(settings, schema)
-    with refused("descriptors.preset"):
-        _completed(settings | {"descriptors": {"preset": "nothing"}})
+    refused(lambda: _completed(settings | {"descriptors": {"preset": "nothing"}}), "descriptors.preset")

@@ -6,7 +6,7 @@ import pytest
 
 from refusals import refused
 from vidmem.base.list_files import read_list
-from vidmem.corpus.own_layouts import PATH
+from vidmem.corpus.layouts import PATH
 from vidmem.prompts._sample_prompts import n_changed
 from vidmem.prompts.prompt_lists import load_prompt_list
 

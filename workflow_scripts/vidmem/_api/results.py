@@ -14,9 +14,9 @@ import cv2
 import numpy as np
 import pandas as pd
 
-from ..analysis._coverage_words import match_sentence
 from ..analysis._segments import COLUMNS, NUMBERS, TEXTS
-from ..analysis.gate import read_verdict
+from ..analysis._text import match_sentence
+from ..analysis.results import read_verdict
 from ..base.store import CheckedArray, load_csv, load_tables
 from ..corpus._recording import Recording
 from ..errors import ClipError, VidmemError

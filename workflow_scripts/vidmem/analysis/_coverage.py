@@ -1,32 +1,47 @@
-"""Coverage: how many of the seconds that are there an audit has compared, on each side."""
+"""Coverage: which of the seconds, files and clips of each side an audit has compared, and how the files were read."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
 import pandas as pd
 
-from ..base.clip_table import REFERENCE_SPLITS, choose_negatives, usable
+from ..base.clip_table import REFERENCE_SPLITS, choose_negatives, is_usable, usable
 from ..base.identity import hash_text, video_of
 from ..base.shards import load_shards
-from ..base.store import load_table
+from ..base.store import load_table, stacked
 from ..config import _is_whole, _why_not_whole
+from ..corpus._folders import SIDE_FILES
+from ..corpus._pictures import ALPHA_TRACK, COMPOSITED, SCALED, TOO_LARGE
 from ..corpus._recording import SLACK_S, Recording
+from ..corpus._reels import ANIMATION
 from ..corpus._samples import list_made
+from ..corpus._tree import UNREAD
+from ..corpus.decode import FEWER, FIRST_ONLY
+from ..corpus.files import _POINTER
 from ..corpus.item import Item
-from ..corpus.listing import find_items
+from ..corpus.listing import REPEATS, find_items
 from ..corpus.reading import Wanted
 from ..errors import VidmemError
 from ..features.metrics import GSSCD
+from ._text import unusable_sentences
 from .results import Results
 
 ASKED = 1000
 """Most videos of a side whose files are asked for their length, where windows were read. Larger sides give a sample."""
 NAMED = 20
-"""Most videos of a side that a verdict names as compared in part."""
+"""Most files of a side that a verdict names as compared in part or as unread, and most patterns that it names as excluded."""
+NOTED = {"animations": ANIMATION, "transparency": COMPOSITED, "levels": SCALED, "pointers": _POINTER}
+NOTED |= {"alpha_tracks": ALPHA_TRACK, "size_limits": TOO_LARGE}
+"""Conventions of the decoder -> what the reason of such a clip says."""
+NO_CLIPS = (FEWER, FIRST_ONLY, REPEATS, *SIDE_FILES)
+"""How the reasons of rows begin that are no clips of their own."""
+LONGEST_CAUSE = 240
+"""Letters of a cause. A user's list may state a reason of any length."""
 
 
 def coverage_of(run: Results, name: str) -> dict[str, Any]:
@@ -143,3 +158,97 @@ def _recall(run: Results, corpus: str) -> dict[str, Mapping]:
     found = own[own["value"] >= threshold]
     loss = round(float((found["dense"] - found["value"]).mean()), 3) if len(found) else None
     return {"recall": {"n": len(own), "found": len(found), "mean_loss": loss}}
+
+
+def add_reading(verdict: dict[str, Any], run: Results, name: str) -> None:
+    """Give the verdict on a model the key `read_as`, and its coverage the keys `unread` and `excluded`."""
+    model = run.settings["models"][name]
+    real, made = run.clips(f"corpus-{model['corpus']}"), run.clips(f"generated-{name}")
+    sources = run.settings["corpora"][model["corpus"]]["sources"]
+    verdict["read_as"] = {"training": _marks(real, sources), "generated": _marks(made, [model])}
+    if model["kind"] == "diffusers":
+        from ..prompts._sample_prompts import n_changed
+
+        if n_changed(model["prompts"]["file"], model["prompts"]["columns"]):
+            verdict["read_as"]["generated"].append("sample_prompts")
+    training = real[real["split"].isin(REFERENCE_SPLITS)], [source for source in sources if source["split"] != "heldout"]
+    for side, (clips, entries) in {"training": training, "generated": (made, [model])}.items():
+        excluded = [pattern for keys in entries for pattern in keys.get("exclude", ())]
+        verdict["coverage"][side] |= _unread(clips) | ({"excluded": excluded[:NAMED]} if excluded else {})
+
+
+def _marks(clips: pd.DataFrame, entries: Iterable[Mapping[str, Any]]) -> list[str]:
+    marked = clips.loc[clips["provenance"].str.contains('"read_as": [', regex=False), "provenance"]
+    found = {mark for provenance in marked for mark in json.loads(provenance).get("read_as", ())}
+    found |= {mark for mark, note in NOTED.items() if clips["reason"].str.contains(note, regex=False).any()}
+    return sorted(found | {"exclude" for keys in entries if keys.get("exclude")})
+
+
+def _unread(clips: pd.DataFrame) -> dict[str, Any]:
+    rows = clips[clips["reason"].str.startswith(UNREAD)]
+    files = sorted((json.loads(provenance).get("file", ""), why) for provenance, why in zip(rows["provenance"], rows["reason"]))
+    named = [{"file": file, "reason": why.removeprefix(f"{UNREAD}: ")} for file, why in files[:NAMED]]
+    return {"n_unread": len(files), "unread": named} if files else {}
+
+
+def is_clip(clips: pd.DataFrame) -> pd.Series:
+    """Whether each row is a clip of its own; bool by row.
+
+    Some skipped rows are none: windows that a short video lacks, repeated lines, previews, masks, and files that are no
+    footage by their names.
+    """
+    return (clips["status"] != "skipped") | ~clips["reason"].str.startswith(NO_CLIPS)
+
+
+def clips_to_compare(clips: pd.DataFrame) -> dict[str, int]:
+    """Number of clips of one corpus by status, of those that should be compared; a clip that can be used counts as 'ok'."""
+    counts = clips["status"].mask(is_usable(clips), "ok")[is_clip(clips)].value_counts().sort_index()
+    return {str(status): int(count) for status, count in counts.items()}
+
+
+def count_unusable(clips: pd.DataFrame) -> dict[str, Any]:
+    """Count the rows of a clip table that cannot be used; see `unusable` in verdict.schema.yaml. {} if there are none.
+
+    Reasons that differ only in their numbers, or in what was noticed besides, are one cause.
+    """
+    if clips.empty or is_usable(clips).all():
+        return {}
+    lost = clips[~is_usable(clips)]
+    reasons = lost["reason"].str.partition("; ")[0]
+    causes = lost["status"] + reasons.str.replace(r"[\d.]+", "", regex=True)
+    commonest = (causes == causes.mode().iloc[0]).to_numpy()
+    # The smallest one, so that the example does not depend on the order of the shards.
+    reason, provenance, status = min(zip(reasons[commonest], lost["provenance"][commonest], lost["status"][commonest]))
+    found = {
+        "n": len(lost),
+        "of": len(clips),
+        "status": status,
+        "cause": reason[:LONGEST_CAUSE],
+        "n_cause": int(commonest.sum()),
+    }
+    return found | ({"file": file} if (file := json.loads(provenance).get("file")) else {})
+
+
+def unread_so_far(root: Path) -> list[str]:
+    """For a run that ended before its verdict: a sentence on each set of clips with files that could not be read.
+
+    Args:
+        root: folder of the run's results.
+    """
+    told = []
+    for kind, side in (("corpus", "training"), ("generated", "generated")):
+        for folder in sorted(root.glob(f"data/{kind}-*")):
+            with suppress(VidmemError):  # a damaged table is the error of the run
+                found = {"unusable": {side: _count_unread(sorted(folder.glob("*.clips.parquet")))}}
+                told += [f"{folder.name}: {text}" for text in unusable_sentences(found).values()]
+    return told
+
+
+def _count_unread(tables: Sequence[Path]) -> dict[str, Any]:
+    """As count_unusable, without skipped rows. Memory holds one shard and the failed rows."""
+    lost, total = [], 0
+    for table in tables:
+        clips = load_table(table, ["status", "reason", "provenance"]).query("status != 'skipped'")
+        lost.append(clips[~is_usable(clips)])
+        total += len(clips)
+    return found | {"of": total} if lost and (found := count_unusable(stacked(lost))) else {}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from .answers import percent
+from ._text import percent
 
 Model = Mapping[str, Any]
 

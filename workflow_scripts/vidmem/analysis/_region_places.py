@@ -7,7 +7,7 @@ from typing import Any
 import pandas as pd
 
 from ..features.regions import box_of, place_words
-from .clip_rows import training_file
+from ._segments import training_file
 
 
 def region_place(region: pd.Series, training: pd.Series, made: pd.Series) -> dict[str, Any]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
@@ -12,7 +13,6 @@ from ..base.clip_table import is_usable
 from ..corpus._samples import file_of
 from ..features.metrics import KINDS, _aligning_metrics
 from ._grades import FLAGGED, LOOK, VERIFIED, grade, template_words
-from .clip_rows import training_file
 from .dismissed import _findings_of, dismissed_pairs, is_dismissed
 from .results import Results
 
@@ -32,6 +32,16 @@ NO_SCORE = {
     "short": "a still, or too short", "static": "nothing moves by itself", "affine": "only the camera moves",
     "entropy": "it moves as one whole",
 }  # fmt: skip
+
+
+def training_file(provenance: str) -> tuple[str, float]:
+    """File of a training clip as its list or folder names it, hostile text, and where the clip begins in it, in seconds.
+
+    >>> training_file('{"kind": "folder", "file": "a.mp4", "start_s": 2.5}'), training_file('{"kind": "gameplay"}')
+    (('a.mp4', 2.5), ('', 0.0))
+    """
+    about = json.loads(provenance or "{}")
+    return str(about.get("file") or about.get("url") or ""), float(about.get("start_s") or 0.0)
 
 
 def matches_table(run: Results, kinds: Sequence[str] = KINDS) -> pd.DataFrame:

@@ -14,12 +14,9 @@ from ..base.clip_table import REFERENCE_SPLITS
 from ..base.code_digest import workflow_folder
 from ..base.store import save_json, save_text
 from ..features.metrics import KINDS
-from ._copy_words import as_shown, headline
-from ._coverage_words import coverage_sentences, match_sentence
-from ._text import on_one_line
-from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, percent
-from .baseline import copies_found
-from .rates import shares
+from ._text import as_shown, coverage_sentences, headline, match_sentence, on_one_line, percent
+from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
+from .rates import copies_found, shares
 from .results import Results
 from .summary import SHOWN, Model, at_least, sentence, strongest_match, things
 from .verdict import check_verdict, verdict_of

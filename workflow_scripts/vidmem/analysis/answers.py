@@ -12,7 +12,7 @@ from typing import Any
 
 from ..errors import VidmemError
 from ..features.statistics import Interval
-from ._unusable import cause_of
+from ._text import cause_of, percent
 
 REPLAYS, NO_EVIDENCE, INCONCLUSIVE, UNDEFINED = "replays", "no evidence", "inconclusive", "not defined"
 WORDS = {REPLAYS: "memorized", NO_EVIDENCE: NO_EVIDENCE, INCONCLUSIVE: INCONCLUSIVE, UNDEFINED: UNDEFINED}
@@ -151,14 +151,3 @@ def lacking_parts(
     if failed > rule.missing * prompts or not prompts:
         found.append(f"{failed} of {prompts} prompts produced no sample{cause_of(unusable.get('generated'))}")
     return found
-
-
-def percent(share: float) -> str:
-    """A share in words: whole percents from 10 % on, a decimal below.
-
-    >>> percent(0.375), percent(0.03125), percent(0.0), percent(-0.02)
-    ('38 %', '3.1 %', '0 %', '-2 %')
-    """
-    value = 100 * share
-    text = f"{value:.0f}" if abs(value) >= 10 else f"{value:.1f}".removesuffix(".0")
-    return f"{'0' if text in ('-0', '0') else text} %"

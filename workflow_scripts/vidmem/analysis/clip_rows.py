@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Mapping, Sequence
 
 import numpy as np
@@ -16,7 +15,8 @@ from ..features.metrics import GSSCD, KINDS, OWN, REGIONS
 from ..features.motion_comparison import _verdict_filter
 from ..features.motion_rule import MotionRule
 from ..features.natural_motion import natural_windows
-from ._clip_counts import is_clip
+from ._coverage import is_clip
+from ._segments import training_file
 from .dismissed import Dismissed, _findings_of, dismissed_pairs, dismissed_rows
 from .results import Results
 
@@ -26,16 +26,6 @@ FOUND = [
     "generated_frame", "generated_s", "view",
 ]  # fmt: skip
 COLUMNS = [*ABOUT, *(f"{kind}_{name}" for kind in KINDS for name in (*FOUND, "times")), "answer"]
-
-
-def training_file(provenance: str) -> tuple[str, float]:
-    """File of a training clip as its list or folder names it, hostile text, and where the clip begins in it, in seconds.
-
-    >>> training_file('{"kind": "folder", "file": "a.mp4", "start_s": 2.5}'), training_file('{"kind": "gameplay"}')
-    (('a.mp4', 2.5), ('', 0.0))
-    """
-    about = json.loads(provenance or "{}")
-    return str(about.get("file") or about.get("url") or ""), float(about.get("start_s") or 0.0)
 
 
 def training_clips(run: Results) -> pd.DataFrame:

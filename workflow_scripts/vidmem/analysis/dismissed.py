@@ -7,7 +7,6 @@ from pathlib import Path
 
 import pandas as pd
 
-from ..scoring.labels import KINDS, LABELS, listed_labels
 from .results import Results
 
 Dismissed = frozenset[tuple[str, frozenset[str]]]
@@ -16,7 +15,11 @@ Dismissed = frozenset[tuple[str, frozenset[str]]]
 
 def dismissed_pairs(path: Path | str | None) -> Dismissed:
     """Matches that a file of labels dismisses; none without a file. See listed_labels for errors."""
-    rows = listed_labels(path) if path else []
+    if not path:
+        return frozenset()
+    from ..scoring.labels import KINDS, LABELS, listed_labels
+
+    rows = listed_labels(path)
     return frozenset((kind, frozenset((first, second)))
                      for _, first, second, label, counted in rows if not LABELS[label] for kind in KINDS[counted])  # fmt: skip
 

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import json
 import math
 from collections.abc import Collection, Iterator, Mapping
-from pathlib import Path
 from typing import Any
 
 import pandas as pd
@@ -14,18 +12,19 @@ import scipy
 from ..errors import VidmemError
 from ..features.metrics import KINDS, REGIONS
 from ..features.statistics import Interval, mcnemar, share_interval
-from ..past._lost_clips import with_lost_clips
-from ..past._other_coverage import with_other_coverage
-from ..past._other_motion import with_other_motion
-from ..past._other_reading import with_other_reading
-from ..past._other_version import version_note, with_other_version
-from ..past._unverified import why_unverified
-from ..past.formats import KNOWN, check_format
-from ..past.verdicts import current_verdict
-from ._coverage_words import lost_seconds
+from ..past._older_audits import (
+    version_note,
+    why_unverified,
+    with_lost_clips,
+    with_other_coverage,
+    with_other_motion,
+    with_other_reading,
+    with_other_version,
+)
+from ..past.formats import KNOWN
 from ._gate_copies import new_copies, why_blind, without_templates
-from ._text import on_one_line
-from .answers import REPLAYS, AnswerRule, difference_interval, lacking_parts, percent
+from ._text import lost_seconds, on_one_line, percent
+from .answers import REPLAYS, AnswerRule, difference_interval, lacking_parts
 from .summary import things
 
 LIMITS = {
@@ -46,62 +45,6 @@ FORMAT = KNOWN["verdict"]
 """Number of the layout of a verdict, see verdict.schema.yaml."""
 NAMED = 3
 """Most prompts of each verdict that an error names."""
-
-
-def _object(**parts: Any) -> dict:
-    """JSON Schema of a mapping that has these parts, and perhaps others."""
-    return {"type": "object", "required": [*parts], "properties": parts}
-
-
-def _known(schema: dict) -> dict:
-    """JSON Schema of a part that is null where an earlier version did not write it."""
-    return schema | {"type": [schema["type"], "null"]}
-
-
-_COUNT = {"type": "integer", "minimum": 0}
-_SHARE = {"type": "number", "minimum": 0, "maximum": 1}
-_IDS = {"type": "array", "items": {"type": "string"}}
-_KIND = _object(definition={"type": "object"}, **dict.fromkeys(("share", "high"), _SHARE | {"type": ["number", "null"]}))
-_MODEL = _object(
-    prompted={"type": "boolean"}, prompts=_known(_IDS), replayed=_known(_object(**dict.fromkeys(KINDS, _IDS))),
-    n_prompts=_COUNT, n_failed=_COUNT, training=_known(_object(n_clips=_COUNT, n_compared=_COUNT)),
-    **dict.fromkeys(KINDS, _KIND),
-)  # fmt: skip
-READ = _object(
-    answer=_object(margin=_SHARE, missing=_SHARE), provenance=_object(corpus_sha256=_known({"type": "string"})),
-    models={"type": "object", "minProperties": 1, "additionalProperties": _MODEL},
-)  # fmt: skip
-"""The parts of a verdict that the gate reads. Other versions of vidmem may write more."""
-
-
-def read_verdict(path: Path | str, key: str) -> dict:
-    """Read a verdict for the gate.
-
-    Args:
-        path: file of the verdict.
-        key: what the file is for, named by an error.
-
-    Raises:
-        VidmemError: no JSON, a later format, or a part that the gate reads is not there.
-    """
-    from jsonschema import Draft202012Validator
-
-    where, hint = f"{key}: {path}", "give results/<run>/verdict.json of an audit"
-    try:
-        found = json.loads(Path(path).read_text(encoding="utf-8"), parse_constant=_refuse_constant)
-    except (ValueError, OSError) as error:
-        raise VidmemError("a verdict as JSON", on_one_line(str(error)), where, hint) from error
-    check_format("verdict", found.get("format") if isinstance(found, dict) else None, where, hint)
-    found = current_verdict(found)
-    for fault in Draft202012Validator(READ).iter_errors(found):
-        part = ".".join(["verdict", *map(str, fault.absolute_path)])
-        raise VidmemError("a whole verdict", on_one_line(fault.message), f"{where}: {on_one_line(part)}", hint)
-    return found
-
-
-def _refuse_constant(name: str) -> float:
-    """NaN and the infinities are no JSON, and no share."""
-    raise ValueError(f"{name} is no number")
 
 
 def paired_difference(new: int, gone: int, total: int, level: float) -> Interval:

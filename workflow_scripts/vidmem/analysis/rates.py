@@ -1,23 +1,198 @@
-"""Memorization rates of the models and of the baseline, with their intervals: the rows of Table 2."""
+"""Memorization rates of the models and of the baseline, with their intervals: the rows of Table 2.
+
+The baseline is how real clips score that no model saw. Hardly any of them reaches a calibrated threshold.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from types import MappingProxyType
+from typing import NamedTuple
 
 import numpy as np
 import pandas as pd
 
 from ..base.clip_table import usable
+from ..base.identity import video_of
 from ..features.metrics import GSSCD, OFS, OWN, UNFILTERED
-from ..features.statistics import IntervalRule, share_columns
+from ..features.statistics import IntervalRule, share_columns, threshold_at
+from ..scoring.calibration import _by_negative
+from ..scoring.calibration import _why_blind, negatives_of
 from ..scoring.scores import VerdictRule, is_defined, prompt_verdicts
+from ._grades import graded
 from ._text import as_stated
-from .baseline import Calibrated, judged_at, not_calibrated_on, unseen_clips
+from .answers import AnswerRule, Floor, is_clear
 from .results import Results
 
 HELD_OUT = "real held-out clips"
 """Model name in the rows of Table 2 for real held-out clips, which no model generated."""
+FEWEST = 20
+"""Real clips on which a threshold is calibrated at least."""
+COPY = 0.999
+"""GSSCD of the same picture, which SSCD rounds."""
+LEFT_OUT = "leave-one-out"
+"""Kind of the scores of training clips that were looked up among all other scenes."""
+
+
+class Unseen(NamedTuple):
+    """Real clips that show what chance does.
+
+    Attributes:
+        kind: 'heldout'; 'training' for training clips among all other scenes, where no held-out clip is left.
+        clips: their clip table.
+        scores: their scores against the training clips; see score_clips.
+        leaks: held-out clips that show the scene of a training clip: held_out, training, score.
+    """
+
+    kind: str
+    clips: pd.DataFrame
+    scores: pd.DataFrame
+    leaks: pd.DataFrame
+
+
+class Calibrated(NamedTuple):
+    """A threshold of a metric that at most a share `rate` of `n` real clips reaches by chance."""
+
+    threshold: float
+    rate: float
+    n: int
+
+
+def unseen_clips(run: Results, corpus: str) -> Unseen:
+    """The real clips of a corpus that the answer is read against: its held-out clips, or its training clips without any."""
+    clips, scores = run.clips(f"corpus-{corpus}"), run.scores(f"corpus-{corpus}")
+    calibration, same = run.scores(f"calibration-{corpus}"), run.settings["calibration"]["duplicate"]
+    held = clips[clips["split"] == "heldout"]
+    own, findings = scores[scores["clip_id"].isin(held["clip_id"])], run._findings(f"corpus-{corpus}")
+    if verifies := bool(run.files(f"verified/corpus-{corpus}/*.parquet")):
+        leaks = _verified_leaks(own, findings)
+    else:
+        leaks = leaked(own, limit_of_leaks(calibration, same))
+    left = held[~held["clip_id"].isin(leaks["held_out"])]
+    scores = scores[~scores["clip_id"].isin(leaks["held_out"])]
+    if run.files(f"data/corpus-{corpus}/excerpts.parquet"):  # several short videos may be one negative
+        scores = _by_negative(scores, run.parts(f"data/corpus-{corpus}/excerpts.parquet"))
+        left = held[held["clip_id"].isin(scores["clip_id"])]
+    if len(usable(left)):
+        return Unseen("heldout", left, scores, leaks)
+    others = left_out_scores(calibration, run.thresholds(corpus), np.inf if verifies else same)
+    return Unseen("training", clips[clips["clip_id"].isin(others["clip_id"])], others, leaks)
+
+
+def _verified_leaks(scores: pd.DataFrame, findings: pd.DataFrame) -> pd.DataFrame:
+    """What `leaked` gives, by verification. No sample is dropped for its score, so no real clip may be."""
+    best = graded(scores[scores["metric"] == GSSCD], findings[findings["verified"]], np.inf)
+    own_video = best["clip_id"].map(video_of) == best["match"].map(video_of)
+    return leaked(best[best["verified"] | own_video], -np.inf)
+
+
+def limit_of_leaks(calibration: pd.DataFrame, duplicate: float) -> float:
+    """Smallest GSSCD of a held-out clip that shows the scene of a training clip, and is not alike by chance.
+
+    Where most training clips reach `duplicate` against other scenes, all are alike, as digits are. Then only copies count.
+
+    Args:
+        calibration: table of calibration_scores.
+    """
+    values = negatives_of(calibration, GSSCD, kinds=[LEFT_OUT])
+    return duplicate if not len(values) or (values >= duplicate).mean() <= 0.5 else COPY
+
+
+def leaked(scores: pd.DataFrame, duplicate: float) -> pd.DataFrame:
+    """Held-out clips that show the scene of a training clip. Their matches are true, so they say nothing of chance.
+
+    Args:
+        scores: scores of the held-out clips.
+        duplicate: smallest GSSCD of two clips that show one scene, -1..1. Windows of one video always do.
+
+    Returns:
+        Table of held_out, training and score, the strongest first.
+    """
+    best = scores[(scores["metric"] == GSSCD) & (scores["match"] != "")]
+    own = best["clip_id"].map(video_of) == best["match"].map(video_of)
+    found = best[own | (best["value"] >= duplicate)].sort_values(["value", "clip_id"], ascending=[False, True])
+    names = {"clip_id": "held_out", "match": "training", "value": "score"}
+    return found.rename(columns=names)[list(names.values())]
+
+
+def left_out_scores(scores: pd.DataFrame, thresholds: Mapping[str, float], duplicate: float) -> pd.DataFrame:
+    """Scores of training clips against all other scenes, as those of clips that no model saw.
+
+    Args:
+        scores: table of calibration_scores.
+        thresholds: metric -> threshold in force.
+        duplicate: see leaked.
+    """
+    own = scores[(scores["kind"] == LEFT_OUT) & (scores["normalisation"] == "raw")]
+    alike = set(own.loc[(own["metric"] == GSSCD) & (own["value"] >= duplicate), "clip_id"])
+    own = own[~own["clip_id"].isin(alike)]
+    reached = own["value"] >= own["metric"].map(thresholds).astype(float)
+    return own.assign(verdict=reached, natural=own["value"].notna().map({True: "", False: "short"}))
+
+
+def calibrated_thresholds(run: Results, corpus: str, metrics: Collection[str]) -> dict[str, Calibrated]:
+    """Metric -> its calibrated threshold; none if there are fewer than FEWEST negatives, or if it would miss copies.
+
+    With fewer negatives than the rate of the configuration needs, one of them may reach it.
+    """
+    scores, rate = run.scores(f"calibration-{corpus}"), run.settings["calibration"]["false_positive_rate"]
+    found = {}
+    for metric in metrics:
+        values = negatives_of(scores, metric)
+        if len(values) >= FEWEST:
+            own = max(rate, 1 / len(values))
+            if not _why_blind(scores, metric, threshold := threshold_at(values, own)):
+                found[metric] = Calibrated(round(threshold, 4), own, len(values))
+    return found
+
+
+def not_calibrated_on(real: Unseen, calibration: pd.DataFrame) -> Unseen:
+    """The real clips that did not choose the calibrated thresholds, so that they can measure them.
+
+    Args:
+        calibration: table of calibration_scores. Half of the held-out clips have no row in it; they are its background.
+    """
+    used = set(calibration["clip_id"])
+    clips, scores = (table[~table["clip_id"].isin(used)] for table in (real.clips, real.scores))
+    return real._replace(clips=clips, scores=scores)
+
+
+def copies_found(calibration: pd.DataFrame, metric: str, threshold: float) -> tuple[int, int]:
+    """How many of how many edited copies of training clips reach a threshold and are found as copies of their clip.
+
+    Args:
+        calibration: table of calibration_scores.
+    """
+    own = calibration[(calibration["metric"] == metric) & (calibration["normalisation"] == "raw")]
+    values = own.loc[own["kind"] == "positive", "value"].dropna()
+    return int((values >= threshold).sum()), len(values)
+
+
+def judged_at(scores: pd.DataFrame, thresholds: Mapping[str, Calibrated]) -> pd.DataFrame:
+    """Scores with the verdicts that other thresholds give. A metric that has none keeps its verdicts."""
+    limits = scores["metric"].map({metric: one.threshold for metric, one in thresholds.items()}).astype(float)
+    return scores.assign(verdict=(scores["value"] >= limits).where(limits.notna(), scores["verdict"]).astype(bool))
+
+
+def enough_clips(
+    share: tuple[int, int], floor: tuple[int, int], tries: int, rule: AnswerRule, interval: IntervalRule
+) -> tuple[int, int] | None:
+    """How many prompts and how many unseen clips would end in an answer, if their shares stayed as they are.
+
+    Args:
+        share, floor: how many of how many prompts replay, and unseen clips reach the threshold.
+        tries: clips of a prompt of which any counts.
+
+    Returns:
+        The two numbers; None if a thousand times as many would not do.
+    """
+    for step in range(1, 40):
+        sizes = [round(total * 1.2**step) for _, total in (share, floor)]
+        counts = [round(found / total * size) for (found, total), size in zip((share, floor), sizes, strict=True)]
+        first, second = (interval.share(count, size) for count, size in zip(counts, sizes, strict=True))
+        if is_clear(first, Floor(second, tries), rule):
+            return sizes[0], sizes[1]
+    return None
 
 
 def shares(run: Results, thresholds: Mapping[str, Mapping[str, Calibrated]] = MappingProxyType({})) -> pd.DataFrame:

@@ -14,7 +14,7 @@ from ..base.seeding import random_stream
 from ..corpus.frames import fit_frames
 from ..features.clip_features import ClipFeatures
 from ..features.descriptors import preset_named
-from .answers import percent
+from ._text import percent
 from .results import Results
 
 CLIPS = 200

@@ -10,11 +10,18 @@ from typing import Any
 
 from ..features.metrics import KINDS, REGIONS, _aligning_metrics
 from ..features.statistics import Interval
-from ._copy_words import as_shown, copy_notes, headline
-from ._coverage_words import coverage_sentences, match_sentence, unread
-from ._text import on_one_line
-from ._unusable import unusable_sentences
-from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS, difference_interval, percent
+from ._text import (
+    as_shown,
+    copy_notes,
+    coverage_sentences,
+    headline,
+    match_sentence,
+    on_one_line,
+    percent,
+    unread,
+    unusable_sentences,
+)
+from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS, difference_interval
 
 SHOWN = {"content": "content", "motion": "motion", REGIONS: "regions"}
 """Kind of a verdict -> what people see of it."""

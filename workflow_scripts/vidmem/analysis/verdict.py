@@ -24,24 +24,27 @@ from ..corpus._samples import file_of
 from ..errors import VidmemError
 from ..features.metrics import KINDS, REGIONS, metric_of
 from ..features.statistics import Interval, IntervalRule
-from ..past._wrong_models import why_wrong
+from ..past.formats import KNOWN
 from ..scoring.scores import VerdictRule, prompt_verdicts
 from ..scoring.thresholds import Threshold
-from ._clip_counts import clips_to_compare, is_clip
-from ._conditioned import METRIC, NO_REGIONS, Continuations, continuations
-from ._coverage import coverage_of
-from ._coverage_words import lost_seconds, unread
-from ._folder_reading import add_reading
-from ._region_places import region_place
-from ._samples import Samples, clustered_rate, copies_part, rates_part, samples_of, with_copies
-from ._segments import matches_table
-from ._unusable import count_unusable
+from ._coverage import add_reading, clips_to_compare, count_unusable, coverage_of, is_clip
+from ._samples import (
+    METRIC,
+    NO_REGIONS,
+    Continuations,
+    Samples,
+    clustered_rate,
+    continuations,
+    copies_part,
+    rates_part,
+    samples_of,
+    with_copies,
+)
+from ._segments import matches_table, training_file
+from ._text import lost_seconds, unread
 from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, Answer, AnswerRule, Floor, answer_of, lacking_parts
-from .baseline import Calibrated, calibrated_thresholds, enough_clips, unseen_clips
-from .clip_rows import training_file
 from .dismissed import Dismissed, dismissed_pairs, dismissed_rows, without_dismissed
-from .gate import FORMAT
-from .rates import HELD_OUT, shares
+from .rates import HELD_OUT, Calibrated, calibrated_thresholds, enough_clips, shares, unseen_clips
 from .results import Results
 from .sample_quality import doubts_of, shared_matches
 from .summary import comparison_of, notes_of, summary_lines, things
@@ -98,11 +101,19 @@ def _verdict(run: Results, not_done: pd.DataFrame, matches: pd.DataFrame) -> dic
         add_reading(model, run, name)
         _apply_coverage(model, run.settings["answer"]["missing"])
         _add_places(model, matches[matches["model"] == name])
-        if why := why_wrong(run.settings, name, Path(run.root)):
+        if why := _why_wrong(run, name):
             model["wrong_samples"] = f"Its samples are of an earlier version, and must be generated again: {why}."
             model["notes"].insert(0, model["wrong_samples"])
     models, level = list(verdict["models"].values()), run.interval.level
     return verdict | {"summary": summary_lines(models, level), "compared": comparison_of(models, level)}
+
+
+def _why_wrong(run: Results, name: str) -> str:
+    if run.settings["models"][name]["kind"] != "diffusers":
+        return ""
+    from ..past._wrong_models import why_wrong
+
+    return why_wrong(run.settings, name, run.root)
 
 
 def _apply_coverage(model: dict, allowed: float) -> None:
@@ -172,7 +183,7 @@ def assemble_verdict(
         models[name] = found | {"notes": notes_of(found)}
         computed_by |= set(evidence.scores["preset"])
     return {
-        "format": FORMAT,
+        "format": KNOWN["verdict"],
         "run": config["run"],
         "summary": summary_lines(list(models.values()), level),
         "compared": comparison_of(list(models.values()), level),
@@ -418,6 +429,8 @@ def _worst(metric: str, own: _Evidence) -> list[dict]:
 
 def _worst_regions(own: _Evidence) -> list[dict]:
     """The best matching regions of the model: what _worst says of them, and their places."""
+    from ._region_places import region_place
+
     found = _worst(own.config[REGIONS]["metric"], own)
     if own.regions is None:
         return found

@@ -16,9 +16,18 @@ from ..errors import VidmemError
 from ._workbooks import WORKBOOKS, read_workbook
 from .delimited import CELL, Fits, Rows, encoding_of, find_header, named_errors, read_table
 from .file_faults import file_fault
-from .list_cells import caption_text, cell_text, own_text
-from .list_columns import _widened, absent_columns, count_columns, find_columns, header_hint, misspelt_columns
-from .list_faults import each_made
+from .list_cells import (
+    _widened,
+    absent_columns,
+    caption_text,
+    cell_text,
+    count_columns,
+    each_made,
+    find_columns,
+    header_hint,
+    misspelt_columns,
+    own_text,
+)
 
 __all__ = ["CELL", "cell_text", "each_made", "own_text"]
 

@@ -15,7 +15,6 @@ from typing import TypeVar
 from ..errors import VidmemError
 from ._cache import activate, chosen_cache
 from .code_digest import library_of
-from .stale_files import job_recipe
 from .store import write_as
 
 Item = TypeVar("Item")
@@ -54,6 +53,8 @@ def start_logging(path: Path | str | None, checkout: Path | str, parameters: Map
     """
     if path is None:
         return
+    from .stale_files import job_recipe
+
     library, expected = Path(__file__).resolve().parents[1], library_of(Path(checkout)).resolve()
     if Path(checkout).is_dir() and library != expected:  # scripts of a git source are in no folder
         raise VidmemError(f"the library of the workflow, {expected}", library, "import vidmem", "unset PYTHONPATH")

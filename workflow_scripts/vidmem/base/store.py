@@ -20,14 +20,14 @@ from typing import TYPE_CHECKING, Any, BinaryIO
 import numpy as np
 
 from ..errors import VidmemError
-from ..past.stored_names import format_of, read_columns, with_former_columns, with_former_keys
+from ..past.formats import format_of, read_columns, with_former_columns, with_former_keys
 from .checksums import TABLE_KEYS, CheckedFile, append_checksums, check_table, damaged, sign_table
 from .file_locks import NO_LOCKS as NO_LOCKS
 from .file_locks import lock_file
-from .formula_text import guard_text, unguarded_text
 from .identity import hash_text as hash_text
 from .identity import shard_of as shard_of
 from .identity import slug as slug
+from .list_cells import guard_text, unguarded_text
 
 if TYPE_CHECKING:  # pandas takes longer to import than some jobs to run
     import pandas as pd
@@ -271,7 +271,7 @@ def stacked(tables: Sequence[pd.DataFrame]) -> pd.DataFrame:
 def save_csv(path: Path | str, table: pd.DataFrame) -> None:
     """Save a table as CSV with numbers of six significant digits, so that files can be compared byte by byte.
 
-    Text that a spreadsheet would compute has an apostrophe before it, see formula_text.
+    Text that a spreadsheet would compute has an apostrophe before it, see list_cells.guard_text.
     """
     # The writer quotes a carriage return only if its lines end in one. Outside the quotes they are then taken away.
     guarded = _each_text(with_former_columns(path, table), guard_text)

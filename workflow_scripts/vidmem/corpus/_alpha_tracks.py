@@ -11,19 +11,11 @@ import av
 import cv2
 import numpy as np
 
-from .container import _limit_decoder, main_stream, open_container, packets_of
+from .container import _has_alpha_track, _limit_decoder, main_stream, open_container, packets_of
 from .files import File
 
-ALPHA_TRACK = "it has an alpha track"
-ALPHA_LOST = "alpha was lost: its alpha track is missing or damaged, so frames are read with the colours that are stored"
 ALPHA_ID = (1).to_bytes(8)
 """How the data beside a packet begins if it is alpha: Matroska's BlockAddID."""
-
-
-def has_alpha_track(stream: av.VideoStream) -> bool:
-    """Whether a stream says that it has alpha beside its packets."""
-    stated = any(key.lower() == "alpha_mode" and value == "1" for key, value in stream.metadata.items())
-    return stated and stream.codec_context.codec.canonical_name in ("vp8", "vp9")
 
 
 class AlphaDecoder:
@@ -55,7 +47,7 @@ class AlphaDecoder:
 def is_transparent(file: File) -> bool:
     """Whether a video has an alpha track in which some pixel is not opaque. Raises ClipError if it cannot be opened."""
     with open_container(file) as container:
-        if not has_alpha_track(stream := main_stream(container)):
+        if not _has_alpha_track(stream := main_stream(container)):
             return False
         frames = filter(None, map(AlphaDecoder(stream).decode, packets_of(container, stream)))
         return any(opacity_of(frame, frame.height, frame.width).min() < 255 for frame in frames)

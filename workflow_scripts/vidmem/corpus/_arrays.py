@@ -19,9 +19,9 @@ from numpy.lib import format as npy
 
 from ..base._unpacking import joined, member_blocks
 from ..errors import ClipError
-from ._archives import FAULTS, LARGEST_MEMBER, state_of, too_large, unpacked
-from ._guesses import spread
-from ._limits import MAX_FRAME_PIXELS, MAX_IMAGE_PIXELS, check_size, strips
+from ._archives import FAULTS, LARGEST_MEMBER, too_large, unpacked
+from ._guesses import spread, state_of
+from ._pictures import MAX_FRAME_PIXELS, MAX_IMAGE_PIXELS, check_size, strips
 from .files import check_file
 
 CACHED = re.compile(r"latent|embed|hidden|feature|noise|sigma", re.I)

@@ -8,9 +8,7 @@ from pathlib import Path
 import numpy as np
 
 from ..errors import ClipError
-from ._archives import open_archive, read_member, state_of
-from ._arrays import as_bytes, open_array
-from ._guesses import spread
+from ._guesses import spread, state_of
 from ._pictures import USUAL, Look, on_background, scaled
 from ._places import ARRAY, FRAMES, MEMBER, Runs, files_of, frames_from, parse_part, runs_of
 from ._reels import Reel, digest_of, open_footage
@@ -28,6 +26,8 @@ def content_at(place: Place, look: Look = USUAL) -> Content:
     """The footage at a place whose part is '' or of part_text. Raises ClipError if it is not there."""
     path, (kind, *values) = Path(place.file), parse_part(place.part)
     if kind == MEMBER:
+        from ._archives import read_member
+
         return read_member(path, values[0])
     if kind == FRAMES:
         return _frames(place, look, *values)
@@ -36,10 +36,14 @@ def content_at(place: Place, look: Look = USUAL) -> Content:
 
 @lru_cache(maxsize=4)
 def _runs_in(archive: Path, state: tuple[int, ...]) -> Runs:
+    from ._archives import open_archive
+
     return runs_of(open_archive(archive).members)
 
 
 def _frames(place: Place, look: Look, rate: float, last: int, skipped: list[int], member: str) -> Reel:
+    from ._archives import read_member
+
     path = Path(place.file)
     check_file(path)
     names = frames_from(member, last, skipped, _runs_in(path, state_of(path))) if member else files_of(*place)
@@ -65,6 +69,8 @@ def _frames(place: Place, look: Look, rate: float, last: int, skipped: list[int]
 
 
 def _of_array(path: Path, look: Look, rate: float, key: str, item: int, low: int, high: int) -> np.ndarray | Reel:
+    from ._arrays import as_bytes, open_array
+
     array = open_array(path, key)
     if item >= len(array):
         raise ClipError("missing", "no such item of its array")

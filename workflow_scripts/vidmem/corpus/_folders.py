@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..errors import ClipError
-from ._archives import Member, is_archive
+from ._captions import FolderCaptions, _Caption
 from ._guesses import Guesses, spread
 from ._headers import is_animated
 from ._places import ARRAY, FRAMES, numbered, parse_part, part_text
@@ -32,15 +32,28 @@ from ._sequences import (
     rate_of,
     taken_apart,
 )
-from ._side_files import CACHES, HIDDEN, MASK, is_beside, masks_among, may_hold_footage, why_unread
-from ._tars import JOINED_TARS, UNREAD_ARCHIVES
-from ._tree import ARRAYS, UNREAD, Tree
+from ._tree import (
+    ARRAYS,
+    CACHES,
+    HIDDEN,
+    JOINED_TARS,
+    MASK,
+    UNREAD,
+    UNREAD_ARCHIVES,
+    Tree,
+    is_archive,
+    is_beside,
+    masks_among,
+    may_hold_footage,
+    why_unread,
+)
 from .files import ATTRIBUTES, Entry
-from .folder_captions import FolderCaptions, _Caption
 from .item import IMAGE_SUFFIXES, USUAL_IMAGES, USUAL_VIDEOS, VIDEO_SUFFIXES, Item, Place, make_item, readable
 
 if TYPE_CHECKING:
     import numpy as np
+
+    from ._archives import Member
 
 NO_FOOTAGE = "not one of"
 """How the problem of a file begins that is no footage by its name."""

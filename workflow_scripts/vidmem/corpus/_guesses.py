@@ -13,7 +13,6 @@ from typing import Any, TypeVar
 
 from ..base.code_digest import digest_files
 from ..base.identity import hash_text
-from ._archives import state_of
 
 T = TypeVar("T")
 WORTH_S = 0.1
@@ -29,6 +28,12 @@ def spread(things: Sequence[T], most: int) -> list[T]:
     """
     count = min(most, len(things))
     return [things[step * (len(things) - 1) // max(1, count - 1)] for step in range(count)]
+
+
+def state_of(path: Path) -> tuple[int, ...]:
+    """What changes when a file does."""
+    found = os.stat(path)
+    return found.st_size, found.st_mtime_ns, found.st_ctime_ns
 
 
 @cache

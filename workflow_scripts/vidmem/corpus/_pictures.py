@@ -1,4 +1,7 @@
-"""Pixels of a decoded image as a model was trained on them: on a background, and with 8 bits."""
+"""Pixels of a decoded image as a model was trained on them: on a background, with 8 bits, and within limits on their number.
+
+Below the limits a file is decoded within the 2,000 MB of a reading job. docs/reference/folders.md states them.
+"""
 
 from __future__ import annotations
 
@@ -15,16 +18,19 @@ import numpy as np
 from PIL import ExifTags, Image, ImageOps
 from pillow_heif import register_heif_opener
 
-from ._limits import MAX_FRAME_PIXELS, MAX_IMAGE_PIXELS, MAX_PIXELS_OF_FORMAT, check_size, strips
+from ..errors import ClipError
 from .files import File
 
 Image.init()
 register_heif_opener()
+
 FORMATS = [name for name in "PNG JPEG BMP WEBP TIFF GIF JPEG2000 PPM AVIF HEIF".split() if name in Image.OPEN]
 """Formats that Pillow may open, whatever the file's name. For EPS it would run Ghostscript."""
 BACKGROUNDS = {"white": 255, "black": 0}
 COMPOSITED = "transparent parts: composited on"
 SCALED = "scaled to 8 bits"
+ALPHA_TRACK = "it has an alpha track"
+ALPHA_LOST = "alpha was lost: its alpha track is missing or damaged, so frames are read with the colours that are stored"
 FULL, SMALL = 65535, 2**14
 """Highest level of 16 bits, and the range up to which an image is stretched: sensors and scanners give 10 to 14 bits."""
 TAIL_PERCENT = 0.1
@@ -33,6 +39,43 @@ TURNS = {2: (0, 1, -1), 3: (0, -1, -1), 4: (0, -1, 1), 5: (1, 1, 1), 6: (1, 1, -
 """EXIF orientation -> whether rows and columns change places, and then the directions of the rows and of the columns."""
 Rows = Callable[[slice], np.ndarray]
 """Gives some rows of an image, [h, W, channels]."""
+MAX_IMAGE_PIXELS = 160_000_000
+"""Most pixels of an image. The largest sensors of cameras have 151 million."""
+MAX_PIXELS_OF_FORMAT = {"WEBP": 110_000_000, "AVIF": 110_000_000, "HEIF": 110_000_000, "JPEG2000": 64_000_000}
+"""Most pixels of an image in the formats whose decoders hold it several times."""
+MAX_FRAME_PIXELS = 50_000_000
+"""Most pixels of a frame of a video, an animation or an array. 8K has 33 to 45 million."""
+MAX_SIDE = 100_000
+"""Most pixels of one side. Decoding and resizing keep tables of the rows and columns."""
+MAX_DECODER_BYTES = 1_300_000_000
+"""Most bytes of the frames that a video's decoder holds at once."""
+STRIP_PIXELS = 2**20
+"""Pixels that are converted at once, so that wide types never hold a whole image."""
+TOO_LARGE = "too large to decode"
+"""How the reason of a file beyond a limit begins."""
+
+
+def too_large(what: str) -> ClipError:
+    """The error for a file beyond a limit."""
+    return ClipError("skipped", f"{TOO_LARGE}: {what}; scale it down")
+
+
+def check_size(width: int, height: int, most: int) -> None:
+    """Raise ClipError if an image or a frame has more than `most` pixels, or a side above MAX_SIDE."""
+    if width * height > most:
+        raise too_large(f"{width} x {height} pixels, more than {most / 1e6:g} megapixels")
+    if max(width, height) > MAX_SIDE:
+        raise too_large(f"{width} x {height} pixels, more than {MAX_SIDE:,} on one side")
+
+
+def strips(height: int, width: int) -> list[slice]:
+    """The rows of an image in parts of about STRIP_PIXELS.
+
+    >>> strips(1500, 1024)
+    [slice(0, 1024, None), slice(1024, 1500, None)]
+    """
+    rows = max(1, STRIP_PIXELS // max(1, width))
+    return [slice(top, min(top + rows, height)) for top in range(0, height, rows)]
 
 
 class Look(NamedTuple):

@@ -27,7 +27,6 @@ from .decode import _converted, is_picture, read_image
 from .display import pixel_aspect, upright
 from .files import File, check_file, open_content
 from .frames import crop_fraction, fit_frames
-from .gameplay import FRAMES_PER_SECOND
 from .item import Item, Place
 from .layouts import LAYOUTS, is_still
 from .reading import Wanted, _content_key, _content_of, _record_footage
@@ -76,6 +75,8 @@ class Recording:
         place, recorded = locate_item(item)[0], LAYOUTS[item.kind].recorded
         found = cls(*place, item.kind, wanted.fps, wanted.size, wanted.fit, item.start_s, wanted.frames * recorded, item.crop)
         if recorded:
+            from .gameplay import FRAMES_PER_SECOND
+
             return replace(found, fps=FRAMES_PER_SECOND / found._skip)
         found = replace(found, look=wanted._look)
         content = found._content()
@@ -196,6 +197,8 @@ class Recording:
 
     @property
     def _skip(self) -> int:
+        from .gameplay import FRAMES_PER_SECOND
+
         return max(1, round(FRAMES_PER_SECOND / self.fps))
 
     def _content(self) -> Content:

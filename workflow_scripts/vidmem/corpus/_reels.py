@@ -16,10 +16,9 @@ import numpy as np
 from PIL import Image
 
 from ..errors import ClipError
-from ._archives import state_of
+from ._guesses import state_of
 from ._headers import is_animated
-from ._limits import MAX_FRAME_PIXELS, check_size, too_large
-from ._pictures import USUAL, Look, open_picture, pixels_of
+from ._pictures import MAX_FRAME_PIXELS, USUAL, Look, check_size, open_picture, pixels_of, too_large
 from .container import short_text
 from .files import File
 from .video import EARLY_S, Shown, Video, open_video

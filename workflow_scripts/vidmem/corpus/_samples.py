@@ -22,17 +22,15 @@ import pandas as pd
 
 from ..base.caption_text import checked_text
 from ..base.identity import hash_text, slug
-from ..base.list_cells import LEFT_OUT, not_negative, whole_number
-from ..base.list_faults import Faults, each_made
-from ..base.list_files import read_list
+from ..base.list_cells import LEFT_OUT, Faults, each_made, not_negative, whole_number
 from ..errors import VidmemError
 from ._folders import SIDE_FILES
 from ._guesses import Guesses, spread
 from ._places import files_of
 from ._tree import is_hidden, is_packed, matcher
 from .item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place, file_state, parse_place, readable
+from .layouts import PATH, list_folder
 from .listing import LISTED_FILES
-from .own_layouts import PATH, list_folder
 
 if TYPE_CHECKING:
     import numpy as np
@@ -241,6 +239,8 @@ def _prompt_id(row: Mapping[str, str]) -> str:
 
 def _list_rows(path: Path, exclude: Iterable[str] = ()) -> Iterator[tuple[str, dict[str, str], Item]]:
     """Yield where each line of a list stands, its cells, and its file. Paths are relative to the folder of the list."""
+    from ..base.list_files import read_list
+
     excluded = matcher(exclude)
     for line, cells in read_list(path, PATH, (PROMPT, *COLUMNS[2:], "input")):
         if cells["path"] and excluded(cells["path"]):

@@ -12,7 +12,7 @@ from ..base.seeding import random_stream
 from ..errors import ClipError
 from .decode import read_image
 from .gameplay import FRAMES_PER_SECOND
-from .own_layouts import resolve_path
+from .layouts import resolve_path
 
 PHOTOGRAPHS = ("astronaut", "brick", "camera", "chelsea", "coffee", "coins", "ihc", "motorcycle_left", "page", "text")
 """Samples of scikit-image that give the textures. SSCD takes any two random patterns for copies, but not two photographs."""

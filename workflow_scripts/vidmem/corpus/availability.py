@@ -16,8 +16,7 @@ from ..base.file_faults import NO_FILE, file_fault
 from ..errors import ClipError
 from .files import File, check_readable, walk_folder
 from .item import DOWNLOADED, HASHES, Item, Place
-from .layouts import LAYOUTS
-from .own_layouts import NO_FOOTAGE
+from .layouts import LAYOUTS, NO_FOOTAGE
 from .video import lengths_of
 
 SLACK_S, SLACK_SHARE = 1.0, 0.02  # lists round durations to whole seconds; only some files count the last frame

@@ -15,10 +15,8 @@ from av.video.reformatter import VideoReformatter
 from PIL import Image, UnidentifiedImageError
 
 from ..errors import ClipError
-from ._alpha_tracks import opacity_of
 from ._headers import is_animated
-from ._limits import MAX_IMAGE_PIXELS, too_large
-from ._pictures import FORMATS, USUAL, Look, on_background, open_picture, still_of
+from ._pictures import FORMATS, MAX_IMAGE_PIXELS, USUAL, Look, on_background, open_picture, still_of, too_large
 from ._reels import Reel, ReelVideo, open_footage
 from .container import short_text
 from .display import _has_alpha, pixel_aspect, traits_of, upright
@@ -225,8 +223,11 @@ def _converted(reformatter: VideoReformatter, shown: Shown, look: Look, **size: 
         if rgba[..., 3].min() < 255 and (found := on_background(rgba[..., :3], rgba[..., 3], look))[1]:
             return found
     colours = reformatter.reformat(shown.frame, format="rgb24", threads=1, **size).to_ndarray()
-    if shown.alpha is not None and (alpha := opacity_of(shown.alpha, *colours.shape[:2])).min() < 255:
-        return on_background(colours, alpha, look)
+    if shown.alpha is not None:
+        from ._alpha_tracks import opacity_of
+
+        if (alpha := opacity_of(shown.alpha, *colours.shape[:2])).min() < 255:
+            return on_background(colours, alpha, look)
     return colours, []
 
 

@@ -35,6 +35,8 @@ OWN = ("folder", "list")
 """Layouts whose paths the user has written, and which may lead anywhere."""
 
 HASHES = ("sha256", "md5")
+DOWNLOAD_COLUMNS = ("status", "width", "original_width", *HASHES)
+"""Columns of img2dataset that tell whether its hash is of the stored file or of the download."""
 DOWNLOADED = "downloaded "
 """Prefix to the name of a hash: the hash is of the downloaded file. The stored file may have been encoded again since."""
 

@@ -1,4 +1,4 @@
-"""Layouts of corpora: one record for each kind of source that a configuration may name.
+"""Layouts of corpora: one record for each kind of source that a configuration may name, and those of a user's own footage.
 
 A new layout needs a function that lists its items, and a record here. If its items lie inside larger files, it also needs a
 module that reads them. Standard library only: the workflow lists a corpus to know which of its shards changed.
@@ -6,22 +6,138 @@ module that reads them. Standard library only: the workflow lists a corpus to kn
 
 from __future__ import annotations
 
+import importlib.util
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path, PurePath
-from typing import TYPE_CHECKING, NamedTuple
+from types import SimpleNamespace
+from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ..base.list_cells import Faults, each_made, not_negative, real_number, whole_number
 from ..errors import VidmemError
-from . import parquet, published_layouts, webdataset
+from ._captions import CAPTION
+from ._folders import FORKED as FORKED
+from ._folders import NO_FOOTAGE as NO_FOOTAGE
+from ._folders import PREVIEW as PREVIEW
+from ._folders import Folder
 from ._headers import ANIMATED, is_animated
 from ._places import parse_part
-from .cifar10 import list_cifar10, read_record
-from .item import HASHES, OWN, Item, Place, _names_image
-from .own_layouts import list_csv, list_folder, list_games, list_images
-from .published_layouts import DOWNLOAD_COLUMNS, listed_rows
+from .item import DOWNLOAD_COLUMNS, HASHES, IMAGE_SUFFIXES, OWN, VIDEO_SUFFIXES, Item, Place, _names_image, make_item, stem_of
 
 if TYPE_CHECKING:
     import numpy as np
+
+MOST_COPIES = 10**9
+"""Copies of a clip that a list may state: more is a slip of the pen, and no table could hold it."""
+COLUMNS = ("path", "caption", "copies", "split", "start_s", "crop", "url", "sha256", "md5", "bytes", "seconds")
+PATH = ("path|file_name|filename|file|video|image",)
+"""The first of COLUMNS, with the names that other tools give it."""
+SPLITS = ("member", "heldout", "image")
+
+
+def list_folder(source: dict, wanted: frozenset[str] = VIDEO_SUFFIXES | IMAGE_SUFFIXES) -> Iterator[Item]:
+    """Images and videos below a folder, sorted by name; docs/reference/folders.md has the rules.
+
+    Every other file becomes an item with a problem. So does a folder that may not be entered, and a link that points nowhere.
+
+    Raises:
+        VidmemError: no such folder, or it may not be entered.
+    """
+    yield from Folder(source, wanted).items()
+
+
+def list_images(source: dict) -> Iterator[Item]:
+    """Images below a folder. Every other file, including a video, becomes an item with a problem."""
+    return list_folder(source, IMAGE_SUFFIXES)
+
+
+def list_csv(source: dict) -> Iterator[Item]:
+    """Lines of a list with the column path and any further ones of COLUMNS.
+
+    Raises:
+        VidmemError: no such file, no path, or misspelt columns. At the end: all values that do not fit their columns.
+    """
+    folder = Path(source["path"]).parent
+    return _listed(source, lambda name: (str(resolve_path(name, folder)), ""))
+
+
+def list_games(source: dict) -> Iterator[Item]:
+    """Lines of a list with COLUMNS, in which the column path names a game or a drawing. Only that name enters the clip id.
+
+    Raises:
+        VidmemError: see list_csv.
+    """
+    return _listed(source, lambda name: (name, stem_of(name)))
+
+
+def _listed(source: dict, placed: Callable[[str], tuple[str, str]]) -> Iterator[Item]:
+    """Items of a list; `placed` takes a listed path, and gives the place and the second half of the clip id or ''."""
+    from ..base.list_files import read_list
+
+    path = source["path"]
+
+    def make(row: tuple[int, dict[str, str]]) -> Item:
+        return _row_item(source, row[1], f"{path}, line {row[0]}", *placed(row[1]["path"]))
+
+    return each_made(read_list(path, PATH, CAPTION + COLUMNS[2:]), make, path)
+
+
+def _row_item(source: dict, row: dict, where: str, path: str, identity: str) -> Item:
+    faults = Faults()
+
+    def cell(column: str, expected: str, read: Callable[[str], Any], otherwise: Any) -> Any:
+        return faults.read(row, column, where, expected, read, otherwise)
+
+    start = cell("start_s", "a number of seconds >= 0", lambda text: not_negative(real_number(text)), 0.0)
+    copies = cell("copies", "a whole number >= 0", lambda text: not_negative(whole_number(text)), 1)
+    if copies > MOST_COPIES:
+        faults.add(VidmemError(f"at most {MOST_COPIES:,} in column copies", copies, where))
+    crop = cell("crop", "four fractions 'x y width height'", _crop, None)
+    split = cell("split", f"{', '.join(SPLITS[:-1])} or {SPLITS[-1]}", _split, source["split"])
+    faults.check(source["path"])
+    expect = tuple((key, row[key].lower()) for key in (*HASHES, "bytes", "seconds") if row[key])
+    about = {
+        "caption": row["caption"],
+        "url": row["url"],
+        "expect": expect,
+        "copies": copies,
+        "noticed": row.get("noticed", ""),
+    }
+    about["_read_as"] = (row["_further"],) if "_further" in row else ()
+    about["packaged"] = row["path"].startswith("package:")
+    return make_item(source, row["path"], path, start, crop, split, identity=identity, **about)
+
+
+def _crop(text: str) -> tuple[float, ...]:
+    crop = tuple(not_negative(real_number(part)) for part in text.split())
+    if len(crop) != 4:
+        raise ValueError("")
+    return crop
+
+
+def _split(text: str) -> str:
+    if text.lower() not in SPLITS:
+        raise ValueError("what the model was trained on is member, other clips are heldout")
+    return text.lower()
+
+
+def resolve_path(name: str, folder: Path) -> Path:
+    """Path of a listed file.
+
+    Args:
+        name: an absolute path, a path relative to `folder`, or 'package:NAME/...' for a file inside an installed package.
+        folder: folder of the list.
+
+    Raises:
+        VidmemError: no such package. The package is located, but not imported.
+    """
+    if not name.startswith("package:"):
+        return folder / name
+    package, _, inner = name.removeprefix("package:").partition("/")
+    found = importlib.util.find_spec(package) if package.isidentifier() else None
+    if found is None or not found.submodule_search_locations:
+        raise VidmemError("an installed package", package, name, f"pip install {package}")
+    return Path(next(iter(found.submodule_search_locations))) / inner
 
 
 class Columns(NamedTuple):
@@ -76,7 +192,7 @@ class Layout:
 
     def items(self, source: dict) -> Iterator[Item]:
         """Yield the items of a source in order. They are read one by one, because a list may have millions of lines."""
-        return self.lister(source, *([listed_rows(source, *self.columns)] if self.columns else []))
+        return self.lister(source, *([_others().published.listed_rows(source, *self.columns)] if self.columns else []))
 
 
 LAYOUTS: dict[str, Layout] = {}
@@ -94,6 +210,13 @@ def register_layout(layout: Layout) -> Layout:
     return layout
 
 
+def _others() -> SimpleNamespace:
+    """The modules of published data sets and of containers. They are imported on first use, because a folder needs none."""
+    from . import cifar10, parquet, published_layouts, webdataset
+
+    return SimpleNamespace(cifar10=cifar10, parquet=parquet, published=published_layouts, tars=webdataset)
+
+
 for _layout in (
     Layout("folder", list_folder, empty="the folder has no files"),
     Layout("images", list_images, empty="the folder has no files"),
@@ -101,43 +224,42 @@ for _layout in (
     Layout("gameplay", list_games, recorded=True),
     Layout("shapes", list_games, recorded=True),
     Layout(
-        "webvid",
-        published_layouts.list_webvid,
-        Columns(("videoid", "name"), ("page_dir", "contentUrl", "duration", *HASHES), "name"),
-        hashed=True,
-        rooted=True,
+        "webvid", lambda source, rows: _others().published.list_webvid(source, rows),
+        Columns(("videoid", "name"), ("page_dir", "contentUrl", "duration", *HASHES), "name"), hashed=True, rooted=True,
     ),
     Layout(
-        "openvid",
-        published_layouts.list_openvid,
-        Columns(("video", "caption"), ("seconds", *HASHES), "caption"),
-        hashed=True,
-        rooted=True,
-    ),
-    Layout("ucf101", published_layouts.list_ucf101, rooted=True, beside=published_layouts.held_out_beside),
-    Layout(
-        "kinetics",
-        published_layouts.list_kinetics,
-        Columns(("youtube_id", "time_start", "time_end"), ("label", "split")),
-        rooted=True,
+        "openvid", lambda source, rows: _others().published.list_openvid(source, rows),
+        Columns(("video", "caption"), ("seconds", *HASHES), "caption"), hashed=True, rooted=True,
     ),
     Layout(
-        "laion",
-        published_layouts.list_laion,
+        "ucf101", lambda source: _others().published.list_ucf101(source), rooted=True,
+        beside=lambda path: _others().published.held_out_beside(path),
+    ),
+    Layout(
+        "kinetics", lambda source, rows: _others().published.list_kinetics(source, rows),
+        Columns(("youtube_id", "time_start", "time_end"), ("label", "split")), rooted=True,
+    ),
+    Layout(
+        "laion", lambda source, rows: _others().published.list_laion(source, rows),
         Columns(("URL|url",), ("TEXT|caption|text", "key|hash", "error_message", *DOWNLOAD_COLUMNS), "TEXT"),
-        hashed=True,
-        rooted=True,
+        hashed=True, rooted=True,
     ),
     Layout(
-        "webdataset",
-        webdataset.list_webdataset,
-        hashed=True,
-        container=Container(".tar", webdataset.read_member, webdataset.is_picture),
-        beside=webdataset.beside_tar,
+        "webdataset", lambda source: _others().tars.list_webdataset(source), hashed=True,
+        container=Container(".tar", lambda *at: _others().tars.read_member(*at), lambda part: _others().tars.is_picture(part)),
+        beside=lambda path: _others().tars.beside_tar(path),
     ),
-    Layout("cifar10", list_cifar10, container=Container(".bin", read_record, lambda part: True)),
-    Layout("parquet", parquet.list_parquet, container=Container(".parquet", parquet.read_cell, parquet.is_picture)),
-):
+    Layout(
+        "cifar10", lambda source: _others().cifar10.list_cifar10(source),
+        container=Container(".bin", lambda *at: _others().cifar10.read_record(*at), lambda part: True),
+    ),
+    Layout(
+        "parquet", lambda source: _others().parquet.list_parquet(source),
+        container=Container(
+            ".parquet", lambda *at: _others().parquet.read_cell(*at), lambda part: _others().parquet.is_picture(part)
+        ),
+    ),
+):  # fmt: skip
     register_layout(_layout)
 
 

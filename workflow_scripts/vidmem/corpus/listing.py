@@ -14,7 +14,6 @@ from pathlib import Path
 from ..base.file_faults import file_fault
 from ..errors import VidmemError
 from .files import walk_folder
-from .hub_datasets import located
 from .item import Item, Place, file_state, shard_of_clip
 from .layouts import LAYOUTS, is_still
 
@@ -114,7 +113,11 @@ def placed_items(sources: list[dict], shards: int) -> Iterator[Placed]:
 
 
 def _items(source: dict) -> Iterator[Item]:
-    return (clip for item in listed_items(located(source)) for clip in spread_item(item, source.get("windows", 1)))
+    if source.get("repository"):
+        from .hub_datasets import located
+
+        source = located(source)
+    return (clip for item in listed_items(source) for clip in spread_item(item, source.get("windows", 1)))
 
 
 def listed_items(source: dict) -> Iterator[Item]:

@@ -13,13 +13,31 @@ from functools import partial
 from pathlib import Path, PurePath
 from typing import Any
 
-from ..base.list_cells import LEFT_OUT, caption_text, cell_text, is_rounded, listed_key
-from ..base.list_columns import absent_columns, count_columns, find_columns
-from ..base.list_faults import each_made
+from ..base.list_cells import (
+    LEFT_OUT,
+    absent_columns,
+    caption_text,
+    cell_text,
+    count_columns,
+    each_made,
+    find_columns,
+    is_rounded,
+    listed_key,
+)
 from ..base.list_files import open_list
 from ..errors import VidmemError
 from .files import Entry, entries_of, known_files, walk_folder
-from .item import DOWNLOADED, HASHES, OUTSIDE, VIDEO_ENDINGS, Item, make_item, parse_place, place_inside, readable
+from .item import (
+    DOWNLOADED,
+    HASHES,
+    OUTSIDE,
+    VIDEO_ENDINGS,
+    Item,
+    make_item,
+    parse_place,
+    place_inside,
+    readable,
+)
 
 LISTS = (".csv", ".tsv", ".jsonl", ".ndjson", ".parquet")
 """Lists in a folder of lists. A .json there may be anything."""
@@ -103,10 +121,6 @@ def place_item(source: dict, name: str, places: Sequence[str], **fields: Any) ->
 def hashes_in(row: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
     """Hashes that a row states of its file: name of the hash and hexadecimal digits."""
     return tuple((key, row[key].strip().lower()) for key in HASHES if row.get(key))
-
-
-DOWNLOAD_COLUMNS = ("status", "width", "original_width", *HASHES)
-"""Columns of img2dataset that tell whether its hash is of the stored file or of the download."""
 
 
 def download_hashes(row: Mapping[str, str]) -> tuple[tuple[str, str], ...]:

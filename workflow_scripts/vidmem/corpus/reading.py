@@ -19,16 +19,13 @@ from ..base.store import hash_file, hash_frames, hash_text
 from ..errors import USABLE, ClipError, VidmemError
 from ._contents import Content, content_at
 from ._internal_errors import InternalErrors, as_failure, is_internal
-from ._limits import MAX_FRAME_PIXELS, check_size
-from ._pictures import USUAL, Look
+from ._pictures import MAX_FRAME_PIXELS, USUAL, Look, check_size
 from ._places import files_of, parse_part
 from ._reels import Reel
-from ._shapes import draw_shapes
 from .availability import locate_item
 from .decode import Fit, Footage, Window, is_picture, read_image, read_windows
 from .files import check_file
 from .frames import crop_fraction, fit_frames
-from .gameplay import FRAMES_PER_SECOND, record_game
 from .item import Item, Place
 from .layouts import LAYOUTS, is_still
 
@@ -267,6 +264,8 @@ def _read(items: Sequence[Item], wanted: Wanted) -> list[Footage | ClipError]:
     layout = LAYOUTS[items[0].kind]
     fits = {item.crop: partial(_fit, item.crop, wanted) for item in items}
     if layout.recorded:
+        from .gameplay import FRAMES_PER_SECOND
+
         skip = max(1, round(FRAMES_PER_SECOND / wanted.fps))
         return [
             _fitted(Footage(*_record_footage(item.kind, item.place.file, wanted.frames, skip)), fits[item.crop])
@@ -307,6 +306,9 @@ def _content_key(kind: str, place: Place, look: Look) -> str:
 
 def _record_footage(kind: str, name: str, frames: int, stride: int) -> tuple[np.ndarray, float]:
     """Footage of a layout without files; see record_game."""
+    from ._shapes import draw_shapes
+    from .gameplay import record_game
+
     return (draw_shapes if kind == "shapes" else record_game)(name, frames, stride)
 
 

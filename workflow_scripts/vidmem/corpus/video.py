@@ -13,15 +13,26 @@ from functools import cached_property
 import av
 
 from ..errors import ClipError
-from ..past.old_calls import FormerTuple
-from ._alpha_tracks import ALPHA_LOST, ALPHA_TRACK, AlphaDecoder, has_alpha_track
-from ._limits import MAX_DECODER_BYTES, MAX_FRAME_PIXELS, too_large
-from .container import STREAMED, UNSEEKABLE, is_untimed, main_stream, moving_streams, open_container, packets_of, short_text
+from ..past.old_names import FormerTuple
+from ._pictures import ALPHA_LOST, ALPHA_TRACK, MAX_DECODER_BYTES, MAX_FRAME_PIXELS, too_large
+from .container import (
+    BACK_S,
+    LAST,
+    STREAMED,
+    UNSEEKABLE,
+    BrokenPackets,
+    Tail,
+    _has_alpha_track,
+    is_untimed,
+    main_stream,
+    moving_streams,
+    open_container,
+    packets_of,
+    short_text,
+    tail_of,
+)
+from .display import Margins, has_other_speed, has_own_colours, stated_margins
 from .files import File, check_file
-from .packet_damage import BACK_S, BrokenPackets
-from .stated_boxes import Margins, has_other_speed, has_own_colours, stated_margins
-from .transport_joints import is_at_joint
-from .video_tail import LAST, Tail, tail_of
 
 GAP_S = 1.0  # a frame that stays longer while others change more often is told as a gap, and not as lost frames
 EARLY_S = 1e-6  # a frame counts as shown so much before its time: times are rounded
@@ -86,7 +97,7 @@ class Video:
         self._stored = math.nan  # decoding time of the first packet
         self._untimed = is_untimed(self.stream)
         self._seekable = not self._untimed and container.format.name not in UNSEEKABLE
-        self._has_alpha_track = has_alpha_track(self.stream)
+        self._has_alpha_track = _has_alpha_track(self.stream)
         self._frames = self._decode()
         first = next(self._frames, None)
         if first is None:
@@ -237,7 +248,11 @@ class Video:
         streamed = self._container.format.name in STREAMED
         even, begins = streamed and self._tail.skipped <= LOST_GAPS, math.isnan(self._origin)
         broken = BrokenPackets(self.stream, even, begins, self._is_at_joint)
-        alphas, buffers = AlphaDecoder(self.stream) if self._has_alpha_track else None, _Buffers()
+        alphas, buffers = None, _Buffers()
+        if self._has_alpha_track:
+            from ._alpha_tracks import AlphaDecoder
+
+            alphas = AlphaDecoder(self.stream)
         for packet in self._packets():
             opened = broken.ends_in_zeros
             spoiled = broken.see(packet)
@@ -272,8 +287,11 @@ class Video:
 
     def _is_at_joint(self, packet: av.Packet) -> bool:
         """Whether a packet only seems damaged, or to follow a lost one, because recordings were joined there."""
-        known = self._container.format.name == "mpegts" and packet.pos is not None
-        return known and is_at_joint(self._file, packet.pos)
+        if self._container.format.name != "mpegts" or packet.pos is None:
+            return False
+        from .transport_joints import is_at_joint
+
+        return is_at_joint(self._file, packet.pos)
 
     def _packets(self) -> Iterator[av.Packet]:
         try:

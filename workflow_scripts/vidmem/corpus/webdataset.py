@@ -19,12 +19,12 @@ from ..base.caption_text import LONGEST, checked_text, decode_caption, decode_te
 from ..base.file_faults import file_fault
 from ..base.list_files import cell_text, open_list
 from ..errors import ClipError, VidmemError
-from ._tars import JOINED_TARS, MAX_MEMBERS, TOO_MANY, UNREAD_ARCHIVES, ZEROS, TarMember, list_tar
-from ._tree import UNREAD
+from ._archives import MAX_MEMBERS, TOO_MANY, ZEROS, TarMember, list_tar
+from ._captions import first_line
+from ._tree import JOINED_TARS, UNREAD, UNREAD_ARCHIVES
 from .files import check_file
-from .folder_captions import first_line
-from .item import HASHES, IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, make_item, readable
-from .published_layouts import DOWNLOAD_COLUMNS, download_hashes, download_problem, list_parts
+from .item import DOWNLOAD_COLUMNS, HASHES, IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, make_item, readable
+from .published_layouts import download_hashes, download_problem, list_parts
 
 FOOTAGE = IMAGE_SUFFIXES | VIDEO_SUFFIXES
 END_OF_NAME = re.compile(r"\.(?!(?<=[0-9]\.)[0-9])")

@@ -15,8 +15,7 @@ import numpy as np
 from ..base.store import save_json
 from ..errors import VidmemError
 from ..features.statistics import negatives_needed, threshold_at
-from ..past.formats import KNOWN, check_format
-from ..past.records import current_settings
+from ..past.formats import KNOWN, check_format, current_settings
 
 FORMAT = KNOWN["detectors"]
 KINDS = ("content", "motion")

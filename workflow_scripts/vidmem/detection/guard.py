@@ -21,7 +21,7 @@ from ..generation.detector_records import DETECTORS
 from ..generation.guidance import GuidanceRecorder, StopGeneration, guidance_magnitudes, with_settings
 from ..generation.readings import probing
 from ..models.signatures import own_scale
-from ..past.old_calls import FormerTuple
+from ..past.old_names import FormerTuple
 from ._borrowing import borrowed
 from .adjustment import AdjustmentPlan, FirstStep, adjust_first_step, check_adjustable
 from .detectors import Detector, load_detector

@@ -7,7 +7,7 @@ from typing import Any
 
 import pandas as pd
 
-from ..analysis._coverage_words import match_sentence
+from ..analysis._text import match_sentence
 from ..corpus._recording import Recording
 from ..features.metrics import _WOFS, KINDS, metric_of
 from .best_matches import Match

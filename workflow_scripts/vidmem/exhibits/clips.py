@@ -11,7 +11,7 @@ import pandas as pd
 
 from ..analysis._text import short_name
 from ..audit import PLAYED
-from ..base.formula_text import unguarded_text
+from ..base.list_cells import unguarded_text
 from ..base.logs import LOGGER
 from ..base.store import save_csv
 from .best_matches import Pair, best_of_models, playing_frames

@@ -8,7 +8,7 @@ from typing import Any
 import pandas as pd
 
 from ..analysis._statement import prompts_asked, repeated
-from ..analysis.answers import percent
+from ..analysis._text import percent
 from ..analysis.rates import HELD_OUT
 from ..analysis.summary import SHOWN
 from ..features.metrics import _COFS, _WOFS, KINDS, metric_of

@@ -12,8 +12,8 @@ import numpy as np
 import pandas as pd
 
 from ..analysis._grades import TEMPLATE
+from ..analysis._segments import training_file
 from ..analysis._text import on_one_line
-from ..analysis.clip_rows import training_file
 from ..corpus._samples import file_of
 from ..corpus.clip_frames import Frames
 from ..corpus.frames import fit_frames

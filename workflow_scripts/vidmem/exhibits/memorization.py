@@ -12,9 +12,8 @@ import pandas as pd
 
 from ..analysis._segments import matches_table
 from ..analysis._text import as_stated
-from ..analysis.baseline import unseen_clips
 from ..analysis.clip_rows import training_clips
-from ..analysis.rates import copies_rows, shares
+from ..analysis.rates import copies_rows, shares, unseen_clips
 from ..analysis.training_to_fix import clips_to_fix
 from ..base.store import save_csv, save_table
 from ..features.metrics import KINDS

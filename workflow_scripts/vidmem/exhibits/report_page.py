@@ -13,9 +13,7 @@ import jinja2
 import numpy as np
 import pandas as pd
 
-from ..analysis._copy_words import as_shown, copy_notes, headline
-from ..analysis._coverage_words import clock, coverage_sentences, match_sentence
-from ..analysis.answers import percent
+from ..analysis._text import as_shown, clock, copy_notes, coverage_sentences, headline, match_sentence, percent
 from ..analysis.dismissed import Dismissed, is_dismissed
 from ..analysis.summary import region_sentence, sentence
 from ..base.logs import progress

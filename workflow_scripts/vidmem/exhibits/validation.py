@@ -8,7 +8,7 @@ from types import MappingProxyType
 import numpy as np
 import pandas as pd
 
-from ..analysis.baseline import unseen_clips
+from ..analysis.rates import unseen_clips
 from ..features.metrics import METRICS
 from ..features.motion_comparison import variants_of
 from ..features.statistics import IntervalRule, precision_recall

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import importlib
 import sys
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from itertools import chain
@@ -15,9 +15,14 @@ from types import ModuleType
 from typing import Any
 
 MODULES = {
+    "analysis.baseline": "analysis.rates",
+    "analysis.gate": "analysis.results",
     "approximate": "search.through_index",
     "array_tasks": "base.slurm",
     "attention": "generation.attention",
+    "base.formula_text": "base.list_cells",
+    "base.list_columns": "base.list_cells",
+    "base.list_faults": "base.list_cells",
     "base.named_files": "past.named_files",
     "base.recipes": "base.stale_files",
     "baselines": "generation.baselines generation.readings errors",
@@ -37,10 +42,15 @@ MODULES = {
     "corpus": "items corpus.decode corpus.frames corpus.listing corpus.reading",
     "corpus.availability": "corpus.decode corpus.parts items",
     "corpus.decode": "corpus.files",
+    "corpus.folder_captions": "corpus._captions",
     "corpus.frames": "base.information",
+    "corpus.own_layouts": "corpus.layouts",
+    "corpus.packet_damage": "corpus.container",
     "corpus.parts": "corpus.webdataset corpus.cifar10 corpus.parquet corpus.decode",
     "corpus.reading": "corpus.parts items",
-    "corpus.video": "corpus.container corpus.packet_damage corpus.video_tail",
+    "corpus.stated_boxes": "corpus.display",
+    "corpus.video": "corpus.container",
+    "corpus.video_tail": "corpus.container",
     "corpus.webdataset": "",
     "curation": "prompts.curation prompts.captions prompts.near_duplicates",
     "denoiser_calls": "generation.denoiser_calls",
@@ -56,13 +66,13 @@ MODULES = {
     "exhibits.answers": "analysis.answers analysis.summary",
     "exhibits.calibration_figures": "exhibits.calibration",
     "exhibits.calibration_table": "exhibits.calibration",
-    "exhibits.chance": "analysis.baseline",
+    "exhibits.chance": "analysis.rates",
     "exhibits.clip_index": "exhibits.clips",
     "exhibits.clip_rows": "analysis.clip_rows",
     "exhibits.collection": "analysis.dataset_inference",
     "exhibits.collection_answers": "detection.inquiry exhibits.collection",
     "exhibits.compact_tables": "exhibits.table_files exhibits.validation exhibits.memorization exhibits.detection",
-    "exhibits.corpus": "analysis._clip_counts",
+    "exhibits.corpus": "analysis._coverage",
     "exhibits.detection": "detection._tables",
     "exhibits.detection_figures": "exhibits.detection",
     "exhibits.dismissed": "analysis.dismissed",
@@ -112,7 +122,7 @@ MODULES = {
     "items": "corpus.item corpus.layouts corpus.listing base.identity",
     "labels": "scoring.labels features.natural_motion",
     "layouts": "generation.latent_axes",
-    "listing": "corpus.listing corpus.own_layouts containers published items",
+    "listing": "corpus.listing corpus.layouts containers published items",
     "lists": "base.list_files",
     "logs": "base.logs",
     "matching": "search.matches features.content features.natural_motion features.metrics search.content_search",
@@ -139,6 +149,11 @@ MODULES = {
     "motion": "features.motion features.natural_motion features.flow_measures",
     "motion_search": "search.exact_motion features.motion features.natural_motion",
     "negatives": "prompts.negatives",
+    "past.flows": "past.formats",
+    "past.old_calls": "past.old_names",
+    "past.records": "past.formats",
+    "past.stored_names": "past.formats",
+    "past.verdicts": "past.formats",
     "planning.page": "planning.preflight",
     "preflight": "planning.preflight planning.needs",
     "preflight.data": "planning.data_needs planning.needs config listing",
@@ -179,8 +194,33 @@ MODULES = {
 
 A module of the table may name another one of it. A module that is still there gets the names that left it.
 """
-LATER = ("base.", "exhibits.", "generation.", "planning.")
-"""Folders that only the later release had: the entries in CHANGED of its names are their own."""
+LATER = ("analysis.", "base.", "exhibits.", "generation.", "past.", "planning.")
+"""Folders that only later releases had: the entries in CHANGED of its names are their own."""
+
+
+TUPLES = {
+    "GuardedOutput": {"output": "output", "flagged": "flagged", "magnitudes": "scores"},
+    "Shown": {name: name for name in ("start", "end", "frame", "damaged", "after_damage", "spoils")},
+}
+"""Class whose objects were named tuples -> fields of the tuple, with their names today."""
+
+
+class FormerTuple:
+    """Base of the classes of TUPLES. Their objects unpack and index as the tuple did, and have the names of its fields."""
+
+    def __iter__(self) -> Iterator[Any]:
+        return (getattr(self, today) for today in TUPLES[type(self).__name__].values())
+
+    def __len__(self) -> int:
+        return len(TUPLES[type(self).__name__])
+
+    def __getitem__(self, place: int | slice) -> Any:
+        return tuple(self)[place]
+
+    def __getattr__(self, name: str) -> Any:
+        if (today := TUPLES[type(self).__name__].get(name, name)) != name:
+            return getattr(self, today)
+        raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}")
 
 
 class OldNames:
@@ -207,14 +247,14 @@ class _Loader(SourceFileLoader):
 
 
 def _add_names(module: ModuleType) -> None:
-    """Let a module look for its former names when somebody asks for one, and make its former submodules.
+    """Let a module look for its former names when somebody asks for one, and make the former submodules of `models`.
 
     diffusers looks for the class of a saved part among the modules that are imported, and nowhere else.
     """
-    former, places = module.__name__[7:], getattr(module, "__path__", [])
+    former = module.__name__[7:]
     vars(module).update(__getattr__=partial(_find, module, former), __dir__=partial(_dir, module, former))
-    for name in MODULES:
-        if name.rpartition(".")[0] == former and not PathFinder.find_spec(f"vidmem.{name}", places):
+    for name in MODULES if former == "models" else ():
+        if name.rpartition(".")[0] == former and not PathFinder.find_spec(f"vidmem.{name}", module.__path__):
             importlib.import_module(f"vidmem.{name}")
 
 
@@ -227,6 +267,8 @@ def _find(module: ModuleType, former: str, name: str) -> Any:
     special = name.startswith("__") and name != "__all__"
     if special or PathFinder.find_spec(f"{module.__name__}.{name}", getattr(module, "__path__", [])):
         raise AttributeError(f"module {module.__name__!r} has no attribute {name!r}")
+    if f"{former}.{name}" in MODULES:
+        return importlib.import_module(f"vidmem.{former}.{name}")
     from .old_calls import CHANGED, old_name  # a run of the workflow needs none of them
 
     if name == "__all__":

@@ -12,7 +12,6 @@ from pathlib import Path
 
 from ..analysis._text import on_one_line, short_name
 from ..config import Config
-from ..corpus._archives import open_archive
 from ..corpus._contents import content_at
 from ..corpus._folders import FORKED, NO_FOOTAGE, PREVIEW, SIDE_FILES
 from ..corpus._guesses import spread
@@ -21,8 +20,7 @@ from ..corpus._places import MEMBER, parse_part
 from ..corpus._recording import Recording
 from ..corpus._samples import _as_source, _is_folder, list_made
 from ..corpus._sequences import PHOTOGRAPHS
-from ..corpus._side_files import HIDDEN, MASK
-from ..corpus._tree import UNREAD, is_hidden
+from ..corpus._tree import HIDDEN, MASK, UNREAD, is_hidden
 from ..corpus.decode import read_image
 from ..corpus.files import check_file
 from ..corpus.item import Item, _names_image
@@ -30,7 +28,6 @@ from ..corpus.layouts import is_still
 from ..corpus.listing import LISTED_FILES, listed_items
 from ..corpus.reading import Wanted
 from ..errors import ClipError, VidmemError
-from ..prompts._sample_prompts import n_changed
 
 TIMED, OPENED, NAMED = 100, 24, 3
 """Most videos of a folder that are asked for their length, most images that are decoded, and most files that a line names."""
@@ -56,7 +53,10 @@ def inventory(config: Config) -> list[str]:
                 side = [item for item in listed_items(_as_source(name, model)) if item.problem] if _is_folder(model) else []
                 made = [replace(one.item, name=one.file) for one in list_made(name, model) if not one.item.problem]
                 lines += _folder("Samples", model, made + side, "prompt")
-        elif changed := n_changed(model["prompts"]["file"], model["prompts"]["columns"]):
+            continue
+        from ..prompts._sample_prompts import n_changed
+
+        if changed := n_changed(model["prompts"]["file"], model["prompts"]["columns"]):
             told = f"comments and options such as --n and --w are left out of {_some(changed, 'line')} (prompts.columns)"
             lines.append(f"Prompts {_path(model['prompts']['file'])}: {told}")
     return lines
@@ -163,6 +163,8 @@ def _looks(images: Sequence[Item], look: Look) -> Iterator[str]:
 
 
 def _size(item: Item) -> int:
+    from ..corpus._archives import open_archive
+
     kind, *values = parse_part(item.place.part)
     with suppress(OSError, ClipError, KeyError):
         return open_archive(Path(item.place.file)).members[values[0]].size if kind == MEMBER else os.stat(item.path).st_size

@@ -16,7 +16,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from ..past._other_reading import DARK, DEEP, MATROSKA, NOTED
+from ..past._older_audits import DARK, DEEP, MATROSKA, NOTED
 
 if TYPE_CHECKING:
     from ..corpus.item import Item
@@ -67,7 +67,7 @@ def suspects_of(table: str) -> Mapping[str, tuple[str, bool]]:
         VidmemError: the table is damaged.
     """
     from ..base.store import load_table
-    from ..corpus._alpha_tracks import ALPHA_TRACK
+    from ..corpus._pictures import ALPHA_TRACK
 
     clips = load_table(table)
     noted = clips["reason"].map(lambda reason: any(part in reason for part in NOTED)).astype(bool)

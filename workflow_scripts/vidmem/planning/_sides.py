@@ -9,22 +9,23 @@ from __future__ import annotations
 import glob
 import os
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import cache, cached_property
+from itertools import islice
 from pathlib import Path, PurePosixPath
 from typing import Any
 
-from ..base.list_files import read_list
 from ..config import Config, _is_whole
 from ..corpus._folders import Folder
-from ..corpus._samples import _as_source, _is_folder
+from ..corpus._guesses import Guesses
+from ..corpus._samples import _as_source, _is_folder, list_made
 from ..corpus._tree import is_packed, matcher
 from ..corpus.files import walk_folder
-from ..corpus.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES
-from ..corpus.own_layouts import PATH
+from ..corpus.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Place, _names_image
+from ..corpus.layouts import PATH
+from ..corpus.listing import listed_items
 from ..errors import VidmemError
-from ._collages import copied_collages
 
 FOOTAGE = IMAGE_SUFFIXES | VIDEO_SUFFIXES
 SIDES = ("training data", "held-out data", "samples")
@@ -32,6 +33,10 @@ SIDES = ("training data", "held-out data", "samples")
 LARGEST_LIST = 2**23
 """Bytes of a list up to which its files are compared with those of the other sides, at every start."""
 
+MOST_COLLAGES = 2000
+"""Training items of a source that are looked at, from its first."""
+THUMBNAIL_PIXELS, COLLAGE_CORRELATION = 16, 0.85
+"""Pixels of the side of a thumbnail, and the correlation from which two thumbnails show one collage."""
 Added = dict[str, dict[str, Any]]
 """'corpus/source', or the name of a model -> keys."""
 
@@ -58,6 +63,8 @@ class _Side:
         """Name of each file as `exclude` matches it -> its resolved path."""
         named: dict[str, Path] = {}
         if self.is_list:
+            from ..base.list_files import read_list
+
             with suppress(VidmemError, OSError):  # the checks before the first job say what is wrong with it
                 rows = read_list(self.path, PATH) if self.path.stat().st_size <= LARGEST_LIST else ()
                 named = {row["path"]: self.path.parent / row["path"] for _, row in rows if "\0" not in row["path"]}
@@ -163,3 +170,33 @@ def add_keys(config: Config, added: Mapping[str, Mapping[str, Any]]) -> None:
     """Add the keys that `settle` gave to a configuration."""
     for name, _, keys in _entries(config):
         keys.update(added.get(name, {}))
+
+
+def copied_collages(name: str, model: Config, sources: Iterable[Config]) -> list[str]:
+    """Patterns of the sample images that would be split, although they resemble a training image. Tiles would not."""
+    with suppress(VidmemError):  # the checks before the first job say what is wrong
+        tiles = (one for one in list_made(name, model) if one.item.crop and _names_image(one.item.place))
+        grids = {one.item.place: one.file.rpartition(" (")[0] for one in tiles}
+        items = (item for source in sources for item in islice(listed_items(source), MOST_COLLAGES)) if grids else ()
+        images = [item.place for item in items if item.split != "heldout" and not item.problem and _names_image(item.place)]
+        if images:
+            with Guesses("collages", model["path"]) as guesses:
+                files = [place.file for place in (*grids, *images)]
+                found = guesses.of(str([*grids, *images]), dict.fromkeys(files), lambda: _alike([*grids], images))
+            return [f"/{glob.escape(file)}" for file, alike in zip(grids.values(), found) if alike]
+    return []
+
+
+def _alike(grids: list[Place], images: list[Place]) -> list[bool]:
+    import cv2
+    import numpy as np
+
+    from ..corpus._contents import glimpses
+
+    def small(place: Place) -> np.ndarray:
+        frames = glimpses(place) or [np.zeros((THUMBNAIL_PIXELS, THUMBNAIL_PIXELS, 3), np.uint8)]
+        pixels = cv2.resize(frames[0], (THUMBNAIL_PIXELS, THUMBNAIL_PIXELS), interpolation=cv2.INTER_AREA).astype(np.float32)
+        centred = (pixels - pixels.mean(axis=(0, 1))).ravel()
+        return centred / (np.linalg.norm(centred) + 1e-6)
+
+    return ((np.stack([*map(small, grids)]) @ np.stack([*map(small, images)]).T).max(axis=1) >= COLLAGE_CORRELATION).tolist()

@@ -18,10 +18,8 @@ from ..config import Config, complete_config, load_schema
 from ..corpus._samples import _as_source
 from ..corpus._tree import is_packed
 from ..corpus.item import VIDEO_SUFFIXES, Item, readable
-from ..corpus.layouts import is_still
-from ..corpus.own_layouts import list_folder
+from ..corpus.layouts import is_still, list_folder
 from ..errors import VidmemError
-from ._folder_options import OF_MODEL, READING, Parser, add_options
 
 FEW_FILES = 200
 """Training clips up to which one job of each kind reads and describes them all: more would cost more than they save."""
@@ -53,6 +51,8 @@ def write_audit(words: Sequence[str]) -> tuple[Path, list[str]]:
     Raises:
         VidmemError: no such folder, or the results of this name are of other folders.
     """
+    from ._folder_options import Parser, add_options
+
     parser = Parser("vidmem audit", allow_abbrev=False, add_help=False)
     add_options(parser)
     given, others = parser.parse_known_args(words)
@@ -61,6 +61,8 @@ def write_audit(words: Sequence[str]) -> tuple[Path, list[str]]:
 
 def _write(given: argparse.Namespace, others: Sequence[str]) -> Path:
     """See write_audit. A stored audit keeps the keys that say how its folders are read."""
+    from ._folder_options import READING
+
     _check_given(given)
     generated = given.generated or []
     labels = labels_of(generated)
@@ -111,6 +113,8 @@ def _seen_from(results: Path, folder: str) -> str:
 
 
 def _check_given(given: argparse.Namespace) -> None:
+    from ._folder_options import OF_MODEL
+
     if not given.training or not (given.generated or given.model):
         got = "no --training" if not given.training else "neither --generated nor --model"
         raise VidmemError("--training, with --generated or --model", got, "vidmem audit", "vidmem audit --help")
@@ -169,6 +173,8 @@ def _shown(text: str) -> str:
 
 def _reading_keys(folder: Path, given: argparse.Namespace, former: _Keys) -> _Keys:
     """The path of a folder, and the keys of READING: from the command line, else as they were."""
+    from ._folder_options import READING
+
     stated = {key: former.get(key) if getattr(given, key) is None else getattr(given, key) for key in READING}
     return {"path": str(folder)} | {key: value for key, value in stated.items() if value is not None}
 

@@ -18,9 +18,17 @@ from typing import Any, NamedTuple
 import pandas as pd
 
 from ..base.caption_text import checked_text
-from ..base.list_cells import caption_text, cell_text, own_text
-from ..base.list_columns import _widened, count_columns, find_columns, header_hint, misspelt_columns
-from ..base.list_faults import each_made
+from ..base.list_cells import (
+    _widened,
+    caption_text,
+    cell_text,
+    count_columns,
+    each_made,
+    find_columns,
+    header_hint,
+    misspelt_columns,
+    own_text,
+)
 from ..base.list_files import open_list, own_reader
 from ..base.logs import LOGGER
 from ..base.store import hash_text, slug

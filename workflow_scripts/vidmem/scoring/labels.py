@@ -9,7 +9,7 @@ from pathlib import Path
 import pandas as pd
 
 from ..base.clip_table import usable
-from ..base.list_faults import each_made
+from ..base.list_cells import each_made
 from ..base.list_files import read_list
 from ..errors import USABLE, VidmemError
 from ..features.clip_features import ClipFeatures, same_provenance

@@ -12,7 +12,7 @@ import numpy as np
 from ..base.store import save_json
 from ..errors import VidmemError
 from ..features.metrics import METRICS
-from ..past.records import current_thresholds
+from ..past.formats import current_thresholds
 
 _PAPERS = 0.5
 """The threshold of the papers. It counts where a calibrated one would miss copies, and the configuration states no other."""

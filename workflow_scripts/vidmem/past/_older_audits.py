@@ -1,0 +1,197 @@
+"""Where two verdicts may differ in the gate because vidmem changed between their audits.
+
+Releases lost clips to errors of our reader, read files otherwise, read only windows, had other settings and did not verify.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Any
+
+CALIBRATED = ["threshold", "uncalibrated.n"]
+"""Parts of a calibrated definition that follow from the clips that were read."""
+NOTED = ("frames: read as a still", "transparent parts: read with the colours")
+"""Parts of the reasons that releases gave the clips which they may have misread."""
+DEEP, DARK = (".png", ".tif", ".tiff", ".pgm", ".ppm", ".pnm", ".jp2", ".j2k"), 4.2
+"""Endings of images that may have 16 bits, and the most bits of information that releases kept of a small range."""
+MATROSKA = (".webm", ".mkv")
+"""Endings of videos that may have an alpha track, which releases up to 0.2.0 ignored."""
+AFTER_0_2 = ("alpha_tracks", "joined_tars", "photographs", "size_limits", "unread_archives")
+"""Conventions that 0.2.0 did not know."""
+PAPER: dict[str, dict[str, tuple[Any, Any]]] = {
+    "content": {"threshold": (0.5, 0.4)},
+    "motion": {
+        "cosine": ("field", "all_pixels"), "views": (["mirrored", "cropped"], []), "filter.static": (0.005, None),
+        "filter.static_magnitude": (None, 0.0005), "filter.affine": (0.65, None), "filter.entropy": (0.1, 1.0),
+    },
+}  # fmt: skip
+"""Setting -> its values in the preset and the configuration paper-video, as released and now."""
+
+
+def with_lost_clips(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
+    """The older of two verdicts as the gate compares it, and a note on the difference; '' if its audit lost nothing.
+
+    A verdict does not name its clips. The gate compares if no corpus is larger, and only clips that failed were gained.
+    """
+    if now["provenance"]["corpus_sha256"] == before["provenance"]["corpus_sha256"]:
+        return before, ""
+    pairs = [(one, other) for one in now["models"].values() for other in before["models"].values()]
+    gains = {one.get("corpus"): _gained(one, other) for one, other in pairs if one.get("corpus") == other.get("corpus")}
+    gained = sum(gains.values())
+    if not gained or min(gains.values()) < 0:
+        return before, ""
+    models = {
+        name: model | {kind: _open(model[kind]) for kind in ("content", "motion", "regions") if kind in model}
+        for name, model in before["models"].items()
+    }
+    provenance = before["provenance"] | {"corpus_sha256": None}
+    lost = f"the older audit could not read {gained} real clip{'s' * (gained > 1)} that this one compares"
+    note = f"{lost}, so it cannot be verified that both had the same corpus"
+    return {**before, "models": models, "provenance": provenance}, note
+
+
+def _gained(now: Mapping[str, Any], before: Mapping[str, Any]) -> int:
+    """Training and held-out clips that failed before and are compared now; -1 if the corpus differs in another way."""
+    mine, theirs = now["training"], before["training"]
+    if not mine or not theirs or mine["n_clips"] > theirs["n_clips"]:
+        return -1
+    # Releases stored an internal error as 'undecodable'. Their verdicts have no key `unusable`.
+    status = "failed" if "unusable" in before else "undecodable"
+    training = mine["n_compared"] - theirs["n_compared"]
+    if not 0 <= training <= theirs.get("absent", {}).get(status, 0):
+        return -1
+    held_now, held = (_held_out(model, "verified" in now["content"]) for model in (now, before))
+    ours = before.get("unusable", {}).get("held_out", {}).get("status", "undecodable") == status
+    return training + (max(0, held_now["n_scored"] - held["n_scored"]) if ours and held_now["n"] <= held["n"] else 0)
+
+
+def _held_out(model: Mapping[str, Any], with_leaks: bool) -> dict[str, int]:
+    """Numbers of held-out clips. Verification finds other leaks than releases did, so these must then be counted in."""
+    held = model["content"].get("held_out") or {"n": 0, "n_scored": 0}
+    return {key: held[key] + with_leaks * len(model.get("leaks", ())) for key in ("n", "n_scored")}
+
+
+def _open(found: Mapping[str, Any]) -> Mapping[str, Any]:
+    """A verdict of one kind whose threshold may differ if it was calibrated."""
+    calibrated = found["definition"].keys() & {"false_positive_rate", "uncalibrated"}
+    return _leaving(found, CALIBRATED) if calibrated else found
+
+
+def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
+    """The older of two verdicts as the gate compares it, and a note on the difference; '' if there is none.
+
+    The key `read_as` of a model names the conventions by which its files were read. A verdict without the key knew none.
+    """
+    stated = [model.get("read_as", {}) for model in now["models"].values()]
+    marks = {side: sorted({mark for own in stated for mark in own.get(side, ())}) for side in ("training", "generated")}
+    marks["training"] = [mark for mark in marks["training"] if mark != "metadata"]  # only `vidmem audit` lost that of samples
+    if any("read_as" in model for model in before["models"].values()):
+        marks = {side: [mark for mark in own if _was_unknown(mark, side, before)] for side, own in marks.items()}
+    if not any(marks.values()):
+        return before, ""
+    # Photographs that were a video had motion.
+    still = any("photographs" in own for own in marks.values()) and not any(map(_has_motion, now["models"].values()))
+    known = [model["prompts"] for model in now["models"].values()]
+    models = {}
+    for name, model in before["models"].items():
+        kinds = {kind: {**_open(model[kind]), "tries": None} for kind in ("content", "motion", "regions") if kind in model}
+        kinds |= {"motion": {**kinds["motion"], "share": None}} if still and "motion" in kinds else {}
+        unpaired = {} if model["prompts"] in known else {"prompts": None, "replayed": None}
+        models[name] = model | kinds | unpaired | {"read_otherwise": True}
+    words = ", ".join(sorted({mark.replace("_", " ") for own in marks.values() for mark in own}))
+    note = f"the older audit read the files in another way ({words})"
+    if not marks["training"] or now["provenance"]["corpus_sha256"] == before["provenance"]["corpus_sha256"]:
+        return {**before, "models": models}, note
+    provenance = before["provenance"] | {"corpus_sha256": None}
+    return {**before, "models": models, "provenance": provenance}, f"{note}, so it cannot be verified that both had one corpus"
+
+
+def _was_unknown(mark: str, side: str, verdict: Mapping[str, Any]) -> bool:
+    """Whether a verdict that names its conventions lacks one because its version did not know it."""
+    version = tuple(map(int, re.findall(r"\d+", verdict["provenance"].get("vidmem") or "")[:3]))
+    stated = any(mark in model.get("read_as", {}).get(side, ()) for model in verdict["models"].values())
+    return mark in AFTER_0_2 and version <= (0, 2, 0) and not stated
+
+
+def _has_motion(model: Mapping[str, Any]) -> bool:
+    return model.get("motion", {}).get("share") is not None
+
+
+def with_other_coverage(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
+    """The older of two verdicts as the gate compares it, and a note on the difference; '' if there is none.
+
+    A calibrated threshold follows from the seconds that were read, and from the length of the negatives. So it may differ.
+    """
+    mine, theirs = ({_manner(model) for model in verdict["models"].values()} for verdict in (now, before))
+    if mine == theirs:
+        return before, ""
+    kinds = ("content", "motion")
+    models = {name: model | {kind: _open(model[kind]) for kind in kinds} for name, model in before["models"].items()}
+    modes = [", ".join(sorted({mode for mode, _ in own})) for own in (theirs, mine)]
+    if modes[0] == modes[1]:
+        return {**before, "models": models}, "the samples differ in length, and so do the negatives"
+    note = f"coverage was {modes[0]} and is {modes[1]} now, and more seconds find more matches"
+    # With several windows of a video the same corpus has another hash. A verdict does not say how many it had, but an audit
+    # of two folders had one.
+    of_folders = {model.get("corpus") for model in models.values()} == {"training"}
+    if not of_folders and now["provenance"]["corpus_sha256"] != before["provenance"]["corpus_sha256"]:
+        note += "; it cannot be verified that both had the same corpus"
+        return {**before, "models": models, "provenance": before["provenance"] | {"corpus_sha256": None}}, note
+    return {**before, "models": models}, note
+
+
+def _manner(model: Mapping[str, Any]) -> tuple[str, float | None]:
+    coverage = model.get("coverage", {})
+    return coverage.get("mode", "windows"), coverage.get("baseline_s")
+
+
+def with_other_motion(now: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
+    """The older of two verdicts with leave to differ in these settings. The gate names those that do."""
+    new, models = next(iter(now["models"].values())), dict(before["models"])  # all models of an audit have the same settings
+    for name, old in models.items():
+        if _value(new["motion"], "metric") == "cofs" != _value(old["motion"], "metric"):
+            old = old | {"motion": _leaving(_open(old["motion"]), ["metric"])}
+        for kind, changes in PAPER.items() if "ofs_k" in [_value(own["motion"], "metric") for own in (old, new)] else ():
+            keys = [key for key, values in changes.items() if (_value(old[kind], key), _value(new[kind], key)) == values]
+            old = old | {kind: _leaving(old[kind], keys)}
+        models[name] = old
+    return {**before, "models": models}
+
+
+def _value(found: Mapping[str, Any], key: str) -> Any:
+    section, _, name = key.rpartition(".")
+    return (found["definition"].get(section, {}) if section else found["definition"]).get(name)
+
+
+def _leaving(found: Mapping[str, Any], keys: list[str]) -> dict[str, Any]:
+    return {**found, "defaults": [*found.get("defaults", ()), *keys]}
+
+
+def _is_verified(model: Mapping[str, Any]) -> bool:
+    return "verified" in model["content"]
+
+
+def why_unverified(one: Mapping[str, Any], other: Mapping[str, Any]) -> str:
+    """A note for the gate if only one of two models was verified; else ''."""
+    if _is_verified(one) == _is_verified(other):
+        return ""
+    return "one verdict has no verification, so rates are compared, and newly copied training items are not"
+
+
+def with_other_version(now: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
+    """The older of two verdicts as the gate compares it. The gate names a threshold that differs."""
+    models = ((verdict, model) for verdict in (now, before) for model in verdict["models"].values())
+    if len({(verdict["provenance"].get("vidmem"), _is_verified(model)) for verdict, model in models}) == 1:
+        return before
+    kinds = ("content", "motion", "regions")
+    opened = {name: one | {kind: _open(one[kind]) for kind in kinds if kind in one} for name, one in before["models"].items()}
+    return {**before, "models": opened}
+
+
+def version_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
+    """A note for the gate if the versions differ; else ''. A verdict from before verification gets notes of its own."""
+    mine, theirs = (verdict["provenance"].get("vidmem") for verdict in (now, before))
+    if mine == theirs or not all(_is_verified(model) for verdict in (now, before) for model in verdict["models"].values()):
+        return ""
+    return f"the older verdict is of vidmem {theirs}, and CHANGELOG.md says which of its results were wrong"
