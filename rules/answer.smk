@@ -143,11 +143,11 @@ def closing_message(targets):
     why, but = nothing_compared(verdict), ", but for figures that could not be drawn" if failed_figures() else ""
     told = [f"\n{line}" for line in wrong_samples(config, called_as("all"))]
     if os.environ.get(_BRIEF) and not but:
-        from vidmem.analysis._brief import brief_summary
+        from vidmem.analysis.summary import _brief_summary
 
         files = [("Report:", "report.html"), ("Matches:", "tables/matches.csv"), ("Verdict:", "verdict.json")]
         places = [f"{what:8} {root}/{name}" for what, name in files if Path(audit.root, name).exists()]
-        return "\n".join(["", *brief_summary(verdict), *told, "", *places])
+        return "\n".join(["", *_brief_summary(verdict), *told, "", *places])
     return "\n".join(
         [
             "",

@@ -54,9 +54,20 @@ def test_nothing_of_the_past_is_loaded_before_it_is_asked_for():
     )
 
 
+def test_what_lists_and_judges_a_folder_loads_no_model_and_no_other_format():
+    assert succeeds(
+        "import sys, vidmem._api.inputs, vidmem._api.results, vidmem.analysis._statement, vidmem.base._weights\n"
+        "from vidmem.planning import _inventory, _sides, folder_audit\n"
+        "own = {part for name in sys.modules if name.startswith('vidmem.') for part in name.split('.')}\n"
+        "assert not {'generation', 'inversion', 'detection', 'exhibits', 'models', 'prompts'} & own, own\n"
+        "assert not {'_archives', '_arrays', 'published_layouts', 'list_files', 'gate', 'old_calls', 'parts'} & own, own\n"
+    )
+
+
 @pytest.mark.parametrize(
     "code",
     [
+        "import vidmem.corpus\nassert vidmem.corpus.parts.read_member and vidmem.corpus.own_layouts.FORKED",
         "from vidmem.features import content, usable\nassert content.__name__ == 'vidmem.features.content'",
         "import vidmem.features\nassert vidmem.features.usable\nassert not hasattr(vidmem.features, 'flow')",
         "from vidmem.motion import *\nassert NaturalMotionFilter and ofs_k",

@@ -11,8 +11,7 @@ from checkpoints import save_checkpoint
 from hostile_names import FOLDERS
 from refusals import refused
 from trainer_folders import fill, view
-from vidmem._api.arguments import COMMANDS, parse, parser
-from vidmem._api.options import snakemake_options
+from vidmem._api.arguments import COMMANDS, parse, parser, snakemake_options
 from vidmem.base._typed_settings import type_settings
 from vidmem.command import main, snakemake_call
 from vidmem.config import complete_config

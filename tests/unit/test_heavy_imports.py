@@ -2,6 +2,7 @@
 
 import ast
 import re
+import sys
 from functools import cache
 from pathlib import Path
 
@@ -60,6 +61,14 @@ def test_the_plan_of_a_run_loads_no_heavy_package():
     planning |= {file: heavy(file) for name in named if (file := SCRIPTS / f"{name}.py").is_file()}
     assert len(planning) > 30
     assert not {file.stem: packages for file, packages in planning.items() if packages}
+
+
+def test_folders_and_samples_are_listed_with_the_standard_library():
+    """The workflow lists them at every start."""
+    for name in ("corpus/_samples", "corpus/listing", "planning/_sides"):
+        assert {package.partition(".")[0] for package in loads(SCRIPTS / f"vidmem/{name}.py")} - sys.stdlib_module_names == (
+            {"yaml"} if name == "planning/_sides" else set()
+        )
 
 
 def test_an_import_through_the_library_is_seen():

@@ -8,8 +8,8 @@ from PIL import Image
 from PIL.PngImagePlugin import PngInfo
 
 from trainer_folders import animated, encoded, fill, folder_source, footage, pan, read_all, view
+from vidmem.corpus._folders import OF_CAMERAS
 from vidmem.corpus._recording import Recording
-from vidmem.corpus._sequences import OF_CAMERAS
 from vidmem.corpus.layouts import is_still
 from vidmem.corpus.listing import digest_shards, list_source
 from vidmem.corpus.reading import Wanted

@@ -22,10 +22,9 @@ from ..past._older_audits import (
     with_other_version,
 )
 from ..past.formats import KNOWN
-from ._gate_copies import new_copies, why_blind, without_templates
 from ._text import lost_seconds, on_one_line, percent
 from .answers import REPLAYS, AnswerRule, difference_interval, lacking_parts
-from .summary import things
+from .summary import Model, things
 
 LIMITS = {
     "content_share": ("content", "share"),
@@ -254,7 +253,7 @@ def compare_verdicts(
             unverified = why_unverified(one, other) if kind == "content" else ""
             note = "; ".join(filter(None, (cells["note"], named, *differences, unverified)))
             yield _row(mine, one, kind=kind, rule="against", **cells | {"note": note})
-        if cells := new_copies(one, other, section.get("new_copies", 0)):
+        if cells := _new_copies(one, other, section.get("new_copies", 0)):
             yield _row(mine, one, kind="content", rule="new_copies", **cells)
         if (REGIONS in one) != (REGIONS in other):
             yield _row(mine, one, kind=REGIONS, rule="against", passes=True, note=f"{NOT_DEFINED} in one of the verdicts")
@@ -280,14 +279,14 @@ def _compared(
     if missing[kind]:
         return {"passes": False, "note": NOT_DEFINED}
     if kind == "content":
-        one, other = without_templates(one, other)
+        one, other = _without_templates(one, other)
     cells = (_paired if _names_prompts(one, other) else _unpaired)(one, other, kind, level)
     rises, clear = cells["difference"] > section["margin"], cells["p"] < 1 - level
     unsure = rises and not clear and cells["high"] > notable
     limited = kind in {LIMITS[limit][0] for limit in section.get("limits", ())}  # then the limit decides
     holds = rises and (clear or (unsure and not limited and section.get("too_few") != "pass"))
     told = _too_few(one, cells, bool(holds)) if unsure else ""
-    if blind := why_blind(one, other, kind, notable):
+    if blind := _why_blind(one, other, kind, notable):
         holds, told = True, blind
     note = "; ".join(filter(None, (told, cells["note"], _unlike(one, other, kind))))
     return cells | {"allowed": section["margin"], "passes": not holds, "note": note}
@@ -387,3 +386,55 @@ def _lines(row: Mapping[str, Any]) -> list[str]:
 def _points(share: float) -> str:
     """A difference of shares in percentage points."""
     return percent(share).removesuffix(" %")
+
+
+def _new_copies(now: Model, before: Model, allowed: int) -> dict[str, Any]:
+    """Cells of the gate's row on verified copies; {} if a verdict has no verification, or neither has a copy.
+
+    Samples whose pairs could not be tested fail, too: they may be the copies.
+    """
+    mine, theirs = (model["content"].get("verified") for model in (now, before))
+    if not mine or not theirs or not (mine["n"] or theirs["n"] or "untested" in mine):
+        return {}
+    new, gone = _only_in(mine, theirs), _only_in(theirs, mine)
+    note = f"{len(new)} training item{'s are' if len(new) != 1 else ' is'} newly copied"
+    note = f"{mine['untested']['n']} samples could not be verified; {note}" if "untested" in mine else note
+    return {
+        "before": len(theirs["training"]), "now": len(mine["training"]), "n": mine["of"], "counted": "samples",
+        "new": " ".join(new), "gone": " ".join(gone), "allowed": allowed, "note": note,
+        "passes": len(new) + mine.get("untested", {}).get("n", 0) <= allowed,
+    }  # fmt: skip
+
+
+def _only_in(one: Mapping[str, Any], other: Mapping[str, Any]) -> list[str]:
+    """One id of each training item that only the first of two models copies. Any of its duplicates stands for an item."""
+    known = {name for group in other["training"] for name in group}
+    return [group[0] for group in one["training"] if known.isdisjoint(group)]
+
+
+def _without_templates(one: Model, other: Model) -> tuple[Model, Model]:
+    """Two verified models whose prompts replay content only where no template explains it. Other models stay as they are."""
+    if not all("verified" in model["content"] for model in (one, other)):
+        return one, other
+    return _outside_templates(one), _outside_templates(other)
+
+
+def _outside_templates(model: Model) -> Model:
+    content = model["content"]
+    if "templates" not in content or model["replayed"] is None:
+        return model
+    baseline = (content["per_sample"] or {}).get("baseline")
+    content = content | {"held_out": baseline and {"share": baseline["rate"]}}
+    every = content["definition"].get("samples") == "every"
+    replayed = [name for name in content["templates"]["replayed"] if not every or name in model["replayed"]["content"]]
+    return {**model, "content": content, "replayed": model["replayed"] | {"content": replayed}}
+
+
+def _why_blind(now: Model, before: Model, kind: str, notable: float) -> str:
+    """Why no rise of a rate by `notable` could show, because chance reaches the threshold so often; '' if one could."""
+    rates = [(one[kind].get("held_out") or {}).get("share") or 0 for one in (now, before)]
+    # With several samples of a prompt chance reaches more, but no more than the older model showed.
+    rates.append(min(1 - (1 - rates[1]) ** (before[kind].get("tries") or 1), before[kind]["share"]))
+    if max(rates) <= 1 - notable and max(rates) < 1:
+        return ""
+    return f"the baseline is {percent(max(rates))}, so no increase could be detected; raise {kind}.threshold in both audits"

@@ -167,11 +167,11 @@ READ = _object(
     answer=_object(margin=_SHARE, missing=_SHARE), provenance=_object(corpus_sha256=_known({"type": "string"})),
     models={"type": "object", "minProperties": 1, "additionalProperties": _MODEL},
 )  # fmt: skip
-"""The parts of a verdict that the gate reads. Other versions of vidmem may write more."""
+"""The parts of a verdict that the gate and load_results read. Other versions of vidmem may write more."""
 
 
 def read_verdict(path: Path | str, key: str) -> dict:
-    """Read a verdict for the gate.
+    """Read a verdict of any release.
 
     Args:
         path: file of the verdict.

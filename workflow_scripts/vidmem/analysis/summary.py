@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import math
 import textwrap
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import groupby
 from pathlib import PurePosixPath
 from typing import Any
 
@@ -21,7 +22,7 @@ from ._text import (
     unread,
     unusable_sentences,
 )
-from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS, difference_interval
+from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS, difference_interval
 
 SHOWN = {"content": "content", "motion": "motion", REGIONS: "regions"}
 """Kind of a verdict -> what people see of it."""
@@ -34,6 +35,8 @@ _PLACES = 5
 LONGEST = 64
 """Letters of a clip's name in the summary; a longer one is cut in its middle."""
 
+_BEGINNING = 30
+"""Letters by which the reason of an answer is known in a paragraph."""
 Model = Mapping[str, Any]
 """Part of a verdict on one model, see verdict.schema.yaml. Labels and names of clips are untrusted."""
 
@@ -426,3 +429,17 @@ def region_sentence(match: Mapping[str, Any]) -> str:
     verb = "appear" if seconds and not part else "appears"
     place = match["place"].replace("picture", "frame")  # verdicts store 'the whole picture'
     return f"{told[0].upper()}{told[1:]} {verb} in {place} of sample {match['generated']}{file}."
+
+
+def _paragraphs(lines: Iterable[str]) -> list[list[str]]:
+    return [list(own) for is_text, own in groupby(lines, bool) if is_text]
+
+
+def _brief_summary(verdict: Mapping[str, Any]) -> list[str]:
+    """The lines of a verdict's summary without its notes, which the page has. Why an answer is missing stays."""
+    models = list(verdict["models"].values())
+    told = {"content": (INCONCLUSIVE, UNDEFINED), "motion": (INCONCLUSIVE,)}
+    open_ones = (model[kind] for model in models for kind, answers in told.items() if model[kind]["answer"] in answers)
+    reasons = [sentence(found["reason"])[:_BEGINNING] for found in open_ones]
+    notes = [own for own in _paragraphs(_explained(models)) if not any(reason in " ".join(own) for reason in reasons)]
+    return [line for own in _paragraphs(verdict["summary"]) if own not in notes for line in ("", *own)][1:]

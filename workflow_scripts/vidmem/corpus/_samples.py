@@ -18,8 +18,6 @@ from itertools import count, product
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-import pandas as pd
-
 from ..base.caption_text import checked_text
 from ..base.identity import hash_text, slug
 from ..base.list_cells import LEFT_OUT, Faults, each_made, not_negative, whole_number

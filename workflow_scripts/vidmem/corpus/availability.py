@@ -14,9 +14,10 @@ from typing import Any, NamedTuple
 
 from ..base.file_faults import NO_FILE, file_fault
 from ..errors import ClipError
+from ._folders import NO_FOOTAGE
 from .files import File, check_readable, walk_folder
 from .item import DOWNLOADED, HASHES, Item, Place
-from .layouts import LAYOUTS, NO_FOOTAGE
+from .layouts import LAYOUTS
 from .video import lengths_of
 
 SLACK_S, SLACK_SHARE = 1.0, 0.02  # lists round durations to whole seconds; only some files count the last frame

@@ -16,9 +16,6 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from ..base.list_cells import Faults, each_made, not_negative, real_number, whole_number
 from ..errors import VidmemError
 from ._captions import CAPTION
-from ._folders import FORKED as FORKED
-from ._folders import NO_FOOTAGE as NO_FOOTAGE
-from ._folders import PREVIEW as PREVIEW
 from ._folders import Folder
 from ._headers import ANIMATED, is_animated
 from ._places import parse_part

@@ -41,14 +41,8 @@ def with_lost_clips(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[
     gained = sum(gains.values())
     if not gained or min(gains.values()) < 0:
         return before, ""
-    models = {
-        name: model | {kind: _open(model[kind]) for kind in ("content", "motion", "regions") if kind in model}
-        for name, model in before["models"].items()
-    }
-    provenance = before["provenance"] | {"corpus_sha256": None}
     lost = f"the older audit could not read {gained} real clip{'s' * (gained > 1)} that this one compares"
-    note = f"{lost}, so it cannot be verified that both had the same corpus"
-    return {**before, "models": models, "provenance": provenance}, note
+    return _of_any_corpus(_all_open(before)), f"{lost}, so it cannot be verified that both had the same corpus"
 
 
 def _gained(now: Mapping[str, Any], before: Mapping[str, Any]) -> int:
@@ -78,6 +72,15 @@ def _open(found: Mapping[str, Any]) -> Mapping[str, Any]:
     return _leaving(found, CALIBRATED) if calibrated else found
 
 
+def _all_open(verdict: Mapping[str, Any], kinds: tuple[str, ...] = ("content", "motion", "regions")) -> dict[str, Any]:
+    models = {name: one | {kind: _open(one[kind]) for kind in kinds if kind in one} for name, one in verdict["models"].items()}
+    return {**verdict, "models": models}
+
+
+def _of_any_corpus(verdict: Mapping[str, Any]) -> dict[str, Any]:
+    return {**verdict, "provenance": verdict["provenance"] | {"corpus_sha256": None}}
+
+
 def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
     """The older of two verdicts as the gate compares it, and a note on the difference; '' if there is none.
 
@@ -103,8 +106,7 @@ def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tup
     note = f"the older audit read the files in another way ({words})"
     if not marks["training"] or now["provenance"]["corpus_sha256"] == before["provenance"]["corpus_sha256"]:
         return {**before, "models": models}, note
-    provenance = before["provenance"] | {"corpus_sha256": None}
-    return {**before, "models": models, "provenance": provenance}, f"{note}, so it cannot be verified that both had one corpus"
+    return _of_any_corpus({**before, "models": models}), f"{note}, so it cannot be verified that both had one corpus"
 
 
 def _was_unknown(mark: str, side: str, verdict: Mapping[str, Any]) -> bool:
@@ -126,19 +128,17 @@ def with_other_coverage(now: Mapping[str, Any], before: Mapping[str, Any]) -> tu
     mine, theirs = ({_manner(model) for model in verdict["models"].values()} for verdict in (now, before))
     if mine == theirs:
         return before, ""
-    kinds = ("content", "motion")
-    models = {name: model | {kind: _open(model[kind]) for kind in kinds} for name, model in before["models"].items()}
+    before = _all_open(before, ("content", "motion"))
     modes = [", ".join(sorted({mode for mode, _ in own})) for own in (theirs, mine)]
     if modes[0] == modes[1]:
-        return {**before, "models": models}, "the samples differ in length, and so do the negatives"
+        return before, "the samples differ in length, and so do the negatives"
     note = f"coverage was {modes[0]} and is {modes[1]} now, and more seconds find more matches"
     # With several windows of a video the same corpus has another hash. A verdict does not say how many it had, but an audit
     # of two folders had one.
-    of_folders = {model.get("corpus") for model in models.values()} == {"training"}
+    of_folders = {model.get("corpus") for model in before["models"].values()} == {"training"}
     if not of_folders and now["provenance"]["corpus_sha256"] != before["provenance"]["corpus_sha256"]:
-        note += "; it cannot be verified that both had the same corpus"
-        return {**before, "models": models, "provenance": before["provenance"] | {"corpus_sha256": None}}, note
-    return {**before, "models": models}, note
+        return _of_any_corpus(before), f"{note}; it cannot be verified that both had the same corpus"
+    return before, note
 
 
 def _manner(model: Mapping[str, Any]) -> tuple[str, float | None]:
@@ -182,11 +182,8 @@ def why_unverified(one: Mapping[str, Any], other: Mapping[str, Any]) -> str:
 def with_other_version(now: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
     """The older of two verdicts as the gate compares it. The gate names a threshold that differs."""
     models = ((verdict, model) for verdict in (now, before) for model in verdict["models"].values())
-    if len({(verdict["provenance"].get("vidmem"), _is_verified(model)) for verdict, model in models}) == 1:
-        return before
-    kinds = ("content", "motion", "regions")
-    opened = {name: one | {kind: _open(one[kind]) for kind in kinds if kind in one} for name, one in before["models"].items()}
-    return {**before, "models": opened}
+    versions = {(verdict["provenance"].get("vidmem"), _is_verified(model)) for verdict, model in models}
+    return before if len(versions) == 1 else _all_open(before)
 
 
 def version_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:

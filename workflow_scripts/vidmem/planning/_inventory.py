@@ -13,13 +13,12 @@ from pathlib import Path
 from ..analysis._text import on_one_line, short_name
 from ..config import Config
 from ..corpus._contents import content_at
-from ..corpus._folders import FORKED, NO_FOOTAGE, PREVIEW, SIDE_FILES
+from ..corpus._folders import FORKED, NO_FOOTAGE, PHOTOGRAPHS, PREVIEW, SIDE_FILES
 from ..corpus._guesses import spread
 from ..corpus._pictures import COMPOSITED, SCALED, Look
 from ..corpus._places import MEMBER, parse_part
 from ..corpus._recording import Recording
 from ..corpus._samples import _as_source, _is_folder, list_made
-from ..corpus._sequences import PHOTOGRAPHS
 from ..corpus._tree import HIDDEN, MASK, UNREAD, is_hidden
 from ..corpus.decode import read_image
 from ..corpus.files import check_file

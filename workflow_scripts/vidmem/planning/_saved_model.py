@@ -12,7 +12,8 @@ from ..config import hub_repository
 from ..errors import VidmemError
 from ..models.families.records import official_call
 from ..models.signatures import FRAMES, RATES, call_of
-from .model_sizes import _config, _per_latent, _read
+from ..past.conversions import read_object
+from .model_sizes import _config, _per_latent
 
 PROMPTS, SAMPLES, UNPROMPTED = 200, 2, 100
 """Most training captions that become prompts, samples of each, and samples of a model that takes no prompt."""
@@ -27,7 +28,7 @@ def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
         VidmemError: no saved pipeline, or one that does not state its size.
     """
     folder = _settings_of(given.model)
-    pipeline = _read(folder / "model_index.json").get("_class_name")
+    pipeline = read_object(folder / "model_index.json").get("_class_name")
     if not isinstance(pipeline, str):
         hint = (
             "give the base model as --model, and a LoRA as --adapter; for other weights, `vidmem init` writes a configuration"

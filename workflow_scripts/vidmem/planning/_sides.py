@@ -173,8 +173,9 @@ def add_keys(config: Config, added: Mapping[str, Mapping[str, Any]]) -> None:
 
 
 def copied_collages(name: str, model: Config, sources: Iterable[Config]) -> list[str]:
-    """Patterns of the sample images that would be split, although they resemble a training image. Tiles would not."""
+    """Patterns of the sample images that would be split, although they resemble a training image as a whole."""
     with suppress(VidmemError):  # the checks before the first job say what is wrong
+        # The tiles of a copied collage would hardly match it.
         tiles = (one for one in list_made(name, model) if one.item.crop and _names_image(one.item.place))
         grids = {one.item.place: one.file.rpartition(" (")[0] for one in tiles}
         items = (item for source in sources for item in islice(listed_items(source), MOST_COLLAGES)) if grids else ()

@@ -5,7 +5,6 @@ Standard library only, as the workflow calls it. What the files do not say is le
 
 from __future__ import annotations
 
-import json
 import math
 import re
 from collections.abc import Mapping
@@ -17,6 +16,7 @@ from ..models._experts import expert_of
 from ..models.saved_files import part_files, pipeline_weights, read_header
 from ..models.schedulers import check_scheduler
 from ..models.signatures import FRAMES, INVERTIBLE, call_of, network_of, side_unit
+from ..past.conversions import read_object
 
 AUTOENCODERS = ("AutoencoderKL", "VQModel", "AutoencoderKLTemporalDecoder", "AutoencoderKLCogVideoX")
 """Classes that halve the sides between their levels, and name the widths of the levels."""
@@ -91,13 +91,13 @@ def check_network(key: str, model: Mapping[str, Any], folder: Path) -> None:
     Raises:
         VidmemError: the pipeline has another network, or none.
     """
-    wanted, parts = network_of(model["pipeline"]), _read(folder / "model_index.json")
+    wanted, parts = network_of(model["pipeline"]), read_object(folder / "model_index.json")
     if wanted is None or not parts:
         return
     name, classes = wanted
     library, saved = parts.get(name) or ("", f"no {name}")
     if trained := model.get("components", {}).get(name):
-        saved = _read(Path(trained["path"]) / "config.json").get("_class_name", classes[0])  # unknown, if it is not here
+        saved = read_object(Path(trained["path"]) / "config.json").get("_class_name", classes[0])  # unknown, if it is not here
     if saved not in (*classes, RENAMED) and library in ("", "diffusers"):
         hint = f"pipeline: {parts['_class_name']}, as it was saved" if "_class_name" in parts else ""
         raise VidmemError(f"a {' or '.join(classes)} for {model['pipeline']}", saved, f"config key {key}.path", hint)
@@ -144,8 +144,8 @@ def check_other_scheduler(key: str, model: Mapping[str, Any], folder: Path | Non
     if not model.get("scheduler"):
         return
     home = folder / "scheduler" if folder and (folder / "scheduler").is_dir() else folder
-    saved = _read(home / "scheduler_config.json") if home else {}
-    named = _read(folder / "model_index.json").get("scheduler") if folder else None
+    saved = read_object(home / "scheduler_config.json") if home else {}
+    named = read_object(folder / "model_index.json").get("scheduler") if folder else None
     if isinstance(named, list) and len(named) == 2 and named[1]:
         saved = {"_class_name": named[1]} | saved
     check_scheduler(model["pipeline"], model["scheduler"], saved, f"config key {key}.scheduler")
@@ -161,7 +161,9 @@ def check_invertible(key: str, folder: Path) -> None:
         VidmemError: the pipeline has another network, or none.
     """
     parts = {
-        name: entry for name, entry in _read(folder / "model_index.json").items() if isinstance(entry, list) and all(entry)
+        name: entry
+        for name, entry in read_object(folder / "model_index.json").items()
+        if isinstance(entry, list) and all(entry)
     }
     library, network = parts.get("unet") or parts.get("transformer") or ("", "no unet and no transformer")
     own = library not in ("", "diffusers")  # a network of the user, which must behave like one of these
@@ -195,13 +197,4 @@ def _per_latent(folder: Path) -> tuple[int | None, int | None]:
 
 
 def _config(folder: Path) -> dict[str, Any]:
-    return _read(folder / "config.json")
-
-
-def _read(path: Path) -> dict[str, Any]:
-    """Content of a JSON file; empty if it cannot be read, which another row tells."""
-    try:
-        found = json.loads(path.read_text(encoding="utf-8"))
-    except (OSError, ValueError):
-        return {}
-    return found if isinstance(found, dict) else {}
+    return read_object(folder / "config.json")
