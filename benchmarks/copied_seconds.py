@@ -16,8 +16,8 @@ import numpy as np
 import pandas as pd
 
 FPS, HEIGHT, LONGEST_S = 16, 208, 4
-SPEEDS = (0.25, 0.3, 0.4, 0.5, 0.6, 0.75, 1, 1, 1.1, 1.4, 1.75, 2, 2.5, 3, 3.5, 4)
-BEYOND = (-1, 7)
+SPEEDS = (0.25, 0.3, 0.4, 0.5, 0.6, 0.75, 1, 1, 1.1, 1.4, 1.75, 2, 2.5, 3, 3.5, 4, -1)
+BEYOND = (7,)
 EDITS = {
     "plain": lambda frame: frame,
     "zoomed": lambda frame: frame[HEIGHT // 20 : HEIGHT * 3 // 4, frame.shape[1] // 6 : frame.shape[1] * 5 // 6],
@@ -79,7 +79,11 @@ def main(films, work, seed="0"):
         "samples": 1, "flagged": found["flagged"].eq(True), "verified": found["verified"].eq(True),
         "wrong seconds": found["error"] > 1, "mostly placed": (found["error"] <= 1) & (found["placed"] >= 0.75),
     }  # fmt: skip
-    print(pd.DataFrame(counts).groupby(found["true_speed"].isin(BEYOND).map({False: "1/4 to 4", True: "beyond"})).sum())
+    print(
+        pd.DataFrame(counts)
+        .groupby(found["true_speed"].isin(BEYOND).map({False: "1/4 to 4, or backwards", True: "beyond"}))
+        .sum()
+    )
 
 
 if __name__ == "__main__":

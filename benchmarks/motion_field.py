@@ -24,11 +24,10 @@ from vidmem.corpus.decode import Footage, Window, read_windows
 from vidmem.corpus.frames import fit_frames
 from vidmem.features.background import fit_background
 from vidmem.features.flow import clip_flows, load_estimator
-from vidmem.features.flow_measures import FlowFeatures, flow_features
 from vidmem.features.metrics import metric_of
 from vidmem.features.motion_comparison import MotionComparison
 from vidmem.features.motion_rule import MotionRule
-from vidmem.features.natural_motion import NaturalMotionFilter
+from vidmem.features.natural_motion import FlowFeatures, NaturalMotionFilter, flow_features
 from vidmem.scoring.controls import edit_clip
 from vidmem.search.exact_motion import clip_scores, motion_block
 

@@ -25,8 +25,8 @@ from vidmem.base.clip_table import clip_row, clip_table
 from vidmem.base.identity import shard_of
 from vidmem.base.store import ArrayWriter, save_table
 from vidmem.features.background import NUMBERS, fit_background, pooled_fields, save_background
-from vidmem.features.flow_measures import flow_features
 from vidmem.features.motion_comparison import MotionComparison
+from vidmem.features.natural_motion import flow_features
 from vidmem.search.matches import block_of, nearest_motion
 from vidmem.search.references import ReferenceShards
 

@@ -13,23 +13,23 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
+from dataclasses import fields
+
 import numpy as np
 import pandas as pd
 
+from vidmem._pipeline.extract import extract
+from vidmem._pipeline.records import Settings, Video
 from vidmem.corpus._recording import Recording
 from vidmem.corpus.item import VIDEO_SUFFIXES, Item, Place
 from vidmem.corpus.reading import wanted_of
 from vidmem.features._compensated import THRESHOLD, evidence_of
-from vidmem.features.background import _on_grid, fit_background
-from vidmem.features.borders import without_borders
+from vidmem.features.background import fit_background
 from vidmem.features.clip_features import ClipFeatures
-from vidmem.features.flow import clip_flows, load_estimator
-from vidmem.features.flow_measures import flow_features
 from vidmem.features.metrics import searched_metrics
 from vidmem.features.motion_comparison import MotionComparison
 from vidmem.features.motion_rule import MotionRule
-from vidmem.features.natural_motion import NaturalMotionFilter
-from vidmem.search._video_flows import chunks_of
+from vidmem.features.natural_motion import FlowFeatures, NaturalMotionFilter
 from vidmem.search.motion_search import search_motion_set
 from vidmem.search.references import OpenReferences
 
@@ -41,14 +41,14 @@ VIDEOS, RATE = 20, 0.01
 
 def flows_of(folder):
     """Pooled flows of the videos below a folder, by their paths in it."""
-    estimate, arrays, rows, spans = load_estimator("dis"), [], [], {}
+    arrays, rows, spans = [], [], {}
     for path in sorted(path for path in Path(folder).rglob("*") if path.suffix in VIDEO_SUFFIXES):
         video = Recording.of_item(Item("", "", "folder", Place(str(path))), wanted_of(CORPUS, {"fps": 8, "fit": "crop"}))
         name, first = str(path.relative_to(folder)), sum(map(len, arrays))
-        for frames in chunks_of(video.excerpt(0, 2**20)):
-            flows = clip_flows(frames, estimate, 256, 64)
-            arrays.append(_on_grid(flows.astype(np.float32)).astype(np.float16))
-            rows.append(pd.DataFrame(vars(flow_features(flows, picture=without_borders(frames)))))
+        whole = Video({"set": "generated"}, video.excerpt(0, sum(1 for _ in video.pictures(range(2**20)))))
+        ((_, found),) = extract([whole], Settings(whole=True), ["motion"])
+        arrays.append(found.flows)
+        rows.append(pd.DataFrame(found.flow_measures, columns=[one.name for one in fields(FlowFeatures)]))
         spans[name] = 0, first, sum(map(len, arrays))
     clips = pd.DataFrame({"clip_id": [*spans], "set": "generated-all", "split": "generated", "status": "ok"})
     return ClipFeatures(clips, spans, [np.concatenate(arrays)], pd.concat(rows, ignore_index=True), "dis")

@@ -21,8 +21,8 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts")
 
 from vidmem.features.background import GRID, fit_background, pooled_fields
 from vidmem.features.descriptors import normalise
-from vidmem.features.flow_measures import FlowFeatures
 from vidmem.features.motion_rule import MotionRule
+from vidmem.features.natural_motion import FlowFeatures
 from vidmem.search.exact import search_clips, search_exact, stream_blocks
 from vidmem.search.exact_motion import MotionBlock, motion_block, search_motion
 

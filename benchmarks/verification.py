@@ -17,14 +17,15 @@ import numpy as np
 import pandas as pd
 from PIL import Image
 
+from vidmem._pipeline.records import Corpus, Matches, Queries
+from vidmem._pipeline.verify import verify
 from vidmem.analysis._samples import Counts, with_copies
-from vidmem.analysis._verification import verify
 from vidmem.analysis.answers import NO_EVIDENCE, REPLAYS, Answer
 from vidmem.base._weights import fetch_weights
 from vidmem.corpus._recording import Recording
 from vidmem.features.descriptors import PRESETS
-from vidmem.search._copies import RIVALS
-from vidmem.search._indexing import Describer, Indexed, as_features
+from vidmem.search._copies import COMPARED_ITEMS
+from vidmem.search._indexing import Describer, Features, as_set
 from vidmem.search._templates import look_up
 from vidmem.search.references import OpenReferences
 
@@ -39,14 +40,15 @@ def described(table, work, name):
         describe = Describer(PRESET, work / "weights")
         np.save(kept, np.concatenate([describe(images[first : first + 64], SIZE) for first in range(0, len(images), 64)]))
     stills = zip((Recording.of_frames(image[None], 0.0, SIZE) for image in images), np.load(kept))
-    return {f"{name}{row}": Indexed(still, np.zeros(1, int), vector[None]) for row, (still, vector) in enumerate(stills)}
+    return {f"{name}{row}": Features(still, np.zeros(1, int), vector[None]) for row, (still, vector) in enumerate(stills)}
 
 
 def verified(samples, training):
-    references = OpenReferences(as_features(training, PRESET), [*training])
-    pairs = look_up({name: (one.frames, one.vectors) for name, one in samples.items()}, references, RIVALS)
+    references = OpenReferences(as_set(training, PRESET), [*training])
+    pairs = look_up({name: (one.keyframes, one.descriptors) for name, one in samples.items()}, references, COMPARED_ITEMS)
     footage = [lambda names, side=side: {name: side[name].recording for name in names} for side in (samples, training)]
-    return verify(as_features(samples, PRESET), pairs, references, footage).query("verified")
+    queries, corpus = Queries({"content": as_set(samples, PRESET)}, footage[0]), Corpus({"content": references}, footage[1])
+    return verify(Matches(queries, corpus, pairs)).findings.query("verified")
 
 
 def save_sheets(pairs, images, work):

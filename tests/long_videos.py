@@ -7,6 +7,9 @@ import cv2
 import numpy as np
 import skimage.data
 
+from vidmem._pipeline.records import Corpus, Queries
+from vidmem.search.references import OpenReferences
+
 FPS, HEIGHT, WIDTH, SHOT_S = 16, 96, 224, 3
 SHOTS = {
     "one": ("astronaut", "coffee", "chelsea", "rocket", "immunohistochemistry"),
@@ -59,3 +62,9 @@ def write(path, frames, **options):
             file.mux(stream.encode(av.VideoFrame.from_ndarray(np.ascontiguousarray(frame), format="rgb24")))
         file.mux(stream.encode())
     return path
+
+
+def corpus_of(videos, settings):
+    """Features in memory as a corpus."""
+    known = Queries.of(videos, settings)
+    return Corpus({"content": OpenReferences(known.features["content"], [*videos])}, known.footage)

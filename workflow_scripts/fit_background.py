@@ -2,8 +2,8 @@
 
 from vidmem.base.logs import start_logging
 from vidmem.features.background import save_background
+from vidmem.search.motion_search import _background_of
 from vidmem.search.references import ReferenceShards
-from vidmem.search.sampling import _background_of
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)

@@ -172,12 +172,28 @@ def test_a_comparison_has_the_score_of_the_audit_and_takes_a_pipeline_s_output(f
     assert (other.verified, other.content < 0.4) == (False, True)
 
 
+def test_a_copy_that_runs_backwards_has_seconds_that_do(folder):
+    found = vidmem.compare(seconds("one", 0.5, 2.5)[::-2], folder / "clips/film.mp4", fps=8, descriptors=FAST, progress=False)
+    assert (found.verified, found.training_s) == (True, pytest.approx((2.5, 0.5), abs=0.26))
+    assert re.search(r"generated.npy 0:00.0-0:02.0 matches film.mp4 0:02\.\d-0:00\.\d \(backwards\)", str(found))
+
+
 def test_seconds_that_were_not_aligned_are_one_moment(folder):
-    backwards = seconds("one", 0.5, 2.5)[::-3]
-    found = vidmem.compare(backwards, folder / "clips/film.mp4", fps=8, descriptors=FAST, progress=False)
+    fast = seconds("one", 0, 6)[::16]
+    found = vidmem.compare(fast, folder / "clips/film.mp4", fps=8, descriptors=FAST, progress=False)
     assert (found.generated_s[0], found.training_s[0]) == (found.generated_s[1], found.training_s[1])
-    assert found.training_s[0] == pytest.approx(2.44 - 1.5 * found.generated_s[0], abs=0.3)
+    assert found.training_s[0] == pytest.approx(8 * found.generated_s[0], abs=0.3)
     assert re.search(r"generated.npy at 0:0\d\.\d matches film.mp4 at 0:0\d\.\d \(one moment\)", str(found))
+
+
+def test_a_scan_imports_little_and_nothing_that_generates_or_draws(folder):
+    program = f"import sys, vidmem; vidmem.scan('clips', 'samples', descriptors='{FAST}'); print(*sys.modules)"
+    environment = os.environ | {"PYTHONPATH": str(ROOT / "workflow_scripts")}
+    ended = subprocess.run([sys.executable, "-c", program], cwd=folder, env=environment, capture_output=True, text=True)
+    modules = [name for name in ended.stdout.split() if name.partition(".")[0] == "vidmem"]
+    assert 50 < len(modules) <= 120, ended.stderr[-2000:]
+    assert not [name for name in modules if re.match(r"vidmem\.(generation|inversion|detection|exhibits|models)", name)]
+    assert {"torch", "matplotlib", "snakemake"}.isdisjoint(ended.stdout.split())
 
 
 def test_an_image_that_a_trainer_squashed_is_verified_and_named_by_its_own_file(tmp_path):
@@ -258,7 +274,7 @@ def test_what_cannot_be_compared_is_told(tmp_path):
 
 
 def test_a_folder_without_samples_is_refused_before_any_job(tmp_path, monkeypatch):
-    monkeypatch.setattr("vidmem._api.jobs.Jobs._run", lambda *_: pytest.fail("a job ran"))
+    monkeypatch.setattr("vidmem._pipeline.steps.extract", lambda *_: pytest.fail("a job ran"))
     refused(lambda: vidmem.scan([view(0)], tmp_path, progress=False), "at least one sample")
 
 

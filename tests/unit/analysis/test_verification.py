@@ -1,5 +1,6 @@
 """Verification by pixels: copies verify, and what many training items share does not."""
 
+from dataclasses import replace
 from functools import cache
 
 import cv2
@@ -8,15 +9,16 @@ import pytest
 import skimage.data
 from PIL import Image, ImageDraw, ImageFont
 
-from long_videos import EDITS, resized, seconds
+from long_videos import EDITS, corpus_of, resized, seconds
+from vidmem._pipeline.records import Queries, Search, Settings
+from vidmem._pipeline.search import search
+from vidmem._pipeline.verify import verify
 from vidmem.analysis._grades import HELD_OUT, LEFT_OUT, item_groups
-from vidmem.analysis._verification import verify, verify_videos
 from vidmem.corpus._recording import Recording
 from vidmem.errors import ClipError
-from vidmem.search._indexing import Describer, as_features, index_video
-from vidmem.search._overlay import Picture, overlay
-from vidmem.search._videos import VideoSearch
-from vidmem.search.references import OpenReferences
+from vidmem.search._indexing import Describer, index_video
+from vidmem.search._overlay import Image as Registrable
+from vidmem.search._overlay import overlay
 
 NAMES = ("astronaut", "coffee", "chelsea", "rocket", "camera", "coins", "immunohistochemistry", "hubble_deep_field")
 
@@ -53,21 +55,13 @@ def findings(weights):
         return {name: index_video(one, describe, sample) for name, one in held.items()}
 
     def of(samples, training, role=None, lost=""):
-        made, known = indexed(samples, True), indexed(training, False)
-        references = OpenReferences(as_features(known, describe.computed_by), [*known])
-        search = VideoSearch(
-            references, describe, {"top_k": 64 if role else 5, "block": 1024}, lambda name: known[name].recording
-        )
-        pairs = search(made, duplicate=0.75 if role == LEFT_OUT else None)[0]
-        if lost:
-            own = gone if lost == "sample" else lambda names: {name: made[name].recording for name in names}
-            return verify(
-                as_features(made, ""),
-                pairs,
-                references,
-                (own, lambda names: (gone if lost in names else search.footage)(names)),
-            )
-        return verify_videos(made, pairs, search, role and dict.fromkeys(made, role))
+        settings = Settings(whole=True, size=(128, 128), describe=describe, search=Search(64 if role else 5, 1024))
+        queries = Queries.of(indexed(samples, True), settings, dict.fromkeys(samples, role) if role == LEFT_OUT else None)
+        found = search(queries, corpus := corpus_of(indexed(training, False), settings), settings)
+        queries = replace(queries, roles=dict.fromkeys(samples, role) if role else {})
+        queries = replace(queries, footage=gone) if lost == "sample" else queries
+        kept = replace(corpus, footage=lambda names: (gone if lost in names else corpus.footage)(names))
+        return verify(replace(found, queries=queries, corpus=kept)).findings
 
     return of
 
@@ -98,7 +92,7 @@ def test_edited_copies_verify_and_other_pictures_do_not(findings):
 
 def test_matching_points_are_found_in_a_mirror_as_in_the_mirror_image():
     turned = cv2.warpAffine(photograph(0, 200), cv2.getRotationMatrix2D((100, 100), 20, 1.3), (200, 200))
-    plain, mirrored = (overlay(Picture(one), Picture(photograph(0, 200))) for one in (turned, turned[:, ::-1]))
+    plain, mirrored = (overlay(Registrable(one), Registrable(photograph(0, 200))) for one in (turned, turned[:, ::-1]))
     assert mirrored.inliers == pytest.approx(plain.inliers, rel=0.25)
     assert plain.inliers > 40
     assert np.linalg.det(mirrored.warp[:, :2]) == pytest.approx(-1 / 1.3**2, abs=0.02)
@@ -183,7 +177,7 @@ def gesture(seed):
 def test_before_one_camera_only_the_same_movement_verifies(findings):
     samples = {"copy": gesture(2)[2:], "new": gesture(10), "backwards": gesture(3)[::-1]}
     found = findings(samples, {str(one): gesture(one) for one in range(5)})
-    assert verified(found) == {"copy": "2"}
+    assert verified(found) == {"copy": "2", "backwards": "3"}
     assert found.loc[found["query"] == "new", "shared"].max() >= 3
 
 
@@ -232,3 +226,11 @@ def test_a_pair_whose_frames_are_gone_says_so(findings):
 def test_a_rival_whose_frames_are_gone_does_not_cancel_a_copy(findings):
     training = {"a": photograph(0), "twin": compressed(photograph(0), 80)}
     assert verified(findings({"copy": photograph(0)}, training, lost="twin")) == {"copy": "a"}
+
+
+@pytest.mark.parametrize("order", ["backwards", "ping-pong"])
+def test_a_copy_that_runs_backwards_verifies(findings, order):
+    source = seconds("one", 3, 6)[::2]
+    sample = source[4:20][::-1] if order == "backwards" else np.concatenate([source[4:14], source[4:14][::-1]])
+    found = findings({"sample": np.stack([*map(compressed, sample)])}, {"source": source, "other": seconds("two", 0, 3)[::2]})
+    assert set(found.loc[found["verified"], "reference"]) == {"source"}

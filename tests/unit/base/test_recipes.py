@@ -14,18 +14,23 @@ from vidmem.audit import RECIPES
 from vidmem.base.code_digest import digest_modules, digest_script, imported_modules, relative_imports, script_modules
 from vidmem.models.families.records import family_modules
 
-BESIDE = {"errors", "config", "audit", "base/logs", "base/checksums", "base/stale_files", "base/code_digest"}
+BESIDE = {"errors", "config", "audit", "base/logs", "base/checksums", "base/stale_files", "base/code_digest", "base/_cache"}
 """Modules behind every script that decide how a job reports, writes and runs again, and no number in its results."""
 PAST = "past/"
 """The room whose modules only read what earlier releases wrote."""
 
 
+def rules_of(root):
+    """Name of each rule -> its text."""
+    texts = (path.read_text() for path in (root / "rules").glob("*.smk"))
+    return dict(
+        found for text in texts for found in re.findall(r"^rule (\w+):\n(.*?)(?=^\S|\Z)", text, re.MULTILINE | re.DOTALL)
+    )
+
+
 def modules_of(root, rule):
-    return [
-        module
-        for module in script_modules(root / "workflow_scripts", rule)
-        if module not in BESIDE and not module.startswith("past/")
-    ]
+    modules = script_modules(root / "workflow_scripts", re.search(r"workflow_scripts/(\w+)\.py", rules_of(root)[rule])[1])
+    return [module for module in modules if module not in BESIDE and not module.startswith(PAST)]
 
 
 @pytest.mark.parametrize("rule", RECIPES)
@@ -72,11 +77,7 @@ def test_the_digest_of_a_script_follows_its_modules(tmp_path):
 
 def test_every_stage_states_its_code_or_a_recipe(root):
     """The fetch stage is pinned by hashes and commits. Estimate, preflight, gate and find look again whenever asked."""
-    rules = {
-        rule: text
-        for path in (root / "rules").glob("*.smk")
-        for rule, text in re.findall(r"^rule (\w+):\n(.*?)(?=^\S|\Z)", path.read_text(), re.MULTILINE | re.DOTALL)
-    }
+    rules = rules_of(root)
     assert len(rules) > 40
     bare = {rule for rule, text in rules.items() if f'digest_of("{rule}")' not in text and f'RECIPES["{rule}"]' not in text}
     assert bare == {"fetch_weights", "fetch_model", "fetch_corpus", "estimate", "preflight", "gate", "find", "trial"}

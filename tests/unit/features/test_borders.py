@@ -5,9 +5,8 @@ import pytest
 import skimage.data
 from PIL import Image
 
-from vidmem.features.borders import without_borders
 from vidmem.features.flow import clip_flows, load_estimator
-from vidmem.features.flow_measures import flow_features
+from vidmem.features.natural_motion import flow_features, without_borders
 from vidmem.features.regions import FRAME
 
 PHOTO = np.asarray(Image.fromarray(skimage.data.astronaut()).resize((300, 300)))

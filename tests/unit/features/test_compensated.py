@@ -7,10 +7,9 @@ from scipy.ndimage import gaussian_filter
 
 from vidmem.features import _compensated as cofs
 from vidmem.features._compensated import CEILING, raised_threshold
-from vidmem.features.flow_measures import FlowFeatures
 from vidmem.features.motion import ofs_k
 from vidmem.features.motion_comparison import _verdict_filter
-from vidmem.features.natural_motion import natural_windows
+from vidmem.features.natural_motion import FlowFeatures, natural_windows
 from vidmem.scoring.calibration import choose_thresholds
 from vidmem.scoring.thresholds import choose_in_force
 

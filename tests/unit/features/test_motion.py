@@ -9,7 +9,6 @@ import numpy as np
 import pytest
 
 from vidmem.errors import VidmemError
-from vidmem.features.flow_measures import FlowFeatures, flow_features
 from vidmem.features.motion import (
     EPSILON,
     _resampling,
@@ -22,7 +21,7 @@ from vidmem.features.motion import (
     window_scores,
 )
 from vidmem.features.motion_rule import MotionRule
-from vidmem.features.natural_motion import NaturalMotionFilter, allowed_pairs, natural_windows
+from vidmem.features.natural_motion import FlowFeatures, NaturalMotionFilter, allowed_pairs, flow_features, natural_windows
 from vidmem.search.exact_motion import motion_block, pair_match, search_motion
 
 

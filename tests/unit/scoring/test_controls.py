@@ -15,8 +15,8 @@ from vidmem.base.shards import save_shards
 from vidmem.base.store import load_array, load_table, save_table
 from vidmem.errors import VidmemError
 from vidmem.features.flow import clip_flows, load_estimator
-from vidmem.features.flow_measures import flow_features
 from vidmem.features.motion import ofs_k
+from vidmem.features.natural_motion import flow_features
 from vidmem.scoring.control_plan import STAGED, plan_controls, staged_pairs, unrelated_pairs
 from vidmem.scoring.controls import (
     CAMERA_MOVES,

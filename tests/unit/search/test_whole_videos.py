@@ -8,21 +8,23 @@ import pandas as pd
 import pytest
 from PIL import Image
 
-from long_videos import EDITS, FPS, film, resized, seconds, write
+from long_videos import EDITS, FPS, corpus_of, film, resized, seconds, write
+from vidmem._pipeline.records import Queries, Settings
+from vidmem._pipeline.search import search
 from vidmem.base.clip_table import clip_row, clip_table
 from vidmem.corpus._recording import Recording
 from vidmem.corpus.item import Item, Place
 from vidmem.corpus.reading import Wanted, read_item
 from vidmem.features._keyframes import keyframes, spacing
 from vidmem.features.clip_features import ClipFeatures
-from vidmem.features.flow_measures import flow_features
 from vidmem.features.motion_rule import MotionRule
-from vidmem.scoring._negatives import by_negative, choose_excerpts
+from vidmem.features.natural_motion import flow_features
+from vidmem.scoring._negatives import choose_excerpts, excerpt_of
+from vidmem.scoring.calibration import _by_negative
 from vidmem.search import matches
-from vidmem.search._alignment import runs_of
-from vidmem.search._indexing import Describer, as_features, index_video, indexed_rows
+from vidmem.search._alignment import best_paths
+from vidmem.search._indexing import Describer, index_video, indexed_rows
 from vidmem.search._refining import Segment, joined_segments
-from vidmem.search._videos import VideoSearch
 from vidmem.search.references import OpenReferences
 
 WANTED = Wanted(16, (96, 96), 8, "crop", max_damaged=0.25)
@@ -44,9 +46,10 @@ def look_up(describe, tmp_path_factory):
 
     def segments(sample, training=None):
         videos = known if training is None else {"one": indexed(training, False)}
-        references = OpenReferences(as_features(videos, describe.computed_by), [*videos])
-        search = VideoSearch(references, describe, recordings=lambda name: videos[name].recording)
-        return lambda: search({"sample": indexed(sample, True)})[1]
+        settings = Settings(whole=True, size=WANTED.size, describe=describe)
+        return lambda: (
+            search(Queries.of({"sample": indexed(sample, True)}, settings), corpus_of(videos, settings), settings).segments
+        )
 
     folder = tmp_path_factory.mktemp("films")
     known = {name: indexed(write(folder / f"{name}.mp4", film(name)), False) for name in ("one", "two")}
@@ -82,10 +85,24 @@ def test_a_crop_in_both_directions_is_aligned(look_up, tmp_path, edit):
     assert best["fit"][0] > 0.85
 
 
-def test_a_copy_in_reverse_gets_no_span_that_runs_forwards(look_up, tmp_path):
+@pytest.mark.parametrize("speed", [0.5, 1, 2])
+def test_a_copy_that_runs_backwards_is_placed(look_up, tmp_path, speed):
+    shown = (5.5 * FPS - np.arange(int(2 * FPS / speed)) * speed).astype(int)
+    segments = look_up(write(tmp_path / "a.mp4", film("one")[shown]))()
+    assert places(segments) == pytest.approx(np.array([[0, 5.5, 2 / speed]]), abs=0.26)
+    assert segments["speed"][0] == pytest.approx(-speed, rel=0.1)
+
+
+def test_a_ping_pong_is_a_segment_in_each_direction(look_up, tmp_path):
+    segments = look_up(write(tmp_path / "a.mp4", np.concatenate([seconds("one", 3.5, 5.5), seconds("one", 3.5, 5.5)[::-1]])))()
+    assert places(segments) == pytest.approx(np.array([[0, 3.5, 2], [2, 5.5, 2]]), abs=0.26)
+    assert list(segments[segments["score"] >= 0.6].sort_values("query_first")["speed"]) == [1, -1]
+
+
+def test_a_slow_change_in_reverse_gets_no_span_that_runs_forwards(look_up, tmp_path):
     slow = np.stack([cv2.addWeighted(film("one")[0], 1 - part, film("one")[8], part, 0) for part in np.linspace(0, 1, 48)])
     segments = look_up(write(tmp_path / "a.mp4", slow[::-1]), write(tmp_path / "b.mp4", slow))()
-    assert (segments["score"].max() > 0.9, segments["fit"].max()) == (True, 0)
+    assert (segments["score"].max() > 0.9, (segments.loc[segments["fit"] > 0, "speed"] < 0).all()) == (True, True)
 
 
 def test_what_is_not_aligned_lengthens_no_segment():
@@ -138,12 +155,12 @@ def test_a_sample_has_a_keyframe_a_second_and_at_least_four(frames):
     assert len(chosen) >= max(4, frames // 8)
 
 
-@pytest.mark.parametrize("speed", [0.5, 1.0, 2.0])
+@pytest.mark.parametrize("speed", [0.5, 1.0, 2.0, -1.0, -2.0])
 def test_a_planted_path_is_found(stream, speed):
     similar, own = stream.uniform(0, 0.4, (30, 80)), np.arange(6, 26)
-    similar[own, (11 + (own - 6) * speed).astype(int)] = 0.98
-    (run,) = runs_of(similar)
-    assert (run.speed, run.own.tolist(), run.theirs[0]) == (speed, own.tolist(), 11)
+    similar[own, (40 + (own - 6) * speed).astype(int)] = 0.98
+    (path,) = best_paths(similar)
+    assert (path.speed, path.rows.tolist(), path.columns[0]) == (speed, own.tolist(), 40)
 
 
 def seconds_stated(path, describe, longest_s=100.0):
@@ -171,13 +188,29 @@ def test_a_video_that_breaks_off_is_named_with_the_seconds_that_were_read(descri
 def test_negatives_are_as_long_as_the_samples_and_count_each_video_once(video_s, sample_s, negatives):
     stated = {"recording": Recording("a", "", "folder", 8, (96, 96), frames=8 * video_s).stated()}
     clips = clip_table(clip_row(stated, clip_id=f"v{number}", split="member") for number in range(12))
-    excerpts = choose_excerpts(clips, [np.array([1.0]), np.full(5, sample_s)], {"negatives": 100, "background": 0.5}, 0)
+    excerpts = choose_excerpts(clips, [np.array([1.0]), np.full(5, sample_s)], 100, 0.5, 0)
     lengths = excerpts.groupby("group")["seconds"].sum()
     assert (len(lengths), excerpts["clip_id"].is_unique) == (negatives, True)
     assert lengths.between(min(0.75 * sample_s, 12 * video_s), sample_s).all()
     scores = pd.DataFrame({"clip_id": excerpts["clip_id"], "value": np.arange(len(excerpts))})
-    best = by_negative(scores, excerpts).set_index("clip_id")["value"].to_dict()
+    best = _by_negative(scores, excerpts).set_index("clip_id")["value"].to_dict()
     assert best == scores.groupby(excerpts["group"])["value"].max().to_dict()
+
+
+@pytest.mark.parametrize(("count", "n_keyframes"), [(1, 1), (16, 4), (48, 6)])
+def test_a_negative_has_the_stored_keyframes_of_a_sample_of_its_length(describe, tmp_path, count, n_keyframes):
+    video = index_video(Recording.of_item(item_of(write(tmp_path / "a.mp4", film("one"))), WANTED), describe, False)
+    (tmp_path / "a.mp4").unlink()
+    excerpt = excerpt_of(video, 48, count, describe)
+    stored = np.isin(video.keyframes, excerpt.keyframes + excerpt.recording.offset)
+    assert (stored.sum(), excerpt.recording.frames > 1) == (n_keyframes, count > 1)
+    assert np.array_equal(excerpt.descriptors, video.descriptors[stored])
+
+
+def test_a_short_video_has_as_many_keyframes_as_a_negative_as_it_has_as_a_sample(describe, tmp_path):
+    recording = Recording.of_item(item_of(write(tmp_path / "a.mp4", seconds("one", 0, 2))), WANTED)
+    negative = excerpt_of(index_video(recording, describe, False), 0, 16, describe)
+    assert np.array_equal(negative.descriptors, index_video(recording, describe, True).descriptors)
 
 
 @pytest.mark.parametrize("piece", [5, 16, 37])

@@ -16,10 +16,9 @@ from ..base.store import hash_file
 from ..corpus._recording import Recording
 from ..errors import ClipError
 from ..features.background import GRID, _on_grid
-from ..features.borders import without_borders
 from ..features.flow import Estimator, clip_flows, estimator_mark, load_estimator
-from ..features.flow_measures import flow_features
 from ..features.metrics import KINDS
+from ..features.natural_motion import flow_features, without_borders
 from ..search._indexing import Features, index_video, indexed_rows
 from .records import Settings, Video
 

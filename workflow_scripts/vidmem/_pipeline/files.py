@@ -22,7 +22,7 @@ from ..corpus._samples import Targeted, _wanted, read_made
 from ..corpus.item import Item
 from ..corpus.reading import read_clips, wanted_of
 from ..features.background import GRID, NUMBERS, pooled_fields
-from ..features.flow_measures import FlowFeatures
+from ..features.natural_motion import FlowFeatures
 from ..search._indexing import Describer, save_indexed
 from ..search.references import ReferenceShards
 from .extract import Extracted, extract, flow_mark

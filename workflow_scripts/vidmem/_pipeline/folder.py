@@ -19,8 +19,8 @@ from ..features.metrics import KINDS
 from ..features.motion_comparison import MotionComparison
 from ..scoring._control_sets import controls_of
 from ..scoring.thresholds import Threshold, save_in_force
+from ..search.motion_search import _background_of
 from ..search.references import ReferenceShards
-from ..search.sampling import _background_of
 from .extract import Extracted
 from .files import save_shard
 from .records import Baseline, Corpus, Matches, Queries, Settings, Verdict, Video

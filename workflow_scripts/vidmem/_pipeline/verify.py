@@ -18,6 +18,7 @@ from ..base.logs import progress
 from ..corpus._recording import Recording
 from ..errors import ClipError, VidmemError
 from ..features.metrics import GSSCD
+from ..search._alignment import SURE_CORRELATION
 from ..search._copies import COMPARED_ITEMS, REACH_S, TEMPLATE_ITEMS, Finding, Moment, Pair, Rival, judge_pair
 from ..search._templates import CROWD, DEPTH, LOOK, outside_own_video, with_rivals, without_templates
 from .records import Matches
@@ -93,12 +94,14 @@ class _Batch:
         return pair["query"] in self._plain or pair["score"] >= least
 
     def _position(self, side: int, pair: Row) -> tuple:
-        """Clip id and frame of one side of a pair. Where a sample runs backwards or turns, also its segment and direction."""
+        """Clip id and frame of one side of a pair. Where a sample runs backwards, also `within` and `direction` of its Moment."""
         if side == SOURCE_SIDE:
             return pair["reference"], int(pair["reference_frame"])
-        for segment in self._turning.get((pair["query"], pair["reference"]), ()):
+        for segment in (segments := self._turning.get((pair["query"], pair["reference"]), ())):
             if pair["query_frame"] in (frames := range(segment["query_first"], segment["query_first"] + segment["frames"])):
-                return pair["query"], int(pair["query_frame"]), frames, int(np.sign(segment["speed"]))
+                # Only a turn shortens what is compared: any movement resembles another one for a moment.
+                turns = any(other["speed"] * segment["speed"] < 0 and other["fit"] >= SURE_CORRELATION for other in segments)
+                return pair["query"], int(pair["query_frame"]), frames if turns else None, int(np.sign(segment["speed"]))
         return pair["query"], int(pair["query_frame"])
 
     def _recording(self, side: int, name: str) -> Recording:

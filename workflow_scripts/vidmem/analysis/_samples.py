@@ -15,9 +15,8 @@ import scipy
 
 from ..base.clip_table import is_usable, usable
 from ..base.identity import video_of
-from ..features.metrics import OWN
+from ..features.metrics import _CONTINUATION, OWN
 from ..features.statistics import Interval, IntervalRule
-from ..scoring._given import METRIC
 from ._grades import HELD_OUT, LEFT_OUT, LOOK, grade, graded, item_groups
 from ._segments import training_file
 from ._text import percent
@@ -261,11 +260,11 @@ def continuations(
         scores: the model's table of scores.
         held_out: ids of the held-out clips.
     """
-    started = scores[scores["metric"] == METRIC]
+    started = scores[scores["metric"] == _CONTINUATION]
     if started.empty:
         return None
     unseen = started.loc[started["match"].isin(held_out), "clip_id"]
-    own = scores[(scores["metric"] == (METRIC if kind == "content" else metric + OWN)) & scores["clip_id"].isin(unseen)]
+    own = scores[(scores["metric"] == (_CONTINUATION if kind == "content" else metric + OWN)) & scores["clip_id"].isin(unseen)]
     own = own.dropna(subset="value")
     made, plain = (samples.made[~samples.made["clip_id"].isin(left_out)] for left_out in (unseen, started["clip_id"]))
     return Continuations(made, own.assign(verdict=own["value"] >= threshold), plain)

@@ -153,7 +153,7 @@ def match_sentence(match: Mapping[str, Any]) -> str:
         else:
             sides.append(f"{name} {clock(start)}-{clock(start + match['duration_s'] * speed)}")
     verb = " matches " if match.get("flagged", match.get("memorised", True)) else " is closest to "
-    return verb.join(sides) + " (one moment)" * (moments == 2)
+    return verb.join(sides) + " (one moment)" * (moments == 2) + " (backwards)" * (match.get("speed", 1.0) < 0)
 
 
 def _seconds(side: Mapping[str, Any], what: str) -> str:

@@ -16,8 +16,7 @@ from ..base.clip_table import usable
 from ..base.identity import video_of
 from ..features.metrics import GSSCD, OFS, OWN, UNFILTERED
 from ..features.statistics import IntervalRule, share_columns, threshold_at
-from ..scoring.calibration import _by_negative
-from ..scoring.calibration import _why_blind, negatives_of
+from ..scoring.calibration import _by_negative, _why_blind, negatives_of
 from ..scoring.scores import VerdictRule, is_defined, prompt_verdicts
 from ._grades import graded
 from ._text import as_stated

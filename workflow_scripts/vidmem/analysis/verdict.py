@@ -22,14 +22,13 @@ from ..base.code_digest import code_commit
 from ..base.store import hash_text, stacked
 from ..corpus._samples import file_of
 from ..errors import VidmemError
-from ..features.metrics import KINDS, REGIONS, metric_of
+from ..features.metrics import _CONTINUATION, KINDS, REGIONS, metric_of
 from ..features.statistics import Interval, IntervalRule
 from ..past.formats import KNOWN
 from ..scoring.scores import VerdictRule, prompt_verdicts
 from ..scoring.thresholds import Threshold
 from ._coverage import add_reading, clips_to_compare, count_unusable, coverage_of, is_clip
 from ._samples import (
-    METRIC,
     NO_REGIONS,
     Continuations,
     Samples,
@@ -322,7 +321,7 @@ def _kind_verdict(kind: str, own: _Evidence) -> dict:
     if given:
         answer = given.answer(own.samples[kind], own.lacking(), AnswerRule(**own.config["answer"]), rule)
     else:
-        answer = NO_REGIONS if kind == REGIONS and (own.scores["metric"] == METRIC).any() else _answer(kind, own)
+        answer = NO_REGIONS if kind == REGIONS and (own.scores["metric"] == _CONTINUATION).any() else _answer(kind, own)
     difference = answer.difference and {part: _number(value) for part, value in answer.difference._asdict().items()}
     return {
         "definition": _definition(kind, own),

@@ -103,9 +103,8 @@ class Cache:
             try:
                 self.folder.mkdir(0o700, parents=True, exist_ok=True)  # it holds frames of the user's videos
                 with FileLock(self.folder / f"{number:02d}.lock", MAX_WAIT_S).acquire(poll_interval=0.005):
-                    with _transaction(self.folder / f"{number:02d}.sqlite") as database:
-                        work(database, own)
-            except (OSError, NotImplementedError, sqlite3.Error, ValueError, TypeError, MemoryError) as error:
+                    _transact(self.folder / f"{number:02d}.sqlite", work, own)
+            except (OSError, NotImplementedError, sqlite3.Error) as error:
                 if not self._paused_until:
                     logging.getLogger("vidmem").warning("The feature cache %s is left out for now: %s", self.folder, error)
                 # One holder that does not let go has one file. Other faults are those of the folder.
@@ -113,20 +112,17 @@ class Cache:
                 self._paused_until |= dict.fromkeys(numbers, time.monotonic() + PAUSE_S)
 
 
-@contextmanager
-def _transaction(path: Path) -> Iterator[sqlite3.Connection]:
-    """A file of entries, whose lock the caller holds. A damaged file is deleted, and the block then ends without an error."""
-    database = sqlite3.connect(f"{path.absolute().as_uri()}?nolock=1", uri=True)
+def _transact(path: Path, work: Callable[[sqlite3.Connection, list[bytes]], None], keys: list[bytes]) -> None:
+    """Work on a file of entries, whose lock the caller holds. A damaged file is deleted."""
     try:
-        with closing(database), database:
-            with suppress(sqlite3.DatabaseError):  # the block meets the same error
-                database.executescript(
-                    "PRAGMA synchronous = OFF; PRAGMA secure_delete = OFF;"
-                    + "PRAGMA auto_vacuum = FULL;" * (not path.stat().st_size)
-                    + "CREATE TABLE IF NOT EXISTS entries (key BLOB UNIQUE, used INTEGER, age INTEGER, value BLOB);"
-                    "CREATE INDEX IF NOT EXISTS eviction ON entries (used - age);"
-                )
-            yield database
+        with closing(sqlite3.connect(f"{path.absolute().as_uri()}?nolock=1", uri=True)) as database, database:
+            database.executescript(
+                "PRAGMA synchronous = OFF;"
+                + "PRAGMA auto_vacuum = FULL;" * (not path.stat().st_size)
+                + "CREATE TABLE IF NOT EXISTS entries (key BLOB UNIQUE, used INTEGER, age INTEGER, value BLOB);"
+                "CREATE INDEX IF NOT EXISTS eviction ON entries (used - age);"
+            )
+            work(database, keys)
     except (sqlite3.Error, ValueError, TypeError, MemoryError) as error:
         if getattr(error, "sqlite_errorname", "").startswith(NO_DAMAGE):
             raise
@@ -144,7 +140,7 @@ def chosen_cache(folder: Path | str | bool | None = None) -> Cache | None:
         VidmemError: VIDMEM_CACHE_GB is no positive number, or the folder was named and cannot be written.
     """
     named = os.environ.get("VIDMEM_CACHE") if folder is None or folder is True else folder
-    if named is False or str(named).lower() in ("off", "false", "no", "none", "0"):
+    if named is False or (isinstance(named, str) and named.lower() in ("off", "false", "no", "none", "0")):
         return None
     limit_gb, stated = math.nan, os.environ.get("VIDMEM_CACHE_GB") or DEFAULT_LIMIT_GB
     with suppress(ValueError):

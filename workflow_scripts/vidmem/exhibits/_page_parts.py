@@ -51,7 +51,8 @@ def timelines(run: Run, matches: pd.DataFrame) -> list[dict[str, Any]]:
         if video := run.frames._recording(f"corpus-{corpus}", clip_id):
             end = video.start_s + video.frames / video.fps
             segments = [
-                {"left": 100 * one["training_s"] / end, "width": 100 * one["duration_s"] * one["speed"] / end,
+                {"left": 100 * (one["training_s"] + min(0, one["duration_s"] * one["speed"])) / end,
+                 "width": 100 * one["duration_s"] * abs(one["speed"]) / end,
                  "kind": one["kind"], "words": f"{match_sentence(one)}, by {one['kind']}, {one['score']:.2f}"}
                 for one in own.nlargest(SEGMENTS, "score").sort_values("training_s").to_dict("records")
             ]  # fmt: skip

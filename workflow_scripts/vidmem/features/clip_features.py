@@ -13,7 +13,7 @@ from ..base.clip_table import REFERENCE_SPLITS, query_clips, usable
 from ..base.shards import LISTED, load_shards
 from ..base.store import load_array, load_table, load_tables, stacked
 from ..errors import VidmemError
-from .flow_measures import FlowFeatures
+from .natural_motion import FlowFeatures
 
 ShardFiles = Sequence[str | Path]
 """Files of the shards of a set, in shard order."""

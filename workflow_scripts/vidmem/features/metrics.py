@@ -23,6 +23,8 @@ GSSCD, OFS = "gsscd", "ofs_k"
 _COFS, _WOFS = "cofs", "wofs_k"
 SCENES = "vsscd"
 """The metric that decides whether two clips show one scene: it compares the clips over their whole length."""
+_CONTINUATION = "continuation"
+"""Metric of the row that has a sample's score against the true continuation of its input, and its first new frame."""
 OWN, UNFILTERED = "_own", "_unfiltered"
 """Endings of a metric's name in the table of scores. '_own' marks the score of a generated clip against its own training clip,
 whose caption prompted it. '_unfiltered' marks a score without the natural motion filter."""

@@ -20,11 +20,10 @@ from ..base.clip_table import clip_table
 from ..base.logs import progress
 from ..base.store import ArrayWriter, hash_file, save_table
 from .background import NUMBERS, pooled_fields
-from .borders import without_borders
 from .clip_features import ClipFeatures, open_features
 from .descriptors import DIMENSION, describe_frames, load_encoder, memoised, preset_named, resized
 from .flow import clip_flows, estimator_mark, load_estimator
-from .flow_measures import flow_features
+from .natural_motion import flow_features, without_borders
 from .plain_pictures import plain_descriptors, without_plain
 from .regions import FRAME, Box, RegionPlan
 

@@ -22,14 +22,14 @@ ASKED = 20
 """Files of a set whose mean length stands for all."""
 
 
-class Footage(NamedTuple):
+class VideoAmount(NamedTuple):
     """Numbers of the keyframes and of the frame pairs of a set that is read whole."""
 
     keyframes: Span
     pairs: Span
 
 
-def footage_of(config: Config, clips: ClipSet) -> Footage:
+def footage_of(config: Config, clips: ClipSet) -> VideoAmount:
     """What is read of a corpus, or of the samples of a model that were generated elsewhere."""
     role, _, name = clips.name.partition("-")
     corpus = config["corpora"][clips.corpus]
@@ -40,9 +40,9 @@ def footage_of(config: Config, clips: ClipSet) -> Footage:
         elif seconds is None:
             seconds = _mean_seconds(one.item for one in list_made(name, config["models"][name]))
     if seconds is None:
-        return Footage(Span(clips.clips.low, math.inf), Span(0, math.inf))
+        return VideoAmount(Span(clips.clips.low, math.inf), Span(0, math.inf))
     keyframes = max(seconds / EVERY_S, FEWEST if seconds and role != "corpus" else 1)
-    return Footage(clips.clips * keyframes, clips.clips * (max(0, seconds * fps - 1) * (corpus["frames"] > 1)))
+    return VideoAmount(clips.clips * keyframes, clips.clips * (max(0, seconds * fps - 1) * (corpus["frames"] > 1)))
 
 
 def _mean_seconds(items: Iterable[Item]) -> float | None:

@@ -20,7 +20,7 @@ from ..features.descriptors import DIMENSION, PRESETS
 from ..features.metrics import metric_of, searched_metrics
 from ..generation.detector_records import of_every_step
 from ..models.kept_conversions import kept_record
-from ._whole_videos import Footage, footage_of
+from ._whole_videos import VideoAmount, footage_of
 from .rates import MODEL_RULES, Rate, evaluation_rate, find_rate, known_rate, rates_by_class
 from .workload import (
     Span,
@@ -174,7 +174,7 @@ def feature_work(config: Config, work: Workload) -> list[Work]:
     ]
 
 
-def _whole_footage(config: Config, work: Workload) -> dict[str, Footage]:
+def _whole_footage(config: Config, work: Workload) -> dict[str, VideoAmount]:
     """Keyframes and frame pairs by the name of a set, for the sets whose files are read whole."""
     read = {f"generated-{name}" for name, model in config["models"].items() if model["kind"] == "files"}
     return {one.name: footage_of(config, one) for one in work.sets if one.name in read or one.name.startswith("corpus-")}

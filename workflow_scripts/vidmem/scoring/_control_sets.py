@@ -21,8 +21,9 @@ from ..features.clip_features import ClipFeatures, listed_clips, listed_features
 from ._negatives import narrowed
 from .control_plan import CONTROL_COLUMNS, PICTURE_INFORMATION, control_clips, plan_controls
 from .region_controls import REGION_CONTROLS, plan_part_copies
-from .validation import CLIPS
 
+MAX_IMAGES = 200
+"""Most images of a corpus that controls are made of."""
 ORIGIN = "origin"
 """Control of the excerpts themselves. They lie among the controls under the ids of their videos, with every frame described."""
 
@@ -72,7 +73,7 @@ def _of_excerpts(
 ) -> Iterator[tuple[dict, np.ndarray]]:
     """Controls of so many frames of whole videos, and then their origins."""
     clips = clips.set_index("clip_id", drop=False)
-    sizes = (clips["fps"] > 0, max(controls["clips"], controls["twins"])), (clips["fps"] == 0, CLIPS)
+    sizes = (clips["fps"] > 0, max(controls["clips"], controls["twins"])), (clips["fps"] == 0, MAX_IMAGES)
     pictures, cuts = {}, []
     for clip_id in (one for own, most in sizes for one in choose_negatives(list(clips.index[own]), most, seed)):
         if video := Recording.of_provenance(clips.at[clip_id, "provenance"]):

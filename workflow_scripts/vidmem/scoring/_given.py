@@ -24,10 +24,8 @@ from ..corpus.reading import wanted_of
 from ..errors import ClipError, VidmemError
 from ..features._continuation import beyond_input, framed, framing, likeness, shows_input, small
 from ..features.clip_features import ClipFeatures
-from ..features.metrics import OWN
+from ..features.metrics import _CONTINUATION, OWN
 
-METRIC = "continuation"
-"""Metric of the row that has a sample's score against the true continuation of its input, and its first new frame."""
 BEYOND = 0.5
 """Score from which a sample reproduces a continuation. Below it no pair verifies."""
 LEAST = 0.3
@@ -133,7 +131,7 @@ def beyond_inputs(
     """Tables of matches or segments in which no score of a conditioned sample exceeds its score beyond the input.
 
     Args:
-        tables: the matches by content, which gain a row of METRIC for each such sample; then any tables of segments.
+        tables: the matches by content, which gain a row of _CONTINUATION for each such sample; then any tables of segments.
         clips: clip table of the samples.
         lists: lists of the frames of the samples and of their corpus; none for a model that is given no frames.
         corpora: the name of that corpus -> its entry in the configuration.
@@ -161,7 +159,7 @@ def beyond_inputs(
             caps[clip.clip_id, one.reference] = sample.of_other(real[one.reference], one.query_frame, one.reference_frame)
     capped = [_capped(table, caps) for table in tables]
     blank = dict.fromkeys(("natural", "preset", "view", "query_box", "reference_box"), "") | {"search": "pair", "given": False}
-    own_rows = pd.DataFrame(rows).assign(metric=METRIC, rank=1, reference_frame=-1, **blank)
+    own_rows = pd.DataFrame(rows).assign(metric=_CONTINUATION, rank=1, reference_frame=-1, **blank)
     return [stacked([capped[0], own_rows]), *capped[1:]]
 
 
@@ -188,7 +186,7 @@ def _capped(table: pd.DataFrame, caps: Mapping[tuple[str, str], float]) -> pd.Da
 
 def given_pairs(matches: pd.DataFrame) -> dict[str, int]:
     """Sample -> the frame pairs at its start that are its input, from a table of beyond_inputs. Most samples have none."""
-    own = matches[(matches["metric"] == METRIC) & (matches["query_frame"] > 1)]
+    own = matches[(matches["metric"] == _CONTINUATION) & (matches["query_frame"] > 1)]
     return dict(zip(own["query"], own["query_frame"].astype(int) - 1))
 
 
@@ -218,8 +216,8 @@ def unverified_if_given(findings: pd.DataFrame, pairs: pd.DataFrame, clips: pd.D
 
 
 def with_own_capped(scores: pd.DataFrame, content: list[str]) -> pd.DataFrame:
-    """A table of scores in which none of some content metrics against a sample's own target exceeds its row of METRIC."""
-    cap = scores["clip_id"].map(scores[scores["metric"] == METRIC].set_index("clip_id")["value"]).astype(float)
+    """A table of scores in which no content metric of these against a sample's own target exceeds its row of _CONTINUATION."""
+    cap = scores["clip_id"].map(scores[scores["metric"] == _CONTINUATION].set_index("clip_id")["value"]).astype(float)
     above = scores["metric"].isin([name + OWN for name in content]) & (scores["value"] > cap)
     return scores.assign(
         value=scores["value"].mask(above, cap), verdict=scores["verdict"] & ~(above & (cap < scores["threshold"]))

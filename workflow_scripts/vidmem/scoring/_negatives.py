@@ -91,7 +91,8 @@ def excerpt_of(video: Features, first: int, count: int, describe: Describer) -> 
     if len(video.keyframes) < wanted:
         video, every = index_video(recording, describe, sample=True), spacing(recording.fps, recording.frames)
     outside = np.maximum(first - video.keyframes, video.keyframes - (first + count - 1))
-    chosen, reach = outside <= max(0, np.sort(outside)[:wanted][-1]), every // 2 * (count > 1)
+    chosen = np.sort(np.argsort(outside, kind="stable")[: max(wanted, int((outside <= 0).sum()))])
+    reach = every // 2 * (count > 1)
     begin, end = max(0, video.keyframes[chosen][0] - reach), min(recording.frames, video.keyframes[chosen][-1] + reach + 1)
     return Features(recording.excerpt(int(begin), int(end - begin)), video.keyframes[chosen] - begin, video.descriptors[chosen])
 

@@ -25,10 +25,9 @@ from ..search.exact_motion import MotionBlock
 from ..search.matches import COLUMNS as MATCH_COLUMNS
 from ..search.matches import SPARE, _scan_shard, block_of, motion_matches, rescored_motion
 from ..search.references import Candidates, OpenReferences, ReferenceShards, no_candidates, scan
-from .control_plan import STAGED
+from .control_plan import STAGED, expected_answers
 from .scores import UNDEFINED
 from .thresholds import _PAPERS
-from .validation import expected_answers
 
 COLUMNS = [
     "metric", "preset", "normalisation", "kind", "control", "clip_id", "source", "cluster", "match", "value", "left_out",

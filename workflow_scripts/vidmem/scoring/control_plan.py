@@ -13,11 +13,13 @@ import pandas as pd
 from ..base.clip_table import clip_row
 from ..base.information import frame_information
 from ..base.seeding import random_stream
+from ..features.metrics import REGIONS, metric_of
 from ..features.regions import FRAME
 from .controls import (
     CAMERA_MOVES,
     CONTENT_TWINS,
     EDITS,
+    EXPECTED,
     SPEEDS,
     STILLS,
     camera_move,
@@ -28,7 +30,7 @@ from .controls import (
     still_clip,
     walker,
 )
-from .region_controls import REGION_CONTROLS, part_copy
+from .region_controls import MUST_FIRE, REGION_CONTROLS, part_copy
 
 STAGED = ("camera", "walker", "still")
 """Controls that are made of photographs. A pair is two of one kind."""
@@ -190,3 +192,15 @@ def staged_pairs(plan: pd.DataFrame) -> list[tuple[str, str, str]]:
     for _, group in walks.groupby(walks["variant"].map(lambda walk: walk.partition("-")[2]), sort=True):
         pairs += [("walkers-apart", a, b) for a, b in combinations(group.itertuples(), 2) if a.variant != b.variant]
     return [(control, a.clip_id, b.clip_id) for control, a, b in pairs if a.origin != b.origin]
+
+
+def expected_answers(metric: str) -> dict[str, bool | None]:
+    """Whether a metric must fire on each control (True) or must not (False). None allows both.
+
+    A metric of regions must find whole copies, too. Whether another metric finds a copy of a part is measured, not demanded.
+    """
+    kind = metric_of(metric).kind
+    answers = {name: expected.motion if kind == "motion" else expected.content for name, expected in EXPECTED.items()}
+    if kind != "motion":
+        answers["picture-of-motion-twin"] = True  # the motion twin shows this picture
+    return answers | {name: True if kind == REGIONS and name in MUST_FIRE else None for name in REGION_CONTROLS}

@@ -14,17 +14,15 @@ from ..base.clip_table import usable
 from ..base.logs import LOGGER
 from ..base.seeding import random_stream, seed_of
 from ..features.clip_features import ClipFeatures, motion_features
-from ..features.flow_measures import FlowFeatures
 from ..features.metrics import REGIONS, Metric, metric_of, metrics_of
 from ..features.motion import COSINES, PAIRINGS
 from ..features.motion_comparison import MotionComparison
 from ..features.motion_rule import MotionRule
-from ..features.natural_motion import NaturalMotionFilter
+from ..features.natural_motion import FlowFeatures, NaturalMotionFilter
 from ..search._motion_segments import Aligner
 from ..search.exact_motion import MotionBlock, clip_scores, motion_block, why_left_out
 from .control_plan import STAGED, staged_pairs, unrelated_pairs
-from .controls import EXPECTED
-from .region_controls import MUST_FIRE, REGION_CONTROLS
+from .control_plan import expected_answers as expected_answers
 
 FILTERS = ("none", "static", "static+affine", "static+affine+entropy")
 COLUMNS = ["metric", "variant", "filter", "control", "first", "second", "cluster", "value"]
@@ -280,18 +278,6 @@ def _filtered(block: MotionBlock, measured: FlowFeatures, rule: MotionRule) -> M
     clips = len(set(block.clip_ids))
     reasons = why_left_out(block.counts[:clips], measured, rule)
     return replace(block, natural=np.tile(reasons, len(block.clip_ids) // clips))
-
-
-def expected_answers(metric: str) -> dict[str, bool | None]:
-    """Whether a metric must fire on each control (True) or must not (False). None allows both.
-
-    A metric of regions must find whole copies, too. Whether another metric finds a copy of a part is measured, not demanded.
-    """
-    kind = metric_of(metric).kind
-    answers = {name: expected.motion if kind == "motion" else expected.content for name, expected in EXPECTED.items()}
-    if kind != "motion":
-        answers["picture-of-motion-twin"] = True  # the motion twin shows this picture
-    return answers | {name: True if kind == REGIONS and name in MUST_FIRE else None for name in REGION_CONTROLS}
 
 
 def unrelated_control(metric: str) -> str:

@@ -8,10 +8,9 @@ from typing import NamedTuple
 
 import numpy as np
 
-from ..features.flow_measures import FlowFeatures
 from ..features.motion import best_window, window_scores, window_sums
 from ..features.motion_rule import MotionRule
-from ..features.natural_motion import allowed_pairs, natural_windows
+from ..features.natural_motion import FlowFeatures, allowed_pairs, natural_windows
 from .references import Candidates, merge_candidates, no_candidates
 
 CACHED_FIELDS = 256

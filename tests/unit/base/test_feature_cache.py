@@ -1,0 +1,172 @@
+"""Whatever happens to the feature cache, a lookup gives the right value or none."""
+
+import multiprocessing
+import os
+import signal
+import stat
+import time
+
+import numpy as np
+import pytest
+from filelock import FileLock
+
+from refusals import refused
+from vidmem.base import _cache
+from vidmem.base._cache import Cache, Entry, chosen_cache, content_hash, get_all, load_all, using
+from vidmem.base.store import hash_file
+
+
+def value_of(number, size=2000):
+    return np.random.default_rng(number).integers(0, 256, size, np.uint8)
+
+
+def fill(numbers, size=2000, **kind):
+    """Look up some values; check them, and return the numbers of those that were computed."""
+    computed = []
+
+    def compute(missing):
+        computed.extend(numbers[index] for index in missing)
+        return [value_of(numbers[index], size) for index in missing]
+
+    values = get_all([Entry(number, **kind) for number in numbers], compute)
+    assert all(np.array_equal(value, value_of(number, size)) for number, value in zip(numbers, values))
+    return computed
+
+
+@pytest.fixture
+def folder(tmp_path):
+    with using(Cache(tmp_path / "cache")):
+        yield tmp_path / "cache"
+
+
+def test_a_value_comes_back_exactly(folder):
+    arrays = [np.float16([[0.1, np.inf]]), np.zeros((0, 3), np.int64), np.arange(6, dtype=np.uint8).reshape(2, 3)[:, ::2]]
+    Entry("a", arrays[0], range(2)).save([1 / 3, np.float32(0.1), "ü\n", None, False, {"arrays": arrays}])
+    *plain, named = Entry("a", arrays[0], range(2)).load()
+    assert plain == [1 / 3, float(np.float32(0.1)), "ü\n", None, False]
+    assert all(
+        one.dtype == other.dtype and np.array_equal(one, other) for one, other in zip(named["arrays"], arrays, strict=True)
+    )
+    assert Entry("a", arrays[0].T, range(2)).load() is None
+
+
+def test_many_entries_are_few_files_that_only_their_owner_reads(folder):
+    assert (len(fill(range(2000))), fill(range(2000))) == (2000, [])
+    assert (len([*folder.iterdir()]) <= 2 * _cache.N_FILES, stat.S_IMODE(folder.stat().st_mode)) == (True, 0o700)
+
+
+def test_other_code_has_other_entries(folder, monkeypatch):
+    fill([1])
+    monkeypatch.setattr(_cache, "_code", lambda: b"another version")
+    assert fill([1]) == [1]
+
+
+def test_without_a_cache_nothing_is_hashed_or_kept():
+    assert Entry(lambda: pytest.fail("hashed")).get(lambda: 1) == 1
+    assert fill([1]) == fill([1]) == [1]
+
+
+@pytest.mark.parametrize("seed", range(12))
+def test_damaged_files_are_computed_again(folder, seed):
+    stream = np.random.default_rng(seed)
+    fill(range(100))
+    for file in folder.glob("*.sqlite"):
+        content = np.fromfile(file, np.uint8)
+        content[stream.integers([100, 4096, len(content)][seed % 3], size=30)] = stream.integers(256, size=30)
+        content[: len(content) // (1 + seed // 9)].tofile(file)
+    assert fill(range(100))
+    fill(range(100))  # a file whose damage shows only when it is written is replaced now
+    assert fill(range(100)) == []
+
+
+def test_the_limit_holds_and_frames_go_first(tmp_path):
+    with using(Cache(tmp_path, 0.004)):
+        fill(range(100), 10_000)
+        for first in range(100, 1100, 50):
+            fill(range(first, first + 50), 10_000, are_frames=True)
+        assert 2e6 < sum(file.stat().st_size for file in tmp_path.iterdir()) <= 4e6
+        assert fill(range(100), 10_000) == []
+
+
+def test_what_was_used_least_recently_goes_first(tmp_path, monkeypatch):
+    with using(Cache(tmp_path, 0.004)):
+        for day, numbers in enumerate([range(100), range(100, 200), range(100), range(200, 370)]):
+            monkeypatch.setattr(time, "time", lambda day=day: 1.8e9 + 86400 * day)
+            fill(numbers, 10_000)
+        lost = np.array([value is None for value in load_all([Entry(number) for number in range(200)])])
+    assert lost[100:].sum() > max(10, 3 * lost[:100].sum())
+
+
+def write_for_ever(folder, first):
+    with using(Cache(folder, 0.02)):
+        for start in range(first, 10**9, 20):
+            fill(range(start, start + 20), 50_000)
+
+
+def test_writers_that_race_and_are_killed_harm_nobody(tmp_path):
+    writers = [multiprocessing.get_context("spawn").Process(target=write_for_ever, args=(tmp_path, first)) for first in (0, 10)]
+    for writer in writers:
+        writer.start()
+    with using(Cache(tmp_path, 0.02)):
+        deadline = time.monotonic() + 120
+        while len([*tmp_path.glob("*.sqlite")]) < _cache.N_FILES and time.monotonic() < deadline:
+            time.sleep(0.05)
+        fill(range(200), 50_000)
+        for writer in writers:
+            writer.kill()
+            writer.join()
+        assert [writer.exitcode for writer in writers] == [-signal.SIGKILL] * 2
+        fill(range(100), 50_000)
+        assert fill(range(100), 50_000) == []
+
+
+def test_a_lock_that_is_not_released_costs_one_wait(folder, monkeypatch, caplog):
+    monkeypatch.setattr(_cache, "MAX_WAIT_S", 0.05)
+    fill([1])
+    with FileLock(folder / f"{Entry(1).key[0] % _cache.N_FILES:02d}.lock"):
+        assert fill([1]) == [1]
+        monkeypatch.setattr(_cache, "FileLock", None)
+        assert fill([1]) == [1]
+    assert caplog.text.count("is left out") == 1
+
+
+def test_a_folder_that_cannot_be_made_only_costs_time(tmp_path, caplog):
+    (tmp_path / "file").touch()
+    with using(Cache(tmp_path / "file/cache")):
+        assert fill(range(40)) == fill(range(40)) == [*range(40)]
+    assert caplog.text.count("is left out") == 1
+
+
+@pytest.mark.parametrize("settled_s", [0, 1000])
+def test_a_changed_file_has_another_hash_even_with_its_size_and_date(folder, tmp_path, monkeypatch, settled_s):
+    monkeypatch.setattr(_cache, "SETTLED_S", settled_s)
+    file, reads = tmp_path / "a.mp4", []
+
+    def known():
+        return content_hash([str(file)], "", lambda: reads.append(1) or hash_file(file))
+
+    file.write_bytes(b"one")
+    before, state = known(), file.stat()
+    assert (known(), len(reads)) == (before, 2 if settled_s else 1)
+    time.sleep(0.02)
+    file.write_bytes(b"two")
+    os.utime(file, ns=(state.st_atime_ns, state.st_mtime_ns))
+    assert known() == hash_file(file) != before
+
+
+def test_nothing_is_kept_of_a_file_that_changes_while_it_is_read(folder):
+    content = ["one"]
+    Entry(lambda: content[0]).get(lambda: content.insert(0, "two") or "half of each")
+    assert load_all([Entry("one"), Entry("two")]) == [None, None]
+
+
+def test_the_settings(tmp_path, monkeypatch):
+    monkeypatch.delenv("VIDMEM_CACHE")
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    assert (chosen_cache().folder, chosen_cache(False)) == (tmp_path / "vidmem/features", None)
+    monkeypatch.setenv("VIDMEM_CACHE", "off")
+    assert (chosen_cache(), chosen_cache(tmp_path / "a").folder) == (None, tmp_path / "a")
+    (tmp_path / "file").touch()
+    refused(lambda: chosen_cache(tmp_path / "file"), "a folder that can be written")
+    monkeypatch.setenv("VIDMEM_CACHE_GB", "5 GB")
+    refused(lambda: chosen_cache(tmp_path), "VIDMEM_CACHE_GB", "5 GB")

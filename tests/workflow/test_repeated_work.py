@@ -1,0 +1,169 @@
+"""Work is counted: what is done for a file is not done again, and the results equal those of an audit from nothing."""
+
+import os
+import shutil
+from collections import Counter, defaultdict
+from pathlib import Path
+from types import SimpleNamespace
+
+import numpy as np
+import pandas as pd
+import pytest
+from PIL import Image
+
+import vidmem
+from long_videos import FPS, film, seconds, write
+from vidmem._api.results import read_matches
+from vidmem._pipeline import records
+from vidmem.command import snakemake_call
+from vidmem.corpus import _recording, reading
+from vidmem.features import _compensated
+from vidmem.search import _indexing
+
+FAST = {"descriptors": "sscd-distilled-160", "progress": False}
+TRAINING = {"one.mp4": lambda: seconds("one", 0, 12), "two.mp4": lambda: film("two")}
+
+
+@pytest.fixture(scope="module")
+def first(tmp_path_factory):
+    """Two folders, the cache that their scan has left, and its result."""
+    folder = tmp_path_factory.mktemp("first")
+    for name, frames in TRAINING.items():
+        write(folder / "clips" / name, frames())
+    write(folder / "samples/copy.mp4", seconds("two", 0.5, 2.5))
+    write(folder / "samples/new.mp4", seconds("other", 0, 2))
+    return folder, vidmem.scan(folder / "clips", folder / "samples", cache=folder / "cache", **FAST)
+
+
+@pytest.fixture
+def again(first, tmp_path):
+    """A copy of that in another place."""
+    return Path(shutil.copytree(first[0], tmp_path / "again"))
+
+
+@pytest.fixture
+def work(monkeypatch):
+    """The seconds that are decoded of each file, and the frames that are embedded and the motions that are aligned."""
+    done = SimpleNamespace(decoded=defaultdict(set), counts=Counter())
+    pictures, read, load, align = (
+        _recording.Recording.pictures,
+        reading._read,
+        _indexing.load_encoder,
+        _compensated.Query.best_in,
+    )
+
+    def counted_pictures(recording, numbers):
+        for found in pictures(recording, numbers):
+            if recording.held is None:
+                done.decoded[Path(recording.file).name].add((recording.offset + found[0]) / (recording.fps or 1))
+            yield found
+
+    def counted_read(items, wanted):
+        done.decoded[Path(items[0].place.file).name].add(0.0)
+        return read(items, wanted)
+
+    def counted_encoder(*given):
+        encode = load(*given)
+        return lambda images: done.counts.update(embedded=len(images)) or encode(images)
+
+    monkeypatch.setattr(_recording.Recording, "pictures", counted_pictures)
+    monkeypatch.setattr(reading, "_read", counted_read)
+    monkeypatch.setattr(_indexing, "load_encoder", counted_encoder)
+    monkeypatch.setattr(_compensated.Query, "best_in", lambda *given: done.counts.update(aligned=1) or align(*given))
+    return done
+
+
+def scan(folder, samples="samples", cache=True):
+    return vidmem.scan(folder / "clips", folder / samples, cache=cache and folder / "cache", **FAST)
+
+
+def in_full(work):
+    """The training videos of which every frame was decoded."""
+    lengths = {name: len(frames()) / FPS * 8 for name, frames in TRAINING.items()} | {"three.mp4": 48}
+    return {name for name, frames in lengths.items() if len(work.decoded[name]) >= frames}
+
+
+def assert_equal(result, other):
+    pd.testing.assert_frame_equal(result.matches, other.matches, check_exact=True)
+    (one,), (two,) = (each.verdict["models"].values() for each in (result, other))
+    assert one | {"model": None} == two | {"model": None}
+    tables = (pd.read_parquet(each.path / "scores/calibration-training.parquet") for each in (result, other))
+    pd.testing.assert_frame_equal(*tables, check_exact=True)
+
+
+def test_moved_files_are_neither_decoded_nor_embedded(first, again, work):
+    (again / "samples").rename(again / "moved")
+    assert_equal(scan(again, "moved"), first[1])
+    assert (dict(work.decoded), work.counts) == ({}, {})
+
+
+def test_a_renamed_file_is_neither_decoded_nor_embedded(again, work):
+    (again / "samples/copy.mp4").rename(again / "samples/renamed.mp4")
+    assert list(scan(again).copies["generated_file"]) == ["renamed.mp4"]
+    assert (dict(work.decoded), work.counts) == ({}, {})
+
+
+def test_one_more_sample_decodes_itself_and_the_seconds_that_it_matches(again, work):
+    write(again / "samples/late.mp4", seconds("one", 9.5, 11.5))
+    result = scan(again)
+    assert work.decoded.keys() == {"late.mp4", "one.mp4"}
+    assert min(work.decoded["one.mp4"]) >= 9.5 - 2.5
+    assert 4 <= work.counts["embedded"] <= 12  # its keyframes, their partners, and two that tell the machine
+    assert work.counts["aligned"] <= 2 * 2 * 3  # training videos, with and without the filter, in each view
+    assert_equal(result, scan(again, cache=False))
+
+
+def test_one_more_training_video_is_the_only_one_that_is_decoded_in_full(again, work):
+    write(again / "clips/three.mp4", seconds("other", 3, 9))
+    result = scan(again)
+    assert in_full(work) == {"three.mp4"}
+    assert_equal(result, scan(again, cache=False))
+
+
+def test_samples_of_another_folder_and_length_decode_no_training_video_in_full(again, work):
+    write(again / "later/a.mp4", seconds("other", 3, 9))
+    write(again / "later/b.mp4", np.concatenate([seconds("one", 0.5, 2.5), seconds("other", 0, 4)]))
+    assert list(scan(again, "later").copies["generated_file"]) == ["b.mp4"]
+    assert in_full(work) == set()
+
+
+def test_a_changed_file_of_equal_size_and_date_is_read_again(tmp_path, work):
+    """The change lies in none of the bytes that a fingerprint takes, and in none of the frames that mark an array."""
+    frames = np.tile(seconds("one", 0, 3), (2, 1, 1, 1))[None]
+    np.save(file := tmp_path / "sample.npy", frames)
+    source, state = Image.fromarray(film("two")[0]), file.stat()
+    assert vidmem.compare(file, source, fps=8, cache=tmp_path / "cache", **FAST).content < 0.5
+    frames[0, 1:5] = film("two")[0]
+    np.save(file, frames)
+    os.utime(file, ns=(state.st_atime_ns, state.st_mtime_ns))
+    assert vidmem.compare(file, source, fps=8, cache=tmp_path / "cache", **FAST).content > 0.8
+
+
+def test_images_are_neither_decoded_nor_embedded_again(tmp_path, work):
+    for name, frame in {"clips/a": 0, "clips/b": 60, "clips/c": 100, "samples/x": 60, "samples/y": 200}.items():
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        Image.fromarray(film("one")[frame]).save(tmp_path / f"{name}.png")
+    result = scan(tmp_path)
+    work.decoded.clear()
+    work.counts.clear()
+    assert_equal(scan(tmp_path), result)
+    assert (dict(work.decoded), work.counts) == ({}, {})
+
+
+def test_the_command_shares_the_cache_and_gives_what_it_gave_from_nothing(first, again, weights, run):
+    (again / "results").mkdir()
+    call = ["content", "--training", "clips", "--generated", "samples", "--cores", "2", "--config", "cache={path: cache}"]
+    with pytest.MonkeyPatch.context() as patch:
+        patch.chdir(again)
+        words = snakemake_call([*call, "descriptors={preset: sscd-distilled-160}"])
+    shutil.copytree(weights, again / "results/weights", ignore=shutil.ignore_patterns("plain-*"))
+    run(again, *words)
+    assert not [*(again / "results/weights").glob("plain-*")]  # the first job that loads the network leaves this file
+    expected = first[1].matches.query("kind == 'content'").drop(columns="model")
+    pd.testing.assert_frame_equal(read_matches(again / "results/samples/content.csv").drop(columns="model"), expected)
+
+
+def test_the_defaults_of_the_steps_are_those_of_the_configuration(schema):
+    for record in (records.Flow, records.Search, records.Calibration):
+        keys = schema["properties"][record.__name__.lower()]["properties"]
+        assert {name: keys[name].get("default") for name in record._fields} == record()._asdict()
