@@ -18,21 +18,21 @@ rule calibrate:
         frames=_of_whole("data/controls-{corpus}/shards-frames.json"),
         excerpts=_of_whole("data/corpus-{corpus}/excerpts.parquet"),
         negatives=_of_whole(*(f"negatives/{{corpus}}/{part}.parquet" for part in audit.sample_shards)),
-        weights=_REFINING_WEIGHTS,
+        weights=_WHOLE_WEIGHTS,
     output:
         scores="results/{run}/scores/calibration-{corpus}.parquet",
         thresholds="results/{run}/scores/thresholds-{corpus}.json",
     log:
-        "results/{run}/logs/calibrate/{corpus}.log",
+        _of_rule("logs", "calibrate", "calibrate_videos", "{corpus}.log"),
     benchmark:
-        "results/{run}/benchmarks/calibrate/{corpus}.tsv"
+        _of_rule("benchmarks", "calibrate", "calibrate_videos", "{corpus}.tsv")
     wildcard_constraints:
         corpus=one_of([] if audit._whole else config["corpora"]),
     conda:
         DESCRIPTOR_ENVIRONMENT if audit._whole else "../envs/search-cpu.yaml"
     threads: share_of_cores(2)
     resources:
-        gpu=_REFINING_GPUS,
+        gpu=_WHOLE_GPUS,
         mem_mb=growing(4000),
     params:
         seed=config["seed"],

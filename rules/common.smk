@@ -130,6 +130,7 @@ CLIP_RANKS = range(1, PLAYED + 1)
 ON_THIS_MACHINE = workflow.local_exec and not workflow.remote_exec
 NO_GPU = config["device"] == "cpu" or (ON_THIS_MACHINE and not visible_gpus())
 TORCH_ENVIRONMENT = "../envs/torch-cpu.yaml" if NO_GPU else "../envs/torch.yaml"
+DESCRIPTOR_ENVIRONMENT = TORCH_ENVIRONMENT if audit.descriptor_gpus else "../envs/media.yaml"  # ONNX needs no torch
 EMPTY_FIGURES = exhibits.why_empty(audit)  # explain_figure makes them if they are asked for
 INVERSION_TABLES = [name for name, entry in exhibits.TABLES.items() if entry.subject == "inversion"] if audit.inversions else []
 INVERSION_FIGURES, FIGURES = (

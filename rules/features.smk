@@ -9,14 +9,13 @@ background of each corpus, the motion that its clips have in common. Where the c
 include: "inputs/features.smk"
 
 
-DESCRIPTOR_ENVIRONMENT = TORCH_ENVIRONMENT if audit.descriptor_gpus else "../envs/media.yaml"  # ONNX needs no torch
 FLOW_ENVIRONMENT = TORCH_ENVIRONMENT if audit.flow_weights else "../envs/media.yaml"  # DIS needs no torch
 FEATURE_ENVIRONMENT = TORCH_ENVIRONMENT if audit.descriptor_gpus or audit.flow_weights else "../envs/media.yaml"
 
 
 rule describe_frames:
     input:
-        frames="results/{run}/data/{set}/{shard}.frames.npy",
+        frames=_frames_of_shard,
         clips="results/{run}/data/{set}/{shard}.clips.parquet",
         weights=weights_of(audit.descriptor_weights),
     output:
@@ -92,28 +91,30 @@ rule describe_regions:
 
 rule compute_flow:
     input:
-        frames="results/{run}/data/{set}/{shard}.frames.npy",
+        frames=_frames_of_shard,
         clips="results/{run}/data/{set}/{shard}.clips.parquet",
         flow_weights=[weights_of(name) for name in audit.flow_weights],
+        after=ancient(_content_first),
     output:
         flows="results/{run}/data/{set}/{shard}.flows.npy",
-        pooled="results/{run}/data/{set}/{shard}.pooled.npy",
+        pooled=_windows_or_whole("results/{run}/data/{set}/{shard}.pooled.npy", []),
         pairs="results/{run}/data/{set}/{shard}.flows.parquet",
     log:
-        "results/{run}/logs/compute_flow/{set}.{shard}.log",
+        _of_rule("logs", "compute_flow", "flow_videos", "{set}.{shard}.log"),
     benchmark:
-        "results/{run}/benchmarks/compute_flow/{set}.{shard}.tsv"
+        _of_rule("benchmarks", "compute_flow", "flow_videos", "{set}.{shard}.tsv")
     wildcard_constraints:
         set=one_of([]) if audit._whole else none_of(audit._unstored),
     conda:
         FLOW_ENVIRONMENT
-    threads: share_of_cores()
+    threads: share_of_cores(_windows_or_whole(1, 2) * config["shards"])  # whole videos: the corpus and the samples at once
     resources:
         gpu=len(audit.flow_weights),
         mem_mb=growing(2000),
     params:
+        **_windows_or_whole({}, _WHOLE_FLOW_KEYS),
         flow=config["flow"],
-        code=RECIPES["compute_flow"],
+        code=_windows_or_whole(RECIPES["compute_flow"], RECIPES["flow_videos"]),
     script:
         "../workflow_scripts/extract_features.py"
 

@@ -62,22 +62,32 @@ rule generate_clips:
 
 rule read_generated:
     input:
-        listed=ancient(generated_clips),
+        listed=_windows_or_whole(ancient(generated_clips), []),
         corpus=corpus_captions,
+        weights=_WHOLE_WEIGHTS,
     output:
-        frames="results/{run}/data/generated-{model}/{shard}.frames.npy",
+        frames=_windows_or_whole("results/{run}/data/generated-{model}/{shard}.frames.npy", []),
         clips="results/{run}/data/generated-{model}/{shard}.clips.parquet",
         guidance="results/{run}/data/generated-{model}/{shard}.guidance.parquet",
+        descriptors=_windows_or_whole([], "results/{run}/data/generated-{model}/{shard}.descriptors.npy"),
+        rows=_windows_or_whole([], "results/{run}/data/generated-{model}/{shard}.descriptors.parquet"),
     log:
-        "results/{run}/logs/read_generated/{model}.{shard}.log",
+        _of_rule("logs", "read_generated", "read_samples", "{model}.{shard}.log"),
+    benchmark:
+        _of_rule("benchmarks", "read_generated", "read_samples", "{model}.{shard}.tsv")
     wildcard_constraints:
         model=one_of([] if audit._whole else audit.from_files),
     conda:
-        "../envs/media.yaml"
+        _windows_or_whole("../envs/media.yaml", DESCRIPTOR_ENVIRONMENT)
+    threads: _windows_or_whole(1, share_of_cores(len(audit.sample_shards)))
+    resources:
+        gpu=_WHOLE_GPUS,
+        mem_mb=growing(2000),
     params:
+        **_windows_or_whole({}, _WHOLE_SAMPLE_KEYS),
         shards=config["sample_shards"],
         model=lookup("models/{model}", within=config),
         files=digest_generated,
-        code=RECIPES["read_generated"],
+        code=_windows_or_whole(RECIPES["read_generated"], RECIPES["read_samples"]),
     script:
         "../workflow_scripts/read_generated.py"

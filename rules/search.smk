@@ -7,7 +7,6 @@ Regions of frames are looked up among whole frames, through the index of content
 
 
 include: "inputs/search.smk"
-include: "inputs/videos.smk"
 
 
 # Only a search on a GPU needs a conda environment with torch.
@@ -141,23 +140,23 @@ rule search_content:
     input:
         unpack(searched_content),
         given=_given_frames,
-        frames=_frames_of_part,
-        weights=_REFINING_WEIGHTS,
+        frames=_windows_or_whole([], _frames_of_shard),
+        weights=_WHOLE_WEIGHTS,
     output:
         matches="results/{run}/matches/{set}/{part}.content.parquet",
         segments="results/{run}/segments/{set}/{part}.parquet" if audit._whole else [],
     log:
-        "results/{run}/logs/search_content/{set}.{part}.log",
+        _of_rule("logs", "search_content", "search_videos", "{set}.{part}.log"),
     benchmark:
-        "results/{run}/benchmarks/search_content/{set}.{part}.tsv"
+        _of_rule("benchmarks", "search_content", "search_videos", "{set}.{part}.tsv")
     wildcard_constraints:
         set=one_of([]) if audit._whole else none_of([]),
     priority: 3  # people wait for the answer on content
     conda:
-        "../envs/search-gpu.yaml" if _REFINING_GPUS else SEARCH_ENVIRONMENT
+        "../envs/search-gpu.yaml" if _WHOLE_GPUS else SEARCH_ENVIRONMENT
     threads: share_of_cores(2 * len(audit.sample_shards))  # content and motion are looked up at once
     resources:
-        gpu=max(_REFINING_GPUS, _SEARCH_GPUS),
+        gpu=max(_WHOLE_GPUS, _SEARCH_GPUS),
         mem_mb=growing(3000),
     params:
         # Which held-out clips of a corpus are looked up here.

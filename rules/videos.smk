@@ -1,4 +1,4 @@
-"""Whole videos (`coverage: whole`). These rules then run the steps of windows with other settings, under their own names.
+"""Whole videos (`coverage: whole`). The steps are those of windows, with other settings.
 
 Takes: the files of the corpora and of samples that were generated elsewhere; stored frames of all other sets.
 Makes: descriptors of keyframes; pooled flows; content matches with their segments; negatives at the length of the samples.
@@ -36,45 +36,25 @@ rule read_videos:
         "../workflow_scripts/read_corpus.py"
 
 
-rule read_samples:
-    input:
-        corpus=corpus_captions,
-        weights=weights_of(audit.descriptor_weights),
-    output:
-        clips="results/{run}/data/generated-{model}/{shard}.clips.parquet",
-        guidance="results/{run}/data/generated-{model}/{shard}.guidance.parquet",
-        descriptors="results/{run}/data/generated-{model}/{shard}.descriptors.npy",
-        rows="results/{run}/data/generated-{model}/{shard}.descriptors.parquet",
-    log:
-        "results/{run}/logs/read_samples/{model}.{shard}.log",
-    benchmark:
-        "results/{run}/benchmarks/read_samples/{model}.{shard}.tsv"
+# These rules are those of windows. They keep their names, by which profiles, estimates and --forcerun know them.
+use rule read_generated as read_samples with:
     wildcard_constraints:
         model=one_of(audit.from_files if audit._whole else []),
-    conda:
-        DESCRIPTOR_ENVIRONMENT
-    threads: share_of_cores(len(audit.sample_shards))
-    resources:
-        gpu=audit.descriptor_gpus,
-        mem_mb=growing(2000),
-    params:
-        shards=config["sample_shards"],
-        model=lookup("models/{model}", within=config),
-        files=digest_generated,
-        preset=lambda wildcards: audit.preset_of(f"generated-{wildcards.model}"),
-        longest_s=_LONGEST_S,
-        code=RECIPES["read_samples"],
-    script:
-        "../workflow_scripts/read_generated.py"
+
+
+use rule compute_flow as flow_videos with:
+    wildcard_constraints:
+        set=none_of([]) if audit._whole else one_of([]),
 
 
 use rule search_content as search_videos with:
-    log:
-        "results/{run}/logs/search_videos/{set}.{part}.log",
-    benchmark:
-        "results/{run}/benchmarks/search_videos/{set}.{part}.tsv"
     wildcard_constraints:
-        set=_if_whole("(controls|generated|mitigated)-[a-z0-9-]+"),
+        set="(controls|generated|mitigated)-[a-z0-9-]+" if audit._whole else one_of([]),
+
+
+use rule calibrate as calibrate_videos with:
+    wildcard_constraints:
+        corpus=one_of(audit._whole),
 
 
 rule choose_excerpts:
@@ -126,41 +106,3 @@ rule search_negatives:
         code=digest_of("search_negatives"),
     script:
         "../workflow_scripts/search_negatives.py"
-
-
-rule flow_videos:
-    input:
-        clips="results/{run}/data/{set}/{shard}.clips.parquet",
-        frames=_frames_of_shard,
-        flow_weights=[weights_of(name) for name in audit.flow_weights],
-        after=ancient(_content_first),
-    output:
-        flows="results/{run}/data/{set}/{shard}.flows.npy",
-        pairs="results/{run}/data/{set}/{shard}.flows.parquet",
-    log:
-        "results/{run}/logs/flow_videos/{set}.{shard}.log",
-    benchmark:
-        "results/{run}/benchmarks/flow_videos/{set}.{shard}.tsv"
-    wildcard_constraints:
-        set=_if_whole("(corpus|controls|generated|mitigated)-[a-z0-9-]+"),
-    conda:
-        FLOW_ENVIRONMENT
-    threads: share_of_cores(2 * config["shards"])  # the corpus and the samples at once
-    resources:
-        gpu=len(audit.flow_weights),
-        mem_mb=growing(2000),
-    params:
-        flow=config["flow"],
-        moves=lambda wildcards: config["corpora"][corpus_of_set(wildcards)]["frames"] > 1,
-        code=RECIPES["flow_videos"],
-    script:
-        "../workflow_scripts/extract_features.py"
-
-
-use rule calibrate as calibrate_videos with:
-    log:
-        "results/{run}/logs/calibrate_videos/{corpus}.log",
-    benchmark:
-        "results/{run}/benchmarks/calibrate_videos/{corpus}.tsv"
-    wildcard_constraints:
-        corpus=one_of(audit._whole),

@@ -20,17 +20,15 @@ def calibrate(inputs, calibration, block, motion, both: bool, seed: int, scores:
     """`both` says whether regions are compared with regions, not with whole frames."""
     settings = replace(settings or Settings(), calibration=section_of(Calibration, calibration), seed=seed)
     settings = replace(settings, search=settings.search._replace(block=block))
-    lists = {
-        kind: (getattr(inputs, f"corpus_{kind}"), getattr(inputs, f"controls_{kind}"), kind) for kind in ("content", "motion")
-    }
+    lists = {"content": (inputs.corpus_content, inputs.controls_content, "content")}
+    lists["motion"] = inputs.corpus_motion, inputs.controls_motion, "motion"
     lists |= {"regions": (*inputs.corpus_regions, *inputs.controls_regions, "content")} if inputs.corpus_regions else {}
     references = {kind: ReferenceShards.listed(real, listed) for kind, (real, _, listed) in lists.items()}
     corpus = Corpus(references, stated_footage(references["content"]), MotionComparison.of(motion, inputs.background), {}, both)
     controls = Queries({kind: listed_features(made, listed) for kind, (_, made, listed) in lists.items()})
     if settings.whole:
-        controls = replace(
-            controls, footage=partial(Frames.listed(inputs.frames)._recordings, Path(inputs.frames[0]).parent.name)
-        )
+        frames = Frames.listed(inputs.frames)
+        controls = replace(controls, footage=partial(frames._recordings, Path(inputs.frames[0]).parent.name))
     given = (getattr(inputs, name, []) for name in ("excerpts", "negatives", "findings"))
     excerpts, content, findings = (load_tables(paths) if paths else None for paths in given)
     table = score_calibration(Matches(Queries({}), corpus, content, findings=findings), excerpts, controls, settings)

@@ -22,5 +22,5 @@ def stored_videos(clips: str, frames: str | None) -> Iterator[Video]:
 
 if "snakemake" in globals():
     snakemake: Any
-    settings, frames = start_job(snakemake), [path for path in snakemake.input if path.endswith(".frames.npy")]
-    extract_shard(stored_videos(snakemake.input.clips, next(iter(frames), None)), settings, dict(snakemake.output.items()))
+    settings, frames = start_job(snakemake), snakemake.input.frames
+    extract_shard(stored_videos(snakemake.input.clips, frames and frames[0]), settings, dict(snakemake.output.items()))

@@ -8,13 +8,12 @@ from vidmem.corpus.kept_listing import KeptListing
 
 
 def read_corpus(corpus: dict, name: str, listing: KeptListing, shard: int, frames=None, clips=None, settings=None, **features):
-    settings, paths = settings or Settings(), {"clips": clips, **features} | ({"frames": frames} if frames else {})
+    settings, paths = settings or Settings(), {"clips": clips, "frames": frames, **features}
     extract_shard(training_videos(corpus, name, listing.items(shard), settings.whole), settings, paths, corpus["size"])
 
 
 if "snakemake" in globals():
     settings, params, name = start_job(snakemake), snakemake.params, snakemake.wildcards.corpus
     listing = KeptListing(Path(snakemake.output.clips).parents[2] / "lists" / name, params.corpus["sources"], params.shards)
-    read_corpus(
-        params.corpus, name, listing, int(snakemake.wildcards.shard), settings=settings, **dict(snakemake.output.items())
-    )
+    shard, outputs = int(snakemake.wildcards.shard), dict(snakemake.output.items())
+    read_corpus(params.corpus, name, listing, shard, settings=settings, **outputs)

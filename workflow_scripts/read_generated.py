@@ -16,9 +16,7 @@ def read_generated(corpus: str, model: str, spec: dict, shard: int, shards: int,
         names = ", ".join(stray[:100]) + f" and {len(stray) - 100} more" * (len(stray) > 100)
         LOGGER.warning("%d files are no clips. They are left out and not counted: %s", len(stray), names)
     work, settings = [one for one in made if shard_of(one[0].prompt_id, shards) == shard], settings or Settings()
-    paths = {
-        name: getattr(output, name) for name in ("clips", "guidance", "frames", "descriptors", "rows") if hasattr(output, name)
-    }
+    paths = {name: getattr(output, name, None) for name in ("clips", "guidance", "frames", "descriptors", "rows")}
     extract_shard(sample_videos(model, spec, work, settings.whole), settings, paths, spec["size"])
 
 

@@ -16,10 +16,8 @@ from vidmem.scoring.thresholds import load_in_force, thresholds_of
 
 def score_clips(inputs, corpus: str, metrics: list[str], motion: dict, destination: Path) -> None:
     thresholds_of(inputs.thresholds, corpus, metrics)  # its error names the corpus
-    in_force, settings = (
-        load_in_force(inputs.thresholds)[corpus],
-        Settings(metrics={metric_of(one).kind: one for one in metrics}),
-    )
+    in_force = load_in_force(inputs.thresholds)[corpus]
+    settings = Settings(metrics={metric_of(name).kind: name for name in metrics})
     clips, found = listed_clips(inputs.own_content), {kind: getattr(inputs, kind) for kind in ("content", "motion", "regions")}
     queries = Queries({"content": ClipFeatures(clips, {}, [], clips[:0], "")})
     matches = Matches(queries, Corpus({}), **{kind: load_tables(paths) for kind, paths in found.items() if paths})

@@ -18,20 +18,15 @@ from vidmem.search.through_index import CertifiedIndex
 
 def search_content(inputs, search, metric, code, threads, device, destination: Path, given=None, settings=None, segments=None):
     settings = replace(settings or Settings(), search=section_of(Search, search), metrics={"content": metric}, device=device)
-    asked, references = (
-        (inputs.query_clips, inputs.query_arrays, inputs.query_rows),
-        ReferenceShards.listed(inputs.references, "content"),
-    )
-    queries = Queries({"content": load_queries(*asked)})
+    asked = inputs.query_clips, inputs.query_arrays, inputs.query_rows
+    queries, references = Queries({"content": load_queries(*asked)}), ReferenceShards.listed(inputs.references, "content")
     if settings.whole:
         queries = replace(queries, footage=partial(Frames(asked[0], inputs.frames)._recordings, Path(asked[0][0]).parent.name))
-    state = ScanState(
-        destination.with_suffix(".scan"), hash_text(code, search, ReferenceShards(*asked).stamp(), references.stamp())
-    )
+    stamps = ReferenceShards(*asked).stamp(), references.stamp()
+    state = ScanState(destination.with_suffix(".scan"), hash_text(code, search, *stamps))
     indexes = {"content": CertifiedIndex.open(inputs.index, inputs.certificate, search, threads)}
-    found = step.search(
-        queries, Corpus({"content": references}, stated_footage(references), None, indexes), settings, lambda _: state
-    )
+    corpus = Corpus({"content": references}, stated_footage(references), indexes=indexes)
+    found = step.search(queries, corpus, settings, lambda _: state)
     tables = {destination: found.content} | ({segments: found.segments} if segments else {})
     for path, table in zip(tables, beyond_inputs([*tables.values()], queries.clips, getattr(inputs, "given", []), given or {})):
         save_table(path, table)

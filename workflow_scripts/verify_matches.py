@@ -24,10 +24,9 @@ if "snakemake" in globals():
         windows = excerpts_of(corpus.clips("clip_id", "split", "status"), [], settings)
         findings = search_negatives(corpus, windows, settings, (int(snakemake.wildcards.part), params.parts)).table("findings")
     else:
-        queries = Queries(
-            {"content": load_queries(inputs.query_clips, inputs.query_arrays, inputs.query_rows)}, partial(footage, name)
-        )
-        pairs = pairs[pairs["metric"] == GSSCD] if "metric" in (pairs := load_table(inputs.pairs)) else pairs
+        samples, pairs = load_queries(inputs.query_clips, inputs.query_arrays, inputs.query_rows), load_table(inputs.pairs)
+        queries = Queries({"content": samples}, partial(footage, name))
+        pairs = pairs[pairs["metric"] == GSSCD] if "metric" in pairs else pairs
         matches = Matches(queries, corpus, segments=pairs) if settings.whole else Matches(queries, corpus, pairs)
         findings = unverified_if_given(verify(matches).table("findings"), pairs, queries.clips)
     LOGGER.info("%d verified pairs of %d clips", findings["verified"].sum(), findings["query"].nunique())

@@ -4,14 +4,21 @@ from vidmem.config import _LONGEST_VIDEO_S
 
 _LONGEST_S = float(config.get("longest_video_s", _LONGEST_VIDEO_S))
 _EXACT = {key: config["search"][key] for key in ("top_k", "block")}  # an index is certified at the threshold that these give
-# Refinement embeds frames. So the search and the calibration then need the network, and all that it depends on.
-_REFINING_WEIGHTS = weights_of(audit.descriptor_weights) if audit._whole else []
-_REFINING_GPUS = audit.descriptor_gpus if audit._whole else 0
+# Samples are embedded while they are read, and again where they are refined. Those jobs then need the network.
+_WHOLE_WEIGHTS = weights_of(audit.descriptor_weights) if audit._whole else []
+_WHOLE_GPUS = audit.descriptor_gpus if audit._whole else 0
+_WHOLE_SAMPLE_KEYS = {"preset": lambda wildcards: audit.preset_of(f"generated-{wildcards.model}"), "longest_s": _LONGEST_S}
+_WHOLE_FLOW_KEYS = {"moves": lambda wildcards: config["corpora"][corpus_of_set(wildcards)]["frames"] > 1}
 
 
-def _if_whole(pattern):
-    """A regular expression that matches nothing unless videos are searched whole."""
-    return pattern if audit._whole else one_of([])
+def _windows_or_whole(windows, whole):
+    """What a rule has with the coverage of this audit."""
+    return whole if audit._whole else windows
+
+
+def _of_rule(folder, windows, whole, name):
+    """Path of a log or a benchmark, in the folder of the rule's name with this coverage."""
+    return f"results/{{run}}/{folder}/{_windows_or_whole(windows, whole)}/{name}"
 
 
 def _corpus_preset(wildcards):
@@ -19,14 +26,9 @@ def _corpus_preset(wildcards):
 
 
 def _frames_of_shard(wildcards):
-    """Path of the frames of a shard; [] for a set whose frames are read again."""
-    return [] if wildcards.set in audit._unstored else [f"{audit.root}/data/{wildcards.set}/{wildcards.shard}.frames.npy"]
-
-
-def _frames_of_part(wildcards):
-    """Path of the stored frames that the refinement of a part of a set reads; [] if there are none, or for windows."""
-    stored = audit._whole and wildcards.set not in audit._unstored
-    return [f"{audit.root}/data/{wildcards.set}/{wildcards.part}.frames.npy"] if stored else []
+    """Path of the frames of a shard, or of the part of a set of samples that it is; [] if they are read again."""
+    shard = wildcards.get("shard") or wildcards.part
+    return [] if wildcards.set in audit._unstored else [f"{audit.root}/data/{wildcards.set}/{shard}.frames.npy"]
 
 
 def _of_whole(*names):
@@ -41,4 +43,4 @@ def _samples_of_corpus(wildcards):
 
 def _content_first(wildcards):
     """Files that the flows of a set wait for, because they would take the cores that the answer on content needs."""
-    return [f"{audit.root}/negatives/{corpus_of_set(wildcards)}/0.parquet"]
+    return _of_whole(f"negatives/{corpus_of_set(wildcards)}/0.parquet")

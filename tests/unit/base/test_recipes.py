@@ -29,6 +29,7 @@ def rules_of(root):
 
 
 def modules_of(root, rule):
+    rule = dict(map(reversed, re.findall(r"use rule (\w+) as (\w+)", (root / "rules/videos.smk").read_text()))).get(rule, rule)
     modules = script_modules(root / "workflow_scripts", re.search(r"workflow_scripts/(\w+)\.py", rules_of(root)[rule])[1])
     return [module for module in modules if module not in BESIDE and not module.startswith(PAST)]
 

@@ -112,9 +112,8 @@ def scan(
     audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold)
     added, notices = _sides.settle(audit.config)
     _sides.add_keys(audit.config, added)
-    print(
-        *(f"{line}\n" for line in (*notices, *(inventory(audit.config) if progress else ()))), sep="", end="", file=sys.stderr
-    )
+    for line in (*notices, *(inventory(audit.config) if progress else ())):
+        print(line, file=sys.stderr)
     with _prepared(audit, progress, cache) as (training, generated, settings, folder):
         folder.save_audit(*steps.audit(training, generated, settings, folder))
         save_table(folder.root / "detection/tables/not_done.parquet", not_done_for_files(audit.config["models"]))

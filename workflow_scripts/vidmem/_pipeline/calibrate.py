@@ -50,13 +50,12 @@ def calibrate(corpus: Corpus, sample_seconds: np.ndarray, controls: Queries, set
 
 def excerpts_of(clips: pd.DataFrame, sample_seconds: Sequence[np.ndarray], settings: Settings) -> pd.DataFrame:
     """The negatives of a corpus; see choose_excerpts. A window is its own excerpt, and needs only clip_id and kind."""
+    count, seed = settings.calibration.negatives, settings.seed
     if settings.whole:
-        return choose_excerpts(
-            clips, sample_seconds, settings.calibration.negatives, settings.calibration.background, settings.seed
-        )
+        return choose_excerpts(clips, sample_seconds, count, settings.calibration.background, seed)
     training = list(usable(clips, REFERENCE_SPLITS)["clip_id"])
     kinds = dict.fromkeys(usable(clips, ["heldout"])["clip_id"], HELD_OUT)
-    kinds |= dict.fromkeys(calibration.choose_negatives(training, settings.calibration.negatives, settings.seed), LEFT_OUT)
+    kinds |= dict.fromkeys(calibration.choose_negatives(training, count, seed), LEFT_OUT)
     return pd.DataFrame({"clip_id": [*kinds], "kind": [*kinds.values()]})
 
 
@@ -82,11 +81,7 @@ def search_negatives(corpus: Corpus, excerpts: pd.DataFrame, settings: Settings,
             LOGGER.warning("%s is no negative: %s", name, error.reason)
     queries = Queries.of(cut, settings, roles)
     matches = search(queries, corpus, replace(settings, search=settings.search._replace(top_k=MATCHES_PER_EXCERPT)))
-    background = _background(excerpts)
-    level = _content_level(
-        queries.features["content"], OpenReferences(references.features_of({*background}), background), settings
-    )
-    content = matches.table("content")
+    content, level = matches.table("content"), _content_level(queries.features["content"], corpus, excerpts, settings)
     return verify(replace(matches, content=content.assign(level=content["query"].map(level).astype(float))))
 
 
@@ -105,9 +100,10 @@ def score_calibration(negatives: Matches, excerpts: pd.DataFrame, controls: Quer
     """
     corpus, comparison, section = negatives.corpus, negatives.corpus.comparison, settings.calibration
     assert comparison is not None
-    references = References(*map(corpus.references.get, ("content", "motion", "regions")), corpus.regions_with_regions)  # type: ignore[arg-type, call-arg]
+    stored = corpus.references
+    references = References(stored["content"], stored["motion"], stored.get("regions"), corpus.regions_with_regions)
     for kind, features in controls.features.items():
-        corpus.references[kind].check_preset(features)
+        stored[kind].check_preset(features)
     if not settings.whole:
         made = calibration.Footage(controls.features["content"], controls.features["motion"], controls.features.get("regions"))
         how = section._asdict(), settings.search.block, comparison, settings.seed, negatives.findings
@@ -122,7 +118,7 @@ def score_calibration(negatives: Matches, excerpts: pd.DataFrame, controls: Quer
     for control, shown in zip(plan["clip_id"], plan["picture"]):
         if shown in targets and shown in close.get(control, ()):
             targets[shown] |= close[control]
-    level = _content_level(copies, OpenReferences(known.descriptors, background), settings)
+    level = _content_level(copies, corpus, excerpts, settings)
     searched = {GSSCD: (real, found, pd.concat([real.groupby("query")["level"].first().dropna(), level]), copies.provenance)}
     asked = (narrowed(known.flows, excerpts), list(excerpts["clip_id"])), (controls.features["motion"], sorted(plan["clip_id"]))
     for metric in comparison.metrics:
@@ -135,9 +131,8 @@ def score_calibration(negatives: Matches, excerpts: pd.DataFrame, controls: Quer
         searched[metric.name] = real_motion, copied_motion, level, comparison.preset(metric, references.flows.provenance)
     scenes = scenes_of(real, excerpts, section.duplicate, negatives.table("findings"))
     table = calibration._score_table(searched, excerpts, scenes, plan, targets, negatives.findings, section.beta)
-    table = table.assign(
-        source=table["target"].map(known.descriptors.clips.set_index("clip_id")["source"]), cluster=table["target"]
-    )
+    sources = known.descriptors.clips.set_index("clip_id")["source"]
+    table = table.assign(source=table["target"].map(sources), cluster=table["target"])
     dense = table[(table["kind"] == "positive") & (table["metric"] == GSSCD)]
     scores = [gsscd(copies.of(name), origins.of(target)).score for name, target in zip(dense["clip_id"], dense["target"])]
     return table[calibration.COLUMNS].assign(dense=pd.Series(scores, dense.index, float))
@@ -147,8 +142,7 @@ def _background(excerpts: pd.DataFrame) -> list[str]:
     return list(excerpts.loc[excerpts["kind"] == "background", "clip_id"])
 
 
-def _content_level(queries: ClipFeatures, background: OpenReferences, settings: Settings) -> pd.Series:
-    top = settings.calibration.top
-    return background_level(
-        exact_matches(metric_of(GSSCD), queries, sorted(queries.spans), background, top, settings.search.block, ""), top
-    )
+def _content_level(queries: ClipFeatures, corpus: Corpus, excerpts: pd.DataFrame, settings: Settings) -> pd.Series:
+    top, block, names = settings.calibration.top, settings.search.block, _background(excerpts)
+    among = OpenReferences(corpus.references["content"].features_of({*names}), names)
+    return background_level(exact_matches(metric_of(GSSCD), queries, sorted(queries.spans), among, top, block, ""), top)

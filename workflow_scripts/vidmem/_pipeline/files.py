@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import fields, replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -12,21 +13,25 @@ import cv2
 import numpy as np
 import pandas as pd
 
-from ..audit import Audit
+from ..audit import LISTED_SHARDS, Audit
 from ..base.clip_table import GUIDANCE_COLUMNS
 from ..base.logs import progress, start_logging
+from ..base.shards import LISTED
 from ..base.store import ArrayWriter, save_table, stacked
 from ..config import _LONGEST_VIDEO_S
 from ..corpus._recording import Recording, Recordings
 from ..corpus._samples import Targeted, _wanted, read_made
+from ..corpus.clip_frames import Frames
 from ..corpus.item import Item
 from ..corpus.reading import read_clips, wanted_of
 from ..features.background import GRID, NUMBERS, pooled_fields
+from ..features.clip_features import open_features
+from ..features.metrics import KINDS
 from ..features.natural_motion import FlowFeatures
 from ..search._indexing import Describer, save_indexed
 from ..search.references import ReferenceShards
 from .extract import Extracted, extract, flow_mark
-from .records import Calibration, Flow, Search, Settings, Video
+from .records import Calibration, Flow, Queries, Search, Settings, Video
 
 
 def section_of(record: Any, keys: Mapping[str, Any]) -> Any:
@@ -100,7 +105,8 @@ def stated_footage(references: ReferenceShards) -> Recordings:
 
 
 def extract_shard(videos: Iterable[Video], settings: Settings, paths: Mapping[str, Any], size: Sequence[int] = ()) -> None:
-    """Extract the features that some paths ask for, and save them; see save_shard."""
+    """Extract the features that some paths ask for, and save them; see save_shard. An empty path asks for nothing."""
+    paths = {group: path for group, path in paths.items() if path}
     kinds = [kind for kind, group in (("content", "descriptors"), ("motion", "flows")) if group in paths]
     save_shard(extract(videos, settings, kinds), settings, paths, size)
 
@@ -119,6 +125,15 @@ def save_shard(found: Extracted, settings: Settings, paths: Mapping[str, Any], s
     save_indexed(found, computed_by, paths.get("clips"), paths.get("descriptors"), paths.get("rows"), not has_keyframes)
     if "guidance" in paths:  # that of samples from elsewhere is not known
         save_table(paths["guidance"], pd.DataFrame(columns=GUIDANCE_COLUMNS).astype({"value": "float32"}))
+
+
+def as_queries(found: Extracted, settings: Settings, folder: Path, size: Sequence[int] | None) -> Queries:
+    """Save a set as one shard in a folder of its name, and open it. Its frames are saved, too, if their `size` is given."""
+    groups = LISTED_SHARDS["content"] | LISTED_SHARDS["motion"] | (LISTED_SHARDS["frames"] if size else {})
+    paths = {group: str(folder / f"0.{ending}") for group, ending in groups.items()}
+    save_shard(found, settings, paths, size or ())
+    features = {kind: open_features(*(paths[group] for group in LISTED[kind])) for kind in KINDS}
+    return Queries(features, partial(Frames([paths["clips"]], [paths["frames"]] if size else [])._recordings, folder.name))
 
 
 def _saving_frames(found: Extracted, path: str, size: Sequence[int]) -> Extracted:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from functools import partial
 from pathlib import Path
 
 import pandas as pd
@@ -12,9 +11,7 @@ from ..analysis.results import Results
 from ..audit import Audit
 from ..base.shards import save_shards
 from ..base.store import save_table
-from ..corpus.clip_frames import Frames
 from ..features.background import save_background
-from ..features.clip_features import listed_features
 from ..features.metrics import KINDS
 from ..features.motion_comparison import MotionComparison
 from ..scoring._control_sets import controls_of
@@ -22,7 +19,7 @@ from ..scoring.thresholds import Threshold, save_in_force
 from ..search.motion_search import _background_of
 from ..search.references import ReferenceShards
 from .extract import Extracted
-from .files import save_shard
+from .files import as_queries
 from .records import Baseline, Corpus, Matches, Queries, Settings, Verdict, Video
 
 
@@ -39,26 +36,20 @@ class RunFolder:
 
     def as_queries(self, role: str, found: Extracted) -> Queries:
         """Save the features of the set 'generated', 'controls' or 'corpus', and open them."""
-        name = self._sets[role]
-        lists = {kind: self._audit.listed_shards(name, kind) for kind in ("frames", *KINDS)}
-        paths = {group: files[0] for listed in lists.values() for group, files in listed.items() if files}
-        save_shard(found, self._settings, paths, self._audit.frame_size(name))
-        for kind, files in lists.items():
-            save_shards(self._list(role, kind), files)
-        frames = Frames.listed([self._list(role, "frames")], self._audit.config["corpora"])
-        return Queries(
-            {kind: listed_features(self._list(role, kind), kind) for kind in KINDS}, partial(frames._recordings, name)
-        )
+        size = None if (name := self._sets[role]) in self._audit._unstored else self._audit.frame_size(name)
+        queries = as_queries(found, self._settings, self.root / "data" / name, size)
+        for kind in ("frames", *KINDS):
+            save_shards(self._list(role, kind), self._audit.listed_shards(name, kind))
+        return queries
 
     def as_corpus(self, found: Extracted) -> Corpus:
         """Save the features of the corpus and the background of its motion, and open them."""
         footage, motion = self.as_queries("corpus", found).footage, self._audit.config["motion"]
         lists = {"content": "content", "motion": "motion", "pooled": "motion"}
         references = {kind: ReferenceShards.listed(self._list("corpus", listed), kind) for kind, listed in lists.items()}
-        background = _background_of(
-            references["pooled"], self._corpus, motion["metric"], motion["background"], self._settings.seed
-        )
-        save_background(path := self.root / f"background/{self._corpus}.parquet", background)
+        how = motion["metric"], motion["background"], self._settings.seed
+        path = self.root / f"background/{self._corpus}.parquet"
+        save_background(path, _background_of(references["pooled"], self._corpus, *how))
         return Corpus(references, footage, MotionComparison.of(motion, path))
 
     def controls(self) -> Iterator[Video]:

@@ -22,6 +22,7 @@ from ..search.references import ScanState
 from .records import Corpus, Matches, Queries, Settings
 
 SEGMENT_TYPES = {one.name: str(one.type) for one in fields(Segment)}
+NO_MATCHES = pd.DataFrame(columns=COLUMNS)
 MIN_CANDIDATES = 5
 """Training videos that are refined for a short sample."""
 SECONDS_PER_CANDIDATE = 2.0
@@ -67,9 +68,7 @@ def _search_whole(
     counts = {name: _count_candidates(sample.recording) for name, sample in samples.items()}
     deeper = replace(settings, search=settings.search._replace(top_k=max([top_k, *counts.values()])))
     keyframes = Queries({"content": as_set(samples, settings.describe.computed_by)})
-    coarse = refinable = (
-        _scan(keyframes, corpus, deeper, [metric_of(GSSCD)], state) if samples else pd.DataFrame(columns=COLUMNS)
-    )
+    coarse = refinable = _scan(keyframes, corpus, deeper, [metric_of(GSSCD)], state) if samples else NO_MATCHES
     if queries.roles:
         coarse = coarse[coarse["query"] != coarse["reference"]]
         refinable = coarse[coarse["score"] < settings.calibration.duplicate]
@@ -140,10 +139,9 @@ def _with_keyframes(queries: Queries, settings: Settings) -> dict[str, Features]
     """The usable queries. Of those that were embedded frame by frame, such as controls, keyframes are chosen here."""
     descriptors, found = queries.features["content"], {}
     for name, recording in queries.footage(list(usable(queries.clips)["clip_id"])).items():
-        if "box" in descriptors.rows or recording.held is None:
+        if "box" in descriptors.rows:
             found[name] = stored_video(descriptors, name, recording)
         else:
-            settings.describe.knows(recording.held, descriptors.of(name))
             found[name] = index_video(_as_in_corpus(recording, settings), settings.describe, sample=True)
     return found
 

@@ -39,11 +39,8 @@ Row = Mapping[str, Any]
 
 def verify(matches: Matches) -> Matches:
     """The matches with their findings. A sample is tested segment by segment, and a real video by its best pairs."""
-    queries, references, roles = (
-        matches.queries.features["content"],
-        matches.corpus.references["content"],
-        matches.queries.roles,
-    )
+    queries, roles = matches.queries.features["content"], matches.queries.roles
+    references = matches.corpus.references["content"]
     pairs = matches.table("content") if roles or matches.segments is None else matches.segments
     pairs = pairs[pairs["metric"] == GSSCD] if "metric" in pairs else pairs
     pairs = with_rivals(queries, pairs[pairs["score"].notna() & (pairs["reference"] != "")], references)
@@ -75,10 +72,8 @@ class _Batch:
 
     def __init__(self, ranked: dict[str, list[dict]], matches: Matches, plain: Collection[str]) -> None:
         self.ranked, self._roles, self._plain = ranked, matches.queries.roles, plain
-        self._footage, self._recordings = (
-            (matches.queries.footage, matches.corpus.footage),
-            [dict[str, Recording]() for _ in range(2)],
-        )
+        self._footage = matches.queries.footage, matches.corpus.footage
+        self._recordings: tuple[dict[str, Recording], ...] = {}, {}
         self._moment, self._decoded, self._faults = lru_cache(2 * COMPARED_ITEMS)(self._read), dict[tuple, Moment](), 0
         self._turning: dict[tuple, list[dict]] = {}  # aligned segments of the pairs of videos in which one runs backwards
         if (segments := matches.segments) is not None and "fit" in segments:
@@ -94,7 +89,7 @@ class _Batch:
         return pair["query"] in self._plain or pair["score"] >= least
 
     def _position(self, side: int, pair: Row) -> tuple:
-        """Clip id and frame of one side of a pair. Where a sample runs backwards, also `within` and `direction` of its Moment."""
+        """Clip id and frame of one side of a pair. Where a sample runs backwards, the further arguments of Moment."""
         if side == SOURCE_SIDE:
             return pair["reference"], int(pair["reference_frame"])
         for segment in (segments := self._turning.get((pair["query"], pair["reference"]), ())):
@@ -164,9 +159,7 @@ class _Batch:
     def _judged(self, pair: Row) -> Finding:
         """The finding on a pair. The cache keeps it for the rivals that were heard, so weaker ones may come and go."""
         if pair["query"] in self._plain:  # lettering in one font has matching keypoints whatever it says
-            same = self._entry(pair, "equal").get(
-                lambda: (one := self._pair(pair)).agrees_everywhere and one.change != "differs"
-            )
+            same = self._entry(pair, "equal").get(lambda: _is_equal(self._pair(pair)))
             return Finding(False, pair["among"]) if same and pair.get("among", 0) >= TEMPLATE_ITEMS else Finding(same)
         others = {other["reference"]: other for other in reversed(self.ranked[pair["query"]])}
         others.pop(pair["reference"])
@@ -194,12 +187,9 @@ class _Batch:
     def _beside_duplicates(self, copy: dict, pairs: Sequence[dict]) -> list[dict]:
         """A real clip's verified pair with all its duplicates, and its best other pair. The score is taken to rank them."""
 
-        def is_same(found: Pair) -> bool:
-            return found.is_same_footage or (found.keypoints_agree and found.change == "still")
-
         def differs(pair: dict) -> bool:
             with suppress(VidmemError, ClipError):
-                return not self._entry(pair, "same").get(lambda: is_same(self._pair(pair)))
+                return not self._entry(pair, "same").get(lambda: _is_duplicate(self._pair(pair)))
             return False
 
         known = {copy["reference"], *copy["duplicates"].split()}
@@ -207,3 +197,11 @@ class _Batch:
         known |= {pair["reference"] for pair in close[: bisect_left(close, True, key=differs)]}
         rest = [pair | {"counted": True} for pair in pairs if pair["reference"] not in known]
         return [copy | {"duplicates": " ".join(sorted(known - {copy["reference"]}))}, *rest[:1]]
+
+
+def _is_equal(pair: Pair) -> bool:
+    return pair.agrees_everywhere and pair.change != "differs"
+
+
+def _is_duplicate(pair: Pair) -> bool:
+    return pair.is_same_footage or (pair.keypoints_agree and pair.change == "still")

@@ -287,8 +287,7 @@ class TrainingClips:
         settings, names = self._settings, [*map(str, range(len(clips)))]
         held = (Recording.of_frames(clip, _FPS * (len(clip) > 1), settings.size) for clip in clips)
         found = extract((Video({"set": "generated"}, one) for one in held), settings, ["content"])
-        matches = search(
-            Queries.of({name: video for name, (_, video) in zip(names, found) if video}, settings), self._corpus, settings
-        )
+        samples = {name: video for name, (_, video) in zip(names, found) if video}
+        matches = search(Queries.of(samples, settings), self._corpus, settings)
         scores = decide(matches, {GSSCD: Threshold(threshold)}, settings).scores.set_index("clip_id").loc[names].reset_index()
         return graded(scores, verify(matches).table("findings"), threshold) if verified else scores

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from dataclasses import dataclass, fields
+from dataclasses import dataclass, fields, replace
 from pathlib import Path
 
 import numpy as np
@@ -100,6 +100,15 @@ class ClipFeatures:
         places = dict(zip(spans, (np.cumsum(counts) - counts).tolist()))
         clips = self.clips[self.clips["clip_id"].isin(set(clip_ids))]
         return ClipFeatures(clips, spans, self.arrays, self.table_of(list(spans)), self.provenance, places)
+
+    def _cut(self, parts: Iterable[tuple[str, int, int]]) -> ClipFeatures:
+        """Parts of some clips, each given by clip id, first feature and end. A clip whose part is empty has no features."""
+        spans, places = {}, {}
+        for name, first, stop in parts:
+            shard, begin, end = self.spans.get(name, (0, 0, 0))
+            if (last := min(end, begin + stop)) > begin + first:
+                spans[name], places[name] = (shard, begin + first, last), self._first_row(name) + first
+        return replace(self, spans=spans, places=places)
 
 
 def load_features(clips: ShardFiles, arrays: ShardFiles, rows: ShardFiles) -> ClipFeatures:

@@ -154,16 +154,7 @@ class FlowMeasures:
 
 
 class FlowFiles:
-    """Writer of the optical flow of a shard, with the measures that the natural motion filter needs.
-
-    Use as a context manager; the files appear when it ends without an error, the flows last.
-
-    Args:
-        array, pooled, rows: files of the flows, and of what is measured on them, see FlowMeasures.
-        weights: file of the estimator's network; None for an estimator without a network.
-        flow: the section `flow` of the configuration, of which estimator, side and grid are read.
-        device: 'cpu' or 'cuda'.
-    """
+    """Writer of the flows of a shard and of FlowMeasures, as a context manager. The workflow uses extract in its place."""
 
     def __init__(self, array: Path, pooled: Path, rows: Path, weights: Path | None, flow: dict, device: str = "cpu"):
         self._side, self._grid = flow["side"], flow["grid"]
@@ -194,12 +185,7 @@ class FlowFiles:
 def write_clips(
     clips: Iterable[tuple[dict, np.ndarray]], descriptors: DescriptorFiles, flows: FlowFiles, table: Path
 ) -> pd.DataFrame:
-    """Write the features of clips while they are read, and their clip table; return the table.
-
-    Args:
-        clips: row of the clip table and frames uint8 [T, H, W, 3] of each clip; T = 0 if it could not be read.
-        table: file of the clip table.
-    """
+    """Write the features of clips, each a row and frames uint8 [T, H, W, 3], and their clip table; return the table."""
     rows = []
     with descriptors, flows:
         for row, pictures in clips:
@@ -216,16 +202,7 @@ def features_of(
     clips: Iterable[tuple[dict, np.ndarray]], descriptors: Mapping, flow: dict, weights: str, flow_weights: Sequence[str],
     threads: int,
 ) -> tuple[pd.DataFrame, dict[str, ClipFeatures]]:  # fmt: skip
-    """Clip table and features of a few clips that belong to no set of the audit; nothing of them is kept on disk.
-
-    Args:
-        clips: as for write_clips.
-        descriptors, flow: sections of the configuration.
-        weights: file of the descriptor's network; flow_weights: that of the flow estimator, if it has one.
-
-    Returns:
-        The table, and 'content' and 'motion' -> descriptors and flows.
-    """
+    """Clip table, and features by kind, of a few clips as write_clips takes them. Nothing of them is kept on disk."""
     with tempfile.TemporaryDirectory() as folder:
         table, array, rows, fields, pooled, pairs = (
             Path(folder, name) for name in ("clips", "array", "rows", "fields", "pooled", "pairs")
@@ -237,13 +214,7 @@ def features_of(
 
 
 def write_features(files: DescriptorFiles | FlowFiles, clips: Mapping[str, np.ndarray], label: str) -> None:
-    """Write the features of all clips of a shard.
-
-    Args:
-        files: the writer.
-        clips: frames uint8 [T, H, W, 3] by clip id.
-        label: label of the progress bar.
-    """
+    """Write the features of frames uint8 [T, H, W, 3] by clip id. `label` is that of the progress bar."""
     with files:
         for clip_id, frames in progress(clips.items(), label, unit="clip"):
             files.append(clip_id, frames)

@@ -52,9 +52,8 @@ def controls_of(
     clips = usable(listed_clips(flows))
     clips = clips[clips["source"].isin(controls.get("sources") or clips["source"])]
     if whole:
-        return _of_excerpts(
-            clips, flows, name, control_length(corpus["frames"], whole["k"]), controls, whole["grid"], seed, part
-        )
+        length = control_length(corpus["frames"], whole["k"])
+        return _of_excerpts(clips, flows, name, length, controls, whole["grid"], seed, part)
     plan = plan_controls(clips, mean_magnitudes(flows), dict(controls), controls["moving"], seed)
     if copied_parts:
         plan = pd.concat([plan, plan_part_copies(clips[clips["information"] >= PICTURE_INFORMATION], copied_parts, seed)])

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -192,11 +192,7 @@ def given_pairs(matches: pd.DataFrame) -> dict[str, int]:
 
 def after_inputs(flows: ClipFeatures, given: Mapping[str, int]) -> ClipFeatures:
     """The flows of samples without their given_pairs."""
-    if not given:
-        return flows
-    spans = {name: (shard, min(end, begin + given.get(name, 0)), end) for name, (shard, begin, end) in flows.spans.items()}
-    places = {name: flows._first_row(name) + spans[name][1] - span[1] for name, span in flows.spans.items()}
-    return replace(flows, spans=spans, places=places)
+    return flows._cut((name, given.get(name, 0), end) for name, (*_, end) in flows.spans.items()) if given else flows
 
 
 def counted_from_start(frames: pd.Series, samples: pd.Series, given: Mapping[str, int]) -> pd.Series:

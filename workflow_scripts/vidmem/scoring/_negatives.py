@@ -6,7 +6,6 @@ The best score of a longer clip is higher by chance. Where a video is too short,
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
 
 import numpy as np
 import pandas as pd
@@ -69,13 +68,8 @@ def choose_excerpts(clips: pd.DataFrame, lengths: Sequence[np.ndarray], count: i
 
 def narrowed(flows: ClipFeatures, excerpts: pd.DataFrame) -> ClipFeatures:
     """The flows of excerpts, under the ids of their videos. Other videos are left out."""
-    own = flows.only(list(excerpts["clip_id"]))
-    spans, places = {}, {}
-    for name, first, count in zip(excerpts["clip_id"], excerpts["first"].astype(int), excerpts["count"]):
-        shard, begin, end = own.spans.get(name, (0, 0, 0))
-        if (last := min(end, begin + first + count - 1)) > begin + first:
-            spans[name], places[name] = (shard, begin + first, last), (own.places or {})[name] + first
-    return replace(own, spans=spans, places=places)
+    starts = excerpts["first"].astype(int)
+    return flows.only(list(excerpts["clip_id"]))._cut(zip(excerpts["clip_id"], starts, starts + excerpts["count"] - 1))
 
 
 def excerpt_of(video: Features, first: int, count: int, describe: Describer) -> Features:

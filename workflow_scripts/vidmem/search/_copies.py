@@ -140,22 +140,16 @@ class Pair:
     def agrees_everywhere(self) -> bool:
         """Whether the frames have the same detail everywhere, however little they have."""
         found = self.overlay
-        return (
-            found.correlation >= EQUAL_CORRELATION
-            and found.covered > 0
-            and not found.differing
-            and found.largest < LETTER_CONTRAST
-        )
+        is_close = found.correlation >= EQUAL_CORRELATION and found.covered > 0 and not found.differing
+        return is_close and found.largest < LETTER_CONTRAST
 
     @property
     def is_same_footage(self) -> bool:
         """Whether both show the same footage, whatever rivals there are."""
         if not self.frames_agree or self.change == "differs":
             return False
-        strict = self.overlay.differing <= MAX_DIFFERING and (
-            self.keypoints_agree or self.overlay.correlation >= EQUAL_CORRELATION
-        )
-        return self.change == "agrees" or strict
+        is_registered = self.keypoints_agree or self.overlay.correlation >= EQUAL_CORRELATION
+        return self.change == "agrees" or (self.overlay.differing <= MAX_DIFFERING and is_registered)
 
     def _source_thumbnails(self) -> list[np.ndarray]:
         return [_thumbnail(self.overlay, self.overlay.warped(self.source.image.greyed(one))) for one in self.source.frames]
@@ -206,10 +200,8 @@ def _change(sample: np.ndarray, source: np.ndarray, anchor: tuple[int, int], ste
         moving = [np.sqrt((side**2).mean(axis=0)) > MOVING_LEVELS for side in changes]
         moves = sum(bool(side.mean() > 0.003) for side in moving)
         fewest = min(fewest, moves) if len(path) == longest else fewest
-        if (
-            moves == 2
-            and correlation(*(changes := [side[:, moving[0] | moving[1]] for side in changes])) >= MIN_CHANGE_CORRELATION
-        ):
+        changes = [side[:, moving[0] | moving[1]] for side in changes]
+        if moves == 2 and correlation(*changes) >= MIN_CHANGE_CORRELATION:
             # Frames of fast movement fall between those of the other clip, so the better frames speak for all.
             fits.append(float(np.quantile([correlation(*frames) for frames in zip(*changes)], 0.75)))
     return ("agrees", max(fits)) if fits else ("still" if not fewest else "frozen" if fewest == 1 else "differs", 0.0)
@@ -244,13 +236,11 @@ def _apart_from_duplicates(source: Moment, rivals: Iterable[Rival], least: float
     """
     same, others = list[str](), list[Rival]()
     for rival in rivals:
+        tied = others and others[-1].score - rival.score < DUPLICATE_SCORE_GAP
         with suppress(VidmemError, ClipError):
             if rival.score >= least and Pair(source, rival.read()).is_same_footage:
                 same.append(rival.name)
-            elif not any(
-                one.score - rival.score < DUPLICATE_SCORE_GAP and Pair(one.read(), rival.read()).is_same_footage
-                for one in others[-1:]
-            ):
+            elif not (tied and Pair(others[-1].read(), rival.read()).is_same_footage):
                 others.append(rival)
         if len(others) == COMPARED_ITEMS - 1:
             break
@@ -277,19 +267,15 @@ def judge_pair(pair: Pair, rivals: Iterable[Rival], least: float) -> Finding:
         verified = pair.frames_agree and not any(one.keypoints_agree and one.change == "differs" for one in sharing)
     else:
         apart = float(np.mean([_apart(one.overlay) for one in others] or [1.0]))
-        verified = (
-            pair.frames_agree
-            and (pair.change == "still" or pair.is_same_footage)
-            and follows >= MIN_FOLLOWED[2 if fills else 1]
-        )
+        verified = pair.frames_agree and (pair.change == "still" or pair.is_same_footage)
+        verified = verified and follows >= MIN_FOLLOWED[2 if fills else 1]
         verified = verified and (pair.keypoints_agree or _apart(pair.overlay) < MAX_DISTANCE_RATIO * apart)
     if verified:
         return Finding(True, 0, same)
     # Frames of one video share nearly everything. A sample that differs from one of them nowhere adds nothing of its own.
     adds = pair.change != "still" or min(one.overlay.differing for one in (pair, *sharing)) > MAX_DIFFERING / 2
-    explained = (
-        len(fills) >= TEMPLATE_ITEMS - 1 and (pair.change != "still" or follows < MIN_FOLLOWED[2])
-    ) or follows < MIN_FOLLOWED[0]
+    is_filled = len(fills) >= TEMPLATE_ITEMS - 1 and (pair.change != "still" or follows < MIN_FOLLOWED[2])
+    explained = is_filled or follows < MIN_FOLLOWED[0]
     return Finding(False, 1 + len(sharing) if adds and explained and len(sharing) >= TEMPLATE_ITEMS - 1 else 0)
 
 

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass, replace
 from functools import cached_property, partial
-from itertools import islice
+from itertools import islice, takewhile
 from pathlib import Path
 
 import numpy as np
@@ -17,7 +17,7 @@ import pandas as pd
 from ..base._cache import Entry, get_all, load_all
 from ..base.clip_table import DEFAULTS, clip_table
 from ..base.information import frame_information, why_empty
-from ..base.store import ArrayWriter, hash_file, hash_frames, save_table
+from ..base.store import ArrayWriter, hash_file, save_table
 from ..config import _LONGEST_VIDEO_S
 from ..corpus._internal_errors import InternalErrors
 from ..corpus._recording import SLACK_S, Recording
@@ -51,7 +51,7 @@ class Describer:
 
     def __init__(self, preset: str, weights: Path | str, threads: int = 1, device: str = "cpu", batch: int = 32):
         self._name, self._preset, self._network = preset, preset_named(preset), (Path(weights), threads, device)
-        self.batch, self._known = batch, dict[str, np.ndarray]()
+        self.batch = batch
 
     @cached_property
     def computed_by(self) -> str:
@@ -70,17 +70,11 @@ class Describer:
         unshrunk = replace(self._preset, shrink=None)  # `resized` has shrunk them
         return lambda frames: without_plain(np.concatenate(list(describe(frames, preset=unshrunk))), plain)
 
-    def knows(self, frames: np.ndarray, descriptors: np.ndarray) -> None:
-        """Take the stored descriptors of the frames of a clip, in place of those of the clip before."""
-        self._known = {hash_frames(frame): descriptor for frame, descriptor in zip(frames, descriptors, strict=True)}
-
     def __call__(self, frames: Sequence[np.ndarray], size: tuple[int, int] | None = None) -> np.ndarray:
         """Descriptors float16 [n, d] of frames uint8 [h, w, 3], which are first stretched to `size` if it is given."""
         if not frames:
             return np.zeros((0, DIMENSION), np.float16)
         fitted = [fit_frames(frame[None], size, "stretch")[0] for frame in frames] if size else frames
-        if self._known and {*(hashes := [*map(hash_frames, fitted)])} <= self._known.keys():
-            return np.stack([self._known[one] for one in hashes])
         entries = [Entry(frame, self.key) for frame in fitted]
         return np.stack(get_all(entries, lambda new: self._embed(resized([fitted[index] for index in new], self._preset))))
 
@@ -175,12 +169,9 @@ def kept_thumbnails(recording: Recording, frames: range) -> list[Thumbnail] | No
     skipped = first % THUMBNAILS_AT_ONCE
     starts = range(first - skipped, first + len(frames), THUMBNAILS_AT_ONCE)
     chunks = load_all([_thumbnail_entry(recording, start) for start in starts])
-    if not all(
-        chunk and len(chunk) >= min(THUMBNAILS_AT_ONCE, first + len(frames) - start) for start, chunk in zip(starts, chunks)
-    ):
-        return None
-    found = [Thumbnail(grey, (height, width), Box(*content)) for chunk in chunks for grey, (height, width), content in chunk]
-    return found[skipped : skipped + len(frames)]
+    kept = [one for chunk in takewhile(bool, chunks) for one in chunk][skipped : skipped + len(frames)]
+    found = [Thumbnail(grey, (height, width), Box(*content)) for grey, (height, width), content in kept]
+    return found if len(found) == len(frames) and all(len(chunk) == THUMBNAILS_AT_ONCE for chunk in chunks[:-1]) else None
 
 
 def indexed_rows(

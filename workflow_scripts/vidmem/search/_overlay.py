@@ -94,9 +94,8 @@ class Image:
     def greyed(self, pixels: np.ndarray) -> np.ndarray:
         """Another frame of the same clip as `grey` has this one, uint8 [h, w]."""
         levels = cv2.cvtColor(np.ascontiguousarray(pixels), cv2.COLOR_RGB2GRAY)
-        return cv2.resize(
-            levels, self.size, interpolation=cv2.INTER_AREA if self.size[0] < levels.shape[1] else cv2.INTER_CUBIC
-        )
+        method = cv2.INTER_AREA if self.size[0] < levels.shape[1] else cv2.INTER_CUBIC
+        return cv2.resize(levels, self.size, interpolation=method)
 
     def detail_of(self, grey: np.ndarray) -> np.ndarray:
         """Band-passed grey levels on the grid, float32 [h, w]."""
@@ -157,21 +156,15 @@ class Overlay:
 
     def warped(self, grey: np.ndarray, border: int = cv2.BORDER_REPLICATE) -> np.ndarray:
         """A grey frame of the training clip in the place of the sample."""
-        return cv2.warpAffine(
-            grey, self.warp, self.sample.size, flags=cv2.INTER_LINEAR | cv2.WARP_INVERSE_MAP, borderMode=border
-        )
+        flags = cv2.INTER_LINEAR | cv2.WARP_INVERSE_MAP
+        return cv2.warpAffine(grey, self.warp, self.sample.size, flags=flags, borderMode=border)
 
     @cached_property
     def inside(self) -> np.ndarray:
         """The pixels of the grid that both frames have, bool [h, w]. Detail at the rim of the overlap would be the rim's."""
         known = self.warped(np.full_like(self.source.grey, 255), cv2.BORDER_CONSTANT)
-        return (
-            cv2.erode(
-                cv2.resize(known, self.sample.grid, interpolation=cv2.INTER_AREA),
-                np.ones((NEIGHBOURHOOD_SIDE, NEIGHBOURHOOD_SIDE), np.uint8),
-            )
-            > 127
-        )
+        neighbourhood = np.ones((NEIGHBOURHOOD_SIDE, NEIGHBOURHOOD_SIDE), np.uint8)
+        return cv2.erode(cv2.resize(known, self.sample.grid, interpolation=cv2.INTER_AREA), neighbourhood) > 127
 
     @cached_property
     def details(self) -> tuple[np.ndarray, np.ndarray]:
@@ -218,9 +211,8 @@ class Overlay:
     @property
     def largest(self) -> float:
         """Largest difference of grey levels, as a share of the sample's range. The grid is too coarse for a letter."""
-        sample, source = (
-            cv2.GaussianBlur(one.astype(np.float32), (0, 0), 1.2) for one in (self.sample.grey, self.warped(self.source.grey))
-        )
+        greys = self.sample.grey, self.warped(self.source.grey)
+        sample, source = (cv2.GaussianBlur(grey.astype(np.float32), (0, 0), 1.2) for grey in greys)
         inside = cv2.resize(self.inside.astype(np.uint8), self.sample.size, interpolation=cv2.INTER_NEAREST) > 0
         sample, source = ((one[inside] - one[inside].mean()) / max(float(one[inside].std()), 1e-6) for one in (sample, source))
         return float(np.abs(sample - source).max() / max(float(np.ptp(sample)), 1e-6))

@@ -211,12 +211,10 @@ class _Pair:
 
     def segment_values(self) -> list[tuple]:
         """The fields of its segments, without the names of the videos, which the cache does not know."""
-        place, seed = self.place, self.place.seeds[0]
-        sample, source = self._thumbnails
-        ways = geometries(
-            sample[place.sample_frames.index(seed.sample_frame)], source[place.source_frames.index(seed.source_frame)]
-        )
-        way, correlations = self._correlate(ways)
+        place, seed, (sample, source) = self.place, self.place.seeds[0], self._thumbnails
+        row, column = place.sample_frames.index(seed.sample_frame), place.source_frames.index(seed.source_frame)
+        ways = geometries(sample[row], source[column])
+        way, correlations = self._correlate(ways, row)
         paths = best_paths(correlations, self._step)
         found = [self._aligned(path, correlations, way) for path in paths]
         sure = [path for path in paths if correlations[path.rows, path.columns].mean() >= SURE_CORRELATION]
@@ -240,11 +238,9 @@ class _Pair:
     def _step(self) -> float:
         return self.source.recording.fps / self.sample.recording.fps if self.sample.recording.fps else 0.0
 
-    def _correlate(self, ways: Sequence[Geometry]) -> tuple[Geometry, np.ndarray]:
-        """See `correlate`. If none of the usual geometries fits, keypoints look for a crop."""
-        seed = self.place.seeds[0]
-        row = self.place.sample_frames.index(seed.sample_frame)
-        way, correlations = correlate(*self._thumbnails, ways)
+    def _correlate(self, ways: Sequence[Geometry], row: int) -> tuple[Geometry, np.ndarray]:
+        """See `correlate`. If none of the usual geometries fits, keypoints look for a crop at the row of the best seed."""
+        seed, (way, correlations) = self.place.seeds[0], correlate(*self._thumbnails, ways)
         if not self.place.leading or seed.score < MIN_EMBEDDED_SCORE or correlations[row].max() >= SURE_CORRELATION:
             return way, correlations
         pairs = [self._frames(*one[1:]) for one in self.place.seeds[:MAX_REGISTERED_PAIRS]]
@@ -277,10 +273,8 @@ class _Pair:
         seed, span = seeds[0], self.place.source_frames
         around = {seed.source_frame + round(shift * self.source.recording.fps) for shift in SHIFTS_S}
         pairs = [(seed.sample_frame, frame) for frame in sorted(around) if frame in span and seed.score >= MIN_EMBEDDED_SCORE]
-        best, alike = (
-            max([seed, *self._embedded(pairs, way)]),
-            [one.sample_frame for one in seeds if one.score >= 0.8 * seed.score],
-        )
+        best = max([seed, *self._embedded(pairs, way)])
+        alike = [one.sample_frame for one in seeds if one.score >= 0.8 * seed.score]
         first = max(span.start, best.source_frame - round((best.sample_frame - min(alike)) * self._step))
         return Segment("", "", *best, min(alike), first, max(alike) - min(alike) + 1)
 
@@ -297,9 +291,8 @@ class _Pair:
             else:
                 parts.append(cut_region(sample, inner))
         embedded = iter(self.describe(parts, self.source.recording.size).astype(np.float32))
-        return [
-            Seed(min(1.0, float(next(embedded) @ (known[pair] if pair in known else next(embedded)))), *pair) for pair in pairs
-        ]
+        scores = [next(embedded) @ (known[pair] if pair in known else next(embedded)) for pair in pairs]
+        return [Seed(min(1.0, float(score)), *pair) for score, pair in zip(scores, pairs)]
 
 
 def _holds(segment: Segment, frame: int) -> bool:

@@ -132,13 +132,12 @@ _PIECE = 4096
 
 def _pieces(features: ClipFeatures, clip_id: str, rule: MotionRule) -> Iterator[tuple[int, ClipFeatures]]:
     """First frame pair and features of each piece of a clip. Every window, and every segment of COFS, lies in one piece."""
-    shard, begin, end = features.spans.get(clip_id, (0, 0, 0))
+    _, begin, end = features.spans.get(clip_id, (0, 0, 0))
     if end - begin <= _PIECE or rule.pairing == "aligned":  # which counts from the first frame pair
         yield 0, features
         return
     for first in range(0, end - begin - rule.k + 1, _PIECE):
-        span = shard, begin + first, min(end, begin + first + _PIECE + (REACH if rule._aligns else rule.k - 1))
-        yield first, replace(features, spans={clip_id: span}, places={clip_id: features._first_row(clip_id) + first})
+        yield first, features._cut([(clip_id, first, first + _PIECE + (REACH if rule._aligns else rule.k - 1))])
 
 
 def _scan_shard(
