@@ -25,7 +25,8 @@ from vidmem.features.descriptors import PRESETS, describer
 
 def vidmem(work, *words):
     """CPU seconds of a command, and the peak memory of its largest process in MB."""
-    command, environment = [sys.executable, "-m", "vidmem", *map(str, words)], os.environ | {"PYTHONPATH": str(LIBRARY)}
+    command = [sys.executable, "-m", "vidmem", *map(str, words)]
+    environment = os.environ | {"PYTHONPATH": str(LIBRARY), "VIDMEM_CACHE": "off"}
     process = subprocess.Popen(command, cwd=work, env=environment, stdout=sys.stderr)
     _, status, used = os.wait4(process.pid, 0)
     assert status == 0

@@ -132,7 +132,8 @@ def as_queries(found: Extracted, settings: Settings, folder: Path, size: Sequenc
     groups = LISTED_SHARDS["content"] | LISTED_SHARDS["motion"] | (LISTED_SHARDS["frames"] if size else {})
     paths = {group: str(folder / f"0.{ending}") for group, ending in groups.items()}
     save_shard(found, settings, paths, size or ())
-    features = {kind: open_features(*(paths[group] for group in LISTED[kind])) for kind in KINDS}
+    files = {kind: [paths[group] for group in LISTED[kind]] for kind in KINDS}
+    features = {kind: open_features(clips, array, rows) for kind, (clips, array, rows) in files.items()}
     return Queries(features, partial(Frames([paths["clips"]], [paths["frames"]] if size else [])._recordings, folder.name))
 
 

@@ -54,10 +54,10 @@ class RunFolder:
 
     def controls(self) -> Iterator[Video]:
         """The controls of the corpus."""
-        config, lists = self._audit.config, (self._list("corpus", "frames"), self._list("corpus", "motion"))
+        config, frames, flows = self._audit.config, self._list("corpus", "frames"), self._list("corpus", "motion")
         whole = {"grid": config["flow"]["grid"], "k": config["motion"]["k"]} if self._settings.whole else {}
         about = config["corpora"][self._corpus], self._corpus, config["controls"], 0, config["seed"], (0, 1), whole
-        return (Video(*control) for control in controls_of(*lists, *about))
+        return (Video(*control) for control in controls_of(frames, flows, *about))
 
     def save_matches(self, matches: Matches, thresholds: Mapping[str, Threshold]) -> None:
         """Save the matches of the samples, and the thresholds in force."""
