@@ -62,7 +62,7 @@ def main(arguments: list[str]) -> None:
     began, folder = time.monotonic(), tempfile.TemporaryDirectory()
     starts = Path(folder.name, "starts")
     command = [sys.executable, "-m", "snakemake", *(arguments or ["--cores", "all", "--forceall"])]
-    timed = os.environ | {"PYTHONPATH": str(ROOT / "benchmarks/starts"), "START_TIMES": str(starts)}
+    timed = os.environ | {"PYTHONPATH": str(ROOT / "benchmarks/starts"), "START_TIMES": str(starts), "VIDMEM_CACHE": "off"}
     process = subprocess.Popen(command, cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=timed)
     watch = Watch(psutil.Process(process.pid))
     watch.start()

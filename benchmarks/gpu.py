@@ -123,7 +123,7 @@ def audited(kind: str) -> pd.DataFrame:
         file.flush()
         command = [sys.executable, "-m", "snakemake", "--cores", "all", "--configfile", file.name]
         command += [] if kind == "cpu" else ["--resources", "gpu=1"]
-        ended = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
+        ended = subprocess.run([*command, "--config", "cache={use: false}"], cwd=ROOT, capture_output=True, text=True)
     if ended.returncode:
         raise VidmemError("a finished smoke audit", ended.stderr[-2000:], kind)
     tables = [pd.read_parquet(path) for path in sorted((ROOT / "results" / own["run"] / "scores").glob("generated-*.parquet"))]

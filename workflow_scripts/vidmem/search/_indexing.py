@@ -263,13 +263,14 @@ def save_indexed(
         save_table(clips, clip_table(listed, [name for row in listed[:1] for name in row if name not in DEFAULTS]))
 
 
-def as_set(videos: Mapping[str, Features], computed_by: str) -> ClipFeatures:
-    """The descriptors of videos in memory, as a search takes them."""
-    ends = np.cumsum([0, *(len(video.keyframes) for video in videos.values())]).tolist()
+def as_set(videos: Mapping[str, Features | tuple[np.ndarray, np.ndarray]], computed_by: str) -> ClipFeatures:
+    """The descriptors of videos in memory, as a search takes them. A video can also be its keyframes and their descriptors."""
+    pairs = [(one.keyframes, one.descriptors) if isinstance(one, Features) else one for one in videos.values()]
+    ends = np.cumsum([0, *(len(numbers) for numbers, _ in pairs)]).tolist()
     spans = {name: (0, first, last) for name, first, last in zip(videos, ends, ends[1:])}
-    array = np.concatenate([np.zeros((0, DIMENSION), np.float16), *(video.descriptors for video in videos.values())])
+    array = np.concatenate([vectors for _, vectors in pairs] or [np.zeros((0, DIMENSION))], dtype=np.float16)
     clips = pd.DataFrame({"clip_id": [*videos], "set": "videos", "split": "member", "status": "ok"}, dtype="str")
-    rows = _row_table({name: video.keyframes for name, video in videos.items()}, computed_by)
+    rows = _row_table({name: numbers for name, (numbers, _) in zip(videos, pairs)}, computed_by)
     return ClipFeatures(clips, spans, [array], rows, computed_by)
 
 

@@ -12,6 +12,7 @@ from ..base.identity import video_of
 from ..features.clip_features import ClipFeatures
 from ..features.metrics import GSSCD, metric_of
 from ._copies import COMPARED_ITEMS, TEMPLATE_ITEMS
+from ._indexing import as_set
 from .content_search import exact_matches
 from .references import ReferenceShards
 
@@ -39,12 +40,7 @@ def look_up(queries: Mapping[str, Keyframes], references: ReferenceShards, top: 
     """The best training clips of each query by an exact scan; a table of PAIR."""
     if not queries:
         return pd.DataFrame(columns=PAIR)
-    ends = np.cumsum([0, *(len(numbers) for numbers, _ in queries.values())]).tolist()
-    spans = {name: (0, first, last) for name, first, last in zip(queries, ends, ends[1:])}
-    numbers, vectors = (np.concatenate(side) for side in zip(*queries.values()))
-    rows = pd.DataFrame({"frame": numbers, "box": ""})
-    features = ClipFeatures(pd.DataFrame({"clip_id": [*queries]}), spans, [vectors.astype(np.float16)], rows, "")
-    return exact_matches(metric_of(GSSCD), features, [*queries], references, top, block, "")[PAIR]
+    return exact_matches(metric_of(GSSCD), as_set(queries, ""), [*queries], references, top, block, "")[PAIR]
 
 
 def with_rivals(queries: ClipFeatures, pairs: pd.DataFrame, references: ReferenceShards) -> pd.DataFrame:
