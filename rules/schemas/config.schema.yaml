@@ -58,6 +58,7 @@ properties:
         path: {type: string, minLength: 1, description: Local file.}
         sha256: {type: string, pattern: "^[0-9a-f]{64}$", description: "Expected hash, replacing the pinned one."}
   cache:
+    expert: true
     description: >-
       The feature cache, which all runs and Python calls share. It holds thumbnails of the videos, and changes no result.
     type: object

@@ -158,5 +158,5 @@ def test_a_folder_without_captions_has_no_prompts(tmp_path):
 def test_every_stage_with_a_recipe_is_a_rule(root):
     rules = "\n".join(path.read_text() for path in (root / "rules").glob("*.smk"))
     for name in RECIPES:
-        assert f"rule {name}:" in rules
+        assert f"rule {name}:" in rules or f" as {name} with:" in rules
         assert f'RECIPES["{name}"]' in rules

@@ -49,8 +49,10 @@ def test_no_pickle_is_loaded(root):
 
 
 def test_rule_script_and_log_carry_one_name(root):
+    shared = dict.fromkeys(("read_videos", "read_features"), "read_corpus")
+    shared |= dict.fromkeys(("describe_frames", "compute_flow"), "extract_features")
     for path in (root / "rules").glob("*.smk"):
         for rule, body in re.findall(r"^rule (\w+):\n(.*?)(?=^rule |\Z)", path.read_text(), re.M | re.S):
-            assert f"workflow_scripts/{rule}.py" in body, rule
+            assert f"workflow_scripts/{shared.get(rule, rule)}.py" in body, rule
             assert "log:" in body, rule
             assert "conda:" in body, rule

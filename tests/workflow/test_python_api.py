@@ -178,6 +178,13 @@ def test_a_copy_that_runs_backwards_has_seconds_that_do(folder):
     assert re.search(r"generated.npy 0:00.0-0:02.0 matches film.mp4 0:02\.\d-0:00\.\d \(backwards\)", str(found))
 
 
+def test_a_copy_that_runs_back_to_the_start_ends_there():
+    frames = seconds("one", 0.5, 3)[::2]
+    found = vidmem.compare(frames[::-1], frames, fps=8, descriptors=FAST, progress=False)
+    assert found.training_s == pytest.approx((2.5, 0), abs=0.13)
+    assert found.training_s[1] >= 0
+
+
 def test_seconds_that_were_not_aligned_are_one_moment(folder):
     fast = seconds("one", 0, 6)[::16]
     found = vidmem.compare(fast, folder / "clips/film.mp4", fps=8, descriptors=FAST, progress=False)

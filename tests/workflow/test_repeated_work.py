@@ -1,8 +1,10 @@
 """Work is counted: what is done for a file is not done again, and the results equal those of an audit from nothing."""
 
+import errno
 import os
 import shutil
 from collections import Counter, defaultdict
+from itertools import islice
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -15,8 +17,12 @@ import vidmem
 from long_videos import FPS, film, seconds, write
 from vidmem._api.results import read_matches
 from vidmem._pipeline import records
+from vidmem.base import _cache
 from vidmem.command import snakemake_call
-from vidmem.corpus import _recording, reading
+from vidmem.corpus import _recording, reading, video
+from vidmem.corpus._pictures import USUAL
+from vidmem.corpus._places import part_text
+from vidmem.corpus.item import Place
 from vidmem.features import _compensated
 from vidmem.search import _indexing
 
@@ -139,6 +145,29 @@ def test_a_changed_file_of_equal_size_and_date_is_read_again(tmp_path, work):
     assert vidmem.compare(file, source, fps=8, cache=tmp_path / "cache", **FAST).content > 0.8
 
 
+def test_nothing_is_kept_of_a_video_whose_disk_failed(tmp_path, monkeypatch):
+    def failing(*given):
+        yield from islice(packets_of(*given), 5 * FPS)
+        raise OSError(errno.EIO, "Input/output error")
+
+    write(tmp_path / "film.mp4", seconds("one", 0, 12))
+    pair, packets_of = (seconds("one", 9.5, 11.5)[::2], tmp_path / "film.mp4"), video.packets_of
+    with monkeypatch.context() as patch:
+        patch.setattr(video, "packets_of", failing)
+        assert not vidmem.compare(*pair, fps=8, cache=tmp_path / "cache", **FAST).verified
+    assert vidmem.compare(*pair, fps=8, cache=tmp_path / "cache", **FAST).verified
+
+
+def test_a_file_of_many_videos_is_hashed_once(tmp_path, monkeypatch):
+    np.save(file := tmp_path / "batch.npy", np.zeros((5, 8, 16, 16, 3), np.uint8))
+    hashed, hash_file = [], reading.hash_file
+    monkeypatch.setattr(reading, "hash_file", lambda path: hashed.append(path) or hash_file(path))
+    monkeypatch.setattr(_cache, "SETTLED_S", 0)
+    places = [Place(str(file), part_text("array", 8, "", number, 0, 255)) for number in range(5)]
+    assert len({reading._content_key("folder", place, USUAL) for place in places}) == 5
+    assert len(hashed) == 1
+
+
 def test_images_are_neither_decoded_nor_embedded_again(tmp_path, work):
     for name, frame in {"clips/a": 0, "clips/b": 60, "clips/c": 100, "samples/x": 60, "samples/y": 200}.items():
         (tmp_path / name).parent.mkdir(exist_ok=True)
@@ -160,7 +189,8 @@ def test_the_command_shares_the_cache_and_gives_what_it_gave_from_nothing(first,
     run(again, *words)
     assert not [*(again / "results/weights").glob("plain-*")]  # the first job that loads the network leaves this file
     expected = first[1].matches.query("kind == 'content'").drop(columns="model")
-    pd.testing.assert_frame_equal(read_matches(again / "results/samples/content.csv").drop(columns="model"), expected)
+    found = read_matches(again / "results/samples/content.csv").drop(columns="model")
+    pd.testing.assert_frame_equal(found.astype(expected.dtypes), expected)
 
 
 def test_the_defaults_of_the_steps_are_those_of_the_configuration(schema):

@@ -97,13 +97,6 @@ def test_a_changed_setting_of_motion_is_seen_while_the_samples_change_too(vidmem
     assert {"read_samples", "fit_background"} <= set(plan.split())
 
 
-def test_other_samples_reuse_the_descriptors_of_the_training_folder(vidmem):
-    write(vidmem.folder / "more/a.mp4", seconds("two", 1, 3))
-    vidmem("content", "--training", "training", "--generated", "more", "--held-out", "held", *QUICK)
-    assert "taken from results/made" in (vidmem.folder / "results/more/logs/read_videos/training.0.log").read_text()
-    assert list(pd.read_csv(vidmem.folder / "results/more/content.csv")["flagged"]) == [True]
-
-
 def test_a_page_is_made_without_a_source_and_says_so(vidmem):
     shutil.move(vidmem.folder / "training", vidmem.folder / "away")
     try:

@@ -16,7 +16,9 @@ def rules(root):
         _, *parts = re.split(r"^(?:rule|use rule (\w+) as) (\w+)(?: with)?:$", path.read_text(), flags=re.MULTILINE)
         followed |= dict(zip(parts[1::3], parts[::3]))
         found |= dict(zip(parts[1::3], parts[2::3]))
-    return {name: text + found.get(followed[name], "") for name, text in found.items()}
+    # A rule has these resources only under its name for whole videos.
+    for_windows = {name: re.sub(r"gpu=_WHOLE_GPUS|threads: _windows_or_whole\(1, .*", "", text) for name, text in found.items()}
+    return {name: text + found.get(followed[name], "") for name, text in for_windows.items()}
 
 
 @pytest.fixture

@@ -160,7 +160,14 @@ def test_nothing_is_kept_of_a_file_that_changes_while_it_is_read(folder):
     assert load_all([Entry("one"), Entry("two")]) == [None, None]
 
 
+def test_a_disk_that_is_nearly_full_is_still_read(folder, monkeypatch):
+    fill([1])
+    monkeypatch.setattr(_cache, "MIN_FREE_BYTES", 10**18)
+    assert (fill([2]), fill([1, 2])) == ([2], [2])
+
+
 def test_the_settings(tmp_path, monkeypatch):
+    refused(lambda: chosen_cache(5), "a folder", "5", "cache")
     monkeypatch.delenv("VIDMEM_CACHE")
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     assert (chosen_cache().folder, chosen_cache(False)) == (tmp_path / "vidmem/features", None)

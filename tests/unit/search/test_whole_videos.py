@@ -93,6 +93,11 @@ def test_a_copy_that_runs_backwards_is_placed(look_up, tmp_path, speed):
     assert segments["speed"][0] == pytest.approx(-speed, rel=0.1)
 
 
+def test_two_forward_segments_never_join_to_a_backward_one():
+    slow, slower = Segment("a", "b", 0.9, 0, 10, 0, 10, 4, 0.5, fit=0.9), Segment("a", "b", 0.9, 4, 9, 4, 9, 3, 0.25, fit=0.9)
+    assert [one.speed for one in joined_segments([slow, slower], 8, 8)] == [0.5]
+
+
 def test_a_ping_pong_is_a_segment_in_each_direction(look_up, tmp_path):
     segments = look_up(write(tmp_path / "a.mp4", np.concatenate([seconds("one", 3.5, 5.5), seconds("one", 3.5, 5.5)[::-1]])))()
     assert places(segments) == pytest.approx(np.array([[0, 3.5, 2], [2, 5.5, 2]]), abs=0.26)

@@ -101,11 +101,12 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
             note = note or "a plain image has no score" * bool(verified and not segment["score"])
             if aligned and segment.get("fit", 1) == 0:
                 segment = _as_moment(segment)
+            duration_s = segment["frames"] / clip.fps if clip.fps else 0.0
+            source_s = _time(segment["reference_first"] + (segment["speed"] < 0), source["fps"])  # backwards: a frame's end
             yield about | {
                 "training_id": segment["reference"], "training_file": file or segment["reference"], "score": segment["score"],
                 "generated_s": _time(segment["query_first"], clip.fps), "speed": segment["speed"], "view": segment["view"],
-                "training_s": start + _time(segment["reference_first"], source["fps"]),
-                "duration_s": segment["frames"] / clip.fps if clip.fps else 0.0,
+                "training_s": start + max(source_s, -duration_s * segment["speed"]), "duration_s": duration_s,
                 "flagged": rank in (VERIFIED, FLAGGED), "verified": verified, "grade": rank,
                 "reason": "dismissed by a person" if dismissed else note,
             }  # fmt: skip

@@ -45,7 +45,7 @@ FRAMES_AGE_S = 30 * 86400
 """Frames count as so much older than they are, and are evicted first. They are large, and need no network."""
 SETTLED_S = 2.0
 """Age from which a file's ctime shows its next change. Some file systems count in steps of two seconds."""
-LIBRARIES = ("av", "numpy", "onnxruntime", "opencv-python-headless", "pillow", "pillow-heif", "scipy", "torch")
+LIBRARIES = ("av", "numpy", "onnxruntime", "opencv-python", "opencv-python-headless", "pillow", "pillow-heif", "scipy", "torch")
 """Distributions whose versions may change a value."""
 NO_DAMAGE = ("SQLITE_FULL", "SQLITE_IOERR", "SQLITE_CANTOPEN", "SQLITE_READONLY", "SQLITE_PERM")
 """Errors of SQLite that a new file would not cure."""
@@ -82,7 +82,7 @@ class Cache:
 
         def write(database: sqlite3.Connection, keys: list[bytes]) -> None:
             if shutil.disk_usage(self.folder).free < MIN_FREE_BYTES:
-                raise OSError("its disk is nearly full")
+                return
             rows = [(key, int(time.time()), FRAMES_AGE_S * are_frames, values[key]) for key in keys]
             database.executemany("REPLACE INTO entries VALUES (?, ?, ?, ?)", rows)
             size = "SELECT (page_count - freelist_count) * page_size"
@@ -140,6 +140,8 @@ def chosen_cache(folder: Path | str | bool | None = None) -> Cache | None:
         VidmemError: VIDMEM_CACHE_GB is no positive number, or the folder was named and cannot be written.
     """
     named = os.environ.get("VIDMEM_CACHE") if folder is None or folder is True else folder
+    if not isinstance(named, str | os.PathLike | bool | None):
+        raise VidmemError("a folder, or False", named, "the argument cache")
     if named is False or (isinstance(named, str) and named.lower() in ("off", "false", "no", "none", "0")):
         return None
     limit_gb, stated = math.nan, os.environ.get("VIDMEM_CACHE_GB") or DEFAULT_LIMIT_GB
@@ -172,6 +174,15 @@ def using(active: Cache | None) -> Iterator[None]:
         _ACTIVE.reset(token)
 
 
+_faults = 0
+
+
+def note_fault(error: Exception) -> None:
+    """Hear of an error that a decoder has passed over. If it is one of the disk or of memory, no work under way is kept."""
+    global _faults
+    _faults += isinstance(error, OSError | MemoryError)
+
+
 class Entry:
     """The place of one value in the active cache. A value consists of what JSON holds, and of arrays. Tuples load as lists.
 
@@ -183,16 +194,20 @@ class Entry:
     """
 
     def __init__(self, *parts: Any, are_frames: bool = False) -> None:
-        self._parts, self.are_frames = parts, are_frames
+        self._parts, self.are_frames, self._faults = parts, are_frames, _faults
         self.key = self.current_key()
 
     def current_key(self) -> bytes | None:
-        """Its key with the files as they are now; None if there is no cache, or a file cannot be read."""
-        if _ACTIVE.get() is not None:
+        """Its key with the files as they are now; None if there is no cache, or a file cannot or could not be read."""
+        if _ACTIVE.get() is not None and self._faults == _faults:
             with suppress(OSError, ClipError, VidmemError):
                 first, rest = (json.dumps(part, default=_as_text).encode() for part in (self._parts[0], self._parts[1:]))
                 return hashlib.sha256(first).digest()[:1] + hashlib.sha256(_code() + first + rest).digest()[:23]
         return None
+
+    def piece(self, number: int) -> Entry:
+        """A further entry that is named by this one, without a look at the files. It counts only while this one has a value."""
+        return Entry(self.key and self.key.hex(), number, are_frames=True)
 
     def load(self) -> Any:
         """Its value; None if it has none."""

@@ -298,7 +298,8 @@ def _content_key(kind: str, place: Place, look: Look) -> str:
     def compute() -> str:
         content = _content_of(kind, place, look)
         if isinstance(content, Path | Reel):
-            return hash_text(*map(hash_file, files), ascii((place.part, Path(place.file).suffix.lower())))
+            whole = content_hash(files, "", lambda: hash_text(*map(hash_file, files)))  # once for all clips of an archive
+            return hash_text(whole, ascii((place.part, Path(place.file).suffix.lower())))
         return array_hash(np.frombuffer(content, np.uint8) if isinstance(content, bytes) else content)
 
     return content_hash(files, f"{kind} {place.part} {look}", compute)

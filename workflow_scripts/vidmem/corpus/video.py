@@ -12,6 +12,7 @@ from functools import cached_property
 
 import av
 
+from ..base._cache import note_fault
 from ..errors import ClipError
 from ..past.old_names import FormerTuple
 from ._pictures import ALPHA_LOST, ALPHA_TRACK, MAX_DECODER_BYTES, MAX_FRAME_PIXELS, too_large
@@ -317,6 +318,7 @@ class Video:
         return ticks * self._tick_s - self._origin
 
     def _note(self, error: Exception) -> None:
+        note_fault(error)
         self.damage = f"damaged after {self.end:.3f} s: {short_text(error)}" if self.end else short_text(error)
 
 

@@ -199,7 +199,7 @@ MODULES = {
 
 A module of the table may name another one of it. A module that is still there gets the names that left it.
 """
-LATER = ("analysis.", "base.", "exhibits.", "generation.", "past.", "planning.")
+LATER = ("analysis.", "base.", "exhibits.", "features.", "generation.", "past.", "planning.")
 """Folders that only later releases had: the entries in CHANGED of its names are their own."""
 
 

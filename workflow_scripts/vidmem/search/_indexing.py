@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass, replace
 from functools import cached_property, partial
-from itertools import islice, takewhile
+from itertools import groupby, islice, takewhile
 from pathlib import Path
 
 import numpy as np
@@ -138,37 +138,30 @@ def index_video(
             raise ClipError("undecodable", f"{damaged} of {count} frames are damaged")
         return count, np.array(numbers), np.concatenate(descriptors), damaged, seconds
 
-    count, *found = Entry(recording.key, lambda: describe.key(), sample, longest_s).get(compute)
+    count, *found = Entry(recording.key, describe.key, sample, longest_s).get(compute)
     return Features(replace(recording, frames=count), *found)
-
-
-def _thumbnail_entry(recording: Recording, number: int) -> Entry:
-    """Entry with the thumbnail of a frame of the whole video."""
-    return Entry(recording.source_key, "thumbnails", number // THUMBNAILS_AT_ONCE, are_frames=True)
 
 
 def _keeping_thumbnails(recording: Recording, count: int) -> Iterator[tuple[int, np.ndarray, bool]]:
     """The first frames of a recording, as `pictures` gives them. Those of a whole file leave their thumbnails in the cache."""
-    entry, thumbnails = None, list[Thumbnail]()
-    for number, frame, is_damaged in recording.pictures(range(count)):
-        if not recording.frames and not number % THUMBNAILS_AT_ONCE:
-            if entry:
-                entry.save(thumbnails)
-            entry, thumbnails = _thumbnail_entry(recording, number), []
-        thumbnails += [Thumbnail.of(frame)] if entry and entry.key else []
-        yield number, frame, is_damaged
-    if entry:
-        entry.save(thumbnails)
+    if recording.frames or not (entry := Entry(recording.source_key, "thumbnails")).key:
+        yield from recording.pictures(range(count))
+        return
+    for piece, frames in groupby(recording.pictures(range(count)), lambda frame: frame[0] // THUMBNAILS_AT_ONCE):
+        thumbnails = []
+        for frame in frames:
+            thumbnails.append(Thumbnail.of(frame[1]))
+            yield frame
+        entry.piece(piece).save(thumbnails)
+    entry.save(True)
 
 
 def kept_thumbnails(recording: Recording, frames: range) -> list[Thumbnail] | None:
     """The thumbnails of some frames from the cache; None unless it has them all."""
-    if recording.held is not None or recording.offset % 1:
+    if recording.held is not None or recording.offset % 1 or not (entry := Entry(recording.source_key, "thumbnails")).load():
         return None
-    first = int(recording.offset) + frames.start
-    skipped = first % THUMBNAILS_AT_ONCE
-    starts = range(first - skipped, first + len(frames), THUMBNAILS_AT_ONCE)
-    chunks = load_all([_thumbnail_entry(recording, start) for start in starts])
+    first, skipped = divmod(int(recording.offset) + frames.start, THUMBNAILS_AT_ONCE)
+    chunks = load_all([entry.piece(first + more) for more in range(math.ceil((skipped + len(frames)) / THUMBNAILS_AT_ONCE))])
     kept = [one for chunk in takewhile(bool, chunks) for one in chunk][skipped : skipped + len(frames)]
     found = [Thumbnail(grey, (height, width), Box(*content)) for grey, (height, width), content in kept]
     return found if len(found) == len(frames) and all(len(chunk) == THUMBNAILS_AT_ONCE for chunk in chunks[:-1]) else None

@@ -329,6 +329,6 @@ def _joined(before: Segment, after: Segment, speed: float, step: float) -> Segme
     frames = max(before.frames, after.query_first + after.frames - before.query_first)
     last = after if frames > before.frames else before
     covered = last.reference_first + last.frames * last.speed * step - before.reference_first
-    if before.fit and step and abs(covered - frames * speed * step) > max(1, abs(speed) * step):
+    if before.fit and step and covered * speed > 0 and abs(covered - frames * speed * step) > max(1, abs(speed) * step):
         speed = covered / (frames * step)
     return replace(_with_pair(before, after), frames=frames, speed=speed, fit=max(before.fit, after.fit))
