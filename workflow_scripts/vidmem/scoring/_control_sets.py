@@ -28,14 +28,6 @@ ORIGIN = "origin"
 """Control of the excerpts themselves. They lie among the controls under the ids of their videos, with every frame described."""
 
 
-def control_length(frames: int, k: int) -> int:
-    """Frames of a control: room for a window of k frame pairs at double speed, and at most those of a clip of the corpus.
-
-    Every frame of a control is described, which would else cost as much as the keyframes of a small corpus.
-    """
-    return min(frames, max(8, 2 * k + 2))
-
-
 def controls_of(
     frames: str, flows: str, corpus: dict, name: str, controls: Mapping, copied_parts: int, seed: int, part: tuple[int, int],
     whole: Mapping[str, int] | None,
@@ -52,7 +44,8 @@ def controls_of(
     clips = usable(listed_clips(flows))
     clips = clips[clips["source"].isin(controls.get("sources") or clips["source"])]
     if whole:
-        length = control_length(corpus["frames"], whole["k"])
+        # Room for k frame pairs at double speed, and no more, because every frame of a control is embedded.
+        length = min(corpus["frames"], max(8, 2 * whole["k"] + 2))
         return _of_excerpts(clips, flows, name, length, controls, whole["grid"], seed, part)
     plan = plan_controls(clips, mean_magnitudes(flows), dict(controls), controls["moving"], seed)
     if copied_parts:
