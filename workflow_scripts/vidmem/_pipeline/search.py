@@ -136,7 +136,7 @@ def videos_of(corpus: Corpus, names: set[str], settings: Settings) -> dict[str, 
 
 
 def _with_keyframes(queries: Queries, settings: Settings) -> dict[str, Features]:
-    """The usable queries. Of those that were embedded frame by frame, such as controls, keyframes are chosen here."""
+    """The usable queries. Keyframes are chosen here for those that were embedded frame by frame, such as controls."""
     descriptors, found = queries.features["content"], {}
     for name, recording in queries.footage(list(usable(queries.clips)["clip_id"])).items():
         if "box" in descriptors.rows:

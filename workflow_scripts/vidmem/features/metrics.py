@@ -40,7 +40,7 @@ class Metric:
             configuration that states the threshold and how many samples must reach it.
         pair: function that compares two clips. A metric of content or of regions takes the descriptors of two clips, float
             [T, d] and [U, d] of unit norm, and returns a FrameMatch. A motion metric takes the flows of two clips and a
-            MotionRule, and returns the scores of all pairs of windows, float [I, J], or an Alignment if its rule aligns.
+            MotionRule. It returns the scores of all pairs of windows, float [I, J], or an Alignment if its rule aligns.
         search: name of the search that finds candidates; the modules content_search and motion_search know the searches.
             'frames' finds clips by their most similar frames, and 'aligned' by frames at equal times: both are matrix products.
             'pairs' compares every pair of clips by `pair`: it is exact for every content metric, and slow. 'windows' is for
