@@ -129,13 +129,13 @@ def _prepared(audit: Audit, progress: bool, cache: Path | str | bool | None) -> 
     samples = [(made, "", 0) for made in list_made(name, model)]  # no sample of a folder has a target
     footage = audit.footage(corpus)
     listed = list_corpus(footage["sources"])
-    settings = settings_of(audit, f"corpus-{corpus}", _weights(audit), threads=os.cpu_count() or 1)
-    videos = training_videos(footage, corpus, listed, settings.whole), sample_videos(name, model, samples, settings.whole)
     threads, bar = cv2.getNumThreads(), _BAR.set(partial(tqdm, leave=False) if progress else None)
     cv2.setNumThreads(1)  # its threads would spin while the network needs the cores
     try:
         with using(active):
-            yield *videos, settings, RunFolder(audit, settings)
+            settings = settings_of(audit, f"corpus-{corpus}", _weights(audit), threads=os.cpu_count() or 1)
+            training = training_videos(footage, corpus, listed, settings.whole)
+            yield training, sample_videos(name, model, samples, settings.whole), settings, RunFolder(audit, settings)
     finally:
         cv2.setNumThreads(threads)
         _BAR.reset(bar)

@@ -30,6 +30,7 @@ from filelock import FileLock, Timeout
 from platformdirs import user_cache_path
 
 from ..errors import ClipError, VidmemError
+from .store import hash_file
 
 DEFAULT_LIMIT_GB = 5.0
 """Size of the cache unless it is set. That holds the features of about 100 hours of video."""
@@ -269,6 +270,11 @@ def content_hash(files: Sequence[str], part: str, compute: Callable[[], str]) ->
     if not known:
         known.append(Entry(ascii((part, states))).get(compute))
     return known[0]
+
+
+def remembered_hash(path: Path) -> str:
+    """SHA-256 of a large file that every call reads, such as weights; see content_hash."""
+    return content_hash([str(path)], "bytes", lambda: hash_file(path))
 
 
 @lru_cache(65536)

@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING
 from platformdirs import user_cache_path
 
 from ..errors import VidmemError
+from ._cache import remembered_hash
 from .store import check_hash, hash_file, write_atomic
 
 if TYPE_CHECKING:
@@ -102,8 +103,8 @@ def fetch_weights(name: str, destination: Path, path: str = "", sha256: str = ""
         raise VidmemError(
             f"config key weights.{name}.sha256", "no digest", name, "its publisher states none: compute it on a copy you trust"
         )
-    if not path and destination.exists() and hash_file(destination).startswith(expected):
-        return hash_file(destination)
+    if not path and destination.exists() and (found := remembered_hash(destination)).startswith(expected):
+        return found
     destination.parent.mkdir(parents=True, exist_ok=True)
     if path and not Path(path).is_file():
         raise VidmemError("a file of weights", "nothing there", path, f"config key weights.{name}.path")

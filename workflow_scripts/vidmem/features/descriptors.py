@@ -115,8 +115,8 @@ def _load_onnx(weights: Path | str, threads: int) -> Encoder:
     def encode(images: np.ndarray) -> np.ndarray:
         # One image a call: the int8 network scales its activations over the whole batch, so in a batch a
         # descriptor would depend on the other images. On a CPU a batch is not faster anyway.
-        # One thread an image, if there are enough: threads that share one wait for each other after every layer.
-        network, at_once = (session(1), threads) if 0 < threads <= len(images) else (session(threads), 1)
+        # One thread an image, if that keeps half of them busy: threads that share one wait for each other after every layer.
+        network, at_once = (session(1), threads) if 0 < threads <= 2 * len(images) else (session(threads), 1)
         with ThreadPoolExecutor(at_once) as pool:
             return np.concatenate(list(pool.map(lambda image: network.run(None, {name: image[None]})[0], images)))
 

@@ -14,10 +14,10 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 
-from ..base._cache import Entry, get_all, load_all
+from ..base._cache import Entry, get_all, load_all, remembered_hash
 from ..base.clip_table import DEFAULTS, clip_table
 from ..base.information import frame_information, why_empty
-from ..base.store import ArrayWriter, hash_file, save_table
+from ..base.store import ArrayWriter, save_table
 from ..config import _LONGEST_VIDEO_S
 from ..corpus._internal_errors import InternalErrors
 from ..corpus._recording import SLACK_S, Recording
@@ -56,7 +56,7 @@ class Describer:
     @cached_property
     def computed_by(self) -> str:
         """The preset and the hash of the weights, as tables of features state them."""
-        return f"{self._name} {hash_file(self._network[0])[:16]}"
+        return f"{self._name} {remembered_hash(self._network[0])[:16]}"
 
     def key(self) -> tuple[str, str]:
         """What determines its descriptors, for an Entry of the cache."""
