@@ -38,6 +38,9 @@ def first(tmp_path_factory):
         write(folder / "clips" / name, frames())
     write(folder / "samples/copy.mp4", seconds("two", 0.5, 2.5))
     write(folder / "samples/new.mp4", seconds("other", 0, 2))
+    for file in folder.glob("samples/*"):  # an empty box gives them one size
+        missing = 2**20 - file.stat().st_size
+        file.write_bytes(file.read_bytes() + (missing.to_bytes(4) + b"free").ljust(missing, b"\0"))
     return folder, vidmem.scan(folder / "clips", folder / "samples", cache=folder / "cache", **FAST)
 
 
@@ -179,7 +182,7 @@ def test_images_are_neither_decoded_nor_embedded_again(tmp_path, work):
     assert (dict(work.decoded), work.counts) == ({}, {})
 
 
-def test_the_command_shares_the_cache_and_gives_what_it_gave_from_nothing(first, again, weights, run):
+def test_the_command_shares_the_cache_and_sees_a_file_that_kept_its_size_and_date(first, again, weights, run):
     (again / "results").mkdir()
     call = ["content", "--training", "clips", "--generated", "samples", "--cores", "2", "--config", "cache={path: cache}"]
     with pytest.MonkeyPatch.context() as patch:
@@ -191,6 +194,14 @@ def test_the_command_shares_the_cache_and_gives_what_it_gave_from_nothing(first,
     expected = first[1].matches.query("kind == 'content'").drop(columns="model")
     found = read_matches(again / "results/samples/content.csv").drop(columns="model")
     pd.testing.assert_frame_equal(found.astype(expected.dtypes), expected)
+    state = (file := again / "samples/new.mp4").stat()
+    file.chmod(0o600)
+    assert "Nothing to be done" in run(again, *words).text
+    file.write_bytes((again / "samples/copy.mp4").read_bytes())
+    os.utime(file, ns=(state.st_atime_ns, state.st_mtime_ns))
+    run(again, *words)
+    found = read_matches(again / "results/samples/content.csv")
+    assert {*found.loc[found["verified"], "generated_file"]} == {"copy.mp4", "new.mp4"}
 
 
 def test_the_defaults_of_the_steps_are_those_of_the_configuration(schema):

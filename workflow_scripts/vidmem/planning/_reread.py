@@ -13,9 +13,13 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
+from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from ..base.file_faults import file_fault
+from ..corpus.files import walk_folder
+from ..errors import ClipError
 from ..past._older_audits import DARK, DEEP, MATROSKA, NOTED
 
 if TYPE_CHECKING:
@@ -43,6 +47,27 @@ def decoder_state() -> str:
         if (spec := importlib.util.find_spec(module)) and spec.origin:
             known.append(str(os.stat(spec.origin).st_mtime_ns))
     return " ".join(known)
+
+
+@cache
+def last_change(path: str | None) -> int:
+    """Latest ctime in nanoseconds of the files in a folder, when this process first asked; 0 for any other path."""
+    files = (entry.path for entry in walk_folder(Path(path))) if path and os.path.isdir(path) else ()
+    return max((file.stat().st_ctime_ns for file in files if not file_fault(file)), default=0)
+
+
+def is_replaced(table: str) -> bool:
+    """Whether a video that was searched whole has another fingerprint now. Only files with a later ctime are opened."""
+    from ..base.store import load_table
+    from ..corpus._places import files_of
+    from ..corpus._recording import Recording, _fingerprint
+
+    for video in filter(None, map(Recording.of_provenance, load_table(table).get("provenance", ()))):
+        with suppress(OSError, ClipError):  # a file that is gone changes the digest of its shard
+            if max(map(os.path.getctime, files_of(video.file, video.part))) > os.path.getmtime(table):
+                if _fingerprint(video._content()) != video.fingerprint:
+                    return True
+    return False
 
 
 def failures_of(table: str) -> Failures:

@@ -138,7 +138,7 @@ def index_video(
             raise ClipError("undecodable", f"{damaged} of {count} frames are damaged")
         return count, np.array(numbers), np.concatenate(descriptors), damaged, seconds
 
-    count, *found = Entry(recording.key, describe.key, sample, longest_s).get(compute)
+    count, *found = Entry(recording.key, lambda: describe.key(), sample, longest_s).get(compute)
     return Features(replace(recording, frames=count), *found)
 
 
