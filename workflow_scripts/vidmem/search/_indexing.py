@@ -66,7 +66,10 @@ class Describer:
     def _embed(self) -> Callable[[np.ndarray], np.ndarray]:
         encode, reusable = load_encoder(self._preset, *self._network), self._preset.backend == "onnx"
         describe = partial(describe_frames, encode=memoised(encode) if reusable else encode, batch=self.batch)
-        plain = plain_descriptors(partial(describe, preset=self._preset), self._network[0].parent if reusable else None)
+        plain = plain_descriptors(
+            lambda images: iter(Entry(images, self.key, "plain").get(lambda: [*describe(images, preset=self._preset)])),
+            self._network[0].parent if reusable else None,
+        )
         unshrunk = replace(self._preset, shrink=None)  # `resized` has shrunk them
         return lambda frames: without_plain(np.concatenate(list(describe(frames, preset=unshrunk))), plain)
 
