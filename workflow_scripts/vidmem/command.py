@@ -94,6 +94,7 @@ def _end(given: Namespace, result: Any, has_copies: bool) -> int:
 
 
 def _compare(given: Namespace) -> int:
+    os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # between small products, further threads only spin
     from ._api.calls import compare
     from ._api.results import records_of
 
