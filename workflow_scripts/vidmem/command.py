@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import json
 import os
 import re
@@ -95,9 +96,12 @@ def _end(given: Namespace, result: Any, has_copies: bool) -> int:
 
 def _compare(given: Namespace) -> int:
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # between small products, further threads only spin
+    gc.disable()  # searching the imported modules for garbage, now and at exit, takes half a second
     from ._api.calls import compare
     from ._api.results import records_of
 
+    gc.freeze()
+    gc.enable()
     found = compare(given.sample, given.source, fps=given.frame_rate, progress=sys.stderr.isatty(), **_thresholds(given))
     if not given.json:
         print(found)
