@@ -20,11 +20,17 @@ def _reader():
     return hash_text(_reread.decoder_state(), digest_of("read_corpus"))[:16]
 
 
-def _state_of(job):
-    """The clip table of a job as it is now, with the reader of this run and the last change to its folders."""
-    state, named = os.stat(job.output.clips), job.wildcards
+def _state_of(table):
+    """A clip table as it is now, with the reader of this run."""
+    state = os.stat(table)
+    return f"{_reader()} {state.st_size} {state.st_mtime_ns}"
+
+
+def _changes_of(job):
+    """The last change to each folder that a job reads whole, as it was when this run was planned."""
+    named = job.wildcards
     sources = config["corpora"][named.corpus]["sources"] if job.rule.name in READING else [config["models"][named.model]]
-    return f"{_reader()} {state.st_size} {state.st_mtime_ns} {[_reread.last_change(one.get('path')) for one in sources]}"
+    return [_reread.last_change(one.get("path")) for one in sources if audit._whole and not one.get("repository")]
 
 
 @functools.cache
@@ -51,25 +57,27 @@ def _jobs_to_reread(dag):
     """Finished jobs with a file that is read differently now. Each table is tried once with each reader."""
     tried, again, settled = read_object(_TRIED), [], []
     for job in _reading_jobs(dag):
-        table = str(job.output.clips)
-        if not os.path.exists(table) or tried.get(table) == _state_of(job) or workflow.persistence.params_changed(job):
+        table, changes = str(job.output.clips), _changes_of(job)
+        if not os.path.exists(table) or tried.get(table) == [_state_of(table), *changes]:
+            continue
+        if workflow.persistence.params_changed(job):
             continue
         with contextlib.suppress(VidmemError):  # the checks before the first job say what is wrong with a table or a list
-            failures, suspects = _reread.failures_of(table), _reread.suspects_of(table)
+            is_tried = _state_of(table) in tried.get(table, ())
+            failures, suspects = ({}, {}) if is_tried else (_reread.failures_of(table), _reread.suspects_of(table))
             differs = _reread.is_replaced(table) or (failures and _reread.is_read_otherwise(failures, _files_of(job)))
             (again if differs or (suspects and _reread.has_other_pixels(suspects, _files_of(job))) else settled).append(job)
     _note_tried(settled)
     if again:
         shards = f"{len(again)} shards are" if again[1:] else "1 shard is"
-        logger.warning(
-            f"{shards} read again: some files were replaced, or are read differently with today's decoder and vidmem."
-        )
+        logger.warning(f"{shards} read again: files were replaced, or are read differently with today's decoder and vidmem.")
     return again
 
 
 def _note_tried(jobs):
     """Remember that the failures in the tables of these jobs are those of today's reader."""
-    if states := {str(job.output.clips): _state_of(job) for job in jobs if os.path.exists(job.output.clips)}:
+    tables = {str(job.output.clips): job for job in jobs if os.path.exists(job.output.clips)}
+    if states := {table: [_state_of(table), *_changes_of(job)] for table, job in tables.items()}:
         from vidmem.base.store import save_json
 
         with contextlib.suppress(VidmemError):  # such as a folder that can only be read

@@ -19,7 +19,7 @@ from vidmem._api.results import read_matches
 from vidmem._pipeline import records
 from vidmem.base import _cache
 from vidmem.command import snakemake_call
-from vidmem.corpus import _recording, reading, video
+from vidmem.corpus import _recording, decode, reading, video
 from vidmem.corpus._pictures import USUAL
 from vidmem.corpus._places import part_text
 from vidmem.corpus.item import Place
@@ -146,6 +146,22 @@ def test_a_changed_file_of_equal_size_and_date_is_read_again(tmp_path, work):
     np.save(file, frames)
     os.utime(file, ns=(state.st_atime_ns, state.st_mtime_ns))
     assert vidmem.compare(file, source, fps=8, cache=tmp_path / "cache", **FAST).content > 0.8
+
+
+def test_nothing_is_kept_of_a_folder_of_frames_whose_disk_failed(tmp_path, monkeypatch):
+    def failing(path, look):
+        if int(path.stem) >= 20:
+            raise OSError(errno.EIO, "Input/output error")
+        return still_of(path, look)
+
+    (tmp_path / "frames").mkdir()
+    for number, frame in enumerate([*seconds("one", 0, 3)[:24], *film("two")[:16]]):
+        Image.fromarray(frame).resize((192, 108)).save(tmp_path / f"frames/{number:03d}.png")
+    pair, still_of = (film("two")[:16], tmp_path / "frames"), decode.still_of
+    with monkeypatch.context() as patch:
+        patch.setattr(decode, "still_of", failing)
+        assert vidmem.compare(*pair, fps=8, cache=tmp_path / "cache", **FAST).content < 0.5
+    assert vidmem.compare(*pair, fps=8, cache=tmp_path / "cache", **FAST).content > 0.5
 
 
 def test_nothing_is_kept_of_a_video_whose_disk_failed(tmp_path, monkeypatch):

@@ -178,10 +178,11 @@ def using(active: Cache | None) -> Iterator[None]:
 _faults = 0
 
 
-def note_fault(error: Exception) -> None:
+def note_fault(error: BaseException | None) -> None:
     """Hear of an error that a decoder has passed over. If it is one of the disk or of memory, no work under way is kept."""
     global _faults
-    _faults += isinstance(error, OSError | MemoryError)
+    # Pillow reports damaged data as an OSError without a number.
+    _faults += isinstance(error, MemoryError) or (isinstance(error, OSError) and bool(error.errno))
 
 
 class Entry:

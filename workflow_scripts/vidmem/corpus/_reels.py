@@ -15,6 +15,7 @@ import av
 import numpy as np
 from PIL import Image
 
+from ..base._cache import note_fault
 from ..errors import ClipError
 from ._guesses import state_of
 from ._headers import is_animated
@@ -72,6 +73,7 @@ class ReelVideo:
         try:
             (pixels, told), damaged = self._reel.frame(number), False
         except ClipError as error:
+            note_fault(error.__cause__)
             pixels, told, damaged, self.damage = np.zeros((16, 16, 3), np.uint8), [], True, error.reason
         kinds = {note.partition(" ")[0] for note in self.traits}  # each frame has other levels
         self.traits += [note for note in told if note.partition(" ")[0] not in kinds]
@@ -117,6 +119,7 @@ def _timing(file: File, state: tuple[int, ...]) -> tuple[list[float], int, str]:
     except Image.DecompressionBombError as error:
         raise too_large(f"more than {MAX_FRAME_PIXELS / 1e6:g} megapixels") from error
     except FAULTS as error:
+        note_fault(error)
         damage = f"image: {short_text(error)}"
     if not seconds:
         raise ClipError("undecodable", damage or "no decodable frame")

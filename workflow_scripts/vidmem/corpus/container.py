@@ -15,6 +15,7 @@ from typing import NamedTuple
 
 import av
 
+from ..base._cache import note_fault
 from ..errors import ClipError
 from ._pictures import MAX_FRAME_PIXELS, check_size
 from .files import File
@@ -286,6 +287,6 @@ def _tail_from(container: av.container.InputContainer, stream: av.VideoStream, t
                 passed, runs_on = latest + length - time, False
             latest, before = max(latest, time + passed), decoded
             length = packet.duration * tick_s or length
-    except (av.FFmpegError, OSError, ValueError):
-        pass  # what came before counts; read_windows tells of the damage
+    except (av.FFmpegError, OSError, ValueError) as error:
+        note_fault(error)  # what came before counts; read_windows tells of the damage
     return Tail(latest + length if latest > -math.inf else None, runs_on, skipped)
