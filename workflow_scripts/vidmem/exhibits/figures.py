@@ -46,12 +46,18 @@ def save_figure(figure: plt.Figure, path: Path | str, about: str = "") -> None:
         text.set_text(drawable(text.get_text()))
     # The style is set again, because its hash salt makes the ids in an SVG equal on every run.
     with plt.rc_context(STYLE):
+        # Each file would else lay the figure out and measure it again, which takes longer than drawing it.
+        figure.set_dpi(plt.rcParams["savefig.dpi"])
+        if engine := figure.get_layout_engine():
+            engine.execute(figure)
+        figure.set_layout_engine(None)
+        box = figure.get_tightbbox().padded(plt.rcParams["savefig.pad_inches"])
         for suffix, metadata in (
             ("png", {"Software": None, **({"Description": about} if about else {})}),
             ("svg", {"Date": None}),
         ):
             drawn = io.BytesIO()
-            figure.savefig(drawn, format=suffix, metadata=metadata, bbox_inches="tight")
+            figure.savefig(drawn, format=suffix, metadata=metadata, bbox_inches=box)
             content = io.BytesIO(stable_ids(drawn.getvalue()) if suffix == "svg" else drawn.getvalue())
             write_atomic(f"{stem}.{suffix}", partial(copyfileobj, content))
     plt.close(figure)
