@@ -26,7 +26,7 @@ def camera(stream, pairs):
 
 
 def aligned(first, second, view="", **how):
-    return cofs.Query(cofs.compensated_fields(first), view).best_in(cofs.Reference(cofs.compensated_fields(second)), **how)
+    return cofs.best_alignments([cofs.Query(cofs.compensated_fields(first), view)], cofs.compensated_fields(second), **how)[0]
 
 
 def slow_evidence(query, reference):

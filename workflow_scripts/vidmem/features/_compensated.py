@@ -6,9 +6,11 @@ same for many frames therefore counts once. docs/reference/methods/motion.md der
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from functools import cache, lru_cache
+from itertools import pairwise
 from typing import NamedTuple
 
 import numpy as np
@@ -49,6 +51,11 @@ FEWEST_NEGATIVES = 5
 """Negatives from which a threshold is extrapolated."""
 REACH = round(LONGEST * max(SPEEDS))
 """Most fields of the reference in one segment."""
+FASTEST = np.argsort(SPEEDS)[::-1]
+AT_ONCE = 100_000
+"""Products that are summed at once. They then stay in the processor's cache."""
+BLOCK = 8
+"""Fields of a segment that one row of a matrix product slides along the reference. More waste products, fewer waste sums."""
 
 
 class Alignment(NamedTuple):
@@ -87,6 +94,18 @@ def without_camera(flows: np.ndarray) -> np.ndarray:
 
 def compensated_fields(flows: np.ndarray) -> np.ndarray:
     """Flows float [P, 2, h, w] as vectors of unit norm, float32 [P, NUMBERS]; zero where nothing moves by itself."""
+    if len(flows := np.asarray(flows)) > REACH or flows.shape[2:] != (GRID, GRID):
+        return _compensated(flows)
+    return _of_short_clip(flows.tobytes(), flows.dtype.str, flows.shape).copy()
+
+
+@lru_cache(128)
+def _of_short_clip(content: bytes, kind: str, shape: tuple[int, ...]) -> np.ndarray:
+    """A search prepares a candidate again for each filter, and for every few queries."""
+    return _compensated(np.frombuffer(content, kind).reshape(shape))
+
+
+def _compensated(flows: np.ndarray) -> np.ndarray:
     rest = without_camera(flows)
     lengths = np.hypot(rest[:, :1], rest[:, 1:])
     rest *= (lengths + NOISE) ** (DAMPING - 1) * (lengths.max(axis=(2, 3), keepdims=True, initial=0) >= NOISE)
@@ -105,7 +124,6 @@ def _likeness(fields: np.ndarray) -> np.ndarray:
     return found
 
 
-@lru_cache(4096)
 def _retiming(count: int, speed: float) -> np.ndarray:
     """How much of each field of a query lies in each field of the reference, float32 [ceil(count * speed), count].
 
@@ -114,6 +132,58 @@ def _retiming(count: int, speed: float) -> np.ndarray:
     edges, places = np.arange(count + 1) * speed, np.arange(np.ceil(count * speed - 1e-9))[:, None]
     shared = np.minimum(edges[1:], places + 1) - np.maximum(edges[:-1], places)
     return (np.maximum(shared, 0) / max(1.0, speed)).astype(np.float32)
+
+
+class _Retimings:
+    """The _retiming of a segment of `count` fields at all SPEEDS, laid out so that one product tries them all.
+
+    Attributes:
+        rows: fields of the reference that each speed covers, int [speeds].
+        weights: those of all speeds, each in whole blocks of BLOCK rows; float32 [blocks, BLOCK, count]. The first
+            blocks of all speeds come first, the fastest first.
+    """
+
+    def __init__(self, count: int) -> None:
+        each = [_retiming(count, speed) for speed in SPEEDS]
+        self.rows = np.array([*map(len, each)])
+        begun = np.arange(0, self.rows.max(), BLOCK)[:, None] < self.rows[FASTEST]
+        self._ends, (blocks, ranks) = np.r_[0, np.cumsum(begun.sum(axis=1))].tolist(), np.nonzero(begun)
+        padded = np.stack([np.pad(one, ((0, len(begun) * BLOCK + LAGS - len(one)), (0, 0))) for one in each])
+        self._following = padded[FASTEST[ranks, None], BLOCK * blocks[:, None] + np.arange(BLOCK + LAGS)]
+        self.weights = np.ascontiguousarray(self._following[:, :BLOCK])
+
+    def likeness(self, fields: np.ndarray) -> np.ndarray:
+        """The _likeness of fields float32 [count, d] at all speeds, float32 [blocks, BLOCK, LAGS]."""
+        products = self.weights @ (fields @ fields.T) @ self._following.swapaxes(1, 2)
+        return products[:, np.arange(BLOCK)[:, None], np.arange(BLOCK)[:, None] + np.arange(LAGS)]
+
+    def slide(self, kernels: np.ndarray, windows: np.ndarray) -> np.ndarray:
+        """Inner products of each speed's rows with the rows of a reference, at every offset at which they may overlap.
+
+        Args:
+            kernels: float32 [n, blocks, BLOCK, d], laid out as `weights`.
+            windows: the _windows of the reference's Q rows, n of them. Either n may be 1.
+
+        Returns:
+            float32 [n, speeds, offsets], the fastest speed first. The last offset is Q - 1.
+        """
+        products = kernels.reshape(*kernels.shape[:2], -1) @ windows.swapaxes(1, 2)
+        width, reach = windows.shape[1], (len(self._ends) - 2) * BLOCK
+        sums = np.zeros((len(products), len(SPEEDS), reach + width), np.float32)
+        for shift, (first, end) in zip(range(reach, -1, -BLOCK), pairwise(self._ends)):
+            sums[:, : end - first, shift : shift + width] += products[:, first:end]
+        return sums
+
+
+_retimings = cache(_Retimings)
+
+
+def _windows(rows: np.ndarray) -> np.ndarray:
+    """All runs of BLOCK rows that overlap, zero beyond the ends: float32 [n, Q, d] to [n, Q + BLOCK - 1, BLOCK * d]."""
+    arrays, count, width = rows.shape
+    padded = np.zeros((arrays, count + 2 * (BLOCK - 1), width), np.float32)
+    padded[:, BLOCK - 1 : count + BLOCK - 1] = rows
+    return as_strided(padded, (arrays, count + BLOCK - 1, BLOCK * width), padded.strides).copy()
 
 
 def segments_of(count: int) -> Iterator[tuple[int, int]]:
@@ -139,65 +209,63 @@ def _one_thread() -> Iterator[None]:
         yield
 
 
-class Reference:
-    """A clip in which others are looked up, from its compensated fields, float32 [Q, NUMBERS]."""
-
-    @_one_thread()
-    def __init__(self, fields: np.ndarray) -> None:
-        self.fields, self.likeness = fields, _likeness(fields)
-
-
 class Query:
     """A clip that is looked up, from its compensated fields, float32 [P, NUMBERS].
 
     Args:
         view: how it is seen, '' for as it is.
+
+    Attributes:
+        segments: first field, length and likeness at all speeds of each part that is tried.
     """
 
-    @_one_thread()
     def __init__(self, fields: np.ndarray, view: str = "") -> None:
-        self.fields, self._factor = fields, DISCOUNT if view else 1.0
-        self._tries: list[tuple[int, float, np.ndarray, np.ndarray]] = []
+        self.fields, self.factor = fields, DISCOUNT if view else 1.0
         both_ways = np.r_[1, np.full(LAGS - 1, 2 * STEADY)].astype(np.float32)
-        for first, count in segments_of(len(fields)):
-            part = fields[first : first + count]
-            for speed in SPEEDS if part.any() else ():
-                weights = _retiming(count, speed)
-                self._tries.append((first, speed, weights, _likeness(weights @ part) * both_ways))
-
-    @_one_thread()
-    def best_in(self, reference: Reference, aligned: bool = False) -> Alignment | None:
-        """The best of all segments, speeds and offsets; None if nothing moves in one of the clips.
-
-        Args:
-            aligned: whether only fields at equal places are compared.
-        """
-        if not self._tries or not reference.likeness.any():
-            return None
-        cosines, count = self.fields @ reference.fields.T, len(reference.fields)
-        best = (-np.inf, 0, 0, 0, 1.0)
-        for first, speed, weights, likeness in self._tries:
-            if aligned and (speed != 1 or first >= count):
-                continue
-            sums = _diagonal_sums(weights, cosines[first : first + weights.shape[1]])
-            variances = _diagonal_sums(likeness, reference.likeness.T)
-            evidence = sums / np.sqrt(np.maximum(variances, 0) + PRIOR)
-            place = first + len(weights) - 1 if aligned else int(evidence.argmax())
-            if (value := float(evidence[place]) * (1.0 if speed == 1 else DISCOUNT)) > best[0]:
-                best = value, first, weights.shape[1], place - len(weights) + 1, speed
-        value, first, length, offset, speed = best
-        # Only what lies inside the reference belongs to the segment.
-        begin, end = min(length - 1, max(0, round(-offset / speed))), min(length, round((count - offset) / speed))
-        return Alignment(score_of(value * self._factor), first + begin, max(0, offset), max(1, end - begin), float(speed))
+        parts = ((first, fields[first : first + count]) for first, count in segments_of(len(fields)))
+        self.segments = [
+            (first, len(part), _retimings(len(part)).likeness(part) * both_ways) for first, part in parts if part.any()
+        ]
 
 
-def _diagonal_sums(left: np.ndarray, right: np.ndarray) -> np.ndarray:
-    """Sums along all diagonals of the product of [n, d] and [d, m]: float32 [n + m - 1], the lowest diagonal first."""
-    rows, columns = len(left), right.shape[1]
-    # Read in rows that are one shorter, the rows of this buffer are shifted against each other.
-    buffer = np.zeros((rows, rows + columns), np.float32)
-    np.matmul(left[::-1], right, out=buffer[:, :columns])
-    return buffer.ravel()[: rows * (rows + columns - 1)].reshape(rows, -1).sum(axis=0)
+@_one_thread()
+def best_alignments(queries: Iterable[Query], reference: np.ndarray, aligned: bool = False) -> list[Alignment | None]:
+    """For each query the best of all segments, speeds and offsets in one clip; None if nothing moves in one of the two.
+
+    Args:
+        reference: compensated fields of that clip, float32 [Q, NUMBERS].
+        aligned: whether only fields at equal places are compared.
+    """
+    queries, count = [*queries], len(reference)
+    by_length, found = defaultdict[int, list[tuple]](list), [list[tuple]() for _ in queries]
+    for number, query in enumerate(queries if reference.any() else ()):
+        cosines = reference @ query.fields.T
+        for first, length, likeness in query.segments:
+            if not aligned or first < count:
+                by_length[length].append((number, first, cosines[:, first : first + length], likeness))
+    theirs = _windows(_likeness(reference)[None])
+    for length, segments in by_length.items():
+        retimed = _retimings(length)
+        step = max(1, AT_ONCE // (len(retimed.weights) * (count + BLOCK)))
+        for numbers, firsts, products, own in (zip(*segments[at : at + step]) for at in range(0, len(segments), step)):
+            variances = np.maximum(retimed.slide(np.stack(own), theirs), 0)
+            evidence = retimed.slide(retimed.weights[None], _windows(np.stack(products))) / np.sqrt(variances + PRIOR)
+            offsets = np.arange(count - evidence.shape[2], count)
+            evidence = evidence[:, np.argsort(FASTEST)]
+            evidence[:, 1:] *= DISCOUNT
+            np.copyto(evidence, -np.inf, where=offsets <= -retimed.rows[:, None])
+            for number, first, tried in zip(numbers, firsts, evidence):
+                speed, place = (0, first - offsets[0]) if aligned else divmod(int(tried.argmax()), len(offsets))
+                found[number].append((float(tried[speed, place]), first, length, int(offsets[place]), SPEEDS[speed]))
+    return [_best_of(own, query.factor, count) if own else None for query, own in zip(queries, found)]
+
+
+def _best_of(tried: list[tuple], factor: float, count: int) -> Alignment:
+    """The best evidence, first field, length, offset and speed, in a reference of `count` fields. Long and early win a tie."""
+    value, first, length, offset, speed = max(tried, key=lambda one: (one[0], one[2], -one[1]))
+    # Only what lies inside the reference belongs to the segment.
+    begin, end = min(length - 1, max(0, round(-offset / speed))), min(length, round((count - offset) / speed))
+    return Alignment(score_of(value * factor), first + begin, max(0, offset), max(1, end - begin), float(speed))
 
 
 def score_of(evidence: float) -> float:

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 import numpy as np
 
 from ..errors import VidmemError
-from ._compensated import CAMERA, Alignment, Query, Reference, compensated_fields
+from ._compensated import CAMERA, Alignment, Query, best_alignments, compensated_fields
 from .background import whitened_fields
 from .motion import _ALL_PIXELS, COSINES, PAIRINGS, VIEWS, normalise_flows, window_scores
 from .natural_motion import NaturalMotionFilter
@@ -108,8 +108,8 @@ def ofs_by_rule(first: np.ndarray, second: np.ndarray, rule: MotionRule) -> np.n
 
 def _cofs_by_rule(first: np.ndarray, second: np.ndarray, rule: MotionRule) -> Alignment | None:
     """COFS of flows float [P, 2, h, w] and [Q, 2, h, w], unfiltered; None if a clip is still or shorter than a window."""
-    query, reference = Query(compensated_fields(first)), Reference(compensated_fields(second))
-    return query.best_in(reference, rule.pairing == "aligned") if min(len(first), len(second)) >= rule.k else None
+    query, reference = Query(compensated_fields(first)), compensated_fields(second)
+    return best_alignments([query], reference, rule.pairing == "aligned")[0] if min(len(first), len(second)) >= rule.k else None
 
 
 def _cofs_rule(rule: MotionRule) -> MotionRule:

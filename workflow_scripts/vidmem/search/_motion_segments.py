@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from functools import cache, partial
+from functools import cache
 
 import numpy as np
 
 from ..base._cache import Entry, array_hash, get_all
-from ..features._compensated import Alignment, Query, Reference
+from ..features._compensated import Alignment, Query, best_alignments
 from ..features.motion_rule import MotionRule
 from .exact_motion import MotionBlock, MotionMatch, _few_clips
 from .references import Candidates
@@ -52,10 +52,13 @@ class Aligner:
     def matches(self, asked: list[int], block: MotionBlock, place: int = 0) -> list[MotionMatch]:
         """The match of each of some query clips with one clip of a block, both given by their places."""
         fields = counted_fields(block, place, self._rule.k, self._sides in ("either", "both", "reference"))
-        reference, source = cache(partial(Reference, fields)), array_hash(fields)
-        aligned = self._rule.pairing == "aligned"
+        source, aligned = array_hash(fields), self._rule.pairing == "aligned"
         entries = [Entry(source, self._query_hash(index), self._queries.views[index], aligned) for index in asked]
-        found = get_all(entries, lambda new: (self._query(asked[one]).best_in(reference(), aligned) or () for one in new))
+
+        def compute(new: list[int]) -> list[Sequence]:
+            return [one or () for one in best_alignments((self._query(asked[one]) for one in new), fields, aligned)]
+
+        found = get_all(entries, compute)
         return [self._match(index, one, block.clip_ids[place], len(fields)) for index, one in zip(asked, found)]
 
     def _fields(self, index: int) -> np.ndarray:
