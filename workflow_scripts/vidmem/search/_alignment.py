@@ -185,8 +185,8 @@ def best_paths(correlations: np.ndarray, step: float = 1.0) -> list[Path]:
     return found
 
 
-def paths_near(similarity: np.ndarray, anchor: tuple[int, int], step: float, reach: float) -> list[tuple[int, tuple[int, ...]]]:
-    """All straight paths that pass near a pair of frames, each as its first row and its columns, sorted.
+def paths_near(similarity: np.ndarray, anchor: tuple[int, int], step: float, reach: float) -> np.ndarray:
+    """All straight paths that pass near a pair of frames: the column of each row, or -1; int [paths, rows].
 
     A path ends with the shot, or with the copied part of the sample.
 
@@ -196,14 +196,13 @@ def paths_near(similarity: np.ndarray, anchor: tuple[int, int], step: float, rea
         step: as for best_paths; negative for paths that run backwards.
         reach: columns by which a path may miss the pair.
     """
-    padded, rows, paths = np.pad(similarity, ((0, 0), (1, 1)), constant_values=-1), np.arange(len(similarity)), set()
-    for speed in SPEEDS:
-        lines = _lines(anchor[1] - reach, anchor[1] + reach + 0.5, rows - anchor[0], speed, step)
-        for columns in np.clip(np.floor(lines + 0.5), -1, similarity.shape[1]).astype(int):
-            ends = np.flatnonzero(padded[rows, columns + 1] < 0.6 * padded[anchor[0]].max())
-            first, last = max(ends[ends <= anchor[0]], default=-1) + 1, min(ends[ends >= anchor[0]], default=len(rows))
-            paths.add((int(first), tuple(columns[first:last].tolist())))
-    return sorted(paths)
+    padded, rows = np.pad(similarity, ((0, 0), (1, 1)), constant_values=-1), np.arange(len(similarity))
+    lines = [_lines(anchor[1] - reach, anchor[1] + reach + 0.5, rows - anchor[0], speed, step) for speed in SPEEDS]
+    columns = np.clip(np.floor(np.concatenate(lines) + 0.5), -1, similarity.shape[1]).astype(int)
+    ends = padded[rows, columns + 1] < 0.6 * padded[anchor[0]].max()
+    first = np.where(ends & (rows <= anchor[0]), rows, -1).max(axis=1, keepdims=True) + 1
+    last = np.where(ends & (rows >= anchor[0]), rows, len(rows)).min(axis=1, keepdims=True)
+    return np.array([*{*map(tuple, np.where((first <= rows) & (rows < last), columns, -1).tolist())}])
 
 
 def _lines(first: float, last: float, rows: np.ndarray, speed: float, step: float) -> np.ndarray:

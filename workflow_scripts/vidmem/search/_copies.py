@@ -11,10 +11,11 @@ from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from functools import cached_property
 from itertools import takewhile
-from typing import Literal, NamedTuple
+from typing import Any, Literal, NamedTuple, TypeVar
 
 import cv2
 import numpy as np
+import scipy
 
 from ..corpus._recording import Recording
 from ..errors import ClipError, VidmemError
@@ -61,6 +62,7 @@ MIN_FOLLOWED = (0.2, 0.35, 0.7)
 """Share of what the source alone shows, and the sample too: below the first the template explains the match. A copy needs
 the second, or the third if a rival fills the match."""
 
+Value = TypeVar("Value")
 Change = Literal["agrees", "differs", "still", "frozen"]
 """What changes over time. 'still': nothing does, or one side is an image. 'frozen': only one of two videos moves."""
 
@@ -80,6 +82,7 @@ class Moment:
         reach, within = math.ceil(reach_s * recording.fps), within or range(recording.frames)
         first = max(within.start, min(frame - reach, within.stop - 2 * reach - 1))
         self.span = range(first, min(within.stop, first + 2 * reach + 1))
+        self._computed: dict[tuple, Any] = {}
 
     @cached_property
     def frames(self) -> list[np.ndarray]:
@@ -89,15 +92,30 @@ class Moment:
             raise ClipError("undecodable", "its frames could not be read again")
         return found
 
-    @cached_property
+    @property
     def image(self) -> Image:
         """The frame itself."""
-        return Image(self.frames[self.frame - self.span.start])
+        return self._once(("image", self.frame), lambda: Image(self.frames[self.frame - self.span.start]))
+
+    @property
+    def greys(self) -> list[np.ndarray]:
+        """Its frames as `image` has its own; see Image.greyed."""
+        return self._once(("greys", self.image.size), lambda: [self.image.greyed(one, True) for one in self.frames])
+
+    @property
+    def thumbnails(self) -> np.ndarray:
+        """The _thumbnails of these."""
+        return self._once(("thumbnails", self.image.size), lambda: _thumbnails(self.greys, self.image, np.eye(2, 3)))
+
+    def _once(self, key: tuple, compute: Callable[[], Value]) -> Value:
+        if key not in self._computed:
+            self._computed[key] = compute()
+        return self._computed[key]
 
     def at(self, frame: int) -> Moment:
-        """Another frame of its span, with the same frames around it."""
+        """Another frame of its span, with the same frames around it and all that was computed of them."""
         other = Moment(self.recording, frame, 0, direction=self.direction)
-        other.span, other.frames = self.span, self.frames
+        other.span, other.frames, other._computed = self.span, self.frames, self._computed
         return other
 
 
@@ -107,12 +125,13 @@ class Pair:
     def __init__(self, sample: Moment, source: Moment):
         self.sample, self.source, self.overlay = sample, source, overlay(sample.image, source.image)
         if not self.frames_agree and len(source.frames) > 1:
-            wanted = _thumbnail(self.overlay, sample.image.grey)
-            nearest = source.span.start + int(np.argmax([correlation(wanted, one) for one in self._source_thumbnails()]))
+            wanted = self._overlapping(sample.thumbnails)[sample.frame - sample.span.start]
+            nearest = source.span.start + int(np.argmax([correlation(wanted, one) for one in self._source_thumbnails]))
             if nearest != source.frame:
                 other = source.at(nearest)
                 if (found := overlay(sample.image, other.image)).covered > self.overlay.covered:
                     self.source, self.overlay = other, found
+                    del self._source_thumbnails
 
     @property
     def keypoints_agree(self) -> bool:
@@ -151,15 +170,18 @@ class Pair:
         is_registered = self.keypoints_agree or self.overlay.correlation >= EQUAL_CORRELATION
         return self.change == "agrees" or (self.overlay.differing <= MAX_DIFFERING and is_registered)
 
-    def _source_thumbnails(self) -> list[np.ndarray]:
-        return [_thumbnail(self.overlay, self.overlay.warped(self.source.image.greyed(one))) for one in self.source.frames]
+    def _overlapping(self, thumbnails: np.ndarray) -> np.ndarray:
+        return thumbnails[:, self.overlay.inside[::2, ::2]]
+
+    @cached_property
+    def _source_thumbnails(self) -> np.ndarray:
+        return self._overlapping(_thumbnails(self.source.greys, self.sample.image, self.overlay.warp))
 
     @cached_property
     def _in_time(self) -> tuple[Change, float]:
         if min(len(self.sample.frames), len(self.source.frames)) == 1:
             return "still", 0.0
-        sample = np.stack([_thumbnail(self.overlay, self.sample.image.greyed(one)) for one in self.sample.frames])
-        source = np.stack(self._source_thumbnails())
+        sample, source = self._overlapping(self.sample.thumbnails), self._source_thumbnails
         anchor = self.sample.frame - self.sample.span.start, self.source.frame - self.source.span.start
         fps = self.source.recording.fps
         return _change(sample, source, anchor, self.sample.direction * fps / self.sample.recording.fps, fps)
@@ -175,10 +197,18 @@ class Pair:
         return self._in_time[1] >= SAME_TAKE_CORRELATION
 
 
-def _thumbnail(found: Overlay, grey: np.ndarray) -> np.ndarray:
-    """Coarse detail of the overlap, float32 [n]. Fine detail would differ where two samplings fall between frames."""
-    small = cv2.resize(grey, found.sample.grid, interpolation=cv2.INTER_AREA).astype(np.float32)
-    return (cv2.GaussianBlur(small, (0, 0), 1.5) - cv2.blur(small, (25, 25)))[::2, ::2][found.inside[::2, ::2]]
+def _thumbnails(greys: Iterable[np.ndarray], sample: Image, warp: np.ndarray) -> np.ndarray:
+    """Coarse detail of frames at every other pixel of a sample's grid, float32 [n, h, w]. `warp`: see Overlay.
+
+    Fine detail would differ where two samplings fall between frames.
+    """
+    twice = 2 * sample.grid[0], 2 * sample.grid[1]  # OpenCV averages whole pixels ten times as fast as parts of them
+    across, down = np.divide(sample.size, twice)
+    warp = warp @ [[across, 0, (across - 1) / 2], [0, down, (down - 1) / 2], [0, 0, 1]]
+    flags = cv2.INTER_LINEAR | cv2.WARP_INVERSE_MAP
+    warped = (cv2.warpAffine(grey, warp, twice, flags=flags, borderMode=cv2.BORDER_REPLICATE) for grey in greys)
+    small = (cv2.resize(one, sample.grid, interpolation=cv2.INTER_AREA).astype(np.float32) for one in warped)
+    return np.stack([(cv2.GaussianBlur(one, (0, 0), 1.5) - cv2.blur(one, (25, 25)))[::2, ::2] for one in small])
 
 
 def _change(sample: np.ndarray, source: np.ndarray, anchor: tuple[int, int], step: float, fps: float) -> tuple[Change, float]:
@@ -191,19 +221,33 @@ def _change(sample: np.ndarray, source: np.ndarray, anchor: tuple[int, int], ste
     """
     units = [side / np.maximum(np.linalg.norm(side, axis=1, keepdims=True), 1e-6) for side in (sample, source)]
     paths = paths_near(units[0] @ units[1].T, anchor, step, fps)
-    longest = max(len(columns) for _, columns in paths)
-    if longest < 2:
+    lengths = (paths >= 0).sum(axis=1)
+    if lengths.max() < 2:
         return "still", 0.0
-    fits, fewest = [], 2
-    for first, path in (path for path in paths if len(path[1]) >= 0.75 * longest):
-        changes = [side - side.mean(axis=0) for side in (sample[first : first + len(path)], source[[*path]])]
-        moving = [np.sqrt((side**2).mean(axis=0)) > MOVING_LEVELS for side in changes]
-        moves = sum(bool(side.mean() > 0.003) for side in moving)
-        fewest = min(fewest, moves) if len(path) == longest else fewest
-        changes = [side[:, moving[0] | moving[1]] for side in changes]
-        if moves == 2 and correlation(*changes) >= MIN_CHANGE_CORRELATION:
-            # Frames of fast movement fall between those of the other clip, so the better frames speak for all.
-            fits.append(float(np.quantile([correlation(*frames) for frames in zip(*changes)], 0.75)))
+    paths, lengths = (own[lengths >= 0.75 * lengths.max()] for own in (paths, lengths))
+    least_pixels, may_move = 0.003 * sample.shape[1], np.maximum(np.ptp(sample, 0), np.ptp(source, 0)) > 2 * MOVING_LEVELS
+    sides = [side[:, may_move] - side[:, may_move].mean(axis=0) for side in (sample, source)]
+    # Means along all paths at once, as products with the share that each frame has in each path.
+    visits = paths >= 0, (paths[:, :, None] == np.arange(len(source))).sum(axis=1)
+    shares = [(own / lengths[:, None]).astype(np.float32) for own in visits]
+    means = [own @ side for own, side in zip(shares, sides)]
+    variances = [own @ side**2 - mean**2 for own, side, mean in zip(shares, sides, means)]
+    moving = [own > MOVING_LEVELS**2 for own in variances]
+    moves, either = np.sum([own.sum(axis=1) > least_pixels for own in moving], axis=0), moving[0] | moving[1]
+    (path, row), products = np.nonzero(visits[0]), (sides[0][:, None] * sides[1]).reshape(len(sample) * len(source), -1)
+    pairs = shares[0][path, row], (path, row * len(source) + paths[path, row])
+    covariances = scipy.sparse.csr_array(pairs, (len(paths), len(products))) @ products - means[0] * means[1]
+    agreeing, *spreads = (np.einsum("pn,pn->p", own, either) for own in (covariances, *variances))
+    fits = []
+    for index in np.flatnonzero((moves == 2) & (agreeing >= MIN_CHANGE_CORRELATION * np.sqrt(np.abs(spreads[0] * spreads[1])))):
+        rows = np.flatnonzero(paths[index] >= 0)
+        one, other = (
+            (side[at] - mean[index]) * either[index] for side, mean, at in zip(sides, means, (rows, paths[index, rows]))
+        )
+        norms = np.maximum(np.linalg.norm(one, axis=1) * np.linalg.norm(other, axis=1), 1e-6)
+        # Frames of fast movement fall between those of the other clip, so the better frames speak for all.
+        fits.append(float(np.quantile(np.einsum("tn,tn->t", one, other) / norms, 0.75)))
+    fewest = moves[lengths == lengths.max()].min()
     return ("agrees", max(fits)) if fits else ("still" if not fewest else "frozen" if fewest == 1 else "differs", 0.0)
 
 

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 import cv2
 import numpy as np
 
+from ..base._cache import Entry, array_hash
 from ..features.regions import FRAME, Box
 from ._alignment import Geometry, Thumbnail, geometries
 
@@ -91,10 +92,11 @@ class Image:
         self.size, self.grid = (_scaled(pixels, wanted / side) for wanted in (work, GRID_SIDE))
         self.grey = self.greyed(pixels)
 
-    def greyed(self, pixels: np.ndarray) -> np.ndarray:
-        """Another frame of the same clip as `grey` has this one, uint8 [h, w]."""
+    def greyed(self, pixels: np.ndarray, roughly: bool = False) -> np.ndarray:
+        """Another frame of the same clip as `grey` has this one, uint8 [h, w]; `roughly` if it will be blurred anyway."""
         levels = cv2.cvtColor(np.ascontiguousarray(pixels), cv2.COLOR_RGB2GRAY)
         method = cv2.INTER_AREA if self.size[0] < levels.shape[1] else cv2.INTER_CUBIC
+        method = cv2.INTER_LINEAR if roughly and 1 < levels.shape[1] / self.size[0] <= 2 else method
         return cv2.resize(levels, self.size, interpolation=method)
 
     def detail_of(self, grey: np.ndarray) -> np.ndarray:
@@ -109,8 +111,14 @@ class Image:
 
     @cached_property
     def keypoints(self) -> Keypoints:
-        """Those of `grey`, with RootSIFT descriptors."""
-        positions, descriptors = Keypoints.of(self.grey, 600, 0.02)
+        """Those of `grey`, with RootSIFT descriptors. The cache keeps them, because a training frame is in many pairs."""
+
+        def compute() -> tuple[np.ndarray, np.ndarray]:
+            found = Keypoints.of(self.grey, 600, 0.02)
+            return found.positions, found.descriptors.astype(np.uint8)  # they are whole numbers
+
+        positions, descriptors = Entry(array_hash(self.grey), "keypoints", are_frames=True, raw=True).get(compute)
+        descriptors = descriptors.astype(np.float32)
         return Keypoints(positions, np.sqrt(descriptors / np.maximum(descriptors.sum(axis=1, keepdims=True), 1)))
 
 
