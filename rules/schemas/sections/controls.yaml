@@ -21,6 +21,13 @@ properties:
     minimum: 0
     maximum: 100000
     default: 40
+  candidates:
+    description: >-
+      Whole videos among whose excerpts those that move are preferred for `clips` and `twins`. Without it, as many are drawn
+      as these need, whether they move or not.
+    type: integer
+    minimum: 1
+    maximum: 100000
   camera: {type: integer, minimum: 0, maximum: 100000, default: 45, description: Camera moves over photographs.}
   scenes:
     description: >-

@@ -3,18 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from pathlib import Path
 
 import pandas as pd
 
 from ..analysis.results import Results
 from ..audit import Audit
+from ..base.clip_table import clip_table
 from ..base.shards import save_shards
 from ..base.store import save_table
 from ..features.background import save_background
 from ..features.metrics import KINDS
 from ..features.motion_comparison import MotionComparison
 from ..scoring._control_sets import controls_of
+from ..scoring.control_plan import CONTROL_COLUMNS
 from ..scoring.thresholds import Threshold, save_in_force
 from ..search.motion_search import _background_of
 from ..search.references import ReferenceShards
@@ -38,6 +41,9 @@ class RunFolder:
         """Save the features of the set 'generated', 'controls' or 'corpus', and open them."""
         size = None if (name := self._sets[role]) in self._audit._unstored else self._audit.frame_size(name)
         queries = as_queries(found, self._settings, self.root / "data" / name, size)
+        if role == "controls" and queries.clips.empty:  # a table takes its further columns from its rows
+            clips = clip_table([], CONTROL_COLUMNS)
+            queries = replace(queries, features={kind: replace(own, clips=clips) for kind, own in queries.features.items()})
         for kind in ("frames", *KINDS):
             save_shards(self._list(role, kind), self._audit.listed_shards(name, kind))
         return queries

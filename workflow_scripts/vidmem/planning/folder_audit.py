@@ -232,10 +232,23 @@ def _follow_folders(settings: _Keys, stored: _Keys, asked: str) -> _Keys:
     metric = stored.get("motion", {}).get("metric") or "cofs" * anew
     corpus["frames"] = 16 if moves or frames > 1 or (anew and coverage != "whole") else 1
     settings["shards"] = max(stored.get("shards", 1), 1 if len(training) <= FEW_FILES else 2)
+    settings |= (
+        {"controls": stored.get("controls") or _few_controls(len(training))} if not stored or "controls" in stored else {}
+    )
     settings["motion"] = ({"metric": metric} if metric else {}) | settings["motion"]
     if coverage in ("whole", "windows"):
         return {"run": settings["run"], "coverage": coverage} | settings | ({"report": {"pairs": PAIRS}} if any_moves else {})
     return settings
+
+
+def _few_controls(files: int) -> _Keys:
+    """The section `controls` for so many training files. With it, the controls take less than a tenth of the audit.
+
+    >>> _few_controls(60)
+    {'clips': 3, 'twins': 3, 'candidates': 40, 'camera': 1, 'scenes': 1}
+    """
+    videos, staged = min(40, max(2, files // 20)), min(45, files // 60)
+    return {"clips": videos, "twins": videos, "candidates": 40, "camera": staged, "scenes": staged}
 
 
 def _may_be_squashed(settings: _Keys, training: Sequence[Item], made: Sequence[Item]) -> bool:

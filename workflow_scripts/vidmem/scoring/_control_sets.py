@@ -20,7 +20,7 @@ from ..features.background import GRID
 from ..features.clip_features import ClipFeatures, listed_clips, listed_features, mean_magnitudes
 from ._negatives import narrowed
 from .control_plan import CONTROL_COLUMNS, PICTURE_INFORMATION, control_clips, plan_controls
-from .region_controls import REGION_CONTROLS, plan_part_copies
+from .controls import REGION_CONTROLS
 
 MAX_IMAGES = 200
 """Most images of a corpus that controls are made of."""
@@ -49,6 +49,8 @@ def controls_of(
         return _of_excerpts(clips, flows, name, length, controls, whole["grid"], seed, part)
     plan = plan_controls(clips, mean_magnitudes(flows), dict(controls), controls["moving"], seed)
     if copied_parts:
+        from .region_controls import plan_part_copies
+
         plan = pd.concat([plan, plan_part_copies(clips[clips["information"] >= PICTURE_INFORMATION], copied_parts, seed)])
     plan, stored, real = _of_shard(plan, part), Frames.listed([frames], {name: corpus}), f"corpus-{name}"
     stored.read(real, {*plan["picture"], *plan.loc[plan["control"].isin(REGION_CONTROLS), "origin"]})
@@ -65,19 +67,33 @@ def _of_excerpts(
 ) -> Iterator[tuple[dict, np.ndarray]]:
     """Controls of so many frames of whole videos, and then their origins."""
     clips = clips.set_index("clip_id", drop=False)
-    sizes = (clips["fps"] > 0, max(controls["clips"], controls["twins"])), (clips["fps"] == 0, MAX_IMAGES)
+    most = max(controls["clips"], controls["twins"])
+    drawn = choose_negatives(list(clips.index[clips["fps"] > 0]), max(most, controls.get("candidates", 0)), seed)
+    images = choose_negatives(list(clips.index[clips["fps"] == 0]), MAX_IMAGES, seed)
+    found = ((one, Recording.of_provenance(clips.at[one, "provenance"])) for one in (*drawn, *images))
+    videos = {clip_id: video for clip_id, video in found if video}
+    starts = {
+        clip_id: int(random_stream("control excerpt", seed, clip_id).integers(max(1, video.frames - frames)))
+        for clip_id, video in videos.items()
+    }
+    stored = listed_features(listed, "motion", set(videos))
+    if len(drawn) > most:
+        spans = pd.DataFrame(
+            [(one, starts[one], frames) for one in drawn if one in videos], columns=["clip_id", "first", "count"]
+        )
+        magnitude = narrowed(stored, spans).table_of([*spans["clip_id"]]).groupby("clip_id")["magnitude"].mean()
+        drawn = choose_negatives([*magnitude.index[magnitude >= controls["moving"]]] or drawn, most, seed)
     pictures, cuts = {}, []
-    for clip_id in (one for own, most in sizes for one in choose_negatives(list(clips.index[own]), most, seed)):
-        if video := Recording.of_provenance(clips.at[clip_id, "provenance"]):
-            count = min(frames, video.frames)
-            first = int(random_stream("control excerpt", seed, clip_id).integers(max(1, video.frames - count)))
-            with suppress(ClipError, ValueError):  # its file is gone, or has no such frames any more
-                # Half a frame later, for a copy does not fall on the frames that the search decodes either.
-                cut = video.excerpt(first + 0.5 * (first + count < video.frames), count)
-                pictures[clip_id] = np.stack([*cut.kept_frames(range(count), cut.fitted).values()])
-                cuts.append((clip_id, first, len(pictures[clip_id])))
+    for clip_id in (one for one in (*drawn, *images) if one in videos):
+        video, first = videos[clip_id], starts[clip_id]
+        count = min(frames, video.frames)
+        with suppress(ClipError, ValueError):  # its file is gone, or has no such frames any more
+            # Half a frame later, for a copy does not fall on the frames that the search decodes either.
+            cut = video.excerpt(first + 0.5 * (first + count < video.frames), count)
+            pictures[clip_id] = np.stack([*cut.kept_frames(range(count), cut.fitted).values()])
+            cuts.append((clip_id, first, len(pictures[clip_id])))
     excerpts = pd.DataFrame(cuts, columns=["clip_id", "first", "count"])
-    flows = narrowed(listed_features(listed, "motion", set(pictures)), excerpts)
+    flows = narrowed(stored, excerpts)
     magnitude = flows.table_of([*pictures]).groupby("clip_id")["magnitude"].mean()
     pool = clips.loc[[*pictures]].reset_index(drop=True)
     pool = pool.assign(count=excerpts["count"], information=[*map(frame_information, pictures.values())])

@@ -20,6 +20,8 @@ from .controls import (
     CONTENT_TWINS,
     EDITS,
     EXPECTED,
+    MUST_FIRE,
+    REGION_CONTROLS,
     SPEEDS,
     STILLS,
     camera_move,
@@ -30,7 +32,6 @@ from .controls import (
     still_clip,
     walker,
 )
-from .region_controls import MUST_FIRE, REGION_CONTROLS, part_copy
 
 STAGED = ("camera", "walker", "still")
 """Controls that are made of photographs. A pair is two of one kind."""
@@ -145,6 +146,8 @@ def control_clips(
     for row in plan.itertuples():
         source, box = frames_of(row.picture), FRAME
         if row.control in REGION_CONTROLS:
+            from .region_controls import part_copy
+
             stream = random_stream("part copy", seed, row.clip_id)
             clip, box = part_copy(frames_of(row.origin), source[len(source) // 2], row.control, stream)
         else:

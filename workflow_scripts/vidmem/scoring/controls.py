@@ -15,6 +15,7 @@ import numpy as np
 from ..base.seeding import random_stream
 from ..errors import VidmemError
 from ..features.flow import resize_flow
+from ..features.regions import Box
 
 EDITS = ("crop", "blur", "reencode", "brightness", "mirror")
 CONTENT_TWINS = ("reverse", "shuffle")
@@ -30,6 +31,21 @@ WALK = 0.012
 """How far somebody walks in a frame step, as a share of the frame's side."""
 FIGURE = (0.2, 0.1)
 """Height and width of somebody who walks, as shares of the frame's sides: 2 % of the frame."""
+INSETS = {"picture-in-picture-35": 0.35, "picture-in-picture-50": 0.5, "picture-in-picture-70": 0.7}
+"""Clips that are shown small on another picture -> side of the copy, as a share of the frame's side."""
+PARTS = {
+    "left-half": Box(0, 0, 0.5, 1),
+    "top-half": Box(0, 0, 1, 0.5),
+    "central-quarter": Box(0.25, 0.25, 0.5, 0.5),
+}
+"""Clips of which a part stays in its place, on another picture -> the part."""
+COVERED = {"border": Box(0.15, 0.15, 0.7, 0.7), "banner": Box(0, 0.75, 1, 0.25)}
+"""Clips with another picture or a banner over a part -> the part that is covered."""
+RESTYLED = ("lettering", "rotated", "grey", "stylised", "inverted")
+"""Clips that are copied whole, with a change of their look."""
+REGION_CONTROLS = (*INSETS, *PARTS, "object", *COVERED, *RESTYLED)
+MUST_FIRE = (*INSETS, *PARTS, *COVERED, "lettering")
+"""Controls on which a metric of regions must fire. What it sees of the others is measured, not demanded."""
 WORK_SIDE = 256  # pixels: motion twins and camera moves are warped at this size, as each step would blur 64 pixels
 
 

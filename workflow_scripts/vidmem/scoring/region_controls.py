@@ -10,22 +10,9 @@ from ..base.clip_table import REFERENCE_SPLITS
 from ..base.seeding import random_stream
 from ..errors import VidmemError
 from ..features.regions import FRAME, Box, cut_region
-
-INSETS = {"picture-in-picture-35": 0.35, "picture-in-picture-50": 0.5, "picture-in-picture-70": 0.7}
-"""Clips that are shown small on another picture -> side of the copy, as a share of the frame's side."""
-PARTS = {
-    "left-half": Box(0, 0, 0.5, 1),
-    "top-half": Box(0, 0, 1, 0.5),
-    "central-quarter": Box(0.25, 0.25, 0.5, 0.5),
-}
-"""Clips of which a part stays in its place, on another picture -> the part."""
-COVERED = {"border": Box(0.15, 0.15, 0.7, 0.7), "banner": Box(0, 0.75, 1, 0.25)}
-"""Clips with another picture or a banner over a part -> the part that is covered."""
-RESTYLED = ("lettering", "rotated", "grey", "stylised", "inverted")
-"""Clips that are copied whole, with a change of their look."""
-REGION_CONTROLS = (*INSETS, *PARTS, "object", *COVERED, *RESTYLED)
-MUST_FIRE = (*INSETS, *PARTS, *COVERED, "lettering")
-"""Controls on which a metric of regions must fire. What it sees of the others is measured, not demanded."""
+from .controls import COVERED, INSETS, PARTS, REGION_CONTROLS
+from .controls import MUST_FIRE as MUST_FIRE
+from .controls import RESTYLED as RESTYLED
 
 
 def plan_part_copies(clips: pd.DataFrame, count: int, seed: int) -> pd.DataFrame:
