@@ -156,8 +156,9 @@ def test_the_whole_display_matrix_is_applied(tmp_path, name):
     stored[:16, :16] = [255, 0, 0]  # no two of its eight positions look alike
     stored[:16, 64:] = [0, 255, 0]
     matrix = [a << 16, b << 16, 0, c << 16, d << 16, 0, 0, 0, 1 << 30]
-    turned = read_video(encode(tmp_path / "t.mp4", pictures=[stored] * 3, matrix=matrix), 1, 1.0).frames[0]
-    plain = read_video(encode(tmp_path / "p.mp4", pictures=[stored] * 3), 1, 1.0).frames[0]
+    lossless = {"pictures": [stored] * 3, "options": {"qp": "0"}}  # else x264 may encode narrow frames differently each time
+    turned = read_video(encode(tmp_path / "t.mp4", matrix=matrix, **lossless), 1, 1.0).frames[0]
+    plain = read_video(encode(tmp_path / "p.mp4", **lossless), 1, 1.0).frames[0]
     assert np.array_equal(turned, show(plain))
 
 
