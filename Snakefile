@@ -25,6 +25,7 @@ include: "rules/_reread.smk"
 include: "rules/_unchanged.smk"
 include: "rules/lock.smk"
 include: "rules/plan.smk"
+include: "rules/_order.smk"
 include: "rules/inputs/videos.smk"
 include: "rules/fetch.smk"
 include: "rules/corpus.smk"
@@ -109,6 +110,7 @@ onstart:
         check_results(workflow.dag)  # it changes files, so only when all jobs can run
         keep_notices()
         _keep_layout(workflow.dag)
+        _put_answers_first(workflow.dag)
         pace_scheduler()
         watch_cluster()
         show_run()

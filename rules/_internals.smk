@@ -9,10 +9,10 @@ import importlib.metadata
 import sys
 
 _SNAKEMAKE = {
-    "snakemake.benchmark": "benchmarked",
+    "snakemake.benchmark": "BENCHMARK_INTERVAL_SHORT benchmarked",
     "snakemake.cli": "parse_args",
     "snakemake.common": "NOTHING_TO_BE_DONE_MSG",
-    "snakemake.dag:DAG": "dependencies depending finished forcefiles jobs needrun_jobs update_needrun",
+    "snakemake.dag:DAG": "_dependencies _priority bfs dependencies depending finished forcefiles jobs needrun_jobs update_needrun",
     "snakemake.io:_IOFile": "flags",
     "snakemake.jobs:Job": "input log output params resources rule wildcards wildcards_dict",
     "snakemake.persistence": "NO_PARAMS_CHANGE ParamsChange",

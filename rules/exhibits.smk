@@ -154,7 +154,7 @@ rule write_report:
         f"{audit.root}/logs/write_report.log",
     conda:
         "../envs/media.yaml"
-    threads: share_of_cores(1)
+    threads: share_of_cores(_windows_or_whole(1, 2))  # a job that needs all cores starts only after all smaller ones
     resources:
         mem_mb=growing(2000),
     params:

@@ -9,7 +9,7 @@ import subprocess
 import tempfile
 
 import psutil
-from snakemake.benchmark import benchmarked
+from snakemake import benchmark as _benchmark
 from snakemake.script import PythonScript
 
 from vidmem.base.script_forks import Script, ScriptForks, forks_pay
@@ -21,7 +21,9 @@ def run_scripts_in_forks():
     due = [job.rule.name for job in workflow.dag.needrun_jobs()]
     networks = not {*due}.isdisjoint(MODEL_RULES)
     if workflow.local_exec and not own and forks_pay(len(due), networks):
-        forks, alone = ScriptForks.started(SCRIPTS, os.environ, networks), PythonScript.execute_script
+        draws = any(name.startswith("show_") for name in due)
+        forks, alone = ScriptForks.started(SCRIPTS, os.environ, networks, draws), PythonScript.execute_script
+        _benchmark.BENCHMARK_INTERVAL_SHORT = 5  # at half a second, reading the memory of a job takes 5 % of a core
         PythonScript.execute_script = functools.partialmethod(run_in_fork, forks, alone)
         atexit.register(forks.stop)
 
@@ -50,6 +52,6 @@ def run_in_fork(script, forks, alone, path, edit=False):
 def measure(process, record, until):
     """Measure a process for a benchmark file, until a stack of contexts ends. One that ended before has no resources there."""
     try:
-        until.enter_context(benchmarked(process, record))
+        until.enter_context(_benchmark.benchmarked(process, record))
     except psutil.NoSuchProcess:
         record.running_time, record.process_gone = 0.0, True

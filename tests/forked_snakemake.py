@@ -46,7 +46,7 @@ class Ended(NamedTuple):
         return self.stdout + self.stderr
 
 
-def forks_of_this(of: type[ScriptForks], library: Path, environment: Mapping[str, str], networks: bool) -> ScriptForks:
+def forks_of_this(of: type[ScriptForks], library: Path, environment: Mapping[str, str], *_: bool) -> ScriptForks:
     """Replaces ScriptForks.started: this process has the libraries already."""
     from vidmem.base.script_forks import serve
 

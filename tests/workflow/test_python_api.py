@@ -26,6 +26,7 @@ from vidmem.command import snakemake_call
 from vidmem.corpus.layouts import list_folder
 from vidmem.corpus.reading import read_item
 from vidmem.planning.estimate import parse_job_stats
+from vidmem.search import _indexing
 from workflow_helpers import ROOT
 
 FAST = "sscd-distilled-160"
@@ -191,6 +192,22 @@ def test_seconds_that_were_not_aligned_are_one_moment(folder):
     assert (found.generated_s[0], found.training_s[0]) == (found.generated_s[1], found.training_s[1])
     assert found.training_s[0] == pytest.approx(8 * found.generated_s[0], abs=0.3)
     assert re.search(r"generated.npy at 0:0\d\.\d matches film.mp4 at 0:0\d\.\d \(one moment\)", str(found))
+
+
+def test_a_scan_takes_a_gpu_as_the_command_does(folder, monkeypatch):
+    def preset(**device):
+        result = vidmem.scan([film("one")[0]], [film("one")[0]], progress=False, **device)
+        matches = pd.read_parquet(result.path / "matches/generated-generated/0.content.parquet")
+        return {own.split()[0] for own in matches["preset"]}
+
+    monkeypatch.setenv("CUDA_VISIBLE_DEVICES", "")
+    for device, told in (("cuda", "a GPU that torch can use"), ("cuda:1", "auto, cpu or cuda")):
+        with pytest.raises(vidmem.VidmemError, match=told):
+            preset(device=device)
+    monkeypatch.setenv("VIDMEM_PRETEND_GPUS", "1")
+    monkeypatch.setattr(_indexing, "plain_descriptors", lambda *_: np.zeros((1, 512), np.float32))
+    assert (preset(), preset(device="cpu")) == ({"sscd-288-gpu"}, {"sscd-288"})
+    assert os.environ["CUDA_VISIBLE_DEVICES"] == ""
 
 
 def test_a_scan_imports_little_and_nothing_that_generates_or_draws(folder):

@@ -3,7 +3,9 @@
 import errno
 import os
 import shutil
+import sqlite3
 from collections import Counter, defaultdict
+from contextlib import closing
 from itertools import islice
 from pathlib import Path
 from types import SimpleNamespace
@@ -23,8 +25,7 @@ from vidmem.corpus import _recording, decode, reading, video
 from vidmem.corpus._pictures import USUAL
 from vidmem.corpus._places import part_text
 from vidmem.corpus.item import Place
-from vidmem.features import _compensated
-from vidmem.search import _indexing
+from vidmem.search import _indexing, _motion_segments
 
 FAST = {"descriptors": "sscd-distilled-160", "progress": False}
 TRAINING = {"one.mp4": lambda: seconds("one", 0, 12), "two.mp4": lambda: film("two")}
@@ -55,10 +56,10 @@ def work(monkeypatch):
     """The seconds that are decoded of each file, and the frames that are embedded and the motions that are aligned."""
     done = SimpleNamespace(decoded=defaultdict(set), counts=Counter())
     pictures, read, load, align = (
-        _recording.Recording.pictures,
+        _recording.Recording._decoded,
         reading._read,
         _indexing.load_encoder,
-        _compensated.Query.best_in,
+        _motion_segments.best_alignments,
     )
 
     def counted_pictures(recording, numbers):
@@ -71,14 +72,18 @@ def work(monkeypatch):
         done.decoded[Path(items[0].place.file).name].add(0.0)
         return read(items, wanted)
 
+    def counted_alignments(*given):
+        done.counts.update(aligned=len(found := align(*given)))
+        return found
+
     def counted_encoder(*given):
         encode = load(*given)
         return lambda images: done.counts.update(embedded=len(images)) or encode(images)
 
-    monkeypatch.setattr(_recording.Recording, "pictures", counted_pictures)
+    monkeypatch.setattr(_recording.Recording, "_decoded", counted_pictures)
     monkeypatch.setattr(reading, "_read", counted_read)
     monkeypatch.setattr(_indexing, "load_encoder", counted_encoder)
-    monkeypatch.setattr(_compensated.Query, "best_in", lambda *given: done.counts.update(aligned=1) or align(*given))
+    monkeypatch.setattr(_motion_segments, "best_alignments", counted_alignments)
     return done
 
 
@@ -112,13 +117,23 @@ def test_a_renamed_file_is_neither_decoded_nor_embedded(again, work):
     assert (dict(work.decoded), work.counts) == ({}, {})
 
 
-def test_one_more_sample_decodes_itself_and_the_seconds_that_it_matches(again, work):
+def test_one_more_sample_decodes_only_itself(again, work):
     write(again / "samples/late.mp4", seconds("one", 9.5, 11.5))
     result = scan(again)
-    assert work.decoded.keys() == {"late.mp4", "one.mp4"}
-    assert min(work.decoded["one.mp4"]) >= 9.5 - 2.5
+    assert work.decoded.keys() == {"late.mp4"}
     assert 4 <= work.counts["embedded"] <= 12  # its keyframes, their partners, and two that tell the machine
     assert work.counts["aligned"] <= 2 * 2 * 3  # training videos, with and without the filter, in each view
+    assert_equal(result, scan(again, cache=False))
+
+
+def test_without_its_frames_only_the_seconds_that_a_sample_matches_are_decoded(again, work):
+    for file in again.glob("cache/*.sqlite"):
+        with closing(sqlite3.connect(file)) as database, database:
+            database.execute("DELETE FROM entries WHERE age > ? AND length(value) > 100000", [_cache.FRAMES_AGE_S])
+    write(again / "samples/late.mp4", seconds("one", 9.5, 11.5))
+    result = scan(again)
+    assert 9.5 in work.decoded["one.mp4"]
+    assert in_full(work) == set()
     assert_equal(result, scan(again, cache=False))
 
 

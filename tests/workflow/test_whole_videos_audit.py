@@ -126,6 +126,28 @@ def test_a_stored_audit_of_windows_stays_one_says_so_and_can_be_gated_against(vi
     )
 
 
+def test_answers_come_in_order_and_the_controls_are_few_videos_that_move(vidmem):
+    for number in range(4):
+        write(vidmem.folder / f"still/{number}.mp4", film("other")[[number * 30] * 16])
+    for name in ("one", "two"):
+        write(vidmem.folder / f"still/{name}.mp4", seconds(name, 0, 2))
+    words = ["--training", "still", "--generated", "made", "--name", "order", "--cores", "1", *QUICK[2:]]
+    vidmem("audit", *words)
+    root = vidmem.folder / "results/order"
+    order = ["content.txt", "data/corpus-training/0.flows.npy", "verdict.json", "report.html", "clips/made.csv"]
+    assert sorted(order, key=lambda name: (root / name).stat().st_mtime_ns) == order
+    controls = pd.read_parquet(root / "data/controls-training/0.clips.parquet")
+    assert sorted(name.split("-")[1] for name in controls.loc[controls["control"] == "origin", "clip_id"]) == ["one", "two"]
+
+    stored = yaml.safe_load((root / "audit.yaml").read_text())
+    del stored["controls"]  # as a release wrote it
+    (root / "audit.yaml").write_text(yaml.safe_dump(stored))
+    vidmem("estimate", *words)
+    assert "controls" not in yaml.safe_load((root / "audit.yaml").read_text())
+    work = {one["rule"]: one["work"] for one in json.loads((root / "estimate.json").read_text())["rules"]}
+    assert work["read_videos"].startswith(f"{round(8 * 16 * 224 * 96 / 1e6)} megapixels")
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("search", ["{method: exact}", "{method: index}"])
 def test_models_that_run_here_are_searched_whole(project, run, search):

@@ -64,6 +64,8 @@ instead, and runs again by itself when its code changes. The fetch stage states 
 
 The recipes that look like digests are digests of the code at the time they became recipes: results of that time stay valid.
 """
+_FLOW_FOLLOWS = "VIDMEM_FLOW_FOLLOWS"
+"""Variable by which a run tells its jobs that it will compute flow. A parameter would rerun them when the target changes."""
 PLAYED = 4
 """Playable clips of a model: its best matches."""
 CALIBRATED = "calibrated"

@@ -47,6 +47,8 @@ def main() -> int:
     except VidmemError as error:
         print(error, file=sys.stderr)
         return 2
+    except KeyboardInterrupt:  # a run has said how to go on
+        return 130
     except SystemExit as end:  # after the help
         return int(end.code or 0)
 

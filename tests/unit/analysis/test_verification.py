@@ -10,12 +10,13 @@ import skimage.data
 from PIL import Image, ImageDraw, ImageFont
 
 from long_videos import EDITS, corpus_of, resized, seconds
-from vidmem._pipeline.records import Queries, Search, Settings
+from vidmem._pipeline.records import Matches, Queries, Search, Settings
 from vidmem._pipeline.search import search
-from vidmem._pipeline.verify import verify
+from vidmem._pipeline.verify import _Batch, verify
 from vidmem.analysis._grades import HELD_OUT, LEFT_OUT, item_groups
 from vidmem.corpus._recording import Recording
 from vidmem.errors import ClipError
+from vidmem.search._copies import Finding
 from vidmem.search._indexing import Describer, index_video
 from vidmem.search._overlay import Image as Registrable
 from vidmem.search._overlay import overlay
@@ -209,6 +210,19 @@ def test_duplicates_and_windows_do_not_take_the_places_of_rivals(findings, name)
 def test_a_cropped_frame_of_a_video_that_is_held_as_images_is_no_template(findings):
     frames = {str(one): before_backdrop(1, 30 + 2 * one) for one in range(8)}
     assert not findings({"crop": cv2.resize(frames["3"][14:114, 14:114], (128, 128))}, frames)["shared"].any()
+
+
+def test_a_match_just_beside_a_template_has_its_finding(monkeypatch):
+    def segment(frame, first, frames, score):
+        places = {"query_frame": frame, "reference_frame": frame, "query_first": first, "frames": frames}
+        return {"query": "x", "reference": "a", "score": score, **places}
+
+    video = Recording.of_frames(np.zeros((40, 8, 8, 3), np.uint8), 8, (8, 8))
+    footage = Queries({}, lambda names: dict.fromkeys(names, video))
+    pairs = [segment(12, 8, 28, 0.7), segment(20, 20, 4, 0.65), segment(7, 4, 4, 0.6), segment(0, 0, 3, 0.55)]
+    monkeypatch.setattr(_Batch, "_judged", lambda _, pair: Finding(False, 5 if pair["query_frame"] == 12 else 0))
+    found = _Batch({"x": pairs}, Matches(footage, footage), ()).findings("x")
+    assert [(row["query_frame"], row["shared"]) for row in found] == [(12, 5), (7, 5)]
 
 
 def test_a_card_that_many_videos_of_lettering_share_is_a_template(findings):

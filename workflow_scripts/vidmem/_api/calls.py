@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import sys
 import tempfile
+import warnings
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
@@ -24,6 +25,7 @@ from ..analysis._statement import save_verdict
 from ..audit import Audit
 from ..base._cache import chosen_cache, using
 from ..base._weights import fetch_weights
+from ..base.devices import Device, torch_device, visible_gpus
 from ..base.logs import _BAR
 from ..base.store import save_csv, save_table
 from ..config import _over
@@ -58,7 +60,7 @@ def compare(
         fps: rate in Hz of frames that are no video file. Without it, 24 or more frames have 24 Hz, and fewer have 8 Hz.
         descriptors: a preset of SSCD, as the key descriptors.preset names it; None for that of an audit.
         progress: whether progress bars are shown.
-        cache: folder of the feature cache, which keeps descriptors and thumbnails of both; False to keep nothing.
+        cache: folder of the feature cache, which keeps descriptors and small frames of both; False to keep nothing.
             By default VIDMEM_CACHE, or vidmem/features in the user's cache folder.
 
     Raises:
@@ -89,9 +91,9 @@ def compare(
 def scan(
     training: Any, generated: Any, held_out: Any = None, *, content_threshold: float | None = None,
     motion_threshold: float | None = None, fps: float | None = None, descriptors: str | None = None, progress: bool = True,
-    cache: Path | str | bool | None = None, **reading: Any,
+    cache: Path | str | bool | None = None, device: str = "auto", **reading: Any,
 ) -> Result:  # fmt: skip
-    """Audit samples against training data, as `vidmem audit --training --generated` does, on the CPU and without figures.
+    """Audit samples against training data, as `vidmem audit --training --generated` does, without figures.
 
     Args:
         training, generated: each a folder, an archive, a batch as an array, or the output of a diffusers pipeline.
@@ -100,13 +102,16 @@ def scan(
         held_out: real videos or images that the model never saw, in the same forms. They give the baseline.
         content_threshold, motion_threshold: None to calibrate them on real clips.
         fps, descriptors, cache: see `compare`.
+        device: 'cuda' computes descriptors on a GPU, by default with the preset sscd-288-gpu. 'auto' does if torch can use
+            one, and 'cpu' never does. Decoding and flow run on all cores.
         progress: whether the inventory of the folders and progress bars are shown.
         reading: keys that say how folders are read, such as ``grid="1x3"`` or ``exclude=["*.7z"]``.
 
     Raises:
-        VidmemError: an argument has no image or video, or a key is unknown.
+        VidmemError: an argument has no image or video, a key is unknown, or 'cuda' finds no GPU.
     """
-    owner = tempfile.TemporaryDirectory(prefix="vidmem-")
+    on_gpu = _has_gpu(device)
+    owner, descriptors = tempfile.TemporaryDirectory(prefix="vidmem-"), descriptors or ("sscd-288-gpu" if on_gpu else None)
     given = {"training": training, "generated": generated} | ({} if held_out is None else {"held-out": held_out})
     sides = {name: many_items(value, Path(owner.name, name)) | reading for name, value in given.items()}
     audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold)
@@ -114,7 +119,7 @@ def scan(
     _sides.add_keys(audit.config, added)
     for line in (*notices, *(inventory(audit.config) if progress else ())):
         print(line, file=sys.stderr)
-    with _prepared(audit, progress, cache) as (training, generated, settings, folder):
+    with _prepared(audit, progress, cache, on_gpu) as (training, generated, settings, folder):
         folder.save_audit(*steps.audit(training, generated, settings, folder))
         save_table(folder.root / "detection/tables/not_done.parquet", not_done_for_files(audit.config["models"]))
         save_verdict(folder.results(), folder.root / "verdict.json", folder.root / "statement.md")
@@ -122,8 +127,22 @@ def scan(
     return replace(load_results(audit.root), _owner=owner)
 
 
+def _has_gpu(device: str) -> bool:
+    """Whether a call takes a GPU. Unlike a job, it leaves the other GPUs visible: the process is the user's."""
+    if device not in ("auto", "cpu", "cuda"):
+        raise VidmemError("auto, cpu or cuda", device, "the argument device", "CUDA_VISIBLE_DEVICES chooses among GPUs")
+    is_usable = device != "cpu" and bool(visible_gpus())
+    if is_usable and torch_device(Device("cuda")) == "cuda":
+        import torch  # it takes seconds, so only where there is a GPU
+
+        is_usable = torch.cuda.is_available()
+    if device == "cuda" and not is_usable:
+        raise VidmemError("a GPU that torch can use", "none", "the argument device", 'device="auto"')
+    return is_usable
+
+
 @contextmanager
-def _prepared(audit: Audit, progress: bool, cache: Path | str | bool | None) -> Iterator[tuple]:
+def _prepared(audit: Audit, progress: bool, cache: Path | str | bool | None, on_gpu: bool = False) -> Iterator[tuple]:
     """Training videos, samples, settings and folder of an audit; for the block, also its cache and its progress bars."""
     (corpus,), ((name, model),), active = audit.audited, audit.config["models"].items(), chosen_cache(cache)
     samples = [(made, "", 0) for made in list_made(name, model)]  # no sample of a folder has a target
@@ -132,8 +151,10 @@ def _prepared(audit: Audit, progress: bool, cache: Path | str | bool | None) -> 
     threads, bar = cv2.getNumThreads(), _BAR.set(partial(tqdm, leave=False) if progress else None)
     cv2.setNumThreads(1)  # its threads would spin while the network needs the cores
     try:
-        with using(active):
-            settings = settings_of(audit, f"corpus-{corpus}", _weights(audit), threads=os.cpu_count() or 1)
+        # Threads that read images may restore each other's filters of warnings.
+        with using(active), warnings.catch_warnings():
+            device = torch_device(Device("cuda" if on_gpu else "cpu"))
+            settings = settings_of(audit, f"corpus-{corpus}", _weights(audit), threads=os.cpu_count() or 1, device=device)
             training = training_videos(footage, corpus, listed, settings.whole)
             yield training, sample_videos(name, model, samples, settings.whole), settings, RunFolder(audit, settings)
     finally:

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import astuple, replace
-from functools import cached_property
+from functools import cache, partial
 from itertools import groupby
 from typing import Any, cast
 
 import numpy as np
 
 from ..base._cache import Entry
-from ..base.logs import LOGGER
+from ..base.devices import _in_order
+from ..base.logs import LOGGER, progress
 from ..base.store import hash_file
 from ..corpus._recording import Recording
 from ..errors import ClipError
@@ -19,7 +20,7 @@ from ..features.background import GRID, _on_grid
 from ..features.flow import Estimator, clip_flows, estimator_mark, load_estimator
 from ..features.metrics import KINDS
 from ..features.natural_motion import flow_features, without_borders
-from ..search._indexing import Features, index_video, indexed_rows
+from ..search._indexing import Companion, Features, index_video, indexed_rows
 from .records import Settings, Video
 
 PAIRS_AT_ONCE = 32
@@ -38,20 +39,29 @@ def extract(videos: Iterable[Video], settings: Settings, kinds: Collection[str] 
     Raises:
         VidmemError: our own code fails on several files. A file that cannot be read only gets a status.
     """
-    flow = _FlowEstimator(settings) if "motion" in kinds else None
-    observe = flow.observe if flow and settings.frames > 1 else None
-    for (form, is_sample), group in groupby(videos, lambda one: (type(one.source), not one.row["set"].startswith("corpus-"))):
+    estimator = cache(partial(load_estimator, settings.flow.estimator, settings.flow_weights, settings.device))
+    ahead = settings.flow_follows and settings.flow.estimator == "dis"
+    companion: Callable[[], Companion] = partial(Companion, settings.shards)
+    if "motion" in kinds or ahead:
+        companion = partial(_FlowEstimator, settings, estimator, flow_mark(settings), "motion" in kinds)
+    threads = settings.threads if settings.flow.estimator == "dis" or "motion" not in kinds else 1  # RAFT has its own
+
+    def with_flow(found: tuple[dict[str, Any], Features | None]) -> tuple[dict[str, Any], Features | None]:
+        return found[0], found[1] and companion().added_to(found[1])
+
+    for (form, is_sample), group in groupby(videos, lambda one: (type(one.source), one.is_sample)):
         if form is tuple:
-            listed: Iterator[Any] = ((row, *source) for row, source in cast(Any, group))
-            found = indexed_rows(listed, settings.describe, is_sample, settings.longest_s, observe)
+            listed = [(row, *source) for row, source, _ in cast(Any, group)]
+            found = indexed_rows(listed, settings.describe, is_sample, settings.longest_s, companion, threads)
+            yield from progress(found, "read samples" if is_sample else "read real videos", len(listed), "video")
         else:
             found = (_of_recordings if form is Recording else _of_windows)(group, settings, "content" in kinds)
-        yield from ((row, flow.added_to(video) if flow and video else video) for row, video in found)
+            yield from _in_order(with_flow, found, threads) if "motion" in kinds else found
 
 
 def _of_recordings(videos: Iterable[Any], settings: Settings, embed: bool) -> Extracted:
     """Samples whose length is known; or, without `embed`, any videos that lack only their flow."""
-    for row, recording in videos:
+    for row, recording, _ in videos:
         try:
             video = index_video(recording, settings.describe, True) if embed else Features(recording, np.zeros(0), np.zeros(0))
             yield row | {"count": video.recording.frames}, video
@@ -62,8 +72,8 @@ def _of_recordings(videos: Iterable[Any], settings: Settings, embed: bool) -> Ex
 def _of_windows(videos: Iterable[Any], settings: Settings, embed: bool) -> Extracted:
     """Every frame is a keyframe. A batch of the network takes several windows, because one image would leave a GPU idle."""
     for batch in _batches(videos, settings.describe.batch * embed):
-        descriptors = settings.describe([frame for _, frames in batch for frame in frames] if embed else [])
-        for row, frames in batch:
+        descriptors = settings.describe([frame for one in batch for frame in one.source] if embed else [])
+        for row, frames, _ in batch:
             recording = Recording.of_frames(frames, row["fps"], frames.shape[1:3])
             yield row, Features(recording, np.arange(len(frames)), descriptors[: len(frames)]) if len(frames) else None
             descriptors = descriptors[len(frames) :]
@@ -85,25 +95,31 @@ def flow_mark(settings: Settings) -> str:
     return f"{estimator_mark(flow.estimator)} side {flow.side} grid {flow.grid}{f' pooled {GRID}' * settings.whole}{weights}"
 
 
-class _FlowEstimator:
-    """Estimates the flow of one video after another, from the frames that are decoded for its descriptors if there are any."""
+class _FlowEstimator(Companion):
+    """Estimates the flow of one video, from the frames that are decoded for its descriptors if there are any.
 
-    def __init__(self, settings: Settings) -> None:
-        self._settings, self._key = settings, (flow_mark(settings), settings.device)
-        self._begin(None)
+    Args:
+        mark: see flow_mark.
+        is_due: whether flow is asked for now. If not, it is computed only for frames that the cache has no room for.
+            The job that asks later then finds it there, and need not decode the video again.
+    """
 
-    @cached_property
-    def _estimate(self) -> Estimator:
-        return load_estimator(self._settings.flow.estimator, self._settings.flow_weights, self._settings.device)
+    def __init__(self, settings: Settings, estimator: Callable[[], Estimator], mark: str, is_due: bool) -> None:
+        super().__init__(settings.shards)
+        self._settings, self._estimator, self._is_due = settings, estimator, is_due
+        self._key = mark, "cpu" if settings.flow.estimator == "dis" else settings.device
+        self._frames, self._parts = list[np.ndarray](), list[tuple]()
 
-    def _begin(self, recording: Recording | None) -> None:
-        self._recording, self._frames, self._parts = recording, list[np.ndarray](), list[tuple]()
+    def has_room(self, size: int) -> bool:
+        """See Companion."""
+        has_room = super().has_room(size)
+        self._is_due |= not has_room
+        return has_room
 
     def observe(self, recording: Recording, frame: np.ndarray) -> None:
-        """Take the next frame of a video."""
-        if recording is not self._recording:
-            self._begin(recording)
-        self._frames.append(recording.fitted(frame))
+        """Take the next frame."""
+        if self._is_due and self._settings.frames > 1:
+            self._frames.append(recording.fitted(frame))
         if len(self._frames) > PAIRS_AT_ONCE:
             self._parts.append(self._measure(np.stack(self._frames)))
             del self._frames[:-1]
@@ -112,18 +128,17 @@ class _FlowEstimator:
         """Features with their flow. An image has none, and neither has a video whose file is gone."""
         recording = video.recording
         try:
-            if recording.frames > 1 and (recording.held is not None or self._settings.frames > 1):
+            if self._is_due and recording.frames > 1 and (recording.held is not None or self._settings.frames > 1):
                 flows, measures = Entry(recording.key, self._key).get(lambda: self._compute(recording))
                 video = replace(video, flows=flows, flow_measures=measures)
         except ClipError as error:
             LOGGER.warning("%s could not be read again: %s", recording.file, error)
-        self._begin(None)
         return video
 
     def _compute(self, recording: Recording) -> tuple[np.ndarray, ...]:
         if recording.held is not None:
             return self._measure(recording.held)
-        if self._recording is None or replace(self._recording, frames=recording.frames) != recording:
+        if not self._frames:
             for _, frame, _ in recording.pictures(range(recording.frames)):
                 self.observe(recording, frame)
         parts = self._parts + ([self._measure(np.stack(self._frames))] if self._frames[1:] else [])
@@ -133,6 +148,6 @@ class _FlowEstimator:
 
     def _measure(self, frames: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
         """Flows and their measures; see Features. Those of whole videos are measured on the full grid, and kept pooled."""
-        flows = clip_flows(frames, self._estimate, self._settings.flow.side, self._settings.flow.grid)
+        flows = clip_flows(frames, self._estimator(), self._settings.flow.side, self._settings.flow.grid)
         measures = np.column_stack(astuple(flow_features(flows, size=frames.shape[1:3], picture=without_borders(frames))))
         return _on_grid(flows.astype(np.float32)).astype(np.float16) if self._settings.whole else flows, measures

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+import os
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import fields, replace
 from functools import partial
@@ -13,8 +14,9 @@ import cv2
 import numpy as np
 import pandas as pd
 
-from ..audit import LISTED_SHARDS, Audit
+from ..audit import _FLOW_FOLLOWS, LISTED_SHARDS, Audit
 from ..base.clip_table import GUIDANCE_COLUMNS
+from ..base.devices import device_of_job
 from ..base.logs import progress, start_logging
 from ..base.shards import LISTED
 from ..base.store import ArrayWriter, save_table, stacked
@@ -60,13 +62,13 @@ def settings_of(
         thresholds={kind: config[kind]["threshold"] for kind in audit.kinds},
         seed=config["seed"],
         device=device,
+        threads=threads,
+        shards=config["shards"] if name.startswith("corpus-") else config["sample_shards"],
     )
 
 
 def start_job(job: Any) -> Settings:
     """Start the log of a job, given the object `snakemake` of its script, and return the settings for its set."""
-    from ..base.devices import device_of_job
-
     start_logging(job.log[0], job.scriptdir, job.params)
     # Only flow gains by more. Else the threads of OpenCV would spin while the network needs the cores.
     cv2.setNumThreads(job.threads if job.output.get("flows") else 1)
@@ -74,21 +76,31 @@ def start_job(job: Any) -> Settings:
     name = job.wildcards.get("set") or f"{role}-{job.wildcards.get('model') or job.wildcards.corpus}"
     weights, device = job.input.get("weights") or "", device_of_job(job.config["device"], job.resources.get("gpu", 0))
     settings = settings_of(Audit(job.config), name, weights, job.input.get("flow_weights", ()), job.threads, device)
-    return replace(settings, search=section_of(Search, job.params.get("search", {})))  # a rule may keep it off the GPU
+    search = section_of(Search, job.params.get("search", {}))  # a rule may keep it off the GPU
+    return replace(settings, search=search, flow_follows=settings.whole and _FLOW_FOLLOWS in os.environ)
 
 
 def training_videos(corpus: dict, name: str, work: Sequence[tuple[dict, Item]], whole: bool) -> Iterator[Video]:
     """The listed items of a corpus; see read_clips."""
-    read = zip(read_clips(corpus, name, work, not whole), work, strict=True)
-    for (row, frames), (source, item) in progress(read, f"read {name}", len(work), "video"):
-        yield Video(row, (item, wanted_of(corpus, source)) if whole else frames)
+    if whole:
+        for source, item in work:
+            yield Video(partial(_row, read_clips, corpus, name, (source, item)), (item, wanted_of(corpus, source)))
+    else:
+        yield from (Video(*clip) for clip in progress(read_clips(corpus, name, work), f"read {name}", len(work), "video"))
 
 
 def sample_videos(name: str, model: dict, work: Sequence[Targeted], whole: bool) -> Iterator[Video]:
     """The listed samples of a model; see read_made."""
-    read = zip(read_made(name, model, work, not whole), work, strict=True)
-    for (row, frames), (made, *_) in progress(read, f"read {name}", len(work), "sample"):
-        yield Video(row, (made.item, _wanted(model)) if whole else frames)
+    if whole:
+        for one in work:
+            yield Video(partial(_row, read_made, name, model, one), (one[0].item, _wanted(model)), is_sample=True)
+    else:
+        yield from (Video(*clip) for clip in progress(read_made(name, model, work), f"read {name}", len(work), "sample"))
+
+
+def _row(read: Callable[..., Iterator[tuple[dict, np.ndarray]]], *arguments: Any) -> dict:
+    """The row that read_clips or read_made gives for one item, which is the last of their arguments."""
+    return next(read(*arguments[:-1], arguments[-1:], _with_frames=False))[0]
 
 
 def stated_footage(references: ReferenceShards) -> Recordings:

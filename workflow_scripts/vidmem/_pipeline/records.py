@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -69,6 +69,9 @@ class Settings:
         flow_weights: file of the flow estimator's network, if it has one.
         metrics, thresholds: kind of memorization -> its metric; and its threshold, or 'calibrated'.
         device: 'cpu' or 'cuda', for flow and for an exact scan.
+        threads: videos that are worked on at once.
+        shards: jobs that read one set, and share the room for its frames in the cache.
+        flow_follows: whether a later job will ask for the flow of the videos that are read.
     """
 
     whole: bool = False
@@ -85,18 +88,23 @@ class Settings:
     thresholds: Mapping[str, float | str] = field(default_factory=lambda: dict.fromkeys(KINDS, CALIBRATED))
     seed: int = 0
     device: str = "cpu"
+    threads: int = 1
+    shards: int = 1
+    flow_follows: bool = False
 
 
 class Video(NamedTuple):
     """A video before its features are extracted.
 
     Attributes:
-        row: its row of the clip table.
+        row: its row of the clip table. For a listed file, a function that reads the row.
         source: a listed file that is read whole, a recording, or the frames of a window, uint8 [T, H, W, 3].
+        is_sample: whether a listed file is looked up; see index_video.
     """
 
-    row: dict[str, Any]
+    row: dict[str, Any] | Callable[[], dict[str, Any]]
     source: tuple[Item, Wanted] | Recording | np.ndarray
+    is_sample: bool = False
 
 
 @dataclass(frozen=True)

@@ -9,6 +9,7 @@ from dataclasses import asdict, fields, replace
 import pandas as pd
 
 from ..base.clip_table import usable
+from ..base.devices import _in_order
 from ..base.logs import progress
 from ..corpus._recording import Recording
 from ..features.content import gsscd
@@ -62,7 +63,7 @@ def _search_whole(
 ) -> tuple[pd.DataFrame, pd.DataFrame]:
     """Matches and segments. The video whose caption prompted a sample gives a further match, of the metric gsscd_own.
 
-    A real video is no match of itself, and its near-duplicates are not refined.
+    A real video is no match of itself. Only its best score outside its near-duplicates counts, so nothing else is refined.
     """
     samples, top_k = _with_keyframes(queries, settings), settings.search.top_k
     counts = {name: _count_candidates(sample.recording) for name, sample in samples.items()}
@@ -77,7 +78,7 @@ def _search_whole(
     targets = {name: one for name, one in zip(queries.clips["clip_id"], queries.clips.get("target", ())) if name in samples}
     sources = videos_of(corpus, {*(name for names in candidates.values() for name in names), *targets.values()}, settings)
     targets = {name: target for name, target in targets.items() if target in sources}
-    refined = _refined(samples, sources, candidates, targets, settings)
+    refined = _refined(samples, sources, candidates, targets, settings, only_leading=bool(queries.roles))
     # Further rows are there only because another sample of the shard is longer.
     seeds = {
         (row.query, row.reference): Seed(row.score, row.query_frame, row.reference_frame)
@@ -104,17 +105,21 @@ def _search_whole(
 
 def _refined(
     samples: Mapping[str, Features], sources: Mapping[str, Features], candidates: Mapping[str, Sequence[str]],
-    targets: Mapping[str, str], settings: Settings,
+    targets: Mapping[str, str], settings: Settings, only_leading: bool,
 ) -> dict[tuple[str, str], list[Segment]]:  # fmt: skip
     """Segments of each sample and each of its candidates, one training video after another."""
     places, found = defaultdict[str, list[Place]](list), defaultdict[tuple[str, str], list[Segment]](list)
     for name, sample in samples.items():
         among = {one: sources[one] for one in [*candidates[name], targets.get(name)] if one}
         for place in places_of(name, sample, among, targets.get(name, "")) if among else []:
-            places[place.reference].append(place)
-    for name in progress(sorted(places), "refine", unit="video"):
-        for segment in refine(places[name], samples, sources[name], settings.describe):
-            found[segment.query, name].append(segment)
+            if place.leading or not only_leading:
+                places[place.reference].append(place)
+    each = _in_order(
+        lambda name: refine(places[name], samples, sources[name], settings.describe), sorted(places), settings.threads
+    )
+    for segments in progress(each, "refine", len(places), "video"):
+        for segment in segments:
+            found[segment.query, segment.reference].append(segment)
     return {
         (query, name): joined_segments(segments, samples[query].recording.fps, sources[name].recording.fps)
         for (query, name), segments in found.items()

@@ -132,14 +132,19 @@ class _Batch:
 
     def findings(self, name: str) -> list[dict]:
         """The findings on one query: its counted pair, and every other one that is verified or shows a template."""
-        pairs, rows, failed = self.ranked[name], list[dict](), list[dict]()
+        pairs, rows, failed, beside = self.ranked[name], list[dict](), list[dict](), list[dict]()
         for pair in filter(self._is_due, pairs):
             near = [other for other in failed if self._overlap(pair, other)]
-            done = any(self._overlap(pair, row) for row in rows if row["verified"] or row["shared"])
+            done = [row for row in rows if (row["verified"] or row["shared"]) and self._overlap(pair, row)]
+            # Just beside a template it is not tested either. Without a finding, the table of matches would flag it.
+            if done and not any(row["verified"] or self._overlap(pair, row, 0) for row in done):
+                beside.append(pair | {"shared": done[0]["shared"]})
             if done or len(near) >= MAX_FAILURES or (near and pair["score"] < near[0]["score"] - MAX_SCORE_GAP):
                 continue
             try:
-                found, reason = self._judged(pair), ""
+                # A real clip is counted by its first pair. A further one matters only if it is a duplicate.
+                is_idle = rows and name in self._roles and not self._entry(pair, "alike").get(partial(self._may_verify, pair))
+                found, reason = Finding(False) if is_idle else self._judged(pair), ""
             except (VidmemError, ClipError) as error:
                 found, reason = Finding(False), error.reason if isinstance(error, ClipError) else str(error)
             rows.append(pair | found._asdict() | {"duplicates": " ".join(found.duplicates), "reason": reason})
@@ -147,14 +152,17 @@ class _Batch:
             if found.verified and name in self._roles:
                 return self._beside_duplicates(rows[-1], pairs)
         best = rows[0] if rows else pairs[0]
-        return [best | {"counted": True}, *(row for row in rows[1:] if row["verified"] or row["shared"])]
+        return [best | {"counted": True}, *(row for row in rows[1:] if row["verified"] or row["shared"]), *beside]
 
-    def _overlap(self, pair: Row, other: Row) -> bool:
+    def _may_verify(self, row: Row) -> bool:
+        return row["query"] in self._plain or ((pair := self._pair(row)).frames_agree and pair.change != "differs")
+
+    def _overlap(self, pair: Row, other: Row, margin_s: float = 0.25) -> bool:
         """Whether two pairs are about the same part of their query. Only the segments of whole videos have parts."""
         if pd.isna(first := other.get("query_first", np.nan)) or pair["query"] in self._roles:
             return True
         fps = self._recordings[SAMPLE_SIDE][pair["query"]].fps if pair["query"] in self._recordings[SAMPLE_SIDE] else 0.0
-        return other["frames"] == 1 or first - fps / 4 <= pair["query_frame"] < first + other["frames"] + fps / 4
+        return other["frames"] == 1 or first - fps * margin_s <= pair["query_frame"] < first + other["frames"] + fps * margin_s
 
     def _judged(self, pair: Row) -> Finding:
         """The finding on a pair. The cache keeps it for the rivals that were heard, so weaker ones may come and go."""

@@ -33,7 +33,9 @@ from ..errors import ClipError, VidmemError
 from .store import hash_file
 
 DEFAULT_LIMIT_GB = 5.0
-"""Size of the cache unless it is set. That holds the features of about 100 hours of video."""
+"""Size of the cache unless it is set."""
+ROOM_FOR_FRAMES = 0.4
+"""Share of the cache that the frames of one set of videos may fill. A training set and its samples then both fit."""
 N_FILES = 16
 """Files among which the entries are spread, so that concurrent jobs seldom wait for each other."""
 MAX_WAIT_S = 5.0
@@ -43,11 +45,15 @@ PAUSE_S = 120.0
 MIN_FREE_BYTES = 10**9
 """Room that the cache leaves on its disk, because results must still fit."""
 FRAMES_AGE_S = 30 * 86400
-"""Frames count as so much older than they are, and are evicted first. They are large, and need no network."""
+"""Pixels count as so much older than they are, and raw ones as twice as much. They are large, and need no network."""
 SETTLED_S = 2.0
 """Age from which a file's ctime shows its next change. Some file systems count in steps of two seconds."""
 LIBRARIES = ("av", "numpy", "onnxruntime", "opencv-python", "opencv-python-headless", "pillow", "pillow-heif", "scipy", "torch")
 """Distributions whose versions may change a value."""
+PIECES_TOGETHER = 4
+"""Consecutive pieces of an entry that lie in one file."""
+RAW = b"raw "
+"""Beginning of a value that is not compressed."""
 NO_DAMAGE = ("SQLITE_FULL", "SQLITE_IOERR", "SQLITE_CANTOPEN", "SQLITE_READONLY", "SQLITE_PERM")
 """Errors of SQLite that a new file would not cure."""
 
@@ -62,6 +68,7 @@ class Cache:
     def __init__(self, folder: Path, limit_gb: float = DEFAULT_LIMIT_GB) -> None:
         self.folder, self._file_bytes = folder, int(limit_gb * 1e9 / N_FILES)
         self._paused_until: dict[int, float] = {}
+        self.claims: list[int] = []  # see claim_room
 
     def load(self, keys: Sequence[bytes]) -> dict[bytes, bytes]:
         """The values of those keys that have one."""
@@ -78,13 +85,13 @@ class Cache:
         self._in_each_file(keys, read)
         return found
 
-    def save(self, values: Mapping[bytes, bytes], are_frames: bool) -> None:
-        """Store values by their keys, and evict others to stay within the limit."""
+    def save(self, values: Mapping[bytes, bytes], age_s: int) -> None:
+        """Store values by their keys, and evict others to stay within the limit. They count as `age_s` seconds old."""
 
         def write(database: sqlite3.Connection, keys: list[bytes]) -> None:
             if shutil.disk_usage(self.folder).free < MIN_FREE_BYTES:
                 return
-            rows = [(key, int(time.time()), FRAMES_AGE_S * are_frames, values[key]) for key in keys]
+            rows = [(key, int(time.time()), age_s, values[key]) for key in keys]
             database.executemany("REPLACE INTO entries VALUES (?, ?, ?, ?)", rows)
             size = "SELECT (page_count - freelist_count) * page_size"
             size += " FROM pragma_page_count, pragma_freelist_count, pragma_page_size"
@@ -175,6 +182,14 @@ def using(active: Cache | None) -> Iterator[None]:
         _ACTIVE.reset(token)
 
 
+def claim_room(size: int, jobs: int) -> bool:
+    """Whether the active cache has room for so many more bytes of frames, from one of some jobs that read a set."""
+    if (active := _ACTIVE.get()) is None or sum(active.claims) + size > ROOM_FOR_FRAMES * N_FILES * active._file_bytes / jobs:
+        return False
+    active.claims.append(size)
+    return True
+
+
 _faults = 0
 
 
@@ -193,10 +208,11 @@ class Entry:
             of a file. Nothing is kept if such a function fails, or gives another hash when the value is saved.
             Entries with the same first part share a file, and are loaded together at the price of one.
         are_frames: whether the value is mostly pixels.
+        raw: whether they are stored uncompressed. Compressing the frames of a video costs more than decoding them again.
     """
 
-    def __init__(self, *parts: Any, are_frames: bool = False) -> None:
-        self._parts, self.are_frames, self._faults = parts, are_frames, _faults
+    def __init__(self, *parts: Any, are_frames: bool = False, raw: bool = False) -> None:
+        self._parts, self.age_s, self.raw, self._faults = parts, FRAMES_AGE_S * (are_frames + raw), raw, _faults
         self.key = self.current_key()
 
     def current_key(self) -> bytes | None:
@@ -209,7 +225,8 @@ class Entry:
 
     def piece(self, number: int) -> Entry:
         """A further entry that is named by this one, without a look at the files. It counts only while this one has a value."""
-        return Entry(self.key and self.key.hex(), number, are_frames=True)
+        # Neighbours share a file, but a long video would not fit into one.
+        return Entry((self.key and self.key.hex(), number // PIECES_TOGETHER), number, are_frames=True, raw=self.raw)
 
     def load(self) -> Any:
         """Its value; None if it has none."""
@@ -235,7 +252,8 @@ def save_all(values: Sequence[tuple[Entry, Any]]) -> None:
     """Keep values in their entries."""
     valid = {entry.key: value for entry, value in values if entry.key and entry.key == entry.current_key()}
     if valid and (active := _ACTIVE.get()):
-        active.save({key: _packed(key, value) for key, value in valid.items()}, values[0][0].are_frames)
+        first = values[0][0]
+        active.save({key: _packed(key, value, first.raw) for key, value in valid.items()}, first.age_s)
 
 
 def get_all(entries: Sequence[Entry], compute: Callable[[list[int]], Iterable[Any]]) -> list[Any]:
@@ -305,8 +323,8 @@ def _as_text(part: Any) -> Any:
     return part.item() if isinstance(part, np.generic) else part()
 
 
-def _packed(key: bytes, value: Any) -> bytes:
-    """The key, the value as a line of JSON, and the bytes of its arrays, in gzip for its checksum."""
+def _packed(key: bytes, value: Any, raw: bool = False) -> bytes:
+    """The key, the value as a line of JSON, and the bytes of its arrays: in gzip, or `raw` behind RAW and a checksum."""
     arrays: list[bytes] = []
 
     def as_json(item: np.ndarray | np.generic) -> Any:
@@ -315,7 +333,8 @@ def _packed(key: bytes, value: Any) -> bytes:
         arrays.append(item.tobytes())
         return {"array": item.dtype.str, "shape": item.shape}
 
-    return zlib.compress(b"".join([key, json.dumps(value, default=as_json).encode(), b"\n", *arrays]), 1, wbits=31)
+    content = b"".join([key, json.dumps(value, default=as_json).encode(), b"\n", *arrays])
+    return RAW + zlib.adler32(content).to_bytes(4) + content if raw else zlib.compress(content, 1, wbits=31)
 
 
 def _unpacked(key: bytes, packed: bytes) -> Any:
@@ -331,7 +350,9 @@ def _unpacked(key: bytes, packed: bytes) -> Any:
         return array.reshape(item["shape"]).copy()
 
     with suppress(zlib.error, TypeError, ValueError):
-        if (content := zlib.decompress(packed, wbits=31)).startswith(key):
-            offset = content.index(b"\n", len(key)) + 1
-            return json.loads(content[len(key) : offset], object_hook=as_array)
+        content, first = (packed, len(RAW) + 4) if packed[: len(RAW)] == RAW else (zlib.decompress(packed, wbits=31), 0)
+        is_whole = not first or zlib.adler32(memoryview(content)[first:]).to_bytes(4) == content[len(RAW) : first]
+        if is_whole and content.startswith(key, first):
+            offset = content.index(b"\n", first + len(key)) + 1
+            return json.loads(content[first + len(key) : offset], object_hook=as_array)
     return None

@@ -1,4 +1,4 @@
-"""Which device a job computes on.
+"""Where a job computes: on which device, and in how many threads.
 
 On one machine nothing divides the GPUs among jobs. So a job locks the lock file of a GPU before torch is imported. The kernel
 drops the lock when the process dies, however it dies. A job of Slurm takes the GPUs that Slurm gave it. Jobs that share one
@@ -14,12 +14,17 @@ import os
 import shutil
 import subprocess
 import tempfile
+import threading
 import time
+from collections import deque
+from collections.abc import Callable, Iterable, Iterator
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextvars import ContextVar, copy_context
 from dataclasses import dataclass
 from pathlib import Path
+from typing import TypeVar
 
 from ..errors import VidmemError
-from ._cuda import hide_unusable
 
 FLOAT32_ALONE = ("DDPMPipeline", "DDIMPipeline", "LDMPipeline")
 """Pipelines that compute in float32 only: they draw float32 noise, or pass images to NumPy, which has no bfloat16."""
@@ -28,6 +33,11 @@ DEVICES = Path("/dev")
 WSL = "/usr/lib/wsl/lib"
 """Where Windows puts nvidia-smi. Its Linux has one device file, /dev/dxg, for all GPUs."""
 
+_Item = TypeVar("_Item")
+_Value = TypeVar("_Value")
+_MAX_THREADS = 16
+"""Most items that are worked on at once. Each may hold a decoder, which takes up to 400 MB for 4K."""
+_ENDED: ContextVar[threading.Event | None] = ContextVar("ended", default=None)
 _HELD: list[int] = []  # open lock files; kept open for the life of the process
 
 
@@ -55,6 +65,8 @@ def claim_device(wanted: str, gpus_given: int, wait_s: float = math.inf) -> Devi
     Raises:
         VidmemError: 'cuda' is wanted, but no GPU is granted, present or usable by torch; or no GPU becomes free in time.
     """
+    from ._cuda import hide_unusable
+
     fault = hide_unusable(visible_gpus()) if wanted != "cpu" and gpus_given else ""
     present = visible_gpus()
     if fault:
@@ -106,6 +118,39 @@ def device_of_job(wanted: str, gpus_given: int) -> str:
     return torch_device(claim_device(wanted, gpus_given)) if gpus_given else "cpu"
 
 
+def _in_order(work: Callable[[_Item], _Value], items: Iterable[_Item], threads: int) -> Iterator[_Value]:
+    """What `map` gives, computed by some threads. They use the caller's cache, and run at most two items each ahead of it.
+
+    Decoders, OpenCV and the network release Python's lock, so threads fill the cores.
+
+    >>> list(_in_order(abs, range(-3, 3), threads=2))
+    [3, 2, 1, 0, 1, 2]
+    """
+    if (threads := min(threads, _MAX_THREADS)) <= 1:
+        yield from map(work, items)
+        return
+    pool, waiting, ended = ThreadPoolExecutor(threads), deque[Future[_Value]](), threading.Event()
+    try:
+        for item in items:
+            (context := copy_context()).run(_ENDED.set, ended)
+            waiting.append(pool.submit(context.run, work, item))
+            if len(waiting) >= 2 * threads:
+                yield waiting.popleft().result()
+        while waiting:
+            yield waiting.popleft().result()
+    finally:
+        ended.set()
+        pool.shutdown(wait=False, cancel_futures=True)
+
+
+def _while_awaited(items: Iterable[_Item]) -> Iterator[_Item]:
+    """The steps of long work. In a thread of _in_order, they raise KeyboardInterrupt once its caller has stopped."""
+    for item in items:
+        if (ended := _ENDED.get()) and ended.is_set():
+            raise KeyboardInterrupt
+        yield item
+
+
 def check_precision(pipeline: str, dtype: str, device: str) -> None:
     """Raise VidmemError for a number format in which the device ('cpu' or 'cuda') or the pipeline cannot compute."""
     where = "models.<name>.dtype"
@@ -117,6 +162,8 @@ def check_precision(pipeline: str, dtype: str, device: str) -> None:
 
 def _hide_unusable_or_full() -> str:
     """At the start of a run, hide the GPUs on which torch cannot compute or that other programs fill; see hide_unusable."""
+    from ._cuda import hide_unusable
+
     present, idle = visible_gpus(), []
     for gpu in present:
         if (handle := _try_lock(gpu)) is not None:

@@ -32,6 +32,8 @@ LIBRARIES = (
     "faiss", "threadpoolctl",
 )  # fmt: skip
 """What the scripts of an audit load, without onnxruntime: that starts a thread at once."""
+_OF_FOLDERS = (*LIBRARIES[:6], "av", "cv2", "threadpoolctl", "vidmem._pipeline.files", "vidmem._pipeline.calibrate")
+"""What a run without a model loads. Few of its jobs need any of the others, and the answer on content needs none."""
 EXHIBITS = "vidmem.exhibits.run"
 """Module of this library behind most short scripts. It takes as long as theirs to load, for it looks for fonts."""
 NETWORKS = (
@@ -88,19 +90,21 @@ class ScriptForks:
         self.connection, self.process, self.networks = connection, process, networks
 
     @classmethod
-    def started(cls, library: Path, environment: Mapping[str, str], networks: bool = True) -> ScriptForks:
+    def started(cls, library: Path, environment: Mapping[str, str], networks: bool = True, _draws: bool = True) -> ScriptForks:
         """Start the process that forks.
 
         Args:
             library: folder of the package vidmem.
             environment: variables of the scripts.
             networks: as for the class.
+            _draws: whether some scripts make tables or figures.
         """
         ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
         paths = os.pathsep.join(filter(None, [str(library), environment.get("PYTHONPATH")]))
         variables = {"HF_HUB_OFFLINE": "1"} | dict(environment) | ONE_THREAD | {"PYTHONPATH": paths}
         with theirs:
-            command = [sys.executable, "-m", __name__, str(theirs.fileno()), EXHIBITS, *(NETWORKS if networks else ())]
+            loaded = (*LIBRARIES, *NETWORKS) if networks else _OF_FOLDERS
+            command = [sys.executable, "-m", __name__, str(theirs.fileno()), *loaded, *[EXHIBITS] * _draws]
             return cls(ours, subprocess.Popen(command, pass_fds=[theirs.fileno()], env=variables), networks)
 
     def ready(self, wait: bool = False) -> bool:
@@ -235,8 +239,13 @@ def end_process(status: int) -> NoReturn:
 if __name__ == "__main__":
     if signal.getsignal(signal.SIGINT) == signal.default_int_handler:  # else Ctrl-C is ignored
         signal.signal(signal.SIGINT, signal.SIG_DFL)  # it ends this without a traceback
-    for library in (*LIBRARIES, *sys.argv[2:]):
+    gc.disable()  # imports leave no garbage, and looking for it takes a tenth of their time
+    for library in sys.argv[2:]:
         __import__(library)
+    gc.enable()
+    from ._cache import _code  # not above: the process that schedules jobs does without NumPy
+
+    _code()  # every job would hash the library again
     if len(os.listdir("/proc/self/task")) == 1:
         serve(socket.socket(fileno=int(sys.argv[1])))
     end_process(0)

@@ -20,7 +20,7 @@ from typing import IO, Any, NamedTuple
 from ..base._unpacking import file_blocks, joined, member_blocks
 from ..errors import ClipError
 from ._guesses import state_of
-from .files import check_file
+from .files import _LOADING, check_file
 from .item import readable
 
 MAX_MEMBERS = 1_000_000
@@ -172,6 +172,11 @@ def open_archive(path: Path, most_gb: float = math.inf) -> Archive:
         ClipError: it is not there, is no archive, has too many members, or unpacks to more than `most_gb` gigabytes.
     """
     check_file(path)
+    with _LOADING:
+        return _listed(path, most_gb)
+
+
+def _listed(path: Path, most_gb: float) -> Archive:
     tried = _tried(path, state_of(path))
     fitting = (one for limit, one in tried.items() if isinstance(one, Archive) and limit <= most_gb)
     found = next(fitting, None) or tried.get(most_gb)

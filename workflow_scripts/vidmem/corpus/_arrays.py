@@ -22,7 +22,7 @@ from ..errors import ClipError
 from ._archives import FAULTS, LARGEST_MEMBER, too_large, unpacked
 from ._guesses import spread, state_of
 from ._pictures import MAX_FRAME_PIXELS, MAX_IMAGE_PIXELS, check_size, strips
-from .files import check_file
+from .files import _LOADING, check_file
 
 CACHED = re.compile(r"latent|embed|hidden|feature|noise|sigma", re.I)
 MASKS = re.compile(r"(^|_)(mask|label)s?($|_)", re.I)
@@ -168,7 +168,7 @@ def _range_of(array: np.ndarray) -> tuple[int, int] | None:
 def open_array(path: Path, key: str) -> np.ndarray:
     """An array of pixels as [items, frames, H, W, channels], mapped from its file. Raises ClipError if there is none."""
     check_file(path)
-    with suppress(*FAULTS, KeyError):
+    with _LOADING, suppress(*FAULTS, KeyError):
         if (found := _open_array(path, key, state_of(path))) is not None:
             return found
     raise ClipError("undecodable", "a damaged array")

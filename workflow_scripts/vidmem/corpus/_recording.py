@@ -9,7 +9,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
-from itertools import takewhile
+from itertools import chain, groupby, takewhile
 from typing import Any
 
 import av
@@ -18,11 +18,14 @@ import numpy as np
 from av.video.reformatter import VideoReformatter
 
 from ..base._cache import Entry, array_hash, load_all, save_all
+from ..base.devices import _while_awaited
 from ..errors import ClipError
 from ._contents import Content
+from ._headers import is_animated
 from ._pictures import USUAL, Look
 from ._reels import Reel, ReelVideo, open_footage
 from .availability import locate_item
+from .container import main_stream, open_container
 from .decode import _converted, is_picture, read_image
 from .display import pixel_aspect, upright
 from .files import File, check_file, open_content
@@ -35,6 +38,8 @@ from .video import Shown, Video
 BLOCKS, BLOCK = 64, 2**16
 """A fingerprint hashes the size of a file and so many evenly spread blocks of bytes: all of a file up to 4 MiB."""
 CHANGED = "the file has changed since it was searched"
+FRAMES_AT_ONCE = 8
+"""Frames of a whole video in an entry of the cache."""
 SLACK_S = 0.5
 """A header may state so much more than the frames last, without a sign of damage."""
 
@@ -150,21 +155,73 @@ class Recording:
         Raises:
             ClipError: the source is gone, has changed, or cannot be decoded.
         """
-        wanted = takewhile(lambda number: not self.frames or number < self.frames, numbers)
+        wanted = takewhile(lambda number: not self.frames or number < self.frames, _while_awaited(numbers))
+        if not self.is_kept:
+            yield from (frame[:3] for frame in self._decoded(wanted))
+            return
+        entry, pieces = self._frames_entry(), dict[int, Any]()
+        for number in wanted:
+            piece, place = divmod(int(self.offset) + number, FRAMES_AT_ONCE)
+            if piece not in pieces:  # each visit to the cache opens a file, so the next pieces of a span come along
+                last = (int(self.offset) + numbers[-1]) // FRAMES_AT_ONCE if isinstance(numbers, range) else piece
+                ahead = range(piece, min(last, piece + 5) + 1)
+                pieces = dict(zip(ahead, load_all([*map(entry.piece, ahead)])))
+            if place >= len(pieces[piece] or ()):  # it was evicted
+                yield from (frame[:3] for frame in self._decoded(chain([number], wanted)))
+                return
+            picture, damaged = pieces[piece][place]
+            yield number, picture, damaged
+
+    def kept_picture(self, number: int) -> np.ndarray | None:
+        """One of its `pictures`; None if that would have to be decoded."""
+        piece, place = divmod(int(self.offset) + number, FRAMES_AT_ONCE)
+        kept = self.is_kept and self._frames_entry().piece(piece).load()
+        return kept[place][0] if kept and place < len(kept) else None
+
+    def first_pictures(self, count: int, has_room: Callable[[int], bool]) -> Iterator[tuple[int, np.ndarray, bool]]:
+        """The first `pictures` of a whole video. The cache keeps them for later steps, unless it is a small image.
+
+        Args:
+            has_room: whether they may, asked with the bytes of one picture.
+        """
+        entry, keeps = self._frames_entry(), None
+        for piece, frames in groupby(self._decoded(_while_awaited(range(count))), lambda frame: frame[0] // FRAMES_AT_ONCE):
+            kept = []
+            for number, picture, damaged, pixels in frames:
+                if keeps is None:
+                    keeps = bool(entry.key) and bool(self.fps or 3 * pixels > picture.size) and has_room(picture.nbytes)
+                kept.append((picture, damaged))
+                yield number, picture, damaged
+            if keeps:
+                entry.piece(piece).save(kept)
+        if keeps:
+            entry.save(True)
+
+    def _frames_entry(self) -> Entry:
+        return Entry(self.source_key, "frames", raw=True)
+
+    @property
+    def is_kept(self) -> bool:
+        """Whether its frames were left in the cache. Some may have been evicted since."""
+        return self.held is None and not self.offset % 1 and bool(self._frames_entry().load())
+
+    def _decoded(self, numbers: Iterable[int]) -> Iterator[tuple[int, np.ndarray, bool, int]]:
+        """What `pictures` gives, from the source, and the pixels of each frame there."""
         with self._opened() as source:
             if isinstance(source, np.ndarray):
-                for number in takewhile(lambda number: number < len(source), wanted):
-                    yield number, self._shaped(np.asarray(source[number]), 1.0), False
+                for number in takewhile(lambda number: number < len(source), numbers):
+                    yield number, self._shaped(np.asarray(source[number]), 1.0), False, source[number].size // 3
                 return
             asked, reformatter = [], VideoReformatter()
 
             def times() -> Iterator[float]:
-                for number in wanted:
+                for number in numbers:
                     asked.append(number)
                     yield self.start_s + (self.offset + number) / self.fps
 
-            for shown, _ in source.shown_at(times()):
-                yield asked.pop(), self._painted(source, shown, reformatter), shown.damaged
+            for shown, _ in source.shown_at(times(), (self.start_s + self.offset / self.fps, self.fps) if self.fps else None):
+                pixels = shown.frame.height * shown.frame.width
+                yield asked.pop(), self._painted(source, shown, reformatter), shown.damaged, pixels
 
     def kept_frames(self, numbers: Sequence[int], shape: Callable[[np.ndarray], np.ndarray]) -> dict[int, np.ndarray]:
         """Some frames by their ascending numbers, through the cache. Frames past the end are left out. Errors: see pictures.
@@ -172,7 +229,10 @@ class Recording:
         Args:
             shape: brings a whole frame to the size of the set. Its name tells it apart in the cache.
         """
-        entries = [Entry(self.key, shape.__name__, number, are_frames=True) for number in numbers]
+        if numbers and (first := self.kept_picture(numbers[0])) is not None:
+            rest = self.pictures(numbers[1:]) if numbers[1:] else ()
+            return {numbers[0]: shape(first)} | {number: shape(frame) for number, frame, _ in rest}
+        entries = [Entry(self.key, shape.__name__, number, are_frames=True, raw=True) for number in numbers]
         found = {number: frame for number, frame in zip(numbers, load_all(entries)) if frame is not None}
         if missing := [number for number in numbers if number not in found]:
             decoded = {number: shape(frame) for number, frame, _ in self.pictures(missing)}
@@ -189,11 +249,26 @@ class Recording:
         if not self.fps or self.frames:
             return (self.frames / self.fps,) * 2 if self.fps else (0.0, 0.0)
         with open_footage(self._file(), self.look) as video:
-            length, stated = video.length, _stated_seconds(video) if isinstance(video, Video) else 0.0
+            length, stated = video.length, _stated_seconds(video.stream) if isinstance(video, Video) else 0.0
         if length is None and not stated:
             return None
         length = stated if length is None else length
         return max(0.0, length - self.start_s), max(0.0, (stated if stated > length + SLACK_S else length) - self.start_s)
+
+    def by_header(self) -> tuple[float, float] | None:
+        """Seconds from start_s on, and pixels that a second has in the source, 0 if not known. It decodes less than `seconds`.
+
+        Raises:
+            ClipError: see pictures.
+        """
+        pixels = 0.0
+        if self.fps and not self.frames and not isinstance(file := self._file(), Reel) and not is_animated(file):
+            with open_container(file) as container:
+                stream = main_stream(container)
+                pixels = stream.width * stream.height * float(stream.average_rate or stream.guessed_rate or 25)
+                if stated := _stated_seconds(stream):
+                    return max(0.0, stated - self.start_s), pixels
+        return (seconds := self.seconds()) and (seconds[0], pixels)
 
     @property
     def _skip(self) -> int:
@@ -248,9 +323,9 @@ Recordings = Callable[[Collection[str]], Mapping[str, Recording]]
 """Gives the footage of some clip ids. It may raise VidmemError or ClipError."""
 
 
-def _stated_seconds(video: Video) -> float:
+def _stated_seconds(stream: av.VideoStream) -> float:
     """Length of the video track by the header of its file; 0 if that says nothing. Sound may last longer."""
-    stream, container = video.stream, video.stream.container
+    container = stream.container
     if stream.duration:
         return float(stream.duration * stream.time_base)
     with suppress(KeyError, ValueError):  # Matroska

@@ -5,7 +5,8 @@ from __future__ import annotations
 import hashlib
 from bisect import bisect_right
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
+from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import lru_cache
 from itertools import accumulate
@@ -58,7 +59,7 @@ class ReelVideo:
         self.length = self.end = self._starts[-1]
         self.traits, self.damage = [*reel.traits], reel.damage
 
-    def shown_at(self, targets: Iterable[float]) -> Iterator[tuple[Shown, float]]:
+    def shown_at(self, targets: Iterable[float], _grid: object = None) -> Iterator[tuple[Shown, float]]:
         """See Video.shown_at. A frame that cannot be decoded is black, and damaged."""
         shown, before = None, -1
         for target in targets:
@@ -81,6 +82,40 @@ class ReelVideo:
         return Shown(self._starts[number], self._starts[number + 1], frame, damaged, False, False)
 
 
+class _OpenVideo(ExitStack):
+    """The video file that was opened last, as long as its reading can go on; see Video.shown_at."""
+
+    _video: Video | None = None
+    _file: tuple = ()
+
+    @contextmanager
+    def of(self, file: File) -> Iterator[Video]:
+        video, self._video = self._video, None  # after an error it is opened anew
+        state: tuple = ()
+        with suppress(OSError):  # open_video tells of it
+            state = file, state_of(file) if isinstance(file, Path) else ()
+        if video is None or video._remembered is None or video.damage or state != self._file:
+            self.close()
+            video = self.enter_context(open_video(file))
+            video._remembered = {}
+        yield video
+        self._video, self._file = video, state
+
+
+_OPEN: ContextVar[_OpenVideo | None] = ContextVar("open video", default=None)
+
+
+@contextmanager
+def decoding_once() -> Iterator[None]:
+    """In this block, the first window of a video and then all of it, at the same start and rate, take one decoding."""
+    with _OpenVideo() as kept:
+        token = _OPEN.set(kept)
+        try:
+            yield
+        finally:
+            _OPEN.reset(token)
+
+
 @contextmanager
 def open_footage(content: File | Reel, look: Look = USUAL) -> Iterator[Video | ReelVideo]:
     """Open a video of any kind. Raises ClipError as open_video does."""
@@ -99,7 +134,7 @@ def open_footage(content: File | Reel, look: Look = USUAL) -> Iterator[Video | R
 
             yield ReelVideo(Reel(seconds, frame, traits=[ANIMATION], damage=damage))
     else:
-        with open_video(content) as video:
+        with open_video(content) if (kept := _OPEN.get()) is None else kept.of(content) as video:
             yield video
 
 

@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 from ..base.file_faults import NO_FILE, file_fault
 from ..errors import ClipError
 from ._folders import NO_FOOTAGE
-from .files import File, check_readable, walk_folder
+from .files import _LOADING, File, check_readable, walk_folder
 from .item import DOWNLOADED, HASHES, Item, Place
 from .layouts import LAYOUTS
 from .video import lengths_of
@@ -139,7 +139,8 @@ def recover_file(item: Item) -> tuple[str, str]:
     for what, value in item.expect:
         algorithm = what.removeprefix(DOWNLOADED)
         if item.recover and algorithm in HASHES:
-            folder = hashes_in(item.recover, algorithm)
+            with _LOADING:
+                folder = hashes_in(item.recover, algorithm)
             if value in folder.paths:
                 return folder.paths[value], f"found by its {algorithm} in the folder {name}"
             unread = "" if folder.whole else f"the folder {name} could not be read whole"

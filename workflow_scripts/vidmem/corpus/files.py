@@ -6,6 +6,7 @@ import errno
 import io
 import os
 import stat
+import threading
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import BinaryIO, NamedTuple
@@ -15,6 +16,8 @@ from ..errors import ClipError, VidmemError
 
 File = Path | bytes
 """Path of a file, or the content of a file that lies inside a larger one."""
+_LOADING = threading.RLock()
+"""Held while a file of many items is unpacked or indexed, so that the other threads wait and then share the result."""
 
 
 ATTRIBUTES = "._"

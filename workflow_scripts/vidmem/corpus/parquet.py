@@ -16,7 +16,7 @@ from pathlib import Path
 from ..base.list_cells import caption_text
 from ..base.list_files import Rows, open_list
 from ..errors import ClipError, VidmemError
-from .files import check_file, known_files, walk_folder
+from .files import _LOADING, check_file, known_files, walk_folder
 from .item import Item, make_item
 
 PICTURE_COLUMNS = ("image", "img", "jpg", "png", "webp", "video", "mp4")
@@ -121,7 +121,8 @@ def _row_group(path: str, column: str, row: int, state: int) -> tuple[int, list]
     first = 0
     for group, rows in enumerate(_group_sizes(path, state)):
         if row < first + rows:
-            return first, _cells(path, column, group, state)
+            with _LOADING:
+                return first, _cells(path, column, group, state)
         first += rows
     raise ClipError("missing", "no such row")
 

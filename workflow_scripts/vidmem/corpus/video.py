@@ -45,6 +45,8 @@ SEEK_FRAMES = 8  # a seek costs about the decoding of so many frames
 STEPS_BACK_S = (0.0, 2.0, 10.0)  # where a seek begins before its target, until a key frame comes early enough
 _HELD_BYTES = 200_000_000
 """Most bytes of the frames that wait to learn whether a later one is damaged."""
+_REMEMBERED = 16, 64
+"""A video is resumable if the first number of its frames fit into _HELD_BYTES, and it has shown at most the second."""
 _GROWN = too_large(f"frames of more than {MAX_FRAME_PIXELS / 1e6:g} megapixels")
 _MOST_BUFFERS = 24
 """Most frames that a decoder and its reader hold: H.264 and HEVC refer to 16."""
@@ -99,15 +101,19 @@ class Video:
         self._untimed = is_untimed(self.stream)
         self._seekable = not self._untimed and container.format.name not in UNSEEKABLE
         self._has_alpha_track = _has_alpha_track(self.stream)
+        self._grid: tuple[float, float] | None = None  # see shown_at
         self._frames = self._decode()
         first = next(self._frames, None)
         if first is None:
             raise ClipError("skipped" if self.damage == _GROWN.reason else "undecodable", self.damage or "no decodable frame")
         self._first = [first]  # shown_at takes it out, so that its memory is freed
+        self._now: tuple[Shown, Shown | None] | None = None  # the frame that is shown, and the next one
+        self._remembered: dict[float, tuple[Shown, float]] | None = None  # see shown_at
 
     def close(self) -> None:
         """Free the decoder and its frames now. The video and its generator refer to each other."""
         self._frames.close()
+        self._now = self._remembered = None
 
     @cached_property
     def _tail(self) -> Tail:
@@ -143,33 +149,50 @@ class Video:
         begin = self._origin if math.isnan(self._stored) or not self._untimed else self._stored
         return None if self._tail.end is None else self._tail.end - begin
 
-    def shown_at(self, targets: Iterable[float]) -> Iterator[tuple[Shown, float]]:
-        """Yield the frame that is shown at each time, and when the next frame takes its place. To be called once.
+    def shown_at(self, targets: Iterable[float], _grid: tuple[float, float] | None = None) -> Iterator[tuple[Shown, float]]:
+        """Yield the frame that is shown at each time, and when the next frame takes its place.
 
         The frame is the last one whose start is not after the time. Where it stands for frames that are lost, it counts as
         damaged. The iteration ends where the video ends.
 
+        To be called once. A video that has remembered all frames of its first call takes a second one. That one gets these
+        frames without decoding, and may go on to later times.
+
         Args:
             targets: times in seconds from the first frame, ascending.
+            _grid: a time and a rate in Hz, if the targets are among the times at that rate. Then frames are left out that
+                are shown at none of them and that no other frame needs. So the next frame may be a later one.
         """
-        shown, following = self._first.pop(), next(self._frames, None)
+        # A frame of HEVC that says that none needs it may still be needed by a higher temporal layer.
+        is_plain = self.stream.codec_context.name == "h264" and self._container.format.name.startswith(("mov", "matroska"))
+        self._grid = _grid if is_plain and not self._untimed else None
+        again, self._remembered = (self._remembered, None) if self._remembered else ({}, self._remembered)
         for target in targets:
-            if following is not None and self._is_worth_a_seek(following.start, target):
-                self._frames.close()
-                self._frames = self._seek(target)
-                following = next(self._frames, None)
-            while following is not None and following.start <= target + EARLY_S:
-                shown, following = following, next(self._frames, None)
-            if following is None:
-                # Lengths of packets are differences of decoding times. The last packet has the length of the last frame.
-                self.end = shown.start + self._last_s
-                if target >= self.end - EARLY_S:
-                    return
-                yield shown, self.end
-                continue
-            if following.after_damage and shown.end - EARLY_S < target and following.start - shown.start <= GAP_S:
-                shown = replace(shown, damaged=True)
-            yield shown, following.start
+            if (found := again.pop(target, None) or self._shown_at(target)) is None:
+                return
+            if self._remembered is not None:
+                self._remembered[target], count = found, len(self._remembered) + 1
+                if count > _REMEMBERED[1] or max(count, _REMEMBERED[0]) * _bytes_of(found[0].frame) > _HELD_BYTES:
+                    self._remembered = None
+            yield found
+
+    def _shown_at(self, target: float) -> tuple[Shown, float] | None:
+        (shown, following), self._now = self._now or (self._first.pop(), next(self._frames, None)), None
+        if following is not None and self._is_worth_a_seek(following.start, target):
+            self._frames.close()
+            self._frames = self._seek(target)
+            following = next(self._frames, None)
+        while following is not None and following.start <= target + EARLY_S:
+            shown, following = following, next(self._frames, None)
+        is_lost = following is not None and following.after_damage and following.start - shown.start <= GAP_S
+        if is_lost and shown.end - EARLY_S < target:
+            shown = replace(shown, damaged=True)
+        self._now = shown, following
+        if following is not None:
+            return shown, following.start
+        # Lengths of packets are differences of decoding times. The last packet has the length of the last frame.
+        self.end = shown.start + self._last_s
+        return (shown, self.end) if target < self.end - EARLY_S else None
 
     def _is_worth_a_seek(self, now: float, target: float) -> bool:
         """Whether a key frame lies far enough behind the current frame. Where the index ends too early, a large gap decides."""
@@ -249,7 +272,7 @@ class Video:
         streamed = self._container.format.name in STREAMED
         even, begins = streamed and self._tail.skipped <= LOST_GAPS, math.isnan(self._origin)
         broken = BrokenPackets(self.stream, even, begins, self._is_at_joint)
-        alphas, buffers = None, _Buffers()
+        alphas, buffers, recent = None, _Buffers(), deque[float](maxlen=2 * REORDERED)
         if self._has_alpha_track:
             from ._alpha_tracks import AlphaDecoder
 
@@ -257,6 +280,10 @@ class Video:
         for packet in self._packets():
             opened = broken.ends_in_zeros
             spoiled = broken.see(packet)
+            if self._grid:
+                is_odd = damaged or spoiled or broken.restarted or passed_s or not before or before.frame.interlaced_frame
+                is_spared = self._is_passed_over(packet, recent) and not is_odd
+                self.stream.codec_context.skip_frame = "NONREF" if is_spared else "DEFAULT"
             try:
                 frames = packet.decode()
             except (av.FFmpegError, ValueError) as error:
@@ -279,6 +306,20 @@ class Video:
                 before = Shown(start, start + length, frame, unusable, since <= self._delay, spoils, alpha)
                 since, spoils = since + 1, False
                 yield before
+
+    def _is_passed_over(self, packet: av.Packet, recent: deque[float]) -> bool:
+        """Whether a frame that came earlier takes the place of a packet's frame before the next time of the grid.
+
+        Args:
+            recent: when the frames of the last packets are shown. This one is added.
+        """
+        if packet.pts is None or packet.is_discard or not self._grid:
+            return False
+        (first, rate), start = self._grid, packet.pts * self._tick_s - self._origin
+        target = first + math.ceil((start - 2 * EARLY_S - first) * rate) / rate
+        is_replaced = any(start < other <= target + EARLY_S / 2 for other in recent)
+        recent.append(start)
+        return is_replaced
 
     def _is_refused(self, error: Exception) -> bool:
         """Whether the decoder failed at the limit on pixels. Some decoders then have the new size, and others none."""

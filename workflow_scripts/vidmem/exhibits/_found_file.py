@@ -51,14 +51,14 @@ def find_in_corpus(
     comparison, tables = replace(comparison, metrics=(comparison.configured,)), []
     lookup = FileSearch(metric_of(settings.metrics["content"]), comparison, run.settings["search"])
     limits = dict(zip(KINDS, thresholds_of(run.file("thresholds.json"), name, settings.metrics.values()).values()))
-    read = _whole_windows(path, corpus) if settings.whole else read_file(path, corpus, file_items(path, corpus))
+    read: Any = _whole_windows(path, corpus) if settings.whole else read_file(path, corpus, file_items(path, corpus))
 
     def frames_of(window: str) -> tuple[np.ndarray, float]:
         video = queries.footage([window])[window]
         return np.stack([video.fitted(frame) for _, frame, _ in video.pictures(range(video.frames))]), video.fps
 
     with tempfile.TemporaryDirectory() as folder:
-        found = extract(map(Video._make, progress(read, f"read {path.name}", unit="window")), settings)
+        found = extract((Video(*one) for one in progress(read, f"read {path.name}", unit="window")), settings)
         queries = as_queries(found, settings, Path(folder, FILE_SET), None if settings.whole else settings.size)
         for about in searched_sets(run, name):
             searched, footage = searched_set(about, lookup, threads), partial(run.frames._recordings, about["set"])

@@ -40,7 +40,9 @@ def keyframes(pictures: Iterable[tuple[int, np.ndarray]], every: int) -> Iterato
     changes: deque[float] = deque(maxlen=3)
     before, shot_has_one = None, False
     for number, picture in pictures:
-        small = cv2.resize(picture[::2, ::2], (24, 24), interpolation=cv2.INTER_AREA)
+        half = (picture.shape[1] + 1) // 2, (picture.shape[0] + 1) // 2  # every other pixel, faster than a copy by NumPy
+        small = cv2.warpAffine(picture, 2 * np.eye(2, 3), half, flags=cv2.INTER_NEAREST | cv2.WARP_INVERSE_MAP)
+        small = cv2.resize(small, (24, 24), interpolation=cv2.INTER_AREA)
         change = 0.0 if before is None else float(cv2.absdiff(small, before).mean())
         cut = change >= max(CUT, SUDDEN * float(np.median(changes)) if changes else 0.0)
         changes.extend([] if before is None else [change])
@@ -62,9 +64,9 @@ def _counts(stretch: list, every: int, shot_has_one: bool) -> bool:
 def without_bars(picture: np.ndarray) -> Box:
     """The part of a picture uint8 [h, w, 3] between two equal bars of one colour, as padding leaves them."""
     grey = cv2.cvtColor(np.ascontiguousarray(picture), cv2.COLOR_RGB2GRAY)
-    differs = cv2.absdiff(grey, np.full_like(grey, grey[0, 0])) > BAR
+    differs = cv2.threshold(cv2.absdiff(grey, np.full_like(grey, grey[0, 0])), BAR, 1, cv2.THRESH_BINARY)[1]
     for axis in (1, 0):
-        filled = differs.mean(axis=axis)
+        filled = cv2.reduce(differs, axis, cv2.REDUCE_SUM, dtype=cv2.CV_32S).ravel() / grey.shape[axis]
         lines = np.flatnonzero(filled > 0.02)
         bar = min(int(lines[0]), len(filled) - 1 - int(lines[-1])) if len(lines) else 0
         share = bar / len(filled)

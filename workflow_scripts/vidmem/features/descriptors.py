@@ -108,6 +108,7 @@ def _load_onnx(weights: Path | str, threads: int) -> Encoder:
     def session(own_threads: int) -> onnxruntime.InferenceSession:
         options = onnxruntime.SessionOptions()
         options.intra_op_num_threads, options.inter_op_num_threads = own_threads, 1
+        options.add_session_config_entry("session.intra_op.allow_spinning", "0")  # decoders need the cores meanwhile
         return onnxruntime.InferenceSession(str(weights), options, providers=["CPUExecutionProvider"])
 
     name = session(1).get_inputs()[0].name
@@ -162,12 +163,13 @@ def memoised(encode: Encoder, limit: int = 4096) -> Encoder:
 
     def look_up(images: np.ndarray) -> np.ndarray:
         keys = [hashlib.sha256(image.tobytes()).digest() for image in images]
-        if new := {key: row for row, key in enumerate(keys) if key not in known}:
-            known.update(zip(new, encode(images[list(new.values())])))
-        vectors = np.stack([known[key] for key in keys])
+        found: dict[bytes, Any] = {key: known.get(key) for key in keys}  # another thread may drop them
+        if new := {key: row for row, key in enumerate(keys) if found[key] is None}:
+            found.update(zip(new, encode(images[list(new.values())])))
+            known.update((key, found[key]) for key in new)
         while len(known) > limit:
             known.popitem(last=False)
-        return vectors
+        return np.stack([found[key] for key in keys])
 
     return look_up
 

@@ -7,6 +7,7 @@ right. F[1] is vertical, positive downwards. When a field is resized, its vector
 from __future__ import annotations
 
 import sys
+import threading
 from collections.abc import Callable
 from itertools import pairwise
 from pathlib import Path
@@ -60,11 +61,13 @@ def estimator_mark(name: str) -> str:
 
 
 def _load_dis() -> Estimator:
-    engine = cv2.DISOpticalFlow.create(cv2.DISOPTICAL_FLOW_PRESET_MEDIUM)
+    of_thread = threading.local()  # an engine has buffers
 
     def estimate(first: np.ndarray, second: np.ndarray) -> np.ndarray:
+        if not hasattr(of_thread, "engine"):
+            of_thread.engine = cv2.DISOpticalFlow.create(cv2.DISOPTICAL_FLOW_PRESET_MEDIUM)
         grey, following = (cv2.cvtColor(frame, cv2.COLOR_RGB2GRAY) for frame in (first, second))
-        return np.ascontiguousarray(engine.calc(grey, following, None).transpose(2, 0, 1))
+        return np.ascontiguousarray(of_thread.engine.calc(grey, following, None).transpose(2, 0, 1))
 
     return estimate
 

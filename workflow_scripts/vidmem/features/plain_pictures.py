@@ -56,6 +56,12 @@ def plain_descriptors(describe: Callable[[np.ndarray], Iterator[np.ndarray]], fo
     return descriptors
 
 
+def _shipped(computed_by: str) -> np.ndarray | None:
+    """What plain_descriptors gives for the default preset and its weights, from a file; None for any other network."""
+    path = Path(__file__).with_name(f"_plain-{computed_by.replace(' ', '-')}.npy")
+    return np.load(path).astype(np.float32) if path.is_file() else None
+
+
 def without_plain(descriptors: np.ndarray, plain: np.ndarray) -> np.ndarray:
     """The descriptors, but zeros for every frame that is plain.
 

@@ -113,7 +113,7 @@ def _duration(videos: Sequence[Item]) -> str:
     found: list[float] = []
     for item in spread(videos, TIMED):
         with suppress(Exception):  # decoders may raise anything on a damaged file
-            found += (Recording.of_item(item, Wanted(16, (1, 1), 8, "crop")).seconds() or ())[:1]
+            found += (Recording.of_item(item, Wanted(16, (1, 1), 8, "crop")).by_header() or ())[:1]
     if not found:
         return ""
     seconds = sum(found) * (len(videos) / TIMED if len(videos) > TIMED else 1)

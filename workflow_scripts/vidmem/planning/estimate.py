@@ -15,7 +15,6 @@ from ..base.devices import visible_gpus
 from ..config import BACKGROUND_GRID, Config, _is_whole, hub_repository, model_places, named_models
 from ..corpus.hub_datasets import located
 from ..errors import VidmemError
-from ..features._keyframes import FEWEST
 from ..features.descriptors import DIMENSION, PRESETS
 from ..features.metrics import metric_of, searched_metrics
 from ..generation.detector_records import of_every_step
@@ -181,25 +180,30 @@ def _whole_footage(config: Config, work: Workload) -> dict[str, VideoAmount]:
 
 
 def _whole_work(config: Config, work: Workload) -> list[Work]:
-    """What feature_work counts, for whole videos. Refining a sample describes about as many frames as a short one has."""
+    """What feature_work counts, for whole videos. Refining a query embeds about one more frame."""
     preset, whole = config["descriptors"]["preset"], _whole_footage(config, work)
     stored = [one for one in work.sets if one.name not in whole]
     clips = {role: total([one.clips for one in work.sets if one.name.startswith(role)]) for role in ("controls", "generated")}
     negatives = total(
         [one.clips(["heldout"]) + one.clips().at_most(config["calibration"]["negatives"]) for one in work.corpora.values()]
     )
-    described = {
-        "read_videos": total([own.keyframes for name, own in whole.items() if name.startswith("corpus-")]),
-        "read_samples": total([own.keyframes for name, own in whole.items() if not name.startswith("corpus-")]),
-        "describe_frames": total([one.frames for one in stored]),
-        "search_videos": clips["generated"] * FEWEST,
-        "search_negatives": negatives * (2 * FEWEST),
-        "calibrate_videos": clips["controls"] * FEWEST,
+    read = {
+        rule: [own for name, own in whole.items() if name.startswith("corpus-") == (rule == "read_videos")]
+        for rule in ("read_videos", "read_samples")
     }
+    described = {rule: total([own.keyframes for own in sets]) for rule, sets in read.items()} | {
+        "describe_frames": total([one.frames for one in stored]),
+        "search_videos": clips["generated"],
+        "search_negatives": negatives,
+        "calibrate_videos": clips["controls"],
+    }
+    searched = dict.fromkeys(("search_videos", "search_motion"), clips["generated"]) | {"make_controls": clips["controls"]}
+    searched |= dict.fromkeys(("search_negatives", "calibrate_videos"), negatives)
     pairs = total([own.pairs for own in whole.values()]) + total([one.pairs for one in stored])
     return [
-        Work("read_videos", "clip", total([one.clips for one in work.sets if one.name.startswith("corpus-")]), "read_corpus"),
-        Work("make_controls", "clip", clips["controls"]),
+        *(Work(rule, "megapixel", total([own.megapixels for own in sets]), "read_videos") for rule, sets in read.items()),
+        *(Work(rule, "pair", total([own.pairs for own in sets]), "read_videos") for rule, sets in read.items()),
+        *(Work(rule, "clip", count) for rule, count in searched.items()),
         *(Work(rule, "frame", frames, "describe_frames", preset) for rule, frames in described.items()),
         Work("flow_videos", "pair", pairs, "compute_flow", config["flow"]["estimator"]),
     ]
@@ -282,7 +286,7 @@ def cost_rows(
 def _on_processors(rate: Rate) -> bool:
     """Whether a rate is of work that runs on processors even if its job holds a GPU."""
     onnx = rate.variant in PRESETS and PRESETS[rate.variant].backend == "onnx"
-    return rate.unit == "clip" or rate.variant == "dis" or onnx
+    return rate.unit == "clip" or rate.of == "read_videos" or rate.variant == "dis" or onnx
 
 
 def _cost(

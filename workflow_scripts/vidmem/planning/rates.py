@@ -9,7 +9,10 @@ import json
 import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import cache
 from pathlib import Path
+from time import thread_time
+from timeit import repeat
 
 import numpy as np
 import pandas as pd
@@ -18,7 +21,7 @@ import yaml
 
 from ..audit import MODEL_RULES as MODEL_RULES
 from ..base.code_digest import workflow_folder
-from ..config import Config
+from ..config import Config, _is_whole
 from ..errors import VidmemError
 from .workload import Span, frames_made, passes, probe_calls
 
@@ -36,7 +39,7 @@ class Rate:
     Attributes:
         of: a rule, 'torch' for the start of any job of MODEL_RULES, 'other' for rules without a rate, or the path of a model.
         variant: a descriptor preset, a flow estimator, '<frames>x<height>x<width>' for a model, or ''.
-        unit: clip, frame, pair, multiply-add, evaluation or job.
+        unit: clip, frame, pair, megapixel, multiply-add, evaluation or job.
         seconds: seconds per unit; start: seconds of a job before its first unit.
         source: what was measured, where and when.
         rule: for an evaluation, the rule in which it was measured. For example, a generation also decodes and records.
@@ -299,11 +302,36 @@ def rates_by_class(results: Path, config: Config, device: str) -> dict[str, list
         device: 'cuda' or 'cpu', on which rules that can hold a GPU compute.
     """
     known = {"cpu": load_rates("cpu"), "gpu": load_rates(device)}
+    known["cpu"][:0] = _whole_rates() if _is_whole(config) else []
     torch = find_rate(known["gpu"], "torch", "", "job") or known_rate(known["cpu"], "torch")
-    starts = {rate.unit: rate.start for rate in reversed(known["cpu"]) if rate.unit in FEATURE_UNITS}
+    starts = {rate.unit: rate.start for rate in reversed(load_rates("cpu")) if rate.unit in FEATURE_UNITS}
     own = own_rates(results, config["run"], config, starts | {"evaluation": torch.seconds})
     measured_here = device == device_of_run(results / config["run"])
     return {"cpu": own + known["cpu"], "gpu": (own if measured_here else []) + known["gpu"]}
+
+
+@cache
+def _whole_rates() -> list[Rate]:
+    """The shipped rates for whole videos, at the speed of this machine. Machines differ fourfold."""
+    probe, *rates = load_rates("whole videos")
+    factor = _probe_s() / probe.seconds
+    source = f"{probe.source}; times {factor:.1f} for this machine"
+    return [replace(rate, seconds=factor * rate.seconds, start=factor * rate.start, source=source) for rate in rates]
+
+
+def _probe_s() -> float:
+    """CPU seconds that one thread takes for the optical flow of a fixed pair of frames; the median of five."""
+    import cv2
+
+    from ..features.flow import load_estimator
+
+    frame = cv2.resize(np.random.default_rng(0).integers(0, 256, (64, 64, 3), np.uint8), (256, 256))
+    estimate, threads = load_estimator("dis"), cv2.getNumThreads()
+    cv2.setNumThreads(1)
+    try:
+        return float(np.median(repeat(lambda: estimate(frame, np.roll(frame, 2, 1)), timer=thread_time, repeat=5, number=1)))
+    finally:
+        cv2.setNumThreads(threads)
 
 
 def device_of_run(run: Path) -> str:

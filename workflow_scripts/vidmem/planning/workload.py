@@ -14,7 +14,7 @@ from pathlib import Path
 import pandas as pd
 
 from ..base.clip_table import REFERENCE_SPLITS
-from ..config import Config
+from ..config import Config, _is_whole
 from ..corpus._samples import list_made
 from ..corpus.layouts import is_still
 from ..corpus.listing import list_corpus
@@ -277,7 +277,8 @@ def _own_sets(config: Config, corpora: Mapping[str, Corpus], name: str) -> list[
     films = corpus.of_frames(lambda frames: int(frames > 1)).high
     most = int(EDITED * min(controls["clips"], films)) + min(controls["twins"], films) + controls["camera"] + controls["scenes"]
     most += len(REGION_CONTROLS) * controls["parts"] if config["regions"]["use"] else 0
-    length, made = max(2, corpus.frames), Span(0, most)
+    length = min(corpus.frames, max(8, 2 * config["motion"]["k"] + 2)) if _is_whole(config) else corpus.frames
+    length, made = max(2, length), Span(0, most)
     whole = (corpus.clips(), corpus.of_frames(lambda frames: frames), corpus.of_frames(lambda frames: frames - 1))
     return [
         ClipSet(f"corpus-{name}", name, *whole, corpus.size),

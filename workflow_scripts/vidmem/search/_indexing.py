@@ -14,13 +14,15 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 
-from ..base._cache import Entry, get_all, load_all, remembered_hash
+from ..base._cache import Entry, array_hash, claim_room, get_all, load_all, remembered_hash
 from ..base.clip_table import DEFAULTS, clip_table
+from ..base.devices import _in_order
 from ..base.information import frame_information, why_empty
 from ..base.store import ArrayWriter, save_table
 from ..config import _LONGEST_VIDEO_S
 from ..corpus._internal_errors import InternalErrors
 from ..corpus._recording import SLACK_S, Recording
+from ..corpus._reels import decoding_once
 from ..corpus.frames import fit_frames
 from ..corpus.item import Item
 from ..corpus.reading import Wanted, _failed
@@ -28,7 +30,7 @@ from ..errors import USABLE, ClipError
 from ..features._keyframes import indexed_part, keyframes, spacing
 from ..features.clip_features import ClipFeatures
 from ..features.descriptors import DIMENSION, describe_frames, load_encoder, memoised, preset_named, resized
-from ..features.plain_pictures import plain_descriptors, without_plain
+from ..features.plain_pictures import _shipped, plain_descriptors, without_plain
 from ..features.regions import Box, cut_region
 from ._alignment import Thumbnail
 
@@ -66,10 +68,11 @@ class Describer:
     def _embed(self) -> Callable[[np.ndarray], np.ndarray]:
         encode, reusable = load_encoder(self._preset, *self._network), self._preset.backend == "onnx"
         describe = partial(describe_frames, encode=memoised(encode) if reusable else encode, batch=self.batch)
-        plain = plain_descriptors(
-            lambda images: iter(Entry(images, self.key, "plain").get(lambda: [*describe(images, preset=self._preset)])),
-            self._network[0].parent if reusable else None,
-        )
+        if (plain := _shipped(self.computed_by)) is None:
+            plain = plain_descriptors(
+                lambda images: iter(Entry(images, self.key, "plain").get(lambda: [*describe(images, preset=self._preset)])),
+                self._network[0].parent if reusable else None,
+            )
         unshrunk = replace(self._preset, shrink=None)  # `resized` has shrunk them
         return lambda frames: without_plain(np.concatenate(list(describe(frames, preset=unshrunk))), plain)
 
@@ -78,7 +81,7 @@ class Describer:
         if not frames:
             return np.zeros((0, DIMENSION), np.float16)
         fitted = [fit_frames(frame[None], size, "stretch")[0] for frame in frames] if size else frames
-        entries = [Entry(frame, self.key) for frame in fitted]
+        entries = [Entry(array_hash(frame), self.key) for frame in fitted]
         return np.stack(get_all(entries, lambda new: self._embed(resized([fitted[index] for index in new], self._preset))))
 
 
@@ -104,15 +107,37 @@ class Features:
     flow_measures: np.ndarray | None = None
 
 
+class Companion:
+    """What else is done with the frames of one video while they are decoded. This one only lets the cache keep them.
+
+    Args:
+        jobs: that read the set of this video, and share the room in the cache.
+    """
+
+    def __init__(self, jobs: int = 1) -> None:
+        self._jobs = jobs
+
+    def has_room(self, size: int) -> bool:
+        """Whether the cache takes so many bytes of frames. It is asked before the first frame is observed, if at all."""
+        return claim_room(size, self._jobs)
+
+    def observe(self, recording: Recording, frame: np.ndarray) -> None:
+        """Take the next frame."""
+
+    def added_to(self, video: Features) -> Features:
+        """The features of the video, with what was made of its frames."""
+        return video
+
+
 def index_video(
     recording: Recording, describe: Describer, sample: bool, longest_s: float = _LONGEST_VIDEO_S,
-    observe: Callable[[Recording, np.ndarray], None] | None = None,
+    companion: Companion | None = None, threads: int = 1,
 ) -> Features:  # fmt: skip
     """Decode a video once and embed its keyframes, unless the cache has them. The recording then knows its length.
 
     Args:
         sample: whether it is looked up, and so gets at least four keyframes.
-        observe: is called with the recording and each frame that is decoded.
+        threads: with more than one, the network runs while further frames are decoded.
 
     Raises:
         ClipError: it cannot be read, or has no frame that is whole.
@@ -122,35 +147,39 @@ def index_video(
         seconds, count, damaged = recording.seconds(), 0, 0
         most = recording.frames or max(1, math.ceil(longest_s * recording.fps))
         expected = recording.frames or math.ceil((seconds or (0,))[0] * recording.fps - 1e-6)
+        length, beside = min(most, expected or most), companion or Companion()
 
         def undamaged() -> Iterator[tuple[int, np.ndarray]]:
             nonlocal count, damaged
-            for number, frame, is_damaged in _keeping_thumbnails(recording, most):
+            for number, frame, is_damaged in _keeping(recording, most, lambda size: beside.has_room(size * length)):
                 count, damaged = number + 1, damaged + is_damaged
-                if observe:
-                    observe(recording, frame)
+                beside.observe(recording, frame)
                 if not is_damaged:
                     yield number, frame
 
-        chosen, numbers, descriptors = keyframes(undamaged(), spacing(recording.fps, expected if sample else 0)), [], []
-        while batch := list(islice(chosen, KEYFRAMES_AT_ONCE)):
-            numbers += [number for number, _ in batch]
+        def described(batch: list[tuple[int, np.ndarray]]) -> tuple[list[int], np.ndarray]:
             parts = [cut_region(frame, indexed_part(frame, recording.size, recording.fit)) for _, frame in batch]
-            descriptors.append(describe(parts, recording.size))
-        if not numbers:
+            return [number for number, _ in batch], describe(parts, recording.size)
+
+        chosen = keyframes(undamaged(), spacing(recording.fps, expected if sample else 0))
+        if not (batches := [*_in_order(described, iter(lambda: [*islice(chosen, KEYFRAMES_AT_ONCE)], []), min(threads, 2))]):
             raise ClipError("undecodable", f"{damaged} of {count} frames are damaged")
-        return count, np.array(numbers), np.concatenate(descriptors), damaged, seconds
+        return count, *map(np.concatenate, zip(*batches)), damaged, seconds
 
     count, *found = Entry(recording.key, lambda: describe.key(), sample, longest_s).get(compute)
     return Features(replace(recording, frames=count), *found)
 
 
-def _keeping_thumbnails(recording: Recording, count: int) -> Iterator[tuple[int, np.ndarray, bool]]:
-    """The first frames of a recording, as `pictures` gives them. Those of a whole file leave their thumbnails in the cache."""
-    if recording.frames or not (entry := Entry(recording.source_key, "thumbnails")).key:
+def _keeping(recording: Recording, count: int, has_room: Callable[[int], bool]) -> Iterator[tuple[int, np.ndarray, bool]]:
+    """The first frames of a recording. A whole file leaves their thumbnails in the cache; see also first_pictures."""
+    if recording.held is not None or (recording.frames and recording.fps):
         yield from recording.pictures(range(count))
         return
-    for piece, frames in groupby(recording.pictures(range(count)), lambda frame: frame[0] // THUMBNAILS_AT_ONCE):
+    pictures = recording.first_pictures(count, has_room)
+    if recording.frames or not (entry := Entry(recording.source_key, "thumbnails")).key:
+        yield from pictures
+        return
+    for piece, frames in groupby(pictures, lambda frame: frame[0] // THUMBNAILS_AT_ONCE):
         thumbnails = []
         for frame in frames:
             thumbnails.append(Thumbnail.of(frame[1]))
@@ -171,38 +200,55 @@ def kept_thumbnails(recording: Recording, frames: range) -> list[Thumbnail] | No
 
 
 def indexed_rows(
-    read: Iterable[tuple[dict, Item, Wanted]], describe: Describer, sample: bool, longest_s: float,
-    observe: Callable[[Recording, np.ndarray], None] | None = None,
+    read: Iterable[tuple[dict | Callable[[], dict], Item, Wanted]], describe: Describer, sample: bool, longest_s: float,
+    companion: Callable[[], Companion] = Companion, threads: int = 1,
 ) -> Iterator[tuple[dict, Features | None]]:  # fmt: skip
-    """Index listed videos; see index_video. Their rows gain the keys 'recording' and 'seconds' in their provenance.
+    """Index listed videos, several at once; see index_video. Their rows gain 'recording' and 'seconds' in their provenance.
 
     The other columns stay those of the first window, or 'first_window' has them. So the hash of a corpus stays.
 
     Args:
-        read: row of the first window of each item, the item, and what is read of it.
+        read: row of the first window of each item, the item, and what is read of it. A function that reads the row shares
+            its decoding with the rest of the video.
 
     Raises:
         VidmemError: our own code fails on several files; see InternalErrors.
     """
-    errors = InternalErrors()
-    for row, item, wanted in read:
-        doubted = row["status"] not in USABLE
-        if doubted and (item.problem or not any(part in row["reason"] for part in REASONS_OF_FIRST_WINDOW)):
-            yield row, None
-            continue
-        found: tuple[dict, Features | None]
-        try:
-            video = index_video(Recording.of_item(item, wanted), describe, sample, longest_s, observe)
-            if doubted and not _shows_something(video, wanted, sample):
-                raise ClipError(row["status"], row["reason"])
-            found = _with_video(row, video, wanted, longest_s), video
-        except Exception as error:  # decoders may raise anything on a damaged file; other items go on
-            failed = _failed(error, wanted.size)
-            provenance = json.loads(row["provenance"]) | {"first_window": {key: row[key] for key in ("status", "count")}}
-            found = row | {"status": failed.status, "reason": failed.reason, "provenance": json.dumps(provenance)}, None
-        errors.see(str(item.place), [found[0]["reason"]])
-        yield found
+
+    def indexed(listed: tuple[dict | Callable[[], dict], Item, Wanted]) -> tuple[Item, int, dict, Features | None]:
+        (row, item, wanted), beside = listed, companion()
+        with decoding_once():
+            row = row() if callable(row) else row
+            index = partial(
+                index_video, describe=describe, sample=sample, longest_s=longest_s, companion=beside, threads=threads
+            )
+            found, video = _indexed_row(row, item, wanted, sample, longest_s, index)
+        return item, row["count"], found, video and beside.added_to(video)
+
+    first, errors = 0, InternalErrors()
+    for item, count, row, video in _in_order(indexed, read, threads):
+        if not item.problem:  # else the reason is the user's text
+            errors.see(str(item.place), [row["reason"]])
+        yield row | {"first": first}, video
+        first += count
     errors.end()
+
+
+def _indexed_row(
+    row: dict, item: Item, wanted: Wanted, sample: bool, longest_s: float, index: Callable[[Recording], Features]
+) -> tuple[dict, Features | None]:
+    doubted = row["status"] not in USABLE
+    if doubted and (item.problem or not any(part in row["reason"] for part in REASONS_OF_FIRST_WINDOW)):
+        return row, None
+    try:
+        video = index(Recording.of_item(item, wanted))
+        if doubted and not _shows_something(video, wanted, sample):
+            raise ClipError(row["status"], row["reason"])
+        return _with_video(row, video, wanted, longest_s), video
+    except Exception as error:  # decoders may raise anything on a damaged file; other items go on
+        failed = _failed(error, wanted.size)
+        provenance = json.loads(row["provenance"]) | {"first_window": {key: row[key] for key in ("status", "count")}}
+        return row | {"status": failed.status, "reason": failed.reason, "provenance": json.dumps(provenance)}, None
 
 
 def _shows_something(video: Features, wanted: Wanted, sample: bool) -> bool:

@@ -34,12 +34,14 @@ MAX_SPAN_S = 16.0
 """Longest stretch of keyframes that is aligned at once."""
 PLACES_PER_SPAN = 4
 """Places in the training data that are refined for each such stretch of a sample."""
-MAX_EMBEDDED_PAIRS = 4
+MAX_EMBEDDED_PAIRS = 2
 """Most pairs of aligned frames that are embedded for a segment."""
 MAX_REGISTERED_PAIRS = 2
 """Best pairs of keyframes of a place that are registered by keypoints, if no usual geometry fits."""
 SHIFTS_S = (0.0, -0.25, 0.25, -0.5, 0.5)
 """Seconds by which the frames that are tried lie from a keyframe, where thumbnails do not align."""
+FLAGGED_SCORE, MIN_CORRELATION_GAIN = 0.5, 0.1
+"""Keyframes of this score are flagged as they are. Only the shift with the closest thumbnail is tried, if it gains so much."""
 
 
 @dataclass(frozen=True)
@@ -83,7 +85,8 @@ class Seed(NamedTuple):
 class Place(NamedTuple):
     """Frames of a sample and of a training video that are aligned with each other, and the seeds among them, best first.
 
-    A place is `leading` if it is the best one for some frame of the sample.
+    A place is `leading` if it is the best one for some frame of the sample, or the best one of the target.
+    Elsewhere frames are embedded only if their thumbnails align surely: others gain too little to overtake a leading place.
     """
 
     query: str
@@ -129,8 +132,8 @@ def _spread(places: Sequence[Place], target: str) -> Iterator[Place]:
     names: set[str] = set()
     for rank, place in enumerate(places):
         close = {seed.sample_frame for seed in place.seeds if seed.score >= MIN_EMBEDDED_SCORE + MAX_SCORE_GAP}
-        leading = not rank or bool(close - seen)
-        if rank < PLACES_PER_SPAN or leading or (place.reference == target and target not in names):
+        leading = not rank or bool(close - seen) or (place.reference == target and target not in names)
+        if rank < PLACES_PER_SPAN or leading:
             seen |= close
             names.add(place.reference)
             yield place._replace(leading=leading)
@@ -180,22 +183,26 @@ class _Frames:
     def __init__(self, recording: Recording) -> None:
         self._recording, self._asked, self._held = recording, deque[int](), dict[int, np.ndarray]()
         self._reader, self._fault = recording.pictures(iter(self._asked.popleft, None)), "its frames could not be read again"
+        self._next = 0
 
-    def of(self, span: range) -> dict[int, np.ndarray]:
-        """Frames uint8 [h, w, 3] by their numbers, at least those of a span. Raises ClipError if they cannot be read."""
-        self._held = {number: frame for number, frame in self._held.items() if number >= span.start}
-        for number in (number for number in span if number not in self._held):
-            self._asked.append(number)
+    def frame(self, number: int, span: range) -> np.ndarray:
+        """A frame of a span, uint8 [h, w, 3]. Raises ClipError if it cannot be read."""
+        self._held = {held: frame for held, frame in self._held.items() if held >= span.start}
+        if number not in self._held and (kept := self._recording.kept_picture(number)) is not None:
+            return kept
+        # A decoder cannot go back, so the frames that it passes are held.
+        for missing in range(max(span.start, self._next), number + 1) if number not in self._held else ():
+            self._asked.append(missing)
             try:
-                self._held[number] = next(self._reader)[1]
+                self._held[missing], self._next = next(self._reader)[1], missing + 1
             except (ClipError, StopIteration) as error:
                 self._fault = getattr(error, "reason", self._fault)
                 raise ClipError("undecodable", self._fault) from error
-        return self._held
+        return self._held[number]
 
     def thumbnails(self, span: range) -> list[Thumbnail]:
         """Thumbnails of a span, from the cache if it has them."""
-        return kept_thumbnails(self._recording, span) or [*map(Thumbnail.of, map(self.of(span).__getitem__, span))]
+        return kept_thumbnails(self._recording, span) or [Thumbnail.of(self.frame(number, span)) for number in span]
 
 
 @dataclass
@@ -215,12 +222,12 @@ class _Pair:
         row, column = place.sample_frames.index(seed.sample_frame), place.source_frames.index(seed.source_frame)
         ways = geometries(sample[row], source[column])
         way, correlations = self._correlate(ways, row)
-        paths = best_paths(correlations, self._step)
-        found = [self._aligned(path, correlations, way) for path in paths]
+        paths = best_paths(correlations, self._step) if place.leading or correlations.max() >= SURE_CORRELATION else []
         sure = [path for path in paths if correlations[path.rows, path.columns].mean() >= SURE_CORRELATION]
+        found = [self._aligned(path, correlations, way) for path in (paths if place.leading else sure)]
         placed = {place.sample_frames[row] for path in sure for row in path.rows}
         if left := [seed for seed in place.seeds if seed.sample_frame not in placed]:
-            loose = self._unaligned(left, way if paths else ways[0])
+            loose = self._unaligned(left, correlations, way if paths else ways[0])
             # Thumbnails of a loose copy tell where it begins and ends, even if another pair of frames has the best score.
             found = [_with_pair(one, loose) if _holds(one, loose.query_frame) else one for one in found]
             found += [] if any(_holds(one, loose.query_frame) for one in found) else [loose]
@@ -231,8 +238,8 @@ class _Pair:
         return self.sample_frames.thumbnails(self.place.sample_frames), self.source_frames.thumbnails(self.place.source_frames)
 
     def _frames(self, sample_frame: int, source_frame: int) -> tuple[np.ndarray, np.ndarray]:
-        sample, source = self.sample_frames.of(self.place.sample_frames), self.source_frames.of(self.place.source_frames)
-        return sample[sample_frame], source[source_frame]
+        sample = self.sample_frames.frame(sample_frame, self.place.sample_frames)
+        return sample, self.source_frames.frame(source_frame, self.place.source_frames)
 
     @property
     def _step(self) -> float:
@@ -268,12 +275,16 @@ class _Pair:
         fit = path.fit(correlations, min(MIN_SEGMENT_FRAMES, self.source.recording.frames, self.sample.recording.frames))
         return Segment("", "", *max(seeds), int(sample[0]), int(source[0]), len(sample), path.speed, view, fit=fit)
 
-    def _unaligned(self, seeds: Sequence[Seed], way: Geometry) -> Segment:
+    def _unaligned(self, seeds: Sequence[Seed], correlations: np.ndarray, way: Geometry) -> Segment:
         """The best seed, tried against the frames around it. The segment spans the seeds that are about as good."""
         seed, span = seeds[0], self.place.source_frames
-        around = {seed.source_frame + round(shift * self.source.recording.fps) for shift in SHIFTS_S}
-        pairs = [(seed.sample_frame, frame) for frame in sorted(around) if frame in span and seed.score >= MIN_EMBEDDED_SCORE]
-        best = max([seed, *self._embedded(pairs, way)])
+        around = sorted({seed.source_frame + round(shift * self.source.recording.fps) for shift in SHIFTS_S} & {*span})
+        if seed.score >= FLAGGED_SCORE:
+            own = dict(zip(span, correlations[self.place.sample_frames.index(seed.sample_frame)]))
+            closest = max(around, key=own.__getitem__)
+            around = [seed.source_frame, *[closest] * bool(own[closest] > own[seed.source_frame] + MIN_CORRELATION_GAIN)]
+        is_due = self.place.leading and seed.score >= MIN_EMBEDDED_SCORE
+        best = max([seed, *self._embedded([(seed.sample_frame, frame) for frame in around if is_due], way)])
         alike = [one.sample_frame for one in seeds if one.score >= 0.8 * seed.score]
         first = max(span.start, best.source_frame - round((best.sample_frame - min(alike)) * self._step))
         return Segment("", "", *best, min(alike), first, max(alike) - min(alike) + 1)
