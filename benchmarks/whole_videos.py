@@ -1,36 +1,47 @@
-"""The search of whole videos against simpler tools, and against the length of the training video.
+"""What an audit of whole videos costs: against simpler tools, on more cores, and with more footage.
 
-    python benchmarks/whole_videos.py peers SET            SET has training/, generated/ and truth.csv (generated, training)
-    python benchmarks/whole_videos.py length FILM SAMPLES [options of vidmem]
+    python benchmarks/whole_videos.py cost SET WORK        SET has training/, generated/ and truth.csv (generated, training)
+    python benchmarks/whole_videos.py peers SET WORK       the same, with `pip install perception vpdq`
+    python benchmarks/whole_videos.py cores SET WORK
+    python benchmarks/whole_videos.py length FILM SAMPLES WORK [options of vidmem]
+    python benchmarks/whole_videos.py clips FILM SAMPLES WORK [options of vidmem]
 
-All times are CPU seconds of one run, and are printed as ratios. The perceptual hash needs `pip install perception`.
+Each audit starts with an empty cache, and leaves its results in a folder of WORK. Times are printed as ratios of one run.
 """
 
 import os
+import shutil
 import subprocess
 import sys
-import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 LIBRARY = Path(__file__).resolve().parents[1] / "workflow_scripts"
 sys.path.insert(0, str(LIBRARY))
+os.environ["OPENBLAS_NUM_THREADS"] = "1"  # its idle threads would count as work of the simpler tools
 
 import av
 import numpy as np
 import pandas as pd
 
+from vidmem.base._weights import fetch_weights
 from vidmem.features.descriptors import PRESETS, describer
 
 
-def vidmem(work, *words):
-    """CPU seconds of a command, and the peak memory of its largest process in MB."""
-    command = [sys.executable, "-m", "vidmem", *map(str, words)]
-    environment = os.environ | {"PYTHONPATH": str(LIBRARY), "VIDMEM_CACHE": "off"}
-    process = subprocess.Popen(command, cwd=work, env=environment, stdout=sys.stderr)
+def vidmem(work, *words, cores=1):
+    """CPU seconds of a command in a new folder, the peak memory of its largest process in MB, and its wall time."""
+    (work / "results/weights").mkdir(parents=True)
+    fetch_weights("sscd_int8", work / "results/weights/sscd_int8")
+    command = [sys.executable, "-m", "vidmem", *map(str, words), "--name", "run", "--cores", str(cores)]
+    environment, began = os.environ | {"PYTHONPATH": str(LIBRARY), "VIDMEM_CACHE": str(work / "cache")}, time.monotonic()
+    with open(work / "log.txt", "w") as log:
+        process = subprocess.Popen(command, cwd=work, env=environment, stdout=log, stderr=log)
     _, status, used = os.wait4(process.pid, 0)
-    assert status == 0
-    return used.ru_utime + used.ru_stime, used.ru_maxrss / 1024
+    assert status == 0, f"see {work}/log.txt"
+    seconds = time.monotonic() - began
+    shutil.rmtree(work / "cache")
+    return used.ru_utime + used.ru_stime, used.ru_maxrss / 1024, seconds
 
 
 def frames_of(video, fps):
@@ -66,51 +77,81 @@ def hashes(frames):
     return np.stack([hasher.compute(np.ascontiguousarray(frame), "vector") for frame in frames]) / 8 - 1 / 16
 
 
-def peers(folder, work):
-    folders, found = ["--training", folder / "training", "--generated", folder / "generated", "--name", "run"], {}
-    content = vidmem(work, "content", *folders)[0]
-    whole = content + vidmem(work, "audit", *folders)[0]
-    rows = pd.read_csv(work / "results/run/content.csv").query("flagged").drop_duplicates("generated_file")
-    flagged = dict(zip(rows["generated_file"], rows["training_file"]))
-    sscd = describer(PRESETS["sscd-288"], work / "results/weights/sscd_int8")
-    found["SSCD at 1 and 4 frames a second"] = scanned(folder, sscd, (1, 4), 0.5)
-    found["pHash at 8 frames a second"] = scanned(folder, hashes, (8, 8), 0.6)
-    found |= {"vidmem content": (flagged, content), "vidmem audit": (flagged, whole)}
-    truth, unit = pd.read_csv(folder / "truth.csv").set_index("generated")["training"], next(iter(found.values()))[1]
+def by_vpdq(folder):
+    """What `scanned` gives, by vPDQ at 8 frames a second. One frame within its usual distance, 31 of 256 bits, is a match."""
+    import vpdq
+
+    def bits(video):
+        found = [one.hex for one in vpdq.computeHash(str(video), seconds_per_hash=1 / 8, thread_count=1) if one.quality >= 50]
+        return np.unpackbits(np.frombuffer(bytes.fromhex("".join(found)), np.uint8)).reshape(-1, 256) * 2.0 - 1
+
+    began, found = time.process_time(), {}
+    training = {video.name: bits(video) for video in (folder / "training").iterdir()}
+    for video in (folder / "generated").iterdir():
+        own = bits(video)
+        agreeing, source = max(((own @ theirs.T).max(initial=0), name) for name, theirs in training.items())
+        found |= {video.name: source} if agreeing >= 256 - 2 * 31 else {}
+    return found, time.process_time() - began
+
+
+def cost(folder, work, with_peers):
+    folders, found = ["--training", folder / "training", "--generated", folder / "generated"], {}
+    fetch_weights("sscd_int8", weights := work / "sscd_int8")
+    # The speed of a shared machine changes from minute to minute. Taking turns on one core, all see the same changes.
+    os.sched_setaffinity(0, {min(os.sched_getaffinity(0))})
+    with ThreadPoolExecutor() as pool:
+        runs = {target: pool.submit(vidmem, work / target, target, *folders) for target in ("content", "audit")}
+        sscd = describer(PRESETS["sscd-288"], weights)
+        found["SSCD at 1 and 4 frames a second"] = baseline = scanned(folder, sscd, (1, 4), 0.5)
+        if with_peers:
+            found |= {"pHash at 8 frames a second": scanned(folder, hashes, (8, 8), 0.6), "vPDQ": by_vpdq(folder)}
+    for target, run in runs.items():
+        rows = pd.read_csv(work / target / "results/run/content.csv").query("flagged").drop_duplicates("generated_file")
+        found[f"vidmem {target}"] = dict(zip(rows["generated_file"], rows["training_file"])), run.result()[0]
+    truth = pd.read_csv(folder / "truth.csv").query("kind == 'content'").set_index("generated")["training"]
     for name, (sources, seconds) in found.items():
-        right = sum(truth[sample] == source for sample, source in sources.items())
-        print(f"{name}: {right} of {truth.count()} found, {len(sources) - right} false, {seconds / unit:.2f} ({seconds:.0f} s)")
+        right, ratio = sum(truth.get(sample) == source for sample, source in sources.items()), seconds / baseline[1]
+        print(f"{name}: {right} of {len(truth)} found, {len(sources) - right} others flagged, {ratio:.2f} ({seconds:.0f} s)")
 
 
-def repeated(film, path, minutes):
-    """Write a film again and again, with other light in each round, so that no frame is described from memory."""
+def cores(folder, work):
+    folders = ["--training", folder / "training", "--generated", folder / "generated"]
+    one, two = (vidmem(work / f"on-{count}", "audit", *folders, cores=count)[2] for count in (1, 2))
+    print(f"wall time on two cores: {two / one:.2f} of that on one ({one:.0f} s)")
+
+
+def repeated(film, folder, count, seconds):
+    """Write a film again and again into some videos. Each round has other light, so that no frame is described from memory."""
     with av.open(str(film)) as file:
         frames = [frame.to_ndarray(format="yuv420p", width=320, height=136) for frame in file.decode(video=0)][::3]
-    path.parent.mkdir(parents=True)
-    with av.open(str(path), "w") as file:
-        stream = file.add_stream("libx264", rate=8, width=320, height=136, options={"preset": "ultrafast"})
-        for number in range(minutes * 60 * 8):
-            frame = frames[number % len(frames)].copy()
-            frame[:136] = frame[:136] * (1 - 0.003 * (number // len(frames)))
-            file.mux(stream.encode(av.VideoFrame.from_ndarray(frame, format="yuv420p")))
-        file.mux(stream.encode())
+    folder.mkdir(parents=True)
+    for video in range(count):
+        with av.open(str(folder / f"{video:03d}.mp4"), "w") as file:
+            stream = file.add_stream("libx264", rate=8, width=320, height=136, options={"preset": "ultrafast"})
+            for number in range(video * seconds * 8, (video + 1) * seconds * 8):
+                frame = frames[number % len(frames)].copy()
+                frame[:136] = frame[:136] * (1 - 0.003 * (number // len(frames)))
+                file.mux(stream.encode(av.VideoFrame.from_ndarray(frame, format="yuv420p")))
+            file.mux(stream.encode())
 
 
-def length(film, samples, work, options):
+def growth(film, samples, work, sizes, options):
     measured = []
-    for minutes in (6, 60):
-        repeated(film, work / f"{minutes}/film.mp4", minutes)
-        seconds, peak = vidmem(work, "audit", "--training", minutes, "--generated", samples, "--name", f"m{minutes}", *options)
-        size = sum(path.stat().st_size for path in (work / f"results/m{minutes}").rglob("*") if path.is_file())
-        measured.append(seconds)
+    for count, seconds in sizes:
+        repeated(film, (own := work / f"{count}x{seconds}s") / "training", count, seconds)
+        used, peak, _ = vidmem(own, "audit", "--training", "training", "--generated", samples, *options)
+        size = sum(path.stat().st_size for path in (own / "results/run").rglob("*") if path.is_file())
+        measured.append(used)
         print(
-            f"{minutes} minutes: {seconds / measured[0]:.1f} ({seconds:.0f} s), peak {peak:.0f} MB, results {size / 1e6:.0f} MB"
+            f"{own.name}: {used / measured[0]:.1f} ({used:.0f} s), peak {peak:.0f} MB, results {size / 1e6:.0f} MB", flush=True
         )
 
 
 if __name__ == "__main__":
-    with tempfile.TemporaryDirectory() as scratch:
-        if sys.argv[1] == "peers":
-            peers(Path(sys.argv[2]).resolve(), Path(scratch))
-        else:
-            length(Path(sys.argv[2]).resolve(), Path(sys.argv[3]).resolve(), Path(scratch), sys.argv[4:])
+    mode, paths = sys.argv[1], [Path(word).resolve() for word in sys.argv[2:5]]
+    if mode in ("cost", "peers"):
+        cost(*paths, with_peers=mode == "peers")
+    elif mode == "cores":
+        cores(*paths)
+    else:
+        growth(*paths, {"length": [(1, 120), (1, 1200)], "clips": [(60, 2), (600, 2)]}[mode], sys.argv[5:])
