@@ -293,6 +293,24 @@ $defs:
           baseline. null without a score.
         $ref: "#/$defs/rate"
         properties: {baseline: {$ref: "#/$defs/rate"}}
+      findings:
+        description: >-
+          Rates of the samples that are copies, and of those that show the same scene and are none. Each `baseline` is that of
+          real items. Only content has this key; it is null for a model conditioned on frames.
+        type: [object, "null"]
+        additionalProperties: false
+        required: [copies, same_scene, scenes_memorized, check]
+        properties:
+          copies: {$ref: "#/$defs/rate", properties: {baseline: {$ref: "#/$defs/rate"}}}
+          same_scene: {$ref: "#/$defs/rate", properties: {baseline: {$ref: "#/$defs/rate"}}}
+          scenes_memorized: {type: boolean, description: Whether real items share the scene of a training item less often.}
+          check:
+            description: >-
+              Real pairs that share a scene (`of`), and those that verify as copies (n). `neighbours` are real items with their
+              best match, and `moments` are two moments of one training video.
+            type: object
+            propertyNames: {enum: [neighbours, moments]}
+            additionalProperties: {type: object, required: [n, of]}
       beyond_input:
         description: >-
           Decides the answer for a model conditioned on frames. It is the rate of flagged samples among those not started from
@@ -358,6 +376,7 @@ $defs:
             memorised: {type: boolean}
             verified: {type: boolean, description: Whether its pixels show it to be a copy. Such pairs come first.}
             shared: {type: integer, description: Training items with the template that explains the match.}
+            scene: {type: boolean, description: "Whether the pixels show the same scene, and no copy."}
             preset: {type: string}
             search: {type: string}
             view:

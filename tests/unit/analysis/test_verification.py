@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 from functools import cache
+from itertools import pairwise
 
 import cv2
 import numpy as np
@@ -13,7 +14,7 @@ from long_videos import EDITS, corpus_of, resized, seconds
 from vidmem._pipeline.records import Matches, Queries, Search, Settings
 from vidmem._pipeline.search import search
 from vidmem._pipeline.verify import _Batch, verify
-from vidmem.analysis._grades import HELD_OUT, LEFT_OUT, item_groups
+from vidmem.analysis._grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT, item_groups
 from vidmem.corpus._recording import Recording
 from vidmem.errors import ClipError
 from vidmem.search._copies import Finding
@@ -37,6 +38,12 @@ def compressed(picture, quality=40):
 def before_backdrop(number, left=40, top=60):
     picture = photograph(0).copy()
     picture[top : top + 40, left : left + 40] = photograph(number, 40)
+    return picture
+
+
+def in_border(number):
+    picture = photograph(0).copy()
+    picture[28:100, 28:100] = photograph(number, 72)
     return picture
 
 
@@ -115,11 +122,20 @@ def test_a_real_clip_counts_by_its_best_match_beside_its_duplicates(findings, ro
     assert item_groups(found) == [sorted(training.keys() - {"far"})]
 
 
-def test_a_fixed_backdrop_is_a_template_and_a_copy_before_it_verifies(findings):
+def test_a_fixed_backdrop_is_the_same_scene_and_a_copy_before_it_verifies(findings):
     samples = {"copy": compressed(before_backdrop(2), 80), "new": before_backdrop(6), "elsewhere": before_backdrop(7, 80, 10)}
     found = findings(samples, {str(one): before_backdrop(one) for one in range(1, 6)})
     assert verified(found) == {"copy": "2"}
-    assert found.groupby("query")["shared"].max().to_dict() == {"copy": 0, "elsewhere": 5, "new": 5}
+    assert found.groupby("query")["scene"].any().to_dict() == {"copy": False, "elsewhere": True, "new": True}
+    assert not found["shared"].any()
+
+
+def test_a_border_is_a_template_and_a_copy_inside_it_verifies(findings):
+    samples = {"copy": compressed(in_border(2), 80), "new": in_border(6)}
+    found = findings(samples, {str(one): in_border(one) for one in range(1, 6)})
+    assert (verified(found), found["scene"].any()) == ({"copy": "2"}, False)
+    assert found.groupby("query")["shared"].max().to_dict() == {"copy": 0, "new": 5}
+    assert not verified(findings({"new": in_border(6)}, {"alone": in_border(2)}))
 
 
 def test_a_backdrop_of_two_training_images_verifies_only_their_copies(findings):
@@ -176,10 +192,63 @@ def gesture(seed):
 
 
 def test_before_one_camera_only_the_same_movement_verifies(findings):
-    samples = {"copy": gesture(2)[2:], "new": gesture(10), "backwards": gesture(3)[::-1]}
+    samples = {"copy": gesture(2)[2:], "new": gesture(11), "backwards": gesture(3)[::-1]}
     found = findings(samples, {str(one): gesture(one) for one in range(5)})
     assert verified(found) == {"copy": "2", "backwards": "3"}
-    assert found.loc[found["query"] == "new", "shared"].max() >= 3
+    assert found.loc[found["query"] == "new", "scene"].all()
+
+
+def test_a_movement_that_is_redrawn_some_pixels_off_verifies(findings):
+    stream = np.random.default_rng(0)
+    places = np.linspace((5, 10), (70, 80), 24).round().astype(int)
+    source, redrawn = (
+        np.stack([before_backdrop(1, *place) for place in own]) for own in (places, places + stream.integers(-1, 2, (24, 2)))
+    )
+    training = {"source": source} | {str(one): gesture(one) for one in range(3)}
+    assert verified(findings({"redrawn": resized(resized(redrawn[3:], 64, 64), 128, 128)}, training)) == {"redrawn": "source"}
+
+
+def test_a_movement_that_agrees_for_a_moment_is_the_same_scene(findings):
+    def walk(*corners):
+        places = np.concatenate([np.linspace(*ends, 6, endpoint=False) for ends in pairwise(corners)]).round().astype(int)
+        return np.stack([before_backdrop(1, *place) for place in places])
+
+    source, other = walk((0, 0), (40, 0), (40, 40), (80, 40), (80, 80)), walk((85, 10), (40, 0), (40, 40), (0, 80), (0, 20))
+    found = findings({"other": other}, {"source": source})
+    assert (verified(found), found["scene"].all()) == ({}, True)
+
+
+def test_a_moving_backdrop_verifies_only_with_what_stands_before_it(findings):
+    def clip(number):
+        frames = np.stack([photograph(0, 200)[20:148, 3 * step : 3 * step + 128] for step in range(20)])
+        frames[:, 70:118, 10:58] = photograph(number, 48)
+        return frames
+
+    samples = {"new": clip(6), "copy": np.stack([*map(compressed, clip(2))])}
+    assert verified(findings(samples, {str(one): clip(one) for one in range(1, 5)})) == {"copy": "2"}
+
+
+def test_other_moments_of_one_video_show_what_its_scene_is(findings):
+    lecture = np.stack([before_backdrop(one) for one in range(1, 5)]).repeat(40, axis=0)
+    samples = {"new": np.stack([before_backdrop(6)] * 16), "image": before_backdrop(6), "copy": compressed(lecture[50], 80)}
+    found = findings(samples, {"lecture": lecture})
+    assert (verified(found), found["scene"].sum() >= 2) == ({"copy": "lecture"}, True)
+
+
+def test_an_idle_camera_of_several_videos_is_the_same_scene_but_equal_files_are_one_item(findings):
+    def idle(seed):
+        return (photograph(0) + np.random.default_rng(seed).normal(0, 3, (12, 128, 128, 3))).clip(0, 255).astype(np.uint8)
+
+    found = findings({"new": idle(9)}, {str(one): idle(one) for one in range(4)})
+    assert (verified(found), found["scene"].all()) == ({}, True)
+    assert item_groups(findings({"copy": idle(9)}, dict.fromkeys("abc", idle(1)))) == [["a", "b", "c"]]
+
+
+def test_two_moments_of_a_training_video_check_the_verifier(findings):
+    videos = {"takes": np.concatenate([gesture(2), gesture(3)]), "loop": np.concatenate([gesture(4)] * 2)}
+    videos["still"] = np.stack([photograph(3)] * 32)
+    found = findings(videos, videos, LEFT_OUT)
+    assert dict(found.loc[found["role"] == OTHER_MOMENT, ["query", "verified"]].to_numpy()) == {"loop": True, "takes": False}
 
 
 def test_an_intro_leaves_the_search_and_what_follows_it_is_found(findings):
@@ -201,8 +270,8 @@ def test_duplicates_and_windows_do_not_take_the_places_of_rivals(findings, name)
         for one in (1, 2, 3, 4)
         for more in (2, 3, 4)
     }
-    stills = {name.format(one, more): before_backdrop(one) for one in range(1, 6) for more in (2, 3, 4)}
-    for sample, training in ((np.stack([photograph(0)] * 8 + [photograph(7)] * 8), videos), (before_backdrop(6), stills)):
+    stills = {name.format(one, more): in_border(one) for one in range(1, 6) for more in (2, 3, 4)}
+    for sample, training in ((np.stack([photograph(0)] * 8 + [photograph(7)] * 8), videos), (in_border(6), stills)):
         found = findings({"new": sample}, training)
         assert (verified(found), found["shared"].max() >= 4) == ({}, True)
 

@@ -7,8 +7,9 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem.analysis._samples import Counts, clustered_rate, with_copies
-from vidmem.analysis._text import as_shown
+from vidmem.analysis._grades import LEFT_OUT, OTHER_MOMENT, findings_table
+from vidmem.analysis._samples import Counts, Samples, clustered_rate, findings_part, with_copies, with_scenes
+from vidmem.analysis._text import as_shown, check_sentences, findings_sentences
 from vidmem.analysis.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, Answer, AnswerRule, Floor, answer_of
 from vidmem.analysis.gate import COLUMNS, compare_verdicts, gate_text
 from vidmem.analysis.training_to_fix import clips_to_fix
@@ -84,6 +85,28 @@ def test_the_rates_that_are_shown_leave_templates_out_and_count_verified_letteri
     assert [(one["share"], one["held_out"]["share"]) for one in shown] == [(1.0, 0.9), (0.3, 0.0), (0.3, 0.9)]
 
 
+@pytest.mark.parametrize(
+    ("real_scenes", "answer", "words"), [(0, REPLAYS, "memorized scenes, but no copies"), (20, NO_EVIDENCE, "no evidence here")]
+)
+def test_scenes_are_memorized_where_real_videos_share_them_less_often(real_scenes, answer, words):
+    def side(scenes):
+        names = [*map(str, range(40))]
+        return pd.DataFrame(
+            {"clip_id": names, "prompt_id": names, "scene": np.arange(40) < scenes, "verdict": False, "verified": False}
+        )
+
+    rows = side(real_scenes).assign(query=lambda own: own["clip_id"], role=LEFT_OUT)
+    rows = pd.concat([rows, rows[:3].assign(role=OTHER_MOMENT, verified=[True, False, False])])
+    samples = Samples(side(22), side(real_scenes), findings_table(), findings_table(), 40, 0, rows)
+    assert with_scenes(Answer(NO_EVIDENCE, "", None), samples, IntervalRule()).answer == answer
+    model = {"content": {"findings": findings_part(samples, answer, IntervalRule()), "held_out": {"source": "training"}}}
+    copies, scenes, meaning = findings_sentences(model)
+    assert copies == "Copies: 0 % of the samples, 0 % of the training items."
+    assert scenes == f"Same scene: 55 % of the samples, {100 * real_scenes // 40} % of the training items."
+    assert words in meaning
+    assert "1 of 3 pairs of moments" in check_sentences(model)[0]
+
+
 def verdict(items=(), replayed=0, baseline=0.0):
     ids = [f"p{number:03d}" for number in range(200)]
     kind = {"definition": {"metric": "gsscd", "threshold": 0.6, "false_positive_rate": 0.01}, "share": 0.0, "high": 0.1}
@@ -105,6 +128,28 @@ def test_the_gate_fails_on_a_newly_copied_item_beyond_the_allowance():
     assert (passes, "1 training item is newly copied, allowed 0\n      new: x\n" in text) == (False, True)
     assert gate(verdict(["ab", "x"]), verdict(["bc"]), new_copies=1)[0]
     assert gate(verdict(["ab"]), verdict(["bc", "x"]))[0]
+
+
+def with_findings(found, sha256, neighbours=0):
+    check = {"neighbours": {"n": 0, "of": neighbours}}
+    found["models"]["m"]["content"]["findings"] = {"copies": {"baseline": {"n": 60}}, "check": check, "scenes_memorized": False}
+    found["models"]["m"]["generated_sha256"] = sha256
+    return found
+
+
+def test_unchanged_samples_pass_against_a_verdict_that_knew_no_scenes():
+    before = verdict("a", replayed=10)
+    before["models"]["m"]["generated_sha256"] = "old"
+    passes, text = gate(with_findings(verdict("abc", replayed=60), "old"), before)
+    assert (passes, text.count("only one verdict tells a copy from the same scene")) == (True, 3)
+    assert not gate(with_findings(verdict("abc", replayed=60), "new"), before)[0]
+    assert not gate(with_findings(verdict("abc", replayed=60), "old"), with_findings(before, "old"))[0]
+
+
+def test_in_a_narrow_domain_the_gate_goes_by_copies():
+    before = with_findings(verdict("a", 180, 0.95), "old", 55)
+    assert gate(with_findings(verdict("a", 195, 0.95), "new", 55), before)[0]
+    assert not gate(with_findings(verdict("ab", 180, 0.95), "new", 55), before)[0]
 
 
 def test_the_gate_fails_where_no_rise_could_show_unless_templates_explain_the_baseline():

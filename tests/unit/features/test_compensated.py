@@ -125,12 +125,31 @@ def test_the_papers_cosine_is_the_mean_over_all_pixels(stream):
     assert ofs_k(first, first, 5, "all_pixels").score == pytest.approx(first.any(axis=1).mean())
 
 
-def test_a_threshold_is_raised_only_where_most_real_clips_are_alike():
+def test_a_threshold_is_raised_only_where_many_real_clips_are_alike():
     motion, apart, alike = np.linspace(0.4, 0.55, 12), np.zeros(12, bool), np.ones(12, bool)
     assert raised_threshold(motion - 0.05, apart, 0.01) == raised_threshold(motion[:4], alike, 0.01) == {}
     found = raised_threshold(motion, alike, 0.01)
     assert (found["least"] > motion.max(), found["raised"]) == (True, "12 of 12 real videos look like another video")
     assert raised_threshold(motion + 0.4, apart, 0.01)["least"] == round(cofs.score_of(CEILING), 2)
+
+
+def test_a_few_families_of_look_alikes_raise_the_threshold():
+    motion = np.r_[np.linspace(0.3, 0.45, 24), np.linspace(0.6, 0.68, 6)]
+    assert raised_threshold(motion, np.zeros(30, bool), 0.01)["raised"] == "6 of 30 real videos move like another video"
+    assert raised_threshold(motion[:-3], np.zeros(27, bool), 0.01) == {}
+
+
+def test_a_fixed_overlay_is_no_motion_but_a_subject_beside_it_is(stream):
+    def behind_overlay(flows):
+        flows[:, :, :5, :4] = flows[:, :, 10:, 8:14] = 0
+        return flows
+
+    def turning():
+        return np.broadcast_to(stream.normal((1, 0), 0.2, (30, 2))[:, :, None, None], (30, 2, 16, 16)).copy()
+
+    assert aligned(behind_overlay(turning()), behind_overlay(turning())) is None
+    subject = moving(stream, 30)
+    assert aligned(behind_overlay(turning() + subject), behind_overlay(turning() + subject)).score > 0.7
 
 
 def test_a_raised_threshold_keeps_about_its_rate(stream):

@@ -12,7 +12,7 @@ import pandas as pd
 import pytest
 
 from long_videos import FPS, corpus_of, film, seconds, write
-from vidmem._pipeline import calibrate, search, verify
+from vidmem._pipeline import calibrate, search
 from vidmem._pipeline.extract import extract
 from vidmem._pipeline.files import training_videos
 from vidmem._pipeline.records import Settings, Video
@@ -25,9 +25,7 @@ from vidmem.corpus.item import Item, Place
 from vidmem.corpus.reading import Wanted, read_clips, read_item
 from vidmem.features import plain_pictures
 from vidmem.features.descriptors import PRESETS, describer
-from vidmem.search import _copies, _indexing
-from vidmem.search._alignment import paths_near
-from vidmem.search._overlay import correlation
+from vidmem.search import _indexing
 from vidmem.search._refining import _Frames
 
 CORPUS = {"frames": 16, "size": [96, 96], "min_information": 0}
@@ -199,36 +197,7 @@ def test_the_shipped_descriptors_of_plain_images_are_those_of_the_network(weight
     assert (computed * shipped[chosen]).sum(axis=1).min() > 0.9  # processors round the integers of the network differently
 
 
-def slow_change(sample, source, anchor, step, fps):
-    units = [side / np.linalg.norm(side, axis=1, keepdims=True) for side in (sample, source)]
-    paths = [(np.flatnonzero(path >= 0), path[path >= 0]) for path in paths_near(units[0] @ units[1].T, anchor, step, fps)]
-    longest, fits, fewest = max(len(rows) for rows, _ in paths), [], 2
-    for rows, columns in (path for path in paths if len(path[0]) >= 0.75 * longest):
-        changes = [side - side.mean(axis=0) for side in (sample[rows], source[columns])]
-        moving = [side.std(axis=0) > _copies.MOVING_LEVELS for side in changes]
-        moves = sum(side.mean() > 0.003 for side in moving)
-        fewest = min(fewest, moves) if len(rows) == longest else fewest
-        changes = [side[:, moving[0] | moving[1]] for side in changes]
-        if moves == 2 and correlation(*changes) >= _copies.MIN_CHANGE_CORRELATION:
-            fits.append(np.quantile([correlation(*frames) for frames in zip(*changes)], 0.75))
-    return ("agrees", max(fits)) if fits else (("still", "frozen", "differs")[fewest], 0.0)
-
-
-@pytest.mark.parametrize("seed", range(3))
-@pytest.mark.parametrize("change", ["agrees", "differs", "frozen", "still"])
-def test_all_paths_at_once_compare_changes_as_one_path_after_another_does(seed, change):
-    stream = np.random.default_rng(seed)
-    scene, moves = stream.normal(0, 40, 500), stream.normal(0, 10, (2, 30, 500)) * (stream.random(500) < 0.2)
-    own = {"agrees": moves[0, 8:21], "differs": moves[1, :13]}.get(change, np.zeros((13, 1)))
-    sides = [
-        (scene + one + stream.normal(0, 1, (len(one), 500))).astype(np.float32) for one in (own, moves[0] * (change != "still"))
-    ]
-    found, expected = (compare(*sides, (6, 13), 1.0, 8) for compare in (_copies._change, slow_change))
-    assert found == (change, pytest.approx(expected[1], abs=1e-4))
-    assert expected[0] == change
-
-
-def test_negatives_count_alike_if_only_those_places_and_pairs_are_worked_on_that_matter(settings, monkeypatch):
+def test_negatives_count_alike_if_only_those_places_are_refined_that_matter(settings, monkeypatch):
     frames = film("one")[:: FPS // 8]
     cuts = {f"cut-{first}": frames[first : first + 12] for first in range(0, 96, 12)}
     cuts |= {"mirrored": frames[2:14, :, ::-1], "cropped": frames[24:36, :67, -157:], "small": frames[48:60, :58, -134:]}
@@ -238,11 +207,10 @@ def test_negatives_count_alike_if_only_those_places_and_pairs_are_worked_on_that
 
     def outcome():
         found = calibrate.search_negatives(corpus_of(videos, settings), excerpts, settings).findings
-        found = found[found["counted"] | found["verified"]].reset_index(drop=True)
+        found = found[(found["counted"] | found["verified"]) & (found["role"] == "leave-one-out")].reset_index(drop=True)
         return found.assign(score=found["score"] >= 0.5)[["query", "score", "verified", "shared", "counted"]]
 
     sparing, places_of = outcome(), search.places_of
     monkeypatch.setattr(search, "places_of", lambda *given: [one._replace(leading=True) for one in places_of(*given)])
-    monkeypatch.setattr(verify._Batch, "_may_verify", lambda *_: True)
     pd.testing.assert_frame_equal(sparing, outcome())
     assert {"mirrored", "cropped", "small"} <= {*sparing.loc[sparing["verified"], "query"]}

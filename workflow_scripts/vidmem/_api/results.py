@@ -14,6 +14,7 @@ import cv2
 import numpy as np
 import pandas as pd
 
+from ..analysis._grades import SCENE
 from ..analysis._segments import COLUMNS, NUMBERS, TEXTS
 from ..analysis._text import match_sentence
 from ..analysis.results import read_verdict
@@ -58,7 +59,10 @@ class Comparison:
         return cls(content, motion, bool(matches["verified"].any()), spans[0], spans[1], matches)
 
     def __str__(self) -> str:
-        lines = ["A verified copy." if self.verified else "No verified copy."]
+        scene = self.matches["finding"].eq(SCENE).any()
+        lines = [
+            "A verified copy." if self.verified else "The same scene, but no verified copy." if scene else "No verified copy."
+        ]
         for best in _strongest_first(self.matches).drop_duplicates("kind").sort_values("kind").to_dict("records"):
             found = f"no score: {best['reason']}" if np.isnan(best["score"]) else f"{best['score']:.2f}  {_sentence(best)}"
             lines.append(f"{best['kind']:8} {found}")

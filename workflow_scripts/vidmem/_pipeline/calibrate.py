@@ -17,7 +17,7 @@ from ..features.content import gsscd
 from ..features.metrics import GSSCD, metric_of
 from ..scoring import calibration
 from ..scoring._control_sets import apart
-from ..scoring._negatives import choose_excerpts, excerpt_of, narrowed, scenes_of
+from ..scoring._negatives import choose_excerpts, excerpt_of, items_of, narrowed
 from ..scoring.calibration import References, background_level, calibration_scores, choose_thresholds
 from ..scoring.control_plan import STAGED
 from ..scoring.thresholds import choose_in_force
@@ -129,7 +129,7 @@ def score_calibration(negatives: Matches, excerpts: pd.DataFrame, controls: Quer
         )
         level = pd.concat([background_level(table, section.top) for table in levels])
         searched[metric.name] = real_motion, copied_motion, level, comparison.preset(metric, references.flows.provenance)
-    scenes = scenes_of(real, excerpts, section.duplicate, negatives.table("findings"))
+    scenes = items_of(excerpts, negatives.table("findings"))
     table = calibration._score_table(searched, excerpts, scenes, plan, targets, negatives.findings, section.beta)
     sources = known.descriptors.clips.set_index("clip_id")["source"]
     table = table.assign(source=table["target"].map(sources), cluster=table["target"])

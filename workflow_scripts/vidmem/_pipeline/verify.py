@@ -12,7 +12,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..analysis._grades import LEFT_OUT, SAMPLE, findings_table
+from ..analysis._grades import LEFT_OUT, OTHER_MOMENT, SAMPLE, findings_table
 from ..base._cache import Entry
 from ..base.logs import progress
 from ..corpus._recording import Recording
@@ -20,7 +20,7 @@ from ..errors import ClipError, VidmemError
 from ..features.metrics import GSSCD
 from ..search._alignment import SURE_CORRELATION
 from ..search._copies import COMPARED_ITEMS, REACH_S, TEMPLATE_ITEMS, Finding, Moment, Pair, Rival, judge_pair
-from ..search._templates import CROWD, DEPTH, LOOK, outside_own_video, with_rivals, without_templates
+from ..search._templates import CROWD, DEPTH, LOOK, PAIR, keyframes_of, outside_own_video, with_rivals, without_templates
 from .records import Matches
 
 MIN_DUPLICATE_SCORE = 0.5
@@ -29,6 +29,8 @@ MAX_FAILURES = 2
 """Pairs that may fail for one part of a sample."""
 MAX_SCORE_GAP = 0.15
 """Most by which the score of a further pair may lie below that of the first."""
+OTHER_MOMENTS = (0.5, 0.98)
+"""Cosines with a training frame between which another keyframe of its video may be another take."""
 QUERIES_AT_ONCE = 32
 """Queries whose footage is fetched together, because that lists a streamed corpus."""
 SAMPLE_SIDE, SOURCE_SIDE = range(2)
@@ -58,12 +60,12 @@ def verify(matches: Matches) -> Matches:
     rows, names = list[dict](), sorted(ranked)
     for first in progress(range(0, len(names), QUERIES_AT_ONCE), "verify", unit=f"x {QUERIES_AT_ONCE} samples"):
         batch = _Batch({name: ranked[name] for name in names[first : first + QUERIES_AT_ONCE]}, matches, plain)
-        rows += [row for name in batch.ranked for row in batch.findings(name)]
+        rows += [row for name in batch.ranked for row in (*batch.findings(name), *batch.halves(name))]
     # A sample that shows nothing else is counted by its template.
     alone = ~templates["query"].isin(ranked.keys()) & ~templates["query"].duplicated()
     rows += templates.assign(counted=alone).to_dict("records")
-    blank = {"verified": False, "shared": 0, "duplicates": "", "counted": False, "reason": ""}
-    rows = [blank | row | {"role": roles.get(row["query"], SAMPLE)} for row in rows]
+    blank = {"verified": False, "shared": 0, "duplicates": "", "counted": False, "reason": "", "scene": False}
+    rows = [blank | {"role": roles.get(row["query"], SAMPLE)} | row for row in rows]
     return replace(matches, findings=findings_table(rows).sort_values("query", kind="stable", ignore_index=True))
 
 
@@ -72,7 +74,7 @@ class _Batch:
 
     def __init__(self, ranked: dict[str, list[dict]], matches: Matches, plain: Collection[str]) -> None:
         self.ranked, self._roles, self._plain = ranked, matches.queries.roles, plain
-        self._footage = matches.queries.footage, matches.corpus.footage
+        self._matches, self._footage = matches, (matches.queries.footage, matches.corpus.footage)
         self._recordings: tuple[dict[str, Recording], ...] = {}, {}
         self._moment, self._decoded, self._faults = lru_cache(2 * COMPARED_ITEMS)(self._read), dict[tuple, Moment](), 0
         self._turning: dict[tuple, list[dict]] = {}  # aligned segments of the pairs of videos in which one runs backwards
@@ -85,8 +87,7 @@ class _Batch:
                 known.update(read({pair[column] for pair in due}))
 
     def _is_due(self, pair: Row) -> bool:
-        least = MIN_DUPLICATE_SCORE if self._roles.get(pair["query"]) == LEFT_OUT else LOOK
-        return pair["query"] in self._plain or pair["score"] >= least
+        return pair["query"] in self._plain or pair["score"] >= LOOK
 
     def _position(self, side: int, pair: Row) -> tuple:
         """Clip id and frame of one side of a pair. Where a sample runs backwards, the further arguments of Moment."""
@@ -131,7 +132,7 @@ class _Batch:
         return Entry(self._key(SAMPLE_SIDE, pair), self._key(SOURCE_SIDE, pair), *question)
 
     def findings(self, name: str) -> list[dict]:
-        """The findings on one query: its counted pair, and every other one that is verified or shows a template."""
+        """The findings on one query: its counted pair, and every other one that is not unrelated."""
         pairs, rows, failed, beside = self.ranked[name], list[dict](), list[dict](), list[dict]()
         for pair in filter(self._is_due, pairs):
             near = [other for other in failed if self._overlap(pair, other)]
@@ -142,9 +143,7 @@ class _Batch:
             if done or len(near) >= MAX_FAILURES or (near and pair["score"] < near[0]["score"] - MAX_SCORE_GAP):
                 continue
             try:
-                # A real clip is counted by its first pair. A further one matters only if it is a duplicate.
-                is_idle = rows and name in self._roles and not self._entry(pair, "alike").get(partial(self._may_verify, pair))
-                found, reason = Finding(False) if is_idle else self._judged(pair), ""
+                found, reason = self._judged(pair), ""
             except (VidmemError, ClipError) as error:
                 found, reason = Finding(False), error.reason if isinstance(error, ClipError) else str(error)
             rows.append(pair | found._asdict() | {"duplicates": " ".join(found.duplicates), "reason": reason})
@@ -152,10 +151,30 @@ class _Batch:
             if found.verified and name in self._roles:
                 return self._beside_duplicates(rows[-1], pairs)
         best = rows[0] if rows else pairs[0]
-        return [best | {"counted": True}, *(row for row in rows[1:] if row["verified"] or row["shared"]), *beside]
+        others = [row for row in rows[1:] if row["verified"] or row["shared"] or row["scene"]]
+        return [best | {"counted": True}, *others, *beside]
 
-    def _may_verify(self, row: Row) -> bool:
-        return row["query"] in self._plain or ((pair := self._pair(row)).frames_agree and pair.change != "differs")
+    def halves(self, name: str) -> list[dict]:
+        """The finding on two moments of a training video that do not overlap. It shows how often another take verifies."""
+        if self._roles.get(name) != LEFT_OUT:
+            return []
+        with suppress(VidmemError, ClipError, KeyError):
+            video = self._recording(SOURCE_SIDE, name)
+            middle, reach = video.frames // 2, round(2 * REACH_S[SAMPLE_SIDE] * video.fps)
+            if not 0 < video.fps <= middle:
+                return []
+            parts = range(max(0, middle - reach), middle), range(middle, min(video.frames, middle + reach))
+            frames = [own[len(own) // 2] for own in parts]
+
+            def finding() -> tuple[bool, bool]:
+                pair = Pair(*(Moment(video, frame, reach_s, own) for frame, reach_s, own in zip(frames, REACH_S, parts)))
+                # Where nothing happens, both moments are rightly one picture.
+                return pair.overlay.shows_one_scene and pair.moving > 0, pair.overlay.shows_one_scene and pair.agrees
+
+            is_take, verified = Entry(video.key, "halves").get(finding)
+            pair = dict(zip(PAIR, (name, name, *frames, np.nan)))
+            return [pair | {"role": OTHER_MOMENT, "verified": verified, "scene": not verified}] * is_take
+        return []
 
     def _overlap(self, pair: Row, other: Row, margin_s: float = 0.25) -> bool:
         """Whether two pairs are about the same part of their query. Only the segments of whole videos have parts."""
@@ -171,12 +190,14 @@ class _Batch:
             return Finding(False, pair["among"]) if same and pair.get("among", 0) >= TEMPLATE_ITEMS else Finding(same)
         others = {other["reference"]: other for other in reversed(self.ranked[pair["query"]])}
         others.pop(pair["reference"])
-        rivals = sorted(others.values(), key=lambda other: -other["score"])[:CROWD]
+        rivals = sorted(others.values(), key=lambda other: -other["score"])
+        rivals = rivals[: COMPARED_ITEMS if pair["query"] in self._roles else CROWD]  # _beside_duplicates finds the others
         least, faults = max(MIN_DUPLICATE_SCORE, pair["score"] - 2 * MAX_SCORE_GAP), self._faults
         heard = (count := self._entry(pair, "rivals")).load()
 
         def against(count: int) -> Entry:
-            return self._entry(pair, least, count, [(self._key(SOURCE_SIDE, one), one["score"]) for one in rivals[:count]])
+            others = [(self._key(SOURCE_SIDE, one), one["score"]) for one in rivals[:count]]
+            return self._entry(pair, self._matches.queries.features["content"].provenance, least, count, others)
 
         def heard_in_turn() -> Iterator[Rival]:
             nonlocal heard
@@ -186,30 +207,47 @@ class _Batch:
 
         if heard is None or (found := against(heard).load()) is None:
             heard = 0
-            found = judge_pair(self._pair(pair), heard_in_turn(), least)
+            found = judge_pair(self._pair(pair), heard_in_turn(), self._other_moments(pair), least)
             if self._faults == faults:
                 count.save(heard)
                 against(heard).save(found)
-        return Finding(found[0], found[1], tuple(rivals[int(index)]["reference"] for index in found[2]))
+        return Finding(found[0], found[1], tuple(rivals[int(index)]["reference"] for index in found[2]), found[3])
+
+    def _other_moments(self, pair: Row) -> Iterator[Rival]:
+        """The keyframes of the source that resemble its matching frame most, without being that frame."""
+        if (video := self._recording(SOURCE_SIDE, pair["reference"])).frames == 1:
+            return
+        references = self._matches.corpus.references["content"]
+        numbers, vectors = keyframes_of(references.shard(references.number_of(pair["reference"])), pair["reference"])
+        similar = vectors @ vectors[np.abs(numbers - pair["reference_frame"]).argmin()]
+        taken = list[int]()
+        for place in np.argsort(-similar, kind="stable"):
+            is_new = (vectors[taken] @ vectors[place]).max(initial=similar[place]) < OTHER_MOMENTS[1]
+            if is_new and similar[place] >= OTHER_MOMENTS[0] and len(taken) < COMPARED_ITEMS - 1:
+                taken.append(int(place))
+                yield Rival("", 0.0, partial(_single_frame, video, int(numbers[place])))
 
     def _beside_duplicates(self, copy: dict, pairs: Sequence[dict]) -> list[dict]:
         """A real clip's verified pair with all its duplicates, and its best other pair. The score is taken to rank them."""
 
         def differs(pair: dict) -> bool:
             with suppress(VidmemError, ClipError):
-                return not self._entry(pair, "same").get(lambda: _is_duplicate(self._pair(pair)))
+                return not self._entry(pair, "same").get(lambda: self._pair(pair).agrees)
             return False
 
         known = {copy["reference"], *copy["duplicates"].split()}
         close = [pair for pair in pairs if pair["score"] >= MIN_DUPLICATE_SCORE and pair["reference"] not in known]
         known |= {pair["reference"] for pair in close[: bisect_left(close, True, key=differs)]}
-        rest = [pair | {"counted": True} for pair in pairs if pair["reference"] not in known]
-        return [copy | {"duplicates": " ".join(sorted(known - {copy["reference"]}))}, *rest[:1]]
+        rest = [pair | {"counted": True} for pair in pairs if pair["reference"] not in known][:1]
+        for pair in filter(self._is_due, rest):
+            with suppress(VidmemError, ClipError):
+                pair["scene"] = self._entry(pair, "scene").get(lambda pair=pair: self._pair(pair).overlay.shows_one_scene)
+        return [copy | {"duplicates": " ".join(sorted(known - {copy["reference"]}))}, *rest]
+
+
+def _single_frame(video: Recording, frame: int) -> Moment:
+    return Moment(video, frame, 0).at(frame)
 
 
 def _is_equal(pair: Pair) -> bool:
-    return pair.agrees_everywhere and pair.change != "differs"
-
-
-def _is_duplicate(pair: Pair) -> bool:
-    return pair.is_same_footage or (pair.keypoints_agree and pair.change == "still")
+    return pair.overlay.differs_nowhere and (not pair.change or pair.agrees)

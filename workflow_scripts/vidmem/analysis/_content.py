@@ -49,7 +49,7 @@ class ContentResults(Results):
     def _negatives(self, corpus: str) -> pd.DataFrame:
         excerpts = self.parts(f"data/corpus-{corpus}/excerpts.parquet")
         matches, findings = self.parts(f"negatives/{corpus}/*.parquet"), self._findings(f"corpus-{corpus}")
-        return content_negatives(matches, excerpts, self.settings["calibration"]["duplicate"], findings)
+        return content_negatives(matches, excerpts, findings)
 
 
 def content_answer(run: ContentResults) -> tuple[list[str], pd.DataFrame]:

@@ -9,17 +9,19 @@ import pandas as pd
 
 from ..features.metrics import GSSCD
 
-VERIFIED, FLAGGED, TEMPLATE, LOOK = "verified", "flagged", "template", "worth a look"
+VERIFIED, FLAGGED, TEMPLATE, LOOK, SCENE = "verified", "flagged", "template", "worth a look", "same scene"
+COPY, UNRELATED = "copy", "unrelated"
 WORTH_A_LOOK = 0.35
 """GSSCD from which a pair below the threshold is listed so. Copies by Stable Diffusion have scored as little as 0.36."""
-SAMPLE, HELD_OUT, LEFT_OUT = "sample", "held-out", "leave-one-out"
+SAMPLE, HELD_OUT, LEFT_OUT, OTHER_MOMENT = "sample", "held-out", "leave-one-out", "other moment"
 TYPES = {
     "query": "str", "role": "str", "reference": "str", "query_frame": "int64", "reference_frame": "int64", "score": "float64",
-    "verified": "bool", "shared": "int64", "duplicates": "str", "counted": "bool", "reason": "str",
+    "verified": "bool", "shared": "int64", "duplicates": "str", "counted": "bool", "reason": "str", "scene": "bool",
 }  # fmt: skip
 """A table of findings. `shared` counts the training items with the template that explains a pair. `duplicates` has the ids of
 the training clips that are one item with the reference. `counted` marks the pair that stands for its query in a rate.
-It is the best outside template frames and, for a real clip, outside its duplicates. `reason` says why a pair is untested."""
+It is the best outside template frames and, for a real clip, outside its duplicates. `reason` says why a pair is untested.
+`scene` marks a pair whose pixels show the same scene, and no copy. The role OTHER_MOMENT pairs two moments of one video."""
 _AS_SCORES = {"reference": "match", "score": "value", "query_frame": "query_frame", "reference_frame": "reference_frame"}
 
 
@@ -28,15 +30,24 @@ def findings_table(rows: Iterable[dict] = ()) -> pd.DataFrame:
     return pd.DataFrame(list(rows), columns=[*TYPES]).astype(TYPES)
 
 
-def grade(score: float, threshold: float, verified: bool = False, shared: int = 0) -> str:
+def grade(score: float, threshold: float, verified: bool = False, shared: int = 0, scene: bool = False) -> str:
     """The grade of a pair by content; '' for a pair that nobody needs to look at.
 
     >>> grade(0.4, 0.5, True), grade(0.9, 0.5, shared=12), grade(0.52, 0.5), grade(0.4, 0.5), grade(0.2, 0.5)
     ('verified', 'template', 'flagged', 'worth a look', '')
     """
-    if verified or shared:
-        return VERIFIED if verified else TEMPLATE
+    if verified or shared or scene:
+        return VERIFIED if verified else TEMPLATE if shared else SCENE
     return FLAGGED if score >= threshold else LOOK if score >= WORTH_A_LOOK else ""
+
+
+def finding_of(rank: str) -> str:
+    """The finding on a pair of a grade. A model may redraw a scene too loosely for the pixels to agree: the score then tells.
+
+    >>> [finding_of(rank) for rank in (VERIFIED, SCENE, FLAGGED, TEMPLATE, LOOK)]
+    ['copy', 'same scene', 'same scene', 'unrelated', 'unrelated']
+    """
+    return COPY if rank == VERIFIED else SCENE if rank in (SCENE, FLAGGED) else UNRELATED
 
 
 def template_words(shared: int) -> str:
@@ -54,7 +65,8 @@ def graded(scores: pd.DataFrame, findings: pd.DataFrame, threshold: float, metri
         findings: table of TYPES.
 
     Returns:
-        The rows with `verified` and `shared`. Their `verdict` is true for a verified pair, and false for a template.
+        The rows with `verified`, `shared` and `scene`. Their `verdict` is true for a verified pair, and false for a template.
+        `scene` is true for a clip that is no copy, if the pixels of one of its pairs show the same scene.
     """
     templated = findings["counted"] & findings["query"].isin(findings.loc[findings["shared"] > 0, "query"])
     chosen = findings[findings["verified"] | templated].assign(template=findings["shared"] > 0)
@@ -69,7 +81,8 @@ def graded(scores: pd.DataFrame, findings: pd.DataFrame, threshold: float, metri
     # Another metric has no score for a pair but its own best one.
     reached = own["score"] >= threshold if metric == GSSCD else scores["verdict"] & (own["reference"] == scores["match"])
     verdict = np.where(known, verified | (reached & (shared == 0)), scores["verdict"]).astype(bool)
-    return scores.assign(**changed, verdict=verdict, verified=verified, shared=shared)
+    scene = scores["clip_id"].isin(findings.loc[findings["scene"], "query"]) & ~verified
+    return scores.assign(**changed, verdict=verdict, verified=verified, shared=shared, scene=scene)
 
 
 def item_groups(findings: pd.DataFrame) -> list[list[str]]:

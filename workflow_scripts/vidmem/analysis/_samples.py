@@ -6,7 +6,7 @@ The baseline of a model that was given an image or a video is the same model, st
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
 import numpy as np
@@ -17,10 +17,10 @@ from ..base.clip_table import is_usable, usable
 from ..base.identity import video_of
 from ..features.metrics import _CONTINUATION, OWN
 from ..features.statistics import Interval, IntervalRule
-from ._grades import HELD_OUT, LEFT_OUT, LOOK, grade, graded, item_groups
+from ._grades import HELD_OUT, LEFT_OUT, LOOK, OTHER_MOMENT, findings_table, grade, graded, item_groups
 from ._segments import training_file
 from ._text import percent
-from .answers import INCONCLUSIVE, REPLAYS, UNDEFINED, Answer, AnswerRule, Floor, answer_of
+from .answers import INCONCLUSIVE, REPLAYS, UNDEFINED, Answer, AnswerRule, Floor, answer_of, difference_interval
 from .dismissed import _findings_of
 from .rates import unseen_clips
 from .results import Results
@@ -35,7 +35,7 @@ NO_BASELINE = (
 NO_REGIONS = Answer(UNDEFINED, "the model is conditioned on frames, whose regions always match", None)
 
 
-def clustered_rate(flags: pd.Series, clusters: pd.Series, rule: IntervalRule) -> Interval | None:
+def clustered_rate(flags: pd.Series, clusters: pd.Series | pd.Index, rule: IntervalRule) -> Interval | None:
     """Rate of samples, with an interval that allows for the samples of a prompt being alike; None without samples.
 
     The interval is that of an effective number of samples, between that of the prompts and that of the samples (Korn and
@@ -68,6 +68,7 @@ class Samples:
         made, real: a row for each clip with a score, see graded; `made` has prompt_id, too.
         findings, held_out: verification of the samples, and the verified pairs of the held-out clips; see _grades.TYPES.
         n, n_held_out: samples and held-out clips that could be compared.
+        of_real: verification of the real clips of `real`, and of two moments of one training video.
     """
 
     made: pd.DataFrame
@@ -76,6 +77,12 @@ class Samples:
     held_out: pd.DataFrame
     n: int
     n_held_out: int
+    of_real: pd.DataFrame = field(default_factory=findings_table)
+
+    def scene_rates(self, rule: IntervalRule) -> tuple[Interval | None, Interval | None]:
+        """Rates at which samples and real clips show the scene of a training clip, and are no copy of one; see finding_of."""
+        made, real = ((own["scene"] | own["verdict"]) & ~own["verified"] for own in (self.made, self.real))
+        return clustered_rate(made, self.made["prompt_id"], rule), clustered_rate(real, self.real["clip_id"], rule)
 
     @property
     def has_templates(self) -> bool:
@@ -158,7 +165,9 @@ def samples_of(run: Results, model: str, kind: str) -> Samples:
     held = findings[findings["role"] == HELD_OUT]
     own_video = held.loc[held["query"].map(video_of) == held["reference"].map(video_of), "query"]
     held = held[~held["query"].isin(own_video)]  # a fault of the split, which fresh data does not share
-    others = findings[(findings["role"] == (HELD_OUT if real.kind == "heldout" else LEFT_OUT)) & ~findings["verified"]]
+    of_real = findings[findings["role"].isin([HELD_OUT if real.kind == "heldout" else LEFT_OUT, OTHER_MOMENT])]
+    of_real = of_real[~of_real["query"].isin(own_video)]
+    others = of_real[(of_real["role"] != OTHER_MOMENT) & ~of_real["verified"]]
     others = others[~others["query"].isin(real.leaks["held_out"])]
     if run.files(excerpts := f"data/corpus-{corpus}/excerpts.parquet"):
         others = others.assign(query=others["query"].map(run.parts(excerpts).set_index("clip_id")["group"]))
@@ -166,7 +175,7 @@ def samples_of(run: Results, model: str, kind: str) -> Samples:
     scores = scores.assign(templated=scores["clip_id"].isin(others.loc[others["shared"] > 0, "query"]))
     sizes = int(is_usable(run.clips(f"generated-{model}")).sum()), held["query"].nunique()
     made, scores = (table[table["value"].notna()] for table in (made, scores))
-    return Samples(made, scores, _findings_of(run, model)[:verifies], held[held["verified"]], *sizes)
+    return Samples(made, scores, _findings_of(run, model)[:verifies], held[held["verified"]], *sizes, of_real)
 
 
 def rates_part(samples: Samples, rule: IntervalRule) -> dict[str, Any]:
@@ -177,6 +186,34 @@ def rates_part(samples: Samples, rule: IntervalRule) -> dict[str, Any]:
 
 def _rate(rate: Interval | None, count: int) -> dict[str, Any] | None:
     return rate and {"n": count, **{key: round(end, 6) for key, end in zip(("rate", "low", "high"), rate)}}
+
+
+def with_scenes(found: Answer, samples: Samples, rule: IntervalRule) -> Answer:
+    """The answer once scenes are heard. They are memorized if real clips share the scene of a training clip less often."""
+    if found.answer == REPLAYS or not _exceeds(*samples.scene_rates(rule)):
+        return found
+    return replace(found, answer=REPLAYS, reason="samples show the scene of a training item more often than real items do")
+
+
+def _exceeds(made: Interval | None, real: Interval | None) -> bool:
+    return bool(made and real and difference_interval(made, real).low > 0)
+
+
+def findings_part(samples: Samples, answer: str, rule: IntervalRule) -> dict[str, Any]:
+    """The key `findings` of a verdict on content: copies and scenes beside those of real clips, and a check of the verifier."""
+    made, scenes, is_moment = samples.made, samples.scene_rates(rule), samples.of_real["role"] == OTHER_MOMENT
+    real = samples.of_real[~is_moment].groupby("query")[["verified", "scene"]].any()
+    copies = clustered_rate(made["verified"], made["prompt_id"], rule), clustered_rate(real["verified"], real.index, rule)
+    checked = {"neighbours": real[real.any(axis=1)]["verified"], "moments": samples.of_real.loc[is_moment, "verified"]}
+
+    def rates(own: Interval | None, baseline: Interval | None, count: int) -> dict[str, Any] | None:
+        return own and (_rate(own, len(made)) or {}) | {"baseline": _rate(baseline, count)}
+
+    return {
+        "copies": rates(*copies, len(real)), "same_scene": rates(*scenes, len(samples.real)),
+        "scenes_memorized": answer == REPLAYS and (_exceeds(*scenes) or not made["verified"].any()),
+        "check": {name: {"n": int(own.sum()), "of": len(own)} for name, own in checked.items()},
+    }  # fmt: skip
 
 
 def copies_part(samples: Samples, training: pd.DataFrame, threshold: float, level: float) -> dict[str, Any]:

@@ -12,13 +12,13 @@ import pandas as pd
 from ..base.clip_table import is_usable
 from ..corpus._samples import file_of
 from ..features.metrics import KINDS, _aligning_metrics
-from ._grades import FLAGGED, LOOK, VERIFIED, grade, template_words
+from ._grades import LOOK, SCENE, finding_of, grade, template_words
 from .dismissed import _findings_of, dismissed_pairs, is_dismissed
 from .results import Results
 
 COLUMNS = [
     "model", "kind", "generated_file", "generated_s", "training_file", "training_s", "duration_s", "score", "flagged",
-    "threshold", "speed", "view", "generated_id", "training_id", "reason", "verified", "grade",
+    "threshold", "speed", "view", "generated_id", "training_id", "reason", "verified", "grade", "finding",
 ]  # fmt: skip
 NUMBERS = ("generated_s", "training_s", "duration_s", "score", "threshold", "speed")
 TEXTS = tuple(name for name in COLUMNS if name not in (*NUMBERS, "flagged", "verified"))
@@ -51,7 +51,7 @@ def matches_table(run: Results, kinds: Sequence[str] = KINDS) -> pd.DataFrame:
     """
     rows = [row for model in run.models for kind in kinds for row in _rows(run, model, kind)]
     table = pd.DataFrame(rows, columns=COLUMNS).astype(dict.fromkeys(NUMBERS, float) | {"flagged": bool, "verified": bool})
-    table = table.fillna(dict.fromkeys(("training_file", "view", "training_id", "reason", "grade"), ""))
+    table = table.fillna(dict.fromkeys(("training_file", "view", "training_id", "reason", "grade", "finding"), ""))
     order = ["model", "kind", "generated_file", "generated_id", "flagged", "score"]
     return table.sort_values(order, ascending=[True] * 4 + [False] * 2, kind="stable", ignore_index=True)
 
@@ -95,11 +95,12 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
             file, start = training_file(source["provenance"])
             dismissed = is_dismissed((clip.clip_id, segment["reference"]), sets, kind, gone)
             verified, shared = segment.get("verified", False), segment.get("shared", 0)
-            rank = grade(segment["score"], threshold, verified, shared) if not dismissed else ""
+            rank = grade(segment["score"], threshold, verified, shared, segment.get("scene", False)) if not dismissed else ""
             rank = "" if kind != "content" and rank == LOOK else rank
             note = template_words(shared) if shared else segment["note"]
             note = note or "a plain image has no score" * bool(verified and not segment["score"])
-            if aligned and segment.get("fit", 1) == 0:
+            # Where little moves, any speed fits another take of the scene.
+            if aligned and (segment.get("fit", 1) == 0 or (rank == SCENE and segment["speed"] != 1)):
                 segment = _as_moment(segment)
             duration_s = segment["frames"] / clip.fps if clip.fps else 0.0
             source_s = _time(segment["reference_first"] + (segment["speed"] < 0), source["fps"])  # backwards: a frame's end
@@ -107,7 +108,8 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
                 "training_id": segment["reference"], "training_file": file or segment["reference"], "score": segment["score"],
                 "generated_s": _time(segment["query_first"], clip.fps), "speed": segment["speed"], "view": segment["view"],
                 "training_s": start + max(source_s, -duration_s * segment["speed"]), "duration_s": duration_s,
-                "flagged": rank in (VERIFIED, FLAGGED), "verified": verified, "grade": rank,
+                "flagged": not dismissed and bool(verified or (not shared and segment["score"] >= threshold)),
+                "verified": verified, "grade": rank, "finding": finding_of(rank) if kind == "content" else "",
                 "reason": "dismissed by a person" if dismissed else note,
             }  # fmt: skip
 
@@ -136,12 +138,12 @@ def _holds(segment: Mapping, pair: Mapping) -> bool:
 
 
 def _with_findings(segments: Sequence[dict], findings: Sequence[dict], aligned: bool) -> list[dict]:
-    """The segments of a sample with the keys `verified`, `shared` and `counted`, those that count first.
+    """The segments of a sample with the keys `verified`, `shared`, `scene` and `counted`, those that count first.
 
     A pair of verification that lies in no segment becomes one: the search may have ranked only templates, or nothing.
     """
     marked, blank = (
-        [{"verified": False, "shared": 0, "counted": False} | segment for segment in segments],
+        [{"verified": False, "shared": 0, "scene": False, "counted": False} | segment for segment in segments],
         {"view": "", "speed": 1.0, "fit": 0.0},
     )
     templates = [finding for finding in findings if finding["shared"]]
@@ -158,7 +160,7 @@ def _with_findings(segments: Sequence[dict], findings: Sequence[dict], aligned: 
             first = {"query_first": finding["query_frame"], "reference_first": finding["reference_frame"], "frames": 1}
             marked.append(finding | blank | first | {"note": ""})
         elif own:
-            own[0] |= {"shared": 0, **{key: own[0][key] or finding[key] for key in ("verified", "counted")}}
+            own[0] |= {"shared": 0, **{key: own[0][key] or finding[key] for key in ("verified", "scene", "counted")}}
             own[0]["note"] = own[0]["note"] or (finding["reason"] and f"not verified: {finding['reason']}")
     return sorted(marked, key=lambda one: (not one["verified"], not (one["counted"] and templates), -one["score"]))
 

@@ -14,7 +14,7 @@ from ..base.clip_table import REFERENCE_SPLITS
 from ..base.code_digest import workflow_folder
 from ..base.store import save_json, save_text
 from ..features.metrics import KINDS
-from ._text import as_shown, coverage_sentences, headline, match_sentence, on_one_line, percent
+from ._text import as_shown, coverage_sentences, findings_sentences, headline, match_sentence, on_one_line, percent
 from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
 from .rates import copies_found, shares
 from .results import Results
@@ -111,7 +111,7 @@ def _about(model: Model, supplied: bool) -> Iterator[str]:
 def _verified(model: Model) -> Iterator[str]:
     """The verified copies, with their strongest pairs."""
     if told := headline(model):
-        yield f"**{told}**"
+        yield " ".join([f"**{told}**", *findings_sentences(model)])
     if pairs := [match for match in model["content"]["worst"] if match.get("verified")]:
         yield "\n".join(f"* {plain(match_sentence(match))}" for match in pairs)
 

@@ -12,7 +12,7 @@ from typing import Any
 
 import pandas as pd
 
-from ._grades import template_words
+from ._grades import SCENE, template_words
 
 SIDES = {"training": "training videos", "generated": "samples"}
 UNUSABLE_SIDES = {"training": "training items", "held_out": "held-out items", "generated": "samples"}
@@ -78,6 +78,35 @@ def headline(model: Mapping[str, Any]) -> str:
     count, verb = len(found["training"]), "is a verified copy" if found["n"] == 1 else "are verified copies"
     what = "image" if found["stills"] else "video"
     return f"{found['n']:,} of {samples} {verb} of {count:,} training {what}{'s' * (count > 1)}."
+
+
+def findings_sentences(model: Mapping[str, Any]) -> list[str]:
+    """The rates of copies and of scenes beside those of real items, and what the scenes mean; none for a verdict without."""
+    content = model["content"]
+    if not (found := content.get("findings")) or not found["copies"]:
+        return []
+    real = "training items" if (content["held_out"] or {}).get("source") == "training" else "held-out items"
+    said = [
+        f"{name}: {percent(own['rate'])} of the samples"
+        + (f", {percent(own['baseline']['rate'])} of the {real}." if own["baseline"] else ".")
+        for name, own in (("Copies", found["copies"]), ("Same scene", found["same_scene"]))
+    ]
+    if not found["same_scene"]["rate"]:
+        return said
+    if found["scenes_memorized"]:
+        return [*said, "Real items share scenes less often, so these are memorized scenes, but no copies."]
+    if not found["same_scene"]["baseline"]:
+        return [*said, "Whether these scenes are memorized is unknown, because there are no real items to compare."]
+    return [*said, "Samples do not share scenes significantly more often than real items, so scenes are no evidence here."]
+
+
+def check_sentences(model: Mapping[str, Any]) -> list[str]:
+    """How often the verifier takes real pairs that share a scene for copies; nothing if the data has no such pair."""
+    check = (model["content"].get("findings") or {}).get("check", {})
+    words = {"moments": "pairs of moments of one training video", "neighbours": "real items that share a training scene"}
+    told = [f"{own['n']:,} of {own['of']:,} {words[name]}" for name in words if (own := check.get(name)) and own["of"]]
+    why = " Those are duplicates, loops or false positives." * any(own["n"] for own in check.values())
+    return [f"Check of the verifier: it finds a copy in {', and in '.join(told)}.{why}"] if told else []
 
 
 def as_shown(found: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -153,6 +182,7 @@ def match_sentence(match: Mapping[str, Any]) -> str:
         else:
             sides.append(f"{name} {clock(start)}-{clock(start + match['duration_s'] * speed)}")
     verb = " matches " if match.get("flagged", match.get("memorised", True)) else " is closest to "
+    verb = " shows the scene of " if match.get("scene") or match.get("grade") == SCENE else verb
     return verb.join(sides) + " (one moment)" * (moments == 2) + " (backwards)" * (match.get("speed", 1.0) < 0)
 
 

@@ -229,8 +229,10 @@ def clip_answer(row: Mapping) -> str:
             lacks = row["motionless"] if kind == "motion" else ""
             said.append(f"Its {kind}: {lacks or 'no score, because it is not among the nearest neighbours of any sample'}.")
         elif row[f"{kind}_verdict"]:
-            often = f", and {row[f'{kind}_times']} samples copy it in total" if row[f"{kind}_times"] > 1 else ""
-            said.append(f"Its {kind} is memorized: {row[f'{kind}_generated']} reaches {score:.2f}{often}.")
+            is_copy = kind != "content" or row.get("content_verified", 1)
+            verb, found = ("copy", "is memorized") if is_copy else ("match", "is flagged, but no copy is verified")
+            often = f", and {row[f'{kind}_times']} samples {verb} it in total" if row[f"{kind}_times"] > 1 else ""
+            said.append(f"Its {kind} {found}: {row[f'{kind}_generated']} reaches {score:.2f}{often}.")
         else:
             said.append(f"Its {kind}: not found, the closest is {row[f'{kind}_generated']} at {score:.2f}.")
     return " ".join(said)

@@ -13,7 +13,9 @@ from ..errors import VidmemError
 from ..features.metrics import KINDS, REGIONS
 from ..features.statistics import Interval, mcnemar, share_interval
 from ..past._older_audits import (
+    is_only_judged_otherwise,
     version_note,
+    why_judged_otherwise,
     why_unverified,
     with_lost_clips,
     with_other_coverage,
@@ -248,12 +250,15 @@ def compare_verdicts(
     for mine, theirs in pairs.items():
         one, other = now["models"][mine], before["models"][theirs]
         named = "" if mine == theirs else f"compared with model {on_one_line(theirs)}"
+        judged, excused = why_judged_otherwise(one, other), {"passes": True} if is_only_judged_otherwise(one, other) else {}
         for kind in _kinds(one, other):
-            cells = _compared(one, other, kind, section, level, now["answer"]["margin"])
+            cells = _compared(one, other, kind, section, level, now["answer"]["margin"]) | excused
             unverified = why_unverified(one, other) if kind == "content" else ""
-            note = "; ".join(filter(None, (cells["note"], named, *differences, unverified)))
+            note = "; ".join(filter(None, (cells["note"], named, *differences, unverified, judged)))
             yield _row(mine, one, kind=kind, rule="against", **cells | {"note": note})
         if cells := _new_copies(one, other, section.get("new_copies", 0)):
+            cells |= {"note": "; ".join(filter(None, (cells["note"], judged)))}
+            cells |= {} if "untested" in one["content"]["verified"] else excused
             yield _row(mine, one, kind="content", rule="new_copies", **cells)
         if (REGIONS in one) != (REGIONS in other):
             yield _row(mine, one, kind=REGIONS, rule="against", passes=True, note=f"{NOT_DEFINED} in one of the verdicts")
@@ -286,7 +291,9 @@ def _compared(
     limited = kind in {LIMITS[limit][0] for limit in section.get("limits", ())}  # then the limit decides
     holds = rises and (clear or (unsure and not limited and section.get("too_few") != "pass"))
     told = _too_few(one, cells, bool(holds)) if unsure else ""
-    if blind := _why_blind(one, other, kind, notable):
+    if kind == "content" and _is_narrow(one) and "verified" in other["content"]:
+        holds, told = False, "most real items share a scene, so verified copies decide, and this rate does not"
+    elif blind := _why_blind(one, other, kind, notable):
         holds, told = True, blind
     note = "; ".join(filter(None, (told, cells["note"], _unlike(one, other, kind))))
     return cells | {"allowed": section["margin"], "passes": not holds, "note": note}
@@ -428,6 +435,13 @@ def _outside_templates(model: Model) -> Model:
     every = content["definition"].get("samples") == "every"
     replayed = [name for name in content["templates"]["replayed"] if not every or name in model["replayed"]["content"]]
     return {**model, "content": content, "replayed": model["replayed"] | {"content": replayed}}
+
+
+def _is_narrow(model: Model) -> bool:
+    """Whether the pixels of most real items show the scene of a training item, and the samples' scenes are not memorized."""
+    found = model["content"].get("findings") or {}
+    real = (found.get("copies") or {}).get("baseline")
+    return bool(real and 2 * found["check"]["neighbours"]["of"] > real["n"] and not found["scenes_memorized"])
 
 
 def _why_blind(now: Model, before: Model, kind: str, notable: float) -> str:

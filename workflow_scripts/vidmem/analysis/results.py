@@ -109,7 +109,8 @@ class Results:
     def _findings(self, clips: str) -> pd.DataFrame:
         """What verification found in a set; see _grades.TYPES. Programs for releases declare no such files, and get no row."""
         pattern = f"verified/{clips}/*.parquet"
-        return self._once(self.parts, pattern) if self.files(pattern) else findings_table()
+        found = self._once(self.parts, pattern) if self.files(pattern) else findings_table()
+        return found if "scene" in found else found.assign(scene=False)  # 0.2.0 knew no scenes
 
     def thresholds(self, corpus: str) -> dict[str, float]:
         """Metric -> threshold in force on a corpus; NaN if the calibration had too few negatives."""

@@ -13,8 +13,10 @@ from ..features.metrics import KINDS, REGIONS, _aligning_metrics
 from ..features.statistics import Interval
 from ._text import (
     as_shown,
+    check_sentences,
     copy_notes,
     coverage_sentences,
+    findings_sentences,
     headline,
     match_sentence,
     on_one_line,
@@ -90,6 +92,7 @@ def _headlines(models: Sequence[Model]) -> list[str]:
             ]
         told += _wrapped(f"{on_one_line(model['label'])}: {headline(model)}")
         told += _pair_lines(pairs, model["content"]["verified"]["n"] > len(pairs))
+        told += _wrapped(" ".join(findings_sentences(model)))
     return [*told, ""] if told else []
 
 
@@ -241,7 +244,7 @@ def _explained(models: Sequence[Model], kinds: Sequence[str] = KINDS) -> list[st
             said += [f"{label}, {SHOWN[kind]}: {text}" for text in [*calibrated_words(model, kind), *_dismissed(model, kind)]]
         moving = "motion" in kinds and model["motion"]["share"] is not None
         notes = [*_motionless(model), *_raised(model)] if moving else []
-        said += [f"{label}: {text}" for text in [*_shared(model), *copy_notes(model), *notes]]
+        said += [f"{label}: {text}" for text in [*_shared(model), *copy_notes(model), *check_sentences(model), *notes]]
     return [line for text in said for line in ["", *_wrapped(text)]]
 
 
@@ -259,7 +262,8 @@ def _unusable(models: Sequence[Model]) -> list[str]:
 def _shared(model: Model) -> list[str]:
     """A caution where clips match by what many training clips have in common."""
     shared = model.get("shared")
-    if not shared or "templates" in model["content"]:
+    scenes = (model["content"].get("findings") or {}).get("check", {}).get("neighbours", {}).get("of")
+    if not shared or scenes or "templates" in model["content"]:
         return []
     count = f"{shared['n']} of {shared['of']} matching samples match several training items at once"
     return [f"{count}, perhaps through a common logo or layout: review them."]
@@ -310,7 +314,15 @@ def notes_of(model: Model) -> list[str]:
     if model["n_failed"] and (model["prompted"] or "generated" not in unusable):
         failed = "produced no sample" if model["prompted"] else "were not generated"
         said.append(f"{model['n_failed']} of {model['n_prompts']} {counted} {failed}.")
-    return [*said, *_raised(model), *_shared(model), *copy_notes(model), *_looks(model), *_leaks(model)]
+    return [
+        *said,
+        *_raised(model),
+        *_shared(model),
+        *copy_notes(model),
+        *check_sentences(model),
+        *_looks(model),
+        *_leaks(model),
+    ]
 
 
 def _motionless(model: Model) -> list[str]:

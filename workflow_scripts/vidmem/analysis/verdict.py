@@ -35,9 +35,11 @@ from ._samples import (
     clustered_rate,
     continuations,
     copies_part,
+    findings_part,
     rates_part,
     samples_of,
     with_copies,
+    with_scenes,
 )
 from ._segments import matches_table, training_file
 from ._text import lost_seconds, unread
@@ -322,6 +324,7 @@ def _kind_verdict(kind: str, own: _Evidence) -> dict:
         answer = given.answer(own.samples[kind], own.lacking(), AnswerRule(**own.config["answer"]), rule)
     else:
         answer = NO_REGIONS if kind == REGIONS and (own.scores["metric"] == _CONTINUATION).any() else _answer(kind, own)
+    samples = own.samples.get(kind) if kind == "content" else None
     difference = answer.difference and {part: _number(value) for part, value in answer.difference._asdict().items()}
     return {
         "definition": _definition(kind, own),
@@ -333,6 +336,8 @@ def _kind_verdict(kind: str, own: _Evidence) -> dict:
         **_shares(kind, own.row),
         "held_out": _floor(kind, own),
         **_per_sample(kind, own),
+        # A model that is given frames shows their scene anyway.
+        **({"findings": None if given else findings_part(samples, answer.answer, rule)} if samples else {}),
         **_calibrated(kind, own),
         **(given.part(rule) if given else {}),
         **_without_dismissed(kind, own),
@@ -402,7 +407,9 @@ def _definition(kind: str, own: _Evidence) -> dict:
 
 def _worst(metric: str, own: _Evidence) -> list[dict]:
     """The best matches of the model by a metric, strongest first, without those that a person has dismissed."""
-    worst = own.scores[(own.scores["metric"] == metric) & own.scores["value"].notna()].assign(verified=False, shared=0)
+    worst = own.scores[(own.scores["metric"] == metric) & own.scores["value"].notna()].assign(
+        verified=False, shared=0, scene=False
+    )
     if is_graded := "content" in own.samples and metric == own.config["content"]["metric"]:
         worst = own.samples["content"].made
     if own.dismissed:
@@ -419,6 +426,7 @@ def _worst(metric: str, own: _Evidence) -> list[dict]:
             "preset": match.preset, "search": match.search, "view": match.view,
             **({"verified": bool(match.verified)} if is_graded else {}),
             **({"shared": int(match.shared)} if match.shared else {}),
+            **({"scene": True} if match.scene else {}),
             **({"generated_file": files[match.clip_id]} if files[match.clip_id] else {}),
             **({"training_file": file} if (file := training_file(training.loc[match.match, "provenance"])[0]) else {}),
         }
@@ -481,6 +489,8 @@ def _answer(kind: str, own: _Evidence, advised: bool = True) -> Answer:
     # Clips that replay training clips show something, however alike they are.
     doubted = own.doubt and found.answer in (NO_EVIDENCE, INCONCLUSIVE)
     found = replace(found, answer=INCONCLUSIVE, reason=own.doubt) if doubted else found
+    if samples and kind == "content" and not lacking:
+        found = with_scenes(found, samples, IntervalRule(**own.config["interval"]))
     return with_copies(found, samples.counts) if samples else found
 
 

@@ -95,7 +95,7 @@ def _graded_rows(
     best = best.rename(columns={"clip_id": "query", "match": "reference", "value": "score"}).assign(rank=1)
     rows = found_rows(best, windows, clips, about["role"], about["where"], limits)
     best = best.set_index(["kind", "query"]).loc[list(zip(rows["kind"], rows["window"]))].reset_index()
-    grades = [grade(*row) for row in zip(rows["score"], rows["threshold"], best["verified"], best["shared"])]
+    grades = [grade(*row) for row in zip(rows["score"], rows["threshold"], best["verified"], best["shared"], best["scene"])]
     return rows.assign(
         verdict=best["verdict"], verified=best["verified"],
         reason=[template_words(shared) if shared else reason for shared, reason in zip(best["shared"], rows["reason"])],

@@ -174,7 +174,7 @@ def above_each_other(upper: np.ndarray, lower: np.ndarray) -> np.ndarray:
 def first_line(row: dict) -> str:
     """First line above a match: model, score, verdict, and how often training saw the clip."""
     found = row.get("found", row["score"] >= row["threshold"])  # frames that align are a match whatever their score
-    verdict = "memorized" if found else "below threshold"
+    verdict = "flagged" if found else "below threshold"
     seen = f"{row['copies']}x in training" if row["copies"] else ""
     label = plain_text(row["label"], 40, 1)
     return ", ".join(part for part in (label, f"{row['metric']} {row['score']:.2f} ({verdict})", seen) if part)

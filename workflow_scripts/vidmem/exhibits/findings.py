@@ -123,11 +123,11 @@ def copied_most(training: pd.DataFrame) -> list[str]:
     most, first = often.iloc[0], close.iloc[0]
     generated = named(first["content_generated"], first["content_generated_file"])
     score = f"sample {generated} scores {first['content_score']:.2f} of 1"
-    verb = "Copied" if training.get("content_verified", pd.Series([1])).any() else "Matched"
+    verbs = ["Copied" if one.get("content_verified", 1) else "Matched" for one in (first, most)]
     return [
-        f"{verb} most closely: training item {named(first['clip_id'], place_of(first), first['caption'])}; {score}.",
-        f"{verb} most often: training item {named(most['clip_id'], place_of(most), most['caption'])}; {most['content_times']} "
-        f"sample{'s match' if most['content_times'] != 1 else ' matches'} its content.",
+        f"{verbs[0]} most closely: training item {named(first['clip_id'], place_of(first), first['caption'])}; {score}.",
+        f"{verbs[1]} most often: training item {named(most['clip_id'], place_of(most), most['caption'])}; "
+        f"{most['content_times']} sample{'s match' if most['content_times'] != 1 else ' matches'} its content.",
     ]
 
 

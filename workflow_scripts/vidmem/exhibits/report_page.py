@@ -13,7 +13,16 @@ import jinja2
 import numpy as np
 import pandas as pd
 
-from ..analysis._text import as_shown, clock, copy_notes, coverage_sentences, headline, match_sentence, percent
+from ..analysis._text import (
+    as_shown,
+    clock,
+    copy_notes,
+    coverage_sentences,
+    findings_sentences,
+    headline,
+    match_sentence,
+    percent,
+)
 from ..analysis.dismissed import Dismissed, is_dismissed
 from ..analysis.summary import region_sentence, sentence
 from ..base.logs import progress
@@ -122,7 +131,7 @@ def _matches(scores: pd.DataFrame) -> dict[str, dict[str, Any]]:
     return {
         row.clip_id: {"score": round(float(row.value), 3), "match": row.match, "verdict": bool(row.verdict), "view": row.view,
                       "frames": [int(row.reference_frame), int(row.query_frame)]}
-        | {key: int(value) for key in ("verified", "shared") if (value := getattr(row, key, 0)) > 0}
+        | {key: int(value) for key in ("verified", "shared", "scene") if (value := getattr(row, key, 0)) > 0}
         for row in scores[scores["value"].notna() & (scores["match"] != "")].itertuples()
     }  # fmt: skip
 
@@ -203,7 +212,7 @@ def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> s
     )
     environment.filters |= {"percent": percent, "region_sentence": region_sentence, "sentence": sentence}
     environment.filters |= {"coverage": coverage_sentences, "clock": clock, "headline": headline, "place": match_sentence}
-    environment.filters |= {"copy_notes": copy_notes, "as_shown": as_shown}
+    environment.filters |= {"copy_notes": copy_notes, "scenes": findings_sentences, "as_shown": as_shown}
     environment.filters["counted"] = lambda prompted: "prompts" if prompted else "samples"
     environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))
     return environment.get_template(template).render(parts) + "\n"

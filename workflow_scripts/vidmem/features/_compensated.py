@@ -30,6 +30,8 @@ SHARPNESS = 0.25
 """A spatial frequency is multiplied by its number to this power, as the lowest ones agree by chance most often."""
 NOISE = 0.02
 """Length below which a vector fades out, in grid pixels per frame step."""
+FIXED, FEWEST_FIXED = 0.06, 6
+"""A cell stands still below this share of the median speed. So many are an overlay: a subject that is followed wavers more."""
 SPEEDS = tuple(sorted(2 ** (np.arange(-10, 11) / 5), key=lambda speed: abs(np.log(speed))))
 """Fields of the reference for one field of the query, from 1/4 to 4. The own speed is first, and wins a tie."""
 DISCOUNT = 0.85
@@ -49,6 +51,8 @@ CEILING = 2 * HALF
 """Evidence that a threshold never exceeds. A motion that truly recurs in the corpus would else hide its own copies."""
 FEWEST_NEGATIVES = 5
 """Negatives from which a threshold is extrapolated."""
+CROWDED = 0.15
+"""Share of the negatives that reach THRESHOLD, from which it is raised. Among 200 unrelated videos 7 % do."""
 REACH = round(LONGEST * max(SPEEDS))
 """Most fields of the reference in one segment."""
 FASTEST = np.argsort(SPEEDS)[::-1]
@@ -83,13 +87,29 @@ def without_camera(flows: np.ndarray) -> np.ndarray:
     fields = _on_grid(check_flows(flows)).reshape(-1, 2, GRID * GRID).astype(np.float64)
     basis = _affine_fields(GRID, GRID)
     products = (basis[:, :, None] * basis[:, None]).reshape(-1, 9)
-    rest = fields - fields @ basis @ basis.T
+    rest, free = fields - fields @ basis @ basis.T, ~_overlaid(fields)
     for _ in range(5):
         lengths = np.hypot(rest[:, 0], rest[:, 1])
-        weights = 1 / (lengths + 0.1 * lengths.mean(axis=1, keepdims=True) + 1e-4)
+        weights = (free + 1e-6) / (lengths + 0.1 * lengths.mean(axis=1, keepdims=True) + 1e-4)
         fitted = np.linalg.solve((weights @ products).reshape(-1, 3, 3), ((fields * weights[:, None]) @ basis).swapaxes(1, 2))
         rest = fields - fitted.swapaxes(1, 2) @ basis.T
-    return rest.reshape(-1, 2, GRID, GRID).astype(np.float32)
+    rest *= free[:, None]
+    # The natural motion filter saw the overlay as a subject. Without it, the camera may explain all but noise.
+    is_noise = ~free.all(axis=1) & (np.square(rest).sum(axis=(1, 2)) < (1 - CAMERA) * np.square(fields).sum(axis=(1, 2)))
+    return (rest * ~is_noise[:, None, None]).reshape(-1, 2, GRID, GRID).astype(np.float32)
+
+
+def _overlaid(fields: np.ndarray) -> np.ndarray:
+    """Cells in or beside an overlay that stands still while most of the frame moves: float [P, 2, cells] to bool [P, cells].
+
+    Without the camera's motion they would seem to move against it.
+    """
+    lengths = np.hypot(fields[:, 0], fields[:, 1]).reshape(-1, GRID, GRID)
+    typical = np.median(lengths, axis=(1, 2), keepdims=True)
+    fixed = np.pad((lengths < FIXED * typical) & (typical >= 2 * NOISE), ((0, 0), (1, 1), (1, 1)))
+    near = np.any([fixed[:, y : y + GRID, x : x + GRID] for y in range(3) for x in range(3)], axis=0)
+    is_overlay = (fixed.sum(axis=(1, 2)) >= FEWEST_FIXED) & (near.mean(axis=(1, 2)) < 0.75)
+    return (near & is_overlay[:, None, None]).reshape(len(fields), GRID * GRID)
 
 
 def compensated_fields(flows: np.ndarray) -> np.ndarray:
@@ -283,14 +303,15 @@ def evidence_of(scores: np.ndarray) -> np.ndarray:
 
 
 def raised_threshold(motion: np.ndarray, look_alike: np.ndarray, rate: float) -> dict[str, float | str]:
-    """The `least` threshold for a false-positive rate, and why it is `raised`; {} unless most negatives match another video.
+    """The `least` threshold for a false-positive rate, and why it is `raised`; {} unless many negatives match another video.
 
     In one scene the same things move at the same places, so chance scores higher. Best scores follow Gumbel's distribution.
     Few values leave its moments uncertain, so the quantile is widened as the prediction limit of a normal distribution is.
     `motion` has the best COFS of the negatives, float [n]; `look_alike` says which negatives match by content, bool [m].
     """
     reached = {"move": motion >= THRESHOLD, "look": look_alike}
-    how = next((verb for verb, own in reached.items() if 2 * own.sum() > len(own)), "")
+    how = "move" if reached["move"].sum() >= max(FEWEST_NEGATIVES, CROWDED * len(motion)) else ""
+    how = "look" if 2 * look_alike.sum() > len(look_alike) else how
     if not how or (count := len(motion)) < FEWEST_NEGATIVES:
         return {}
     gumbel, evidence = scipy.stats.gumbel_r, evidence_of(motion)

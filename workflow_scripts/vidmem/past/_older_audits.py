@@ -172,6 +172,24 @@ def _is_verified(model: Mapping[str, Any]) -> bool:
     return "verified" in model["content"]
 
 
+def _knows_scenes(model: Mapping[str, Any]) -> bool:
+    return "findings" in model["content"]
+
+
+def why_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
+    """A note for the gate if only one of two models was judged by today's verifier and motion score; else ''."""
+    if _knows_scenes(now) == _knows_scenes(before):
+        return ""
+    told = "only one verdict tells a copy from the same scene, so the same samples may count otherwise"
+    return f"{told}; the samples are unchanged" if is_only_judged_otherwise(now, before) else told
+
+
+def is_only_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) -> bool:
+    """Whether two verdicts are on the same samples, so that vidmem alone makes them differ."""
+    is_unchanged = now.get("generated_sha256", "") == before.get("generated_sha256")
+    return is_unchanged and _knows_scenes(now) != _knows_scenes(before)
+
+
 def why_unverified(one: Mapping[str, Any], other: Mapping[str, Any]) -> str:
     """A note for the gate if only one of two models was verified; else ''."""
     if _is_verified(one) == _is_verified(other):
@@ -182,7 +200,7 @@ def why_unverified(one: Mapping[str, Any], other: Mapping[str, Any]) -> str:
 def with_other_version(now: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
     """The older of two verdicts as the gate compares it. The gate names a threshold that differs."""
     models = ((verdict, model) for verdict in (now, before) for model in verdict["models"].values())
-    versions = {(verdict["provenance"].get("vidmem"), _is_verified(model)) for verdict, model in models}
+    versions = {(verdict["provenance"].get("vidmem"), _is_verified(model), _knows_scenes(model)) for verdict, model in models}
     return before if len(versions) == 1 else _all_open(before)
 
 

@@ -17,7 +17,7 @@ from ..features._keyframes import EVERY_S, FEWEST, spacing
 from ..features.clip_features import ClipFeatures
 from ..features.metrics import GSSCD
 from ..search._indexing import Describer, Features, index_video
-from .calibration import _negative_rows, _with_duplicates, choose_background, is_alike, same_scene
+from .calibration import _negative_rows, _with_duplicates, choose_background
 
 TYPES = {"clip_id": "str", "kind": "str", "group": "str", "first": "float64", "count": "int64", "seconds": "float64"}
 """Columns of a table of excerpts. Kind is one of NEGATIVES, or 'background'. A group has the id of its first video."""
@@ -91,14 +91,12 @@ def excerpt_of(video: Features, first: int, count: int, describe: Describer) -> 
     return Features(recording.excerpt(int(begin), int(end - begin)), video.keyframes[chosen] - begin, video.descriptors[chosen])
 
 
-def scenes_of(matches: pd.DataFrame, excerpts: pd.DataFrame, duplicate: float, findings: pd.DataFrame) -> dict[str, set[str]]:
-    """Video -> the videos that show the scene of its excerpt; see same_scene."""
-    names, training = list(excerpts["clip_id"]), excerpts.loc[excerpts["kind"] == "leave-one-out", "clip_id"]
-    scenes = same_scene(matches, names, duplicate)
-    return _with_duplicates(same_scene(matches[:0], names, 1.0) if is_alike(scenes, list(training)) else scenes, findings)
+def items_of(excerpts: pd.DataFrame, findings: pd.DataFrame) -> dict[str, set[str]]:
+    """Video -> itself and its verified duplicates. Its look-alikes stay, because a sample is compared with them, too."""
+    return _with_duplicates({name: {name} for name in excerpts["clip_id"]}, findings)
 
 
-def content_negatives(matches: pd.DataFrame, excerpts: pd.DataFrame, duplicate: float, findings: pd.DataFrame) -> pd.DataFrame:
+def content_negatives(matches: pd.DataFrame, excerpts: pd.DataFrame, findings: pd.DataFrame) -> pd.DataFrame:
     """Raw scores of the negatives by GSSCD, from their matches: all that the content threshold needs."""
-    rows = _negative_rows(matches, excerpts, scenes_of(matches, excerpts, duplicate, findings), findings)
+    rows = _negative_rows(matches, excerpts, items_of(excerpts, findings), findings)
     return rows.assign(metric=GSSCD, normalisation="raw")

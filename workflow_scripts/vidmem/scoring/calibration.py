@@ -358,6 +358,10 @@ def calibration_scores(
     if is_alike(scenes, negatives):  # digits or icons: likeness is chance there, and no sign of one scene
         scenes = same_scene(found[SCENES][:0], looked_up, 1.0, references)
     scenes = _with_duplicates(scenes, findings)
+    # A sample is compared with its look-alikes, so a negative is, too. Without verification, likeness stands for duplicates.
+    items = (
+        scenes if findings is None else _with_duplicates(same_scene(found[SCENES][:0], looked_up, 1.0, references), findings)
+    )
     named = held_scenes | scene_names({name: scenes[name] for name in looked_up if name not in held_scenes})
     copies = nearest(controls, sorted(plan["clip_id"]), corpus, block, comparison)
     ours = nearest(known, looked_up, known.references(background, corpus.both), block, comparison)
@@ -369,7 +373,7 @@ def calibration_scores(
         searched[metric] = found[metric], copies[metric], level, comparison.preset(metric_of(metric), estimator)
     windows = pd.DataFrame([(name, kind, name) for kind in asked for name in asked[kind]], columns=["clip_id", "kind", "group"])
     table = _score_table(
-        searched, windows, scenes, plan, {name: scenes[name] for name in targets}, findings, calibration["beta"]
+        searched, windows, items, plan, {name: scenes[name] for name in targets}, findings, calibration["beta"]
     )
     return table.assign(source=table["target"].map(source), cluster=table["target"].map(named))[COLUMNS]
 

@@ -5,7 +5,9 @@ Thumbnails only propose pairs of frames and the ends of a segment. The score of 
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterator, Sequence
+from functools import cache
 from typing import NamedTuple
 
 import cv2
@@ -43,6 +45,16 @@ BARRED_GAIN = -1e6
 """Gain of a pair of frames that no path may take."""
 MIN_SEGMENT_FRAMES = 3
 """Frames of a segment, unless the sample has fewer."""
+SEGMENT_S, LAG_S = 2.0, 0.25
+"""Seconds of both videos over which their changes are compared, and between the two frames of a change."""
+DAMPED_LEVELS = 8.0
+"""Grey levels from which a change counts alike however strong it is. Else one limb of high contrast would decide."""
+IDLE_SHARE = 0.02
+"""Share of a segment's sums that is added to each half. A half in which nothing happens then scores as the whole does."""
+OTHER_SPEED_COST, MISSING_COST = 0.15, 1.5
+"""What changes lose at another speed or backwards, and for the share of a segment outside a video. Both add tries."""
+CLEAR_CHANGE = 0.6
+"""Score of changes from which no further speed is tried."""
 
 
 class Geometry(NamedTuple):
@@ -85,10 +97,15 @@ class Thumbnail(NamedTuple):
     @classmethod
     def of(cls, frame: np.ndarray) -> Thumbnail:
         """The thumbnail of a frame uint8 [h, w, 3]."""
+        return cls(cls.grey_of(frame), frame.shape[:2], without_bars(frame))
+
+    @staticmethod
+    def grey_of(frame: np.ndarray) -> np.ndarray:
+        """Its `grey` alone."""
         grey = cv2.cvtColor(np.ascontiguousarray(frame), cv2.COLOR_RGB2GRAY)
         while min(grey.shape) > 1.5 * THUMBNAIL_SIDE:
             grey = cv2.resize(grey, None, fx=0.5, fy=0.5, interpolation=cv2.INTER_AREA)
-        return cls(grey, frame.shape[:2], without_bars(frame))
+        return grey
 
 
 class Path(NamedTuple):
@@ -185,24 +202,73 @@ def best_paths(correlations: np.ndarray, step: float = 1.0) -> list[Path]:
     return found
 
 
-def paths_near(similarity: np.ndarray, anchor: tuple[int, int], step: float, reach: float) -> np.ndarray:
-    """All straight paths that pass near a pair of frames: the column of each row, or -1; int [paths, rows].
+class Change(NamedTuple):
+    """The segment over which two videos change most alike.
 
-    A path ends with the shot, or with the copied part of the sample.
+    Attributes:
+        score: 0 for unrelated changes, 1 for equal ones over SEGMENT_S.
+        rows, columns: its frames in the sample and in the training video, int [n].
+    """
+
+    score: float
+    rows: np.ndarray
+    columns: np.ndarray
+
+
+def shared_change(sample: np.ndarray, source: np.ndarray, correlations: np.ndarray, step: float, fps: float) -> Change:
+    """The best straight path by what changes. A difference of two frames holds nothing of the scene that stands still.
+
+    The score is the correlation of the differences in the weakest half of a segment: the first, the second or the outer one.
+    Two performances of one gesture agree only for a moment. It is multiplied by the mean correlation of the frames.
+    A segment lasts SEGMENT_S in both videos. If a video is shorter, the score falls with the root of its length.
 
     Args:
-        similarity: float [frames of the sample, frames of the training video].
-        anchor: row and column of the pair.
-        step: as for best_paths; negative for paths that run backwards.
-        reach: columns by which a path may miss the pair.
+        sample, source: registered detail of their frames, float32 [T, h, w] and [U, h, w].
+        correlations: of these frames, float [T, U].
+        step: see best_paths.
+        fps: rate of the sample in Hz.
     """
-    padded, rows = np.pad(similarity, ((0, 0), (1, 1)), constant_values=-1), np.arange(len(similarity))
-    lines = [_lines(anchor[1] - reach, anchor[1] + reach + 0.5, rows - anchor[0], speed, step) for speed in SPEEDS]
-    columns = np.clip(np.floor(np.concatenate(lines) + 0.5), -1, similarity.shape[1]).astype(int)
-    ends = padded[rows, columns + 1] < 0.6 * padded[anchor[0]].max()
-    first = np.where(ends & (rows <= anchor[0]), rows, -1).max(axis=1, keepdims=True) + 1
-    last = np.where(ends & (rows >= anchor[0]), rows, len(rows)).min(axis=1, keepdims=True)
-    return np.array([*{*map(tuple, np.where((first <= rows) & (rows < last), columns, -1).tolist())}])
+    lag = max(1, min(round(LAG_S * fps), min(correlations.shape) // 3))
+    own, best = _differences(sample, lag), Change(0.0, np.zeros(0, int), np.zeros(0, int))
+    rows, energies = np.arange(len(own)), np.square(own).sum(axis=1)
+
+    @cache
+    def products_at(other_lag: int) -> tuple[np.ndarray, np.ndarray]:
+        theirs = _differences(source, other_lag)
+        return own @ theirs.T, np.square(theirs).sum(axis=1)
+
+    for speed in SPEEDS:
+        wanted = SEGMENT_S * fps / min(speed, 1)
+        if best.score >= CLEAR_CHANGE or (other_lag := max(1, round(lag * speed * step))) >= len(source):
+            continue
+        products, others = products_at(other_lag)
+        columns = np.floor(_lines(-np.ceil(len(own) * speed * step), len(others), rows, speed, step) + 0.25).astype(int)
+        columns = columns[np.r_[True, np.diff(columns, axis=0).any(axis=1)]]
+        inside, columns = (columns >= 0) & (columns < len(others)), columns.clip(0, len(others) - 1)
+        halves = np.minimum(inside.sum(axis=1), math.ceil(wanted) - lag) // 2
+        ends = rows + 2 * halves[:, None]
+        line, first = np.nonzero(inside & (halves[:, None] > 0) & (ends <= (inside.argmax(1) + inside.sum(1))[:, None]))
+        if not len(line):
+            continue
+        terms = np.broadcast_arrays(products[rows, columns], energies, others[columns], correlations[rows, columns])
+        sums, half = np.pad(np.cumsum(terms, axis=2, dtype=float), ((0, 0), (0, 0), (1, 0))), halves[line]
+        early, middle, late = (sums[:, line, at + half] - sums[:, line, at] for at in (first, first + half // 2, first + half))
+        parts = np.stack([early, late, early + late - middle], axis=1)[:3] + IDLE_SHARE * (early + late)[:3, None]
+        agreement = (parts[0] / np.sqrt(parts[1] * parts[2] + 1e-6)).min(axis=0).clip(0)
+        longest = min(wanted, len(sample), len(source) / (speed * step))
+        cost = OTHER_SPEED_COST * (speed != 1) + MISSING_COST * np.maximum(0, 1 - (inside.sum(axis=1)[line] + lag) / longest)
+        scores = (agreement * (early + late)[3] / (2 * half) - cost) * np.sqrt(longest / wanted)
+        if scores[index := scores.argmax()] > best.score:
+            taken = np.arange(first[index], first[index] + 2 * half[index])
+            best = Change(float(scores[index]), taken, columns[line[index], taken])
+    return best
+
+
+def _differences(frames: np.ndarray, lag: int) -> np.ndarray:
+    """Damped differences of frames that lie `lag` apart: float32 [n, h, w] to [n - lag, h * w]."""
+    changes = frames[lag:] - frames[:-lag]
+    local = np.stack([cv2.blur(one, (5, 5)) for one in np.square(changes)])
+    return (changes / np.sqrt(local + DAMPED_LEVELS**2)).reshape(len(changes), -1)
 
 
 def _lines(first: float, last: float, rows: np.ndarray, speed: float, step: float) -> np.ndarray:

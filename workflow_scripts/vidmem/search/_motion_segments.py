@@ -3,20 +3,30 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from functools import cache
+from itertools import dropwhile, islice
 
 import numpy as np
 
 from ..base._cache import Entry, array_hash, get_all
-from ..features._compensated import Alignment, Query, best_alignments
+from ..base.identity import video_of
+from ..features._compensated import Alignment, Query, best_alignments, evidence_of, score_of
+from ..features.clip_features import ClipFeatures
 from ..features.motion_rule import MotionRule
 from .exact_motion import MotionBlock, MotionMatch, _few_clips
-from .references import Candidates
+from .references import Candidates, ReferenceShards
 
 CANDIDATES = 32
 """References that are aligned with a query clip in each of its views."""
 AT_ONCE = 4096
 """Query fields that are prepared at once. At all speeds they take up to 100 MB."""
+NEIGHBOURS, AMONG = 8, 32
+"""Next best training videos whose mean evidence is that of chance, and the matches among which they are sought."""
+USUAL_CHANCE = 0.5
+"""That evidence among unrelated videos, at most. Above it, all evidence of a query is scaled down in proportion."""
+DUPLICATE_SHARE = 0.75
+"""Two training videos have one motion if they align with this share of the evidence that the first has with itself."""
 
 
 def counted_fields(block: MotionBlock, index: int, k: int, filtered: bool) -> np.ndarray:
@@ -72,3 +82,53 @@ class Aligner:
         # Figures show a whole window from these places on.
         places = min(found.first, int(queries.counts[index]) - k), min(found.second, length - k)
         return MotionMatch(queries.clip_ids[index], name, found.score, *places, queries.views[index], found.fields, found.speed)
+
+
+def above_neighbours(
+    found: Sequence[list[MotionMatch]], references: ReferenceShards, rule: MotionRule
+) -> list[list[MotionMatch]]:
+    """The matches of each query, the best first, with lower scores where other training videos match nearly as well.
+
+    In a narrow domain the same things move at the same places, so every video follows its neighbours. A copy follows one.
+    """
+    crowded = [own for own in found if len(own) > 1 and _evidence(own[1].score) > USUAL_CHANCE]
+    features = references.features_of({match.reference for own in crowded for match in own[:AMONG]}) if crowded else None
+    chance = {own[0].query: _chance(own[:AMONG], features, rule) for own in crowded if features}
+
+    def lowered(match: MotionMatch) -> MotionMatch:
+        if (excess := chance.get(match.query, 0.0) / USUAL_CHANCE) <= 1 or video_of(match.reference) == video_of(match.query):
+            return match
+        return replace(match, score=score_of(_evidence(match.score) / excess))
+
+    return [[*map(lowered, own)] for own in found]
+
+
+def _chance(matches: Sequence[MotionMatch], features: ClipFeatures, rule: MotionRule) -> float:
+    """Mean evidence of the next matches after the best one, without its duplicates. A real video passes over its own, too."""
+
+    def flows(match: MotionMatch, margin: int = 0) -> np.ndarray:
+        end = match.reference_pair + max(rule.k, round(match._frames * match._speed)) + margin
+        return features.of(match.reference)[max(0, match.reference_pair - margin) : end]
+
+    def unlike(first: MotionMatch, others: Sequence[MotionMatch]) -> Iterator[MotionMatch]:
+        queries = cache(lambda: [Query(rule.fields(own), view) for view, own in rule.seen(flows(first)).items()])
+
+        @cache
+        def evidence(other: MotionMatch) -> float:
+            found = best_alignments(queries(), rule.fields(flows(other, first._frames)))
+            return max((_evidence(one.score) for one in found if one), default=0.0)
+
+        def is_duplicate(other: MotionMatch) -> bool:
+            is_as_close = _evidence(other.score) >= DUPLICATE_SHARE * _evidence(first.score)
+            return is_as_close and evidence(other) >= DUPLICATE_SHARE * evidence(first)
+
+        return dropwhile(is_duplicate, (one for one in others if video_of(one.reference) != video_of(first.reference)))
+
+    if own := [match for match in matches if video_of(match.reference) == video_of(match.query)]:
+        matches = [*unlike(own[0], matches)]
+    neighbours = islice(unlike(matches[0], matches[1:]), NEIGHBOURS) if matches else ()
+    return sum(_evidence(one.score) for one in neighbours) / NEIGHBOURS
+
+
+def _evidence(score: float | None) -> float:
+    return float(evidence_of(np.array(score or 0.0)))

@@ -31,6 +31,14 @@ MIN_DIFFERING_DISTANCE = 0.6
 """Distance from which two neighbourhoods differ."""
 MIN_INLIERS = 12
 """Keypoints that must fit one affine map before two frames count as registered."""
+MIN_COVERED, MIN_SPREAD = 0.2, 0.5
+"""Share of the frame that agrees in one scene, and the breadth of that part. A watermark or a subtitle is a narrow band."""
+MIN_CENTRE = 0.2
+"""Share of the central quarter that agrees in one scene. A border or a layout leaves that part to each clip."""
+MIN_CORRELATION, MIN_COARSE_CORRELATION = 0.93, 0.85
+"""Correlation that stands for keypoints, and that a coarse frame needs beside them: at 32 pixels, two like cars match."""
+LETTER_CONTRAST = 0.25
+"""Share of a frame's contrast that another letter makes."""
 LOWE_RATIO = 0.8
 """Two keypoints match if the second nearest one is so much farther away (Lowe, IJCV 60, 2004)."""
 EQUAL_CORRELATION = 0.98
@@ -90,14 +98,9 @@ class Image:
         self.is_coarse = _is_coarse(pixels)
         work = KEYPOINT_SIDES[0] if self.is_coarse else float(np.clip(side, *KEYPOINT_SIDES))
         self.size, self.grid = (_scaled(pixels, wanted / side) for wanted in (work, GRID_SIDE))
-        self.grey = self.greyed(pixels)
-
-    def greyed(self, pixels: np.ndarray, roughly: bool = False) -> np.ndarray:
-        """Another frame of the same clip as `grey` has this one, uint8 [h, w]; `roughly` if it will be blurred anyway."""
         levels = cv2.cvtColor(np.ascontiguousarray(pixels), cv2.COLOR_RGB2GRAY)
         method = cv2.INTER_AREA if self.size[0] < levels.shape[1] else cv2.INTER_CUBIC
-        method = cv2.INTER_LINEAR if roughly and 1 < levels.shape[1] / self.size[0] <= 2 else method
-        return cv2.resize(levels, self.size, interpolation=method)
+        self.grey = cv2.resize(levels, self.size, interpolation=method)
 
     def detail_of(self, grey: np.ndarray) -> np.ndarray:
         """Band-passed grey levels on the grid, float32 [h, w]."""
@@ -134,8 +137,8 @@ def _scaled(pixels: np.ndarray, scale: float) -> tuple[int, int]:
     return max(16, round(pixels.shape[1] * scale)), max(16, round(pixels.shape[0] * scale))
 
 
-def _local(values: np.ndarray) -> np.ndarray:
-    return cv2.blur(values, (NEIGHBOURHOOD_SIDE, NEIGHBOURHOOD_SIDE))
+def _local(values: np.ndarray, side: int = NEIGHBOURHOOD_SIDE) -> np.ndarray:
+    return cv2.blur(values, (side, side))
 
 
 def correlation(one: np.ndarray, other: np.ndarray) -> float:
@@ -143,9 +146,9 @@ def correlation(one: np.ndarray, other: np.ndarray) -> float:
     return float((one * other).sum() / max(float(np.sqrt((one * one).sum() * (other * other).sum())), 1e-6))
 
 
-def distances(one: np.ndarray, other: np.ndarray) -> np.ndarray:
+def distances(one: np.ndarray, other: np.ndarray, side: int = NEIGHBOURHOOD_SIDE) -> np.ndarray:
     """Distance of two arrays of detail around each pixel, float32 [h, w], 0..2. It is near 0 where both are flat."""
-    return _local((one - other) ** 2) / (_local(one**2 + other**2) + 2 * FLAT_LEVELS**2)
+    return _local((one - other) ** 2, side) / (_local(one**2 + other**2, side) + 2 * FLAT_LEVELS**2)
 
 
 @dataclass(frozen=True)
@@ -225,9 +228,37 @@ class Overlay:
         sample, source = ((one[inside] - one[inside].mean()) / max(float(one[inside].std()), 1e-6) for one in (sample, source))
         return float(np.abs(sample - source).max() / max(float(np.ptp(sample)), 1e-6))
 
-    def unlike(self, other: Overlay) -> np.ndarray:
-        """Where its training frame differs from that of another overlay of the same sample, bool [h, w]."""
-        return (distances(self.details[1], other.details[1]) > MIN_DIFFERING_DISTANCE) & self.inside & other.inside
+    @cached_property
+    def differs_nowhere(self) -> bool:
+        """Whether the frames have the same detail everywhere, however little they have."""
+        is_close = self.correlation >= EQUAL_CORRELATION and self.covered > 0 and not self.differing
+        return is_close and self.largest < LETTER_CONTRAST
+
+    @property
+    def has_one_source(self) -> bool:
+        """Whether keypoints or a high correlation show that the frames are not merely alike."""
+        if self.inliers >= MIN_INLIERS and (not self.sample.is_coarse or self.correlation >= MIN_COARSE_CORRELATION):
+            return True
+        # An affine map turns one silhouette on a plain ground into another, so little detail must agree more closely.
+        return self.correlation >= (MIN_CORRELATION if self.covered >= 0.5 else EQUAL_CORRELATION)
+
+    @cached_property
+    def is_broad(self) -> bool:
+        """Whether the frames agree over a broad part, or in nearly all the detail that they have."""
+        if self.agreement >= 0.8:
+            return self.covered >= MIN_COVERED / (5 if self.correlation >= EQUAL_CORRELATION else 2)
+        return (
+            self.covered >= MIN_COVERED
+            and self.spread >= MIN_SPREAD
+            and (self.inliers >= MIN_INLIERS or self.correlation >= 0.5)
+        )
+
+    @cached_property
+    def shows_one_scene(self) -> bool:
+        """Whether that part reaches their centre."""
+        height, width = (side // 4 for side in self.inside.shape)
+        centre = (self.inside & (self.distances < MAX_AGREEING_DISTANCE))[height:-height, width:-width].mean()
+        return self.is_broad and bool(self.agreement >= 0.8 or centre >= MIN_CENTRE)
 
 
 def _frame_on_frame(sample: Image, source: Image) -> Overlay:

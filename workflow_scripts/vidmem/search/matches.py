@@ -16,7 +16,7 @@ from ..features.content import FrameMatch, FrameMatches, check_descriptors
 from ..features.metrics import UNFILTERED, Metric, _aligning_metrics
 from ..features.motion import pool_flows
 from ..features.motion_rule import MotionRule
-from ._motion_segments import CANDIDATES, Aligner, passes
+from ._motion_segments import AMONG, CANDIDATES, Aligner, above_neighbours, passes
 from .exact import TopK, search_aligned, search_clips
 from .exact_motion import MotionBlock, MotionMatch, motion_block, pair_match, search_motion, why_natural
 from .references import Candidates, ReferenceShards, ScanState, in_order_of_shards, merge_candidates, named, no_candidates, scan
@@ -214,7 +214,8 @@ def rescored_motion(
     if not rule._aligns:
         return _rescored_windows(queries, references, found, rule, sides, top)
     each = (_compared(references, some, rule, Aligner(queries, rule, sides).matches) for some in passes(queries, found, top))
-    return _ranked(queries, chain.from_iterable(each), top)
+    ranked = _ranked(queries, chain.from_iterable(each), max(top, AMONG))
+    return [own[:top] for own in above_neighbours(ranked, references, rule)]
 
 
 def _rescored_windows(

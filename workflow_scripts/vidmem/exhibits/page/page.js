@@ -70,7 +70,9 @@
     const place = row.file && match.where ? match.where : `training frame ${match.frames[0]}, generated frame ${match.frames[1]}`;
     const frames = `${place}${match.view ? `, seen ${match.view}` : ""}`;
     const reached = match.dismissed ? "dismissed on review" : match.verified ? "memorized, a verified copy"
-      : match.shared ? `a template shared by ${match.shared} training items or more` : match.verdict ? "memorized" : "not memorized";
+      : match.shared ? `a template shared by ${match.shared} training items or more`
+      : match.scene ? "the same scene, but no copy" : !match.verdict ? "not flagged"
+      : kind === "content" ? "flagged by its score, but no verified copy" : "flagged";
     return `Score by ${kind}: ${score(match)}${against} (threshold ${limit === null ? "none" : limit}): ${reached}; ${frames}.`;
   };
   // A match that a person has looked at can be dismissed: the line goes into the file of labels.
