@@ -215,7 +215,7 @@ $defs:
       source:
         const: training
         description: >-
-          The baseline uses training items, each searched against all other scenes, because every held-out item is a leak.
+          The baseline uses training items, each searched against all others, because every held-out item is a leak.
   kind:
     type: object
     additionalProperties: false

@@ -39,7 +39,7 @@ properties:
     default: 1.0
   duplicate:
     expert: true
-    description: Minimum VSSCD of two clips of the same scene. Their match is not a false positive.
+    description: Minimum VSSCD of two clips of the same scene. A control is found in either of them.
     type: number
     exclusiveMinimum: 0
     maximum: 1

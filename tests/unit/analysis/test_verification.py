@@ -218,6 +218,11 @@ def test_a_movement_that_agrees_for_a_moment_is_the_same_scene(findings):
     assert (verified(found), found["scene"].all()) == ({}, True)
 
 
+def test_equal_videos_verify_if_they_repeat_within_a_quarter_of_a_second(findings):
+    blinking = np.stack([before_backdrop(1), before_backdrop(2)] * 10)
+    assert verified(findings({"copy": blinking}, {"source": blinking})) == {"copy": "source"}
+
+
 def test_a_moving_backdrop_verifies_only_with_what_stands_before_it(findings):
     def clip(number):
         frames = np.stack([photograph(0, 200)[20:148, 3 * step : 3 * step + 128] for step in range(20)])
@@ -225,7 +230,8 @@ def test_a_moving_backdrop_verifies_only_with_what_stands_before_it(findings):
         return frames
 
     samples = {"new": clip(6), "copy": np.stack([*map(compressed, clip(2))])}
-    assert verified(findings(samples, {str(one): clip(one) for one in range(1, 5)})) == {"copy": "2"}
+    found = findings(samples, {str(one): clip(one) for one in range(1, 5)})
+    assert (verified(found), item_groups(found)) == ({"copy": "2"}, [["2"]])
 
 
 def test_other_moments_of_one_video_show_what_its_scene_is(findings):
@@ -242,6 +248,14 @@ def test_an_idle_camera_of_several_videos_is_the_same_scene_but_equal_files_are_
     found = findings({"new": idle(9)}, {str(one): idle(one) for one in range(4)})
     assert (verified(found), found["scene"].all()) == ({}, True)
     assert item_groups(findings({"copy": idle(9)}, dict.fromkeys("abc", idle(1)))) == [["a", "b", "c"]]
+
+
+def test_two_videos_in_which_nothing_happens_must_be_equal(findings):
+    samples = {"copy": compressed(before_backdrop(2), 70), "moved": before_backdrop(2, 70, 20)}
+    found = findings(
+        {name: np.stack([one] * 12) for name, one in samples.items()}, {"idle": np.stack([before_backdrop(2)] * 12)}
+    )
+    assert (verified(found), [*found.loc[found["scene"], "query"]]) == ({"copy": "idle"}, ["moved"])
 
 
 def test_two_moments_of_a_training_video_check_the_verifier(findings):

@@ -101,8 +101,8 @@ def test_scenes_are_memorized_where_real_videos_share_them_less_often(real_scene
     assert with_scenes(Answer(NO_EVIDENCE, "", None), samples, IntervalRule()).answer == answer
     model = {"content": {"findings": findings_part(samples, answer, IntervalRule()), "held_out": {"source": "training"}}}
     copies, scenes, meaning = findings_sentences(model)
-    assert copies == "Copies: 0 % of the samples, 0 % of the training items."
-    assert scenes == f"Same scene: 55 % of the samples, {100 * real_scenes // 40} % of the training items."
+    assert copies == "Copies: 0 % of the samples, 0 % of the training items among each other."
+    assert scenes == f"Same scene: 55 % of the samples, {100 * real_scenes // 40} % of the training items among each other."
     assert words in meaning
     assert "1 of 3 pairs of moments" in check_sentences(model)[0]
 
@@ -149,6 +149,9 @@ def test_unchanged_samples_pass_against_a_verdict_that_knew_no_scenes():
 def test_in_a_narrow_domain_the_gate_goes_by_copies():
     before = with_findings(verdict("a", 180, 0.95), "old", 55)
     assert gate(with_findings(verdict("a", 195, 0.95), "new", 55), before)[0]
+    more = with_findings(verdict("a", 180, 0.95), "new", 55)
+    more["models"]["m"]["content"]["verified"]["n"] = 50
+    assert not gate(more, before)[0]
     assert not gate(with_findings(verdict("ab", 180, 0.95), "new", 55), before)[0]
 
 

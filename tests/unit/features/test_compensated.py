@@ -136,6 +136,7 @@ def test_a_threshold_is_raised_only_where_many_real_clips_are_alike():
 def test_a_few_families_of_look_alikes_raise_the_threshold():
     motion = np.r_[np.linspace(0.3, 0.45, 24), np.linspace(0.6, 0.68, 6)]
     assert raised_threshold(motion, np.zeros(30, bool), 0.01)["raised"] == "6 of 30 real videos move like another video"
+    assert "least" in raised_threshold(np.r_[0.3, motion[-4:]], np.zeros(5, bool), 0.01)
     assert raised_threshold(motion[:-3], np.zeros(27, bool), 0.01) == {}
 
 
@@ -177,3 +178,7 @@ def test_motions_that_recur_in_the_corpus_do_not_blind_the_calibration(recurring
     scores = pd.DataFrame({"value": values, "metric": "cofs", "normalisation": "raw", "kind": "leave-one-out"})
     found = choose_in_force({"motion": "calibrated"}, choose_thresholds(scores, 0.01), 0.5)["cofs"]
     assert (found.value, bool(found.unused)) == (pytest.approx(in_force, abs=0.01), bool(recurring))
+
+
+def test_an_image_has_no_fields():
+    assert cofs.compensated_fields(np.zeros((0, 2, cofs.GRID, cofs.GRID), np.float32)).shape == (0, cofs.NUMBERS)

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import asdict, fields, replace
+from itertools import chain
 
 import pandas as pd
 
@@ -26,6 +27,8 @@ SEGMENT_TYPES = {one.name: str(one.type) for one in fields(Segment)}
 NO_MATCHES = pd.DataFrame(columns=COLUMNS)
 MIN_CANDIDATES = 5
 """Training videos that are refined for a short sample."""
+DUPLICATE_SCORE = 0.95
+"""Score of keyframes from which a match of a real video is not refined. Look-alikes mostly score less."""
 SECONDS_PER_CANDIDATE = 2.0
 """Seconds of a sample for which one more is refined, up to ten minutes."""
 
@@ -63,7 +66,7 @@ def _search_whole(
 ) -> tuple[pd.DataFrame, pd.DataFrame]:
     """Matches and segments. The video whose caption prompted a sample gives a further match, of the metric gsscd_own.
 
-    A real video is no match of itself. Only its best score outside its near-duplicates counts, so nothing else is refined.
+    A real video is no match of itself. Only its best score outside its duplicates counts, so nothing else is refined.
     """
     samples, top_k = _with_keyframes(queries, settings), settings.search.top_k
     counts = {name: _count_candidates(sample.recording) for name, sample in samples.items()}
@@ -72,7 +75,7 @@ def _search_whole(
     coarse = refinable = _scan(keyframes, corpus, deeper, [metric_of(GSSCD)], state) if samples else NO_MATCHES
     if queries.roles:
         coarse = coarse[coarse["query"] != coarse["reference"]]
-        refinable = coarse[coarse["score"] < settings.calibration.duplicate]
+        refinable = coarse[coarse["score"] < DUPLICATE_SCORE]
     ranked = refinable.groupby("query")["reference"].agg(list)
     candidates = {name: ranked.get(name, [])[: counts[name]] for name in samples}
     targets = {name: one for name, one in zip(queries.clips["clip_id"], queries.clips.get("target", ())) if name in samples}
@@ -108,18 +111,23 @@ def _refined(
     targets: Mapping[str, str], settings: Settings, only_leading: bool,
 ) -> dict[tuple[str, str], list[Segment]]:  # fmt: skip
     """Segments of each sample and each of its candidates, one training video after another."""
-    places, found = defaultdict[str, list[Place]](list), defaultdict[tuple[str, str], list[Segment]](list)
+    places, found = list[Place](), defaultdict[tuple[str, str], list[Segment]](list)
     for name, sample in samples.items():
         among = {one: sources[one] for one in [*candidates[name], targets.get(name)] if one}
-        for place in places_of(name, sample, among, targets.get(name, "")) if among else []:
-            if place.leading or not only_leading:
-                places[place.reference].append(place)
-    each = _in_order(
-        lambda name: refine(places[name], samples, sources[name], settings.describe), sorted(places), settings.threads
-    )
-    for segments in progress(each, "refine", len(places), "video"):
-        for segment in segments:
+        places += places_of(name, sample, among, targets.get(name, "")) if among else []
+
+    def visit(due: Iterable[Place]) -> None:
+        at = defaultdict[str, list[Place]](list)
+        for place in due:
+            at[place.reference].append(place)
+        each = _in_order(lambda name: refine(at[name], samples, sources[name], settings.describe), sorted(at), settings.threads)
+        for segment in chain.from_iterable(progress(each, "refine", len(at), "video") if at else ()):
             found[segment.query, segment.reference].append(segment)
+
+    visit(place for place in places if place.leading or not only_leading)
+    if only_leading:  # a real video whose best match turns out to be its duplicate counts by a further one
+        twins = {query for (query, _), own in found.items() if any(one.score >= DUPLICATE_SCORE for one in own)}
+        visit(place._replace(leading=True) for place in places if not place.leading and place.query in twins)
     return {
         (query, name): joined_segments(segments, samples[query].recording.fps, sources[name].recording.fps)
         for (query, name), segments in found.items()

@@ -190,24 +190,27 @@ class _Batch:
             return Finding(False, pair["among"]) if same and pair.get("among", 0) >= TEMPLATE_ITEMS else Finding(same)
         others = {other["reference"]: other for other in reversed(self.ranked[pair["query"]])}
         others.pop(pair["reference"])
-        rivals = sorted(others.values(), key=lambda other: -other["score"])
-        rivals = rivals[: COMPARED_ITEMS if pair["query"] in self._roles else CROWD]  # _beside_duplicates finds the others
+        rivals = sorted(others.values(), key=lambda other: -other["score"])[:CROWD]
         least, faults = max(MIN_DUPLICATE_SCORE, pair["score"] - 2 * MAX_SCORE_GAP), self._faults
         heard = (count := self._entry(pair, "rivals")).load()
 
         def against(count: int) -> Entry:
             others = [(self._key(SOURCE_SIDE, one), one["score"]) for one in rivals[:count]]
-            return self._entry(pair, self._matches.queries.features["content"].provenance, least, count, others)
+            return self._entry(
+                pair, self._matches.queries.features["content"].provenance, pair["query"] in self._roles, least, count, others
+            )
 
-        def heard_in_turn() -> Iterator[Rival]:
+        def heard_in_turn(measured: Pair) -> Iterator[Rival]:
             nonlocal heard
             for heard, rival in enumerate(rivals, 1):
                 yield Rival(str(heard - 1), rival["score"], partial(self._side, SOURCE_SIDE, rival))
+                if heard >= COMPARED_ITEMS and pair["query"] in self._roles and measured.is_same_footage:
+                    return  # _beside_duplicates finds the other duplicates by bisection
             heard = len(rivals) + 1  # one more would have been heard
 
         if heard is None or (found := against(heard).load()) is None:
             heard = 0
-            found = judge_pair(self._pair(pair), heard_in_turn(), self._other_moments(pair), least)
+            found = judge_pair(measured := self._pair(pair), heard_in_turn(measured), self._other_moments(pair), least)
             if self._faults == faults:
                 count.save(heard)
                 against(heard).save(found)
@@ -225,28 +228,31 @@ class _Batch:
             is_new = (vectors[taken] @ vectors[place]).max(initial=similar[place]) < OTHER_MOMENTS[1]
             if is_new and similar[place] >= OTHER_MOMENTS[0] and len(taken) < COMPARED_ITEMS - 1:
                 taken.append(int(place))
-                yield Rival("", 0.0, partial(_single_frame, video, int(numbers[place])))
+                yield Rival("", 0.0, partial(self._single_frame, video, int(numbers[place])))
+
+    def _single_frame(self, video: Recording, frame: int) -> Moment:
+        try:
+            return Moment(video, frame, 0).at(frame)
+        except (VidmemError, ClipError):
+            self._faults += 1
+            raise
 
     def _beside_duplicates(self, copy: dict, pairs: Sequence[dict]) -> list[dict]:
         """A real clip's verified pair with all its duplicates, and its best other pair. The score is taken to rank them."""
 
         def differs(pair: dict) -> bool:
             with suppress(VidmemError, ClipError):
-                return not self._entry(pair, "same").get(lambda: self._pair(pair).agrees)
+                return not self._entry(pair, "same").get(lambda: self._pair(pair).is_same_footage)
             return False
 
         known = {copy["reference"], *copy["duplicates"].split()}
         close = [pair for pair in pairs if pair["score"] >= MIN_DUPLICATE_SCORE and pair["reference"] not in known]
         known |= {pair["reference"] for pair in close[: bisect_left(close, True, key=differs)]}
         rest = [pair | {"counted": True} for pair in pairs if pair["reference"] not in known][:1]
-        for pair in filter(self._is_due, rest):
+        if rest and self._is_due(best := rest[0]):
             with suppress(VidmemError, ClipError):
-                pair["scene"] = self._entry(pair, "scene").get(lambda pair=pair: self._pair(pair).overlay.shows_one_scene)
+                best["scene"] = self._entry(best, "scene").get(lambda: self._pair(best).overlay.shows_one_scene)
         return [copy | {"duplicates": " ".join(sorted(known - {copy["reference"]}))}, *rest]
-
-
-def _single_frame(video: Recording, frame: int) -> Moment:
-    return Moment(video, frame, 0).at(frame)
 
 
 def _is_equal(pair: Pair) -> bool:

@@ -66,7 +66,7 @@ def graded(scores: pd.DataFrame, findings: pd.DataFrame, threshold: float, metri
 
     Returns:
         The rows with `verified`, `shared` and `scene`. Their `verdict` is true for a verified pair, and false for a template.
-        `scene` is true for a clip that is no copy, if the pixels of one of its pairs show the same scene.
+        `scene` is true where the pixels of that pair show the same scene, and no copy.
     """
     templated = findings["counted"] & findings["query"].isin(findings.loc[findings["shared"] > 0, "query"])
     chosen = findings[findings["verified"] | templated].assign(template=findings["shared"] > 0)
@@ -81,7 +81,8 @@ def graded(scores: pd.DataFrame, findings: pd.DataFrame, threshold: float, metri
     # Another metric has no score for a pair but its own best one.
     reached = own["score"] >= threshold if metric == GSSCD else scores["verdict"] & (own["reference"] == scores["match"])
     verdict = np.where(known, verified | (reached & (shared == 0)), scores["verdict"]).astype(bool)
-    scene = scores["clip_id"].isin(findings.loc[findings["scene"], "query"]) & ~verified
+    scenes = {*findings.loc[findings["scene"], ["query", "reference"]].itertuples(index=False, name=None)}
+    scene = np.array([pair in scenes for pair in zip(scores["clip_id"], changed["match"])], bool) & ~verified
     return scores.assign(**changed, verdict=verdict, verified=verified, shared=shared, scene=scene)
 
 

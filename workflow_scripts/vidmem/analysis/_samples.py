@@ -211,7 +211,7 @@ def findings_part(samples: Samples, answer: str, rule: IntervalRule) -> dict[str
 
     return {
         "copies": rates(*copies, len(real)), "same_scene": rates(*scenes, len(samples.real)),
-        "scenes_memorized": answer == REPLAYS and (_exceeds(*scenes) or not made["verified"].any()),
+        "scenes_memorized": answer == REPLAYS and _exceeds(*scenes),
         "check": {name: {"n": int(own.sum()), "of": len(own)} for name, own in checked.items()},
     }  # fmt: skip
 
@@ -229,7 +229,7 @@ def copies_part(samples: Samples, training: pd.DataFrame, threshold: float, leve
         named("held_out", one.query) | named("training", one.reference) | {"score": round(one.score, 6)}
         for one in held.itertuples()
     ]
-    grades = [grade(score, threshold, *rest) for score, *rest in zip(made["value"], made["verified"], made["shared"])]
+    grades = [grade(score, threshold, *rest) for score, *rest in made[["value", "verified", "shared", "scene"]].to_numpy()]
     untested = findings[findings["reason"] != ""]
     found: dict[str, Any] = {
         "verified": {

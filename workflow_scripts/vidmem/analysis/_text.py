@@ -85,7 +85,8 @@ def findings_sentences(model: Mapping[str, Any]) -> list[str]:
     content = model["content"]
     if not (found := content.get("findings")) or not found["copies"]:
         return []
-    real = "training items" if (content["held_out"] or {}).get("source") == "training" else "held-out items"
+    stands_in = (content["held_out"] or {}).get("source") == "training"
+    real = "training items among each other" if stands_in else "held-out items"
     said = [
         f"{name}: {percent(own['rate'])} of the samples"
         + (f", {percent(own['baseline']['rate'])} of the {real}." if own["baseline"] else ".")
@@ -95,6 +96,8 @@ def findings_sentences(model: Mapping[str, Any]) -> list[str]:
         return said
     if found["scenes_memorized"]:
         return [*said, "Real items share scenes less often, so these are memorized scenes, but no copies."]
+    if content.get("answer") == "replays" and not found["copies"]["rate"]:
+        return [*said, "Samples match training items more closely than real items do, but these are scenes, and no copies."]
     if not found["same_scene"]["baseline"]:
         return [*said, "Whether these scenes are memorized is unknown, because there are no real items to compare."]
     return [*said, "Samples do not share scenes significantly more often than real items, so scenes are no evidence here."]

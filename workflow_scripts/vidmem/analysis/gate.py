@@ -24,6 +24,7 @@ from ..past._older_audits import (
     with_other_version,
 )
 from ..past.formats import KNOWN
+from ._samples import Counts
 from ._text import lost_seconds, on_one_line, percent
 from .answers import REPLAYS, AnswerRule, difference_interval, lacking_parts
 from .summary import Model, things
@@ -292,7 +293,7 @@ def _compared(
     holds = rises and (clear or (unsure and not limited and section.get("too_few") != "pass"))
     told = _too_few(one, cells, bool(holds)) if unsure else ""
     if kind == "content" and _is_narrow(one) and "verified" in other["content"]:
-        holds, told = False, "most real items share a scene, so verified copies decide, and this rate does not"
+        holds, told = _more_copies(one, other, section["margin"], level)
     elif blind := _why_blind(one, other, kind, notable):
         holds, told = True, blind
     note = "; ".join(filter(None, (told, cells["note"], _unlike(one, other, kind))))
@@ -442,6 +443,14 @@ def _is_narrow(model: Model) -> bool:
     found = model["content"].get("findings") or {}
     real = (found.get("copies") or {}).get("baseline")
     return bool(real and 2 * found["check"]["neighbours"]["of"] > real["n"] and not found["scenes_memorized"])
+
+
+def _more_copies(now: Model, before: Model, margin: float, level: float) -> tuple[bool, str]:
+    """Whether the rate of verified copies rose by more than a margin, by Fisher's exact test; and that in words."""
+    counts = Counts(*(model["content"]["verified"][key] for model in (now, before) for key in ("n", "of")))
+    rates = counts.copies / max(1, counts.samples), counts.held_out_copies / max(1, counts.held_out)
+    told = f"most real items share a scene, so the rate of verified copies decides: {percent(rates[1])} -> {percent(rates[0])}"
+    return rates[0] - rates[1] > margin and counts.p < 1 - level, told
 
 
 def _why_blind(now: Model, before: Model, kind: str, notable: float) -> str:

@@ -67,6 +67,7 @@ def _summary(models: Sequence[Model], level: float, kinds: Sequence[str]) -> lis
     ]
     return [
         *told,
+        *_scenes_in_rate(models),
         *([] if _verified_pairs(models) else _strongest(models)),
         *(_moving_alike(models) if "motion" in kinds else []),
         *_strongest_parts(models),
@@ -74,6 +75,13 @@ def _summary(models: Sequence[Model], level: float, kinds: Sequence[str]) -> lis
         *_covered(models),
         *_unusable(models),
     ]
+
+
+def _scenes_in_rate(models: Sequence[Model]) -> list[str]:
+    """Where many real items are flagged, the table alone would seem to contradict an answer that rests on copies."""
+    crowded = (model["content"] for model in models if ((model["content"]["held_out"] or {}).get("share") or 0) > 2 * FEW)
+    said = "The content rate counts flagged samples, which include the same scene. The answer rests on the verified copies."
+    return ["", *_wrapped(said)] * any(one.get("findings") and one["verified"]["n"] for one in crowded)
 
 
 def _verified_pairs(models: Sequence[Model]) -> list[Mapping[str, Any]]:
@@ -389,7 +397,7 @@ def _leaks(model: Model) -> list[str]:
         return []
     first = f"such as {leaks[0]['held_out']} (matches {leaks[0]['training']}, {leaks[0]['score']:.2f})"
     verb = "shows a training scene and is" if len(leaks) == 1 else "show a training scene and are"
-    instead = ["The baseline uses training items instead, each compared with all other scenes."] if source else []
+    instead = ["The baseline uses training items instead, each compared with all others."] if source else []
     return [f"{len(leaks)} held-out item{'s' * (len(leaks) > 1)} {verb} excluded, {first}.", *instead]
 
 

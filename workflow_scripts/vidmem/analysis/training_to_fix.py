@@ -43,7 +43,7 @@ def clips_to_fix(
             kind = max(found, key=lambda kind: row[f"{kind}_score"])
             best = {name: row[f"{kind}_{name}"] for name in ("score", "model", "generated", "generated_file")}
             action, reason = advice(row | {"caption": ""} if best["model"] in unprompted else row)
-            if row.get("content_verified") == 0 and action in ("drop it", "caption it anew"):
+            if row.get("content_verified") == 0 and action != "keep one copy":
                 action, reason = "look at it", "a sample is flagged, but is not a verified copy"
             times = max(row[f"{kind}_times"] for kind in found)
             rows.append(row | best | {"kind": " and ".join(found), "times": times, "action": action, "reason": reason})
@@ -63,7 +63,7 @@ def advice(row: Mapping[str, Any]) -> tuple[str, str]:
     if row["copies"] > 1:
         return "keep one copy", f"it was duplicated {row['copies']} times in training"
     if count := row["near_duplicates"]:
-        return "merge it with them", f"it has {count} near-duplicate{'s' * (count > 1)}"
+        return "merge it with them", f"it has {count} near-duplicate{'s' * (count > 1)} by score; keep any other take"
     if row["caption"] and row["captions"] <= 1:
         return "caption it anew", "its caption is unique"
     return "drop it", "it is memorized, although the corpus lists it once"

@@ -104,9 +104,9 @@ def _overlaid(fields: np.ndarray) -> np.ndarray:
 
     Without the camera's motion they would seem to move against it.
     """
-    lengths = np.hypot(fields[:, 0], fields[:, 1]).reshape(-1, GRID, GRID)
-    typical = np.median(lengths, axis=(1, 2), keepdims=True)
-    fixed = np.pad((lengths < FIXED * typical) & (typical >= 2 * NOISE), ((0, 0), (1, 1), (1, 1)))
+    lengths = np.hypot(fields[:, 0], fields[:, 1])
+    typical = np.median(lengths, axis=1, keepdims=True)
+    fixed = np.pad(((lengths < FIXED * typical) & (typical >= 2 * NOISE)).reshape(-1, GRID, GRID), ((0, 0), (1, 1), (1, 1)))
     near = np.any([fixed[:, y : y + GRID, x : x + GRID] for y in range(3) for x in range(3)], axis=0)
     is_overlay = (fixed.sum(axis=(1, 2)) >= FEWEST_FIXED) & (near.mean(axis=(1, 2)) < 0.75)
     return (near & is_overlay[:, None, None]).reshape(len(fields), GRID * GRID)
@@ -310,7 +310,7 @@ def raised_threshold(motion: np.ndarray, look_alike: np.ndarray, rate: float) ->
     `motion` has the best COFS of the negatives, float [n]; `look_alike` says which negatives match by content, bool [m].
     """
     reached = {"move": motion >= THRESHOLD, "look": look_alike}
-    how = "move" if reached["move"].sum() >= max(FEWEST_NEGATIVES, CROWDED * len(motion)) else ""
+    how = "move" if reached["move"].sum() >= min(len(motion) // 2 + 1, max(FEWEST_NEGATIVES, CROWDED * len(motion))) else ""
     how = "look" if 2 * look_alike.sum() > len(look_alike) else how
     if not how or (count := len(motion)) < FEWEST_NEGATIVES:
         return {}

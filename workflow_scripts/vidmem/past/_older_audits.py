@@ -181,12 +181,18 @@ def why_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) -> s
     if _knows_scenes(now) == _knows_scenes(before):
         return ""
     told = "only one verdict tells a copy from the same scene, so the same samples may count otherwise"
-    return f"{told}; the samples are unchanged" if is_only_judged_otherwise(now, before) else told
+    return (
+        f"{told}; the samples begin alike and last as long, so they pass as unchanged"
+        if is_only_judged_otherwise(now, before)
+        else told
+    )
 
 
 def is_only_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) -> bool:
     """Whether two verdicts are on the same samples, so that vidmem alone makes them differ."""
-    is_unchanged = now.get("generated_sha256", "") == before.get("generated_sha256")
+    # The hash has the first window of each sample. A released verdict knows no more of the rest than its length.
+    seconds = {round(own["generated"]["present_s"] or 0) for model in (now, before) if (own := model.get("coverage"))}
+    is_unchanged = now.get("generated_sha256", "") == before.get("generated_sha256") and len(seconds) < 2
     return is_unchanged and _knows_scenes(now) != _knows_scenes(before)
 
 

@@ -25,6 +25,8 @@ from ._overlay import DETAIL_SIGMAS, EQUAL_CORRELATION, MIN_DIFFERING_DISTANCE, 
 
 MIN_CHANGE = 0.31
 """Score of shared_change from which two videos show the same events."""
+EXACT_CORRELATION = 0.999
+"""Correlation of every frame of a sample with some frame of the source, from which nothing else is asked."""
 MAX_DIFFERING = 0.01
 """Share of their detail in which two frames may differ and be one."""
 RIVAL_SHARE = 0.7
@@ -159,6 +161,8 @@ class Pair:
 
         A robot repeats a movement among other things, so the score loses the share of the frame that stands still and differs.
         """
+        if self.change and self._shots.correlations.max(axis=1).min() >= EXACT_CORRELATION:
+            return 1.0  # however short they are, or if they repeat within the lag of a change
         if not self.change or not len(self.change.rows):
             return self.change.score if self.change else self.overlay.correlation
         spreads = (side[own].std(axis=0) for side, own in zip(self._shots.coarse, self.change[1:]))
@@ -171,8 +175,8 @@ class Pair:
         if not self.change or not len(self.change.rows):
             return self.overlay.distances[::2, ::2]
         # Means over the segment do not differ where two samplings fall between frames.
-        means = (side[own].mean(axis=0) for side, own in zip(self._shots.fine, self.change[1:]))
-        return distances(*means, side=5)
+        sample, source = (side[own].mean(axis=0) for side, own in zip(self._shots.fine, self.change[1:]))
+        return distances(sample, source, side=5)
 
     @property
     def agrees(self) -> bool:
@@ -180,7 +184,7 @@ class Pair:
         found = self.overlay
         if self.change:
             return found.shows_one_scene and self.evidence >= MIN_CHANGE
-        if self.moving:  # only one of them does, which a copy of a single frame explains
+        if min(len(self.sample.span), len(self.source.span)) > 1:  # videos without common events may be two idle takes
             return found.shows_one_scene and found.differing <= MAX_DIFFERING
         return found.shows_one_scene and found.has_one_source
 
@@ -266,7 +270,7 @@ def judge_pair(pair: Pair, rivals: Iterable[Rival], moments: Iterable[Rival], le
     least = least if pair.change or pair.overlay.differs_nowhere else 0.0  # another pose may score far lower
     clips = takewhile(lambda rival: rival.score >= least and heard < COMPARED_ITEMS - 1, rivals)
     if pair.change and pair.is_same_footage:  # no rival can be closer
-        same = takewhile(lambda one: Pair(pair.sample, one[1]).agrees, _read(clips))
+        same = takewhile(lambda one: Pair(pair.sample, one[1]).is_same_footage, _read(clips))
         return Finding(True, 0, tuple(rival.name for rival, _ in same))
     for rival, moment in chain(_read(clips), _read(() if pair.change else moments)):
         other = Pair(pair.sample, moment)
@@ -274,7 +278,8 @@ def judge_pair(pair: Pair, rivals: Iterable[Rival], moments: Iterable[Rival], le
         if is_close and Pair(pair.source, other.source).is_same_footage:
             duplicates += [rival.name] * bool(rival.name)
             # Videos in which nothing happens are duplicates only if they are equal. Else a camera may have been idle.
-            idle += len(moment.span) > 1 and not pair.change and other.evidence != pair.evidence and len(pair.sample.span) > 1
+            is_idle = min(len(moment.span), len(pair.sample.span)) > 1 and not pair.change
+            idle += is_idle and other.evidence != pair.evidence and not pair.is_far_closer_than(other)
         elif is_close and not pair.is_far_closer_than(other):
             return Finding(False, scene=True)
         else:
