@@ -268,7 +268,8 @@ def test_a_pair_opens_by_keyboard_plays_and_names_thresholds_and_files(page):
     assert plays(page, "#dialog video")
     assert page.locator("#dialog video").evaluate("video => video.videoWidth") == 256
     said = page.inner_text("#dialog-body")
-    assert "Score by content: 1.000 (threshold 0.5): memorized; training frame 1, generated frame 2." in said
+    assert "Score by content: 1.000 (threshold 0.5): flagged by its score, but no verified copy;" in said
+    assert "training frame 1, generated frame 2." in said
     assert "No motion score." in said
     assert "Training item: t0 (films/0.mp4), copies in training: 0. Caption: caption 0" in said
     assert "Sample: g0 (out/0.mp4), Model n. Prompt: prompt 0" in said

@@ -110,7 +110,7 @@ def test_notes_say_what_limits_the_numbers_in_short_sentences():
         "8 of 78 training items could not be compared.",
         "4 of 96 prompts produced no sample.",
         "5 held-out items show a training scene and are excluded, such as h0 (matches t, 0.90).",
-        "The baseline uses training items instead, each compared with all other scenes.",
+        "The baseline uses training items instead, each compared with all others.",
     ]
     assert max(len(part.split()) for note in notes for part in note.split(". ")) <= 20
 

@@ -101,8 +101,8 @@ def test_scenes_are_memorized_where_real_videos_share_them_less_often(real_scene
     assert with_scenes(Answer(NO_EVIDENCE, "", None), samples, IntervalRule()).answer == answer
     model = {"content": {"findings": findings_part(samples, answer, IntervalRule()), "held_out": {"source": "training"}}}
     copies, scenes, meaning = findings_sentences(model)
-    assert copies == "Copies: 0 % of the samples, 0 % of the training items among each other."
-    assert scenes == f"Same scene: 55 % of the samples, {100 * real_scenes // 40} % of the training items among each other."
+    assert copies == "Copies: 0 % (real items: 0 %)."
+    assert scenes == f"Same scene: 55 % (real items: {100 * real_scenes // 40} %)."
     assert words in meaning
     assert "1 of 3 pairs of moments" in check_sentences(model)[0]
 

@@ -85,11 +85,8 @@ def findings_sentences(model: Mapping[str, Any]) -> list[str]:
     content = model["content"]
     if not (found := content.get("findings")) or not found["copies"]:
         return []
-    stands_in = (content["held_out"] or {}).get("source") == "training"
-    real = "training items among each other" if stands_in else "held-out items"
     said = [
-        f"{name}: {percent(own['rate'])} of the samples"
-        + (f", {percent(own['baseline']['rate'])} of the {real}." if own["baseline"] else ".")
+        f"{name}: {percent(own['rate'])}" + (f" (real items: {percent(own['baseline']['rate'])})." if own["baseline"] else ".")
         for name, own in (("Copies", found["copies"]), ("Same scene", found["same_scene"]))
     ]
     if not found["same_scene"]["rate"]:
@@ -250,10 +247,8 @@ def coverage_sentences(model: Mapping[str, Any]) -> list[str]:
         if lost := own.get("n_without_motion"):
             said.append(f"{lost} {what} were missing or changed when optical flow was computed. Hint: --forcerun flow_videos")
     if (recall := coverage.get("recall")) and recall["n"]:
-        lower = "" if recall["mean_loss"] is None else f", with scores lower by {max(0, recall['mean_loss']):.2f} on average"
-        said.append(
-            f"Self-test: the search finds {recall['found']} of {recall['n']} edited excerpts that a dense scan finds{lower}."
-        )
+        lower = "" if recall["mean_loss"] is None else f", scoring {max(0, recall['mean_loss']):.2f} below a dense scan"
+        said.append(f"Self-test: {recall['found']} of {recall['n']} edited excerpts are found{lower}.")
     return said
 
 

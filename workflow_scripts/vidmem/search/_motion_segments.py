@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import cache
 from itertools import dropwhile, islice
@@ -91,7 +91,7 @@ def above_neighbours(
 
     In a narrow domain the same things move at the same places, so every video follows its neighbours. A copy follows one.
     """
-    crowded = [own for own in found if len(own) > 1 and _evidence(own[1].score) > USUAL_CHANCE]
+    crowded = [own for own in found if _mean_evidence(own[1:]) > USUAL_CHANCE]  # _chance is at most that
     features = references.features_of({match.reference for own in crowded for match in own[:AMONG]}) if crowded else None
     chance = {own[0].query: _chance(own[:AMONG], features, rule) for own in crowded if features}
 
@@ -115,8 +115,12 @@ def _chance(matches: Sequence[MotionMatch], features: ClipFeatures, rule: Motion
 
         @cache
         def evidence(other: MotionMatch) -> float:
-            found = best_alignments(queries(), rule.fields(flows(other, first._frames)))
-            return max((_evidence(one.score) for one in found if one), default=0.0)
+            def compute() -> float:
+                found = best_alignments(queries(), rule.fields(around))
+                return max((_evidence(one.score) for one in found if one), default=0.0)
+
+            around = flows(other, first._frames)
+            return Entry(flows(first), around, repr(rule)).get(compute)
 
         def is_duplicate(other: MotionMatch) -> bool:
             is_as_close = _evidence(other.score) >= DUPLICATE_SHARE * _evidence(first.score)
@@ -126,8 +130,11 @@ def _chance(matches: Sequence[MotionMatch], features: ClipFeatures, rule: Motion
 
     if own := [match for match in matches if video_of(match.reference) == video_of(match.query)]:
         matches = [*unlike(own[0], matches)]
-    neighbours = islice(unlike(matches[0], matches[1:]), NEIGHBOURS) if matches else ()
-    return sum(_evidence(one.score) for one in neighbours) / NEIGHBOURS
+    return _mean_evidence(unlike(matches[0], matches[1:]) if matches else ())
+
+
+def _mean_evidence(matches: Iterable[MotionMatch]) -> float:
+    return sum(max(0.0, _evidence(one.score)) for one in islice(matches, NEIGHBOURS)) / NEIGHBOURS
 
 
 def _evidence(score: float | None) -> float:
