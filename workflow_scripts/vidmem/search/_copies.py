@@ -274,7 +274,7 @@ def judge_pair(pair: Pair, rivals: Iterable[Rival], moments: Iterable[Rival], le
         return Finding(True, 0, tuple(rival.name for rival, _ in same))
     for rival, moment in chain(_read(clips), _read(() if pair.change else moments)):
         other = Pair(pair.sample, moment)
-        is_close = other.evidence >= RIVAL_SHARE * pair.evidence or (not pair.change and other.overlay.shows_one_scene)
+        is_close = other.evidence >= RIVAL_SHARE * pair.evidence or (not pair.change and other.overlay.is_broad)
         if is_close and Pair(pair.source, other.source).is_same_footage:
             duplicates += [rival.name] * bool(rival.name)
             # Videos in which nothing happens are duplicates only if they are equal. Else a camera may have been idle.
