@@ -41,9 +41,9 @@ def before_backdrop(number, left=40, top=60):
     return picture
 
 
-def in_border(number):
+def in_border(number, width=28):
     picture = photograph(0).copy()
-    picture[28:100, 28:100] = photograph(number, 72)
+    picture[width:-width, width:-width] = photograph(number, 128 - 2 * width)
     return picture
 
 
@@ -136,6 +136,14 @@ def test_a_border_is_a_template_and_a_copy_inside_it_verifies(findings):
     assert (verified(found), found["scene"].any()) == ({"copy": "2"}, False)
     assert found.groupby("query")["shared"].max().to_dict() == {"copy": 0, "new": 5}
     assert not verified(findings({"new": in_border(6)}, {"alone": in_border(2)}))
+
+
+def test_a_photograph_with_another_centre_is_another_take_of_the_room(findings):
+    training, other_pose = {str(one): in_border(one, 18) for one in (1, 5)}, in_border(1, 18)
+    other_pose[36:72, 40:76] = photograph(1, 36)[::-1]
+    found = findings({"copy": compressed(training["1"], 80), "pose": other_pose}, training)
+    assert verified(found) == {"copy": "1"}
+    assert found.loc[found["query"] == "pose", "scene"].any()
 
 
 def test_a_backdrop_of_two_training_images_verifies_only_their_copies(findings):
