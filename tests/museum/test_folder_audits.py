@@ -51,5 +51,6 @@ def test_it_keeps_its_answers_and_the_gate_compares_with_its_verdict(folder, run
     run(folder, *call(folder, "gate", "released.json", *FOLDERS[FOLDERS.index("--cores") :]), check=False)
     rows = pd.read_csv(before.path / "gate.csv").set_index(["kind", "rule"])
     assert rows.loc[[("content", "against"), ("motion", "against")], ["before", "now"]].eq(0.75).all(axis=None)
-    assert rows["passes"].tolist() == [True, False, True]
+    assert rows["passes"].tolist() == [True, True, True]
+    assert rows["note"].str.endswith("so they pass as unchanged").all()
     assert rows.loc[("motion", "against"), "note"].startswith("the baseline is 100 %")  # both films move alike
