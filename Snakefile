@@ -49,6 +49,7 @@ include: "rules/preflight.smk"
 include: "rules/gate.smk"
 include: "rules/find.smk"
 include: "rules/collection.smk"
+include: "rules/_duplicates.smk"
 
 
 rule all:
@@ -106,6 +107,7 @@ onstart:
     if not workflow.touch:  # which runs no job
         _check_gpus(workflow.dag)
         _show_inventory(workflow.dag)
+        _check_duplicates(workflow.dag)
         check_needs(workflow.dag)
         check_results(workflow.dag)  # it changes files, so only when all jobs can run
         keep_notices()

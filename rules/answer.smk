@@ -44,6 +44,8 @@ PAGES = {
     "hidden": ("CSV", ".csv"),
     "trial": ("JSON", ".json"),
     "content": ("CSV", ".csv"),
+    "duplicates": ("CSV", ".csv"),
+    "split": ("CSV", ".csv"),
 }
 """Target that prints a page -> format and ending of the file with the same content."""
 
@@ -56,7 +58,8 @@ def page_of(targets):
     if name not in PAGES or stale or not page.exists():
         return ""
     beside = PAGES[name]
-    return f"\n{page.read_text()}\nThe same as {beside[0]}: {page.with_suffix(beside[1])}"
+    more = f"\nFiles to keep: {audit.root}/keep.txt\nThe page: {audit.root}/duplicates.html" * (name in ("duplicates", "split"))
+    return f"\n{page.read_text(encoding='utf-8')}\nThe same as {beside[0]}: {page.with_suffix(beside[1])}{more}"
 
 
 def end_with_answer(targets):
@@ -203,8 +206,8 @@ def add_answers(record):
                 and "\n\n" not in text[: len(finding)]
             ):
                 logger.info(f"So far, {finding} See {audit.root}/content.txt")
-    if record.msg == NOTHING_TO_BE_DONE_MSG and not workflow.dryrun and set(workflow.dag_settings.targets) == {"content"}:
-        record.msg += page_of({"content"})
+    if record.msg == NOTHING_TO_BE_DONE_MSG and not workflow.dryrun and set(workflow.dag_settings.targets) <= {"content", "duplicates"}:
+        record.msg += page_of(set(workflow.dag_settings.targets))
     if record.msg == NOTHING_TO_BE_DONE_MSG and not workflow.dryrun and asks_for_all(workflow.dag_settings):
         record.msg += f"\n{repeated_answer()}"
     return True

@@ -6,7 +6,9 @@ title: vidmem audit
 description: The configuration of one audit. Unknown keys are errors, and every default is stated here.
 type: object
 additionalProperties: false
-required: [run, corpora, models]
+required: [run, corpora]
+if: {required: [duplicates]}
+else: {required: [models]}
 properties:
   run:
     description: Name of the audit. Results go to results/<run>/.
@@ -116,6 +118,26 @@ properties:
     description: Folder or list of comparable non-members for `vidmem collection`. Defaults to the held-out clips.
     type: string
     default: ""
+  duplicates:
+    expert: true
+    description: The corpus that `vidmem duplicates` and `vidmem split` search, if there are several or no models.
+    $ref: "#/$defs/slug"
+  split:
+    expert: true
+    description: What `vidmem split` makes (docs/how-to/duplicates.md). The command sets it.
+    type: object
+    additionalProperties: false
+    required: [out]
+    properties:
+      out: {type: string, minLength: 1, description: Folder for training/ and held-out/.}
+      held_out:
+        description: Share of the items that is held out.
+        type: number
+        exclusiveMinimum: 0
+        exclusiveMaximum: 1
+        default: 0.1
+      scenes: {type: boolean, default: false, description: Keeps the items of one scene on one side.}
+      copy: {type: boolean, default: false, description: Copies files in place of linking them.}
   estimate: {$ref: sections/estimate.yaml}
   train: {$ref: sections/train.yaml}
 # What several sections use.

@@ -16,12 +16,16 @@ if TYPE_CHECKING:
     import diffusers
 
     from ._api.calls import compare, scan
+    from ._api.duplicates import Duplicates, duplicates, split
     from ._api.results import Comparison, Result, load_results
     from .detection.guard import Detector, Guard
     from .detection.watch import Watch
 
 __version__ = "0.3.0"
-__all__ = ["Comparison", "Result", "VidmemError", "compare", "guard", "load_pipeline", "load_results", "scan", "watch"]
+__all__ = [
+    "Comparison", "Duplicates", "Result", "VidmemError", "compare", "duplicates", "guard", "load_pipeline", "load_results",
+    "scan", "split", "watch",
+]  # fmt: skip
 
 
 def __getattr__(name: str) -> Any:
@@ -30,6 +34,10 @@ def __getattr__(name: str) -> Any:
         from ._api import calls
 
         return getattr(calls, name)
+    if name in ("Duplicates", "duplicates", "split"):
+        from ._api import duplicates
+
+        return getattr(duplicates, name)
     if name in ("Comparison", "Result", "load_results"):
         from ._api import results
 

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import cached_property
 from pathlib import Path
 
-from .config import Config, _is_whole
+from .config import Config, _is_whole, _searched
 from .past.formats import measured
 
 FEATURES = {"content": "descriptors", "motion": "flows", "regions": "regions"}
@@ -131,7 +131,7 @@ class Audit:
         self.converted = [name for name, model in self.loaded.items() if "checkpoint" in model]
         self.conversions = {Path(self.loaded[name]["path"]).name: name for name in reversed(self.converted)}
         self._trained = [name for name, model in self.loaded.items() if "trained" in model]
-        self.audited = sorted({models[name]["corpus"] for name in models})
+        self.audited = _searched(config)
         self.inverted = sorted({inversion["corpus"] for inversion in config["inversions"].values()})
         self.read = sorted({*self.audited, *self.inverted})
         self.streamed = [name for name, corpus in config["corpora"].items() if not corpus["keep_frames"]]

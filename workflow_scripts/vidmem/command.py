@@ -18,8 +18,8 @@ from typing import Any
 
 from platformdirs import user_cache_dir
 
+from ._api.arguments import BEFORE_TRAINING, COPIES_FOUND, parse
 from ._api.arguments import CONFIGURATIONS as CONFIGURATIONS
-from ._api.arguments import COPIES_FOUND, parse
 from .base.code_digest import workflow_folder
 from .base.first_look import _BRIEF
 from .base.strict_yaml import read_strictly
@@ -28,7 +28,7 @@ from .planning._folder_options import OF_MODEL, READING
 
 ASKED = {"find": "clip", "gate": "against", "collection": "collection"}
 """Command that asks for a file or a folder -> key of the configuration that names it."""
-TARGETS = ("content", "preflight", "trial", "estimate", "fetch", "tables", "figures", "hidden", *ASKED)
+TARGETS = ("content", "preflight", "trial", "estimate", "fetch", "tables", "figures", "hidden", *ASKED, *BEFORE_TRAINING)
 """Commands that are targets of the workflow."""
 CORES = ("-c", "--cores", "-j", "--jobs", "--profile", "--workflow-profile", "--executor", "-e")
 """Options of Snakemake that say how much runs at once."""
@@ -62,8 +62,12 @@ def _run(given: Namespace) -> int:
     print("$", shlex.join(["snakemake", *call]), file=stream, flush=True)
     command, environment = [sys.executable, "-m", "snakemake", *call], os.environ | {_BRIEF: "" if shown else "1"}
     status = subprocess.call(command, env=environment, **({"stdout": 2} if as_json else {}))  # type: ignore[arg-type]
-    if status or dry or not (as_json or getattr(given, "fail_on_copies", False)):
+    if status or dry or not (as_json or any(value for name, value in vars(given).items() if name.startswith("fail_on"))):
         return status
+    if given.command in BEFORE_TRAINING:
+        answer = json.loads((_results_of(call) / f"{given.command}.json").read_text(encoding="utf-8"))
+        has_copies = answer["leaks"] or answer.get("duplicates", answer)["n_duplicates"]
+        return _end(given, answer, has_copies) or COPIES_FOUND * bool(given.fail_on_leaks and answer["leaks"])
     return _end(given, *_answer(_results_of(call), given.command))
 
 
@@ -145,7 +149,9 @@ def _call(given: Namespace) -> list[str]:
             raise VidmemError(f"a file after vidmem {command}", given.subject, os.getcwd())
         asked.append(f"{ASKED[command]}={given.subject}")
     configurations = [_shipped(path, "configs/") for path in given.configurations]
-    if any(
+    if command in BEFORE_TRAINING:
+        configurations.insert(0, _duplicates_configuration(given))
+    elif any(
         getattr(given, name, None) is not None
         for name in ("training", "generated", "model", "held_out", "name", *READING, *OF_MODEL)
     ):
@@ -162,6 +168,25 @@ def _call(given: Namespace) -> list[str]:
     targets = [*[command] * (command in TARGETS), *given.targets]
     call = ["--snakefile", _seen(folder / "Snakefile"), "--configfile", *files, *_with_setting(asked, rest, cores)]
     return [*call, "--", *targets] if targets else call
+
+
+def _duplicates_configuration(given: Namespace) -> str:
+    """The configuration that `duplicates` or `split` was given in place of a folder, or else the one that is written for it."""
+    from .planning._duplicate_settings import write_settings
+
+    if not given.subject.endswith((".yaml", ".yml")):
+        if given.command == "split" and not given.out:
+            raise VidmemError("--out with a folder for the split", "no --out", "vidmem split", "vidmem split --help")
+        return str(write_settings(given))
+    usual = vars(parse([given.command, given.subject]))
+    if stated := [
+        key
+        for key in ("against", "out", "share", "seed", "scenes", "copy", "name", *READING)
+        if vars(given).get(key) != usual.get(key)
+    ]:
+        got = f"--{stated[0].replace('share', 'held-out').replace('_', '-')}"
+        raise VidmemError("a folder with this option", got, given.subject, "a configuration has keys for it")
+    return _shipped(given.subject, "configs/")
 
 
 def _shipped(word: str, start: str) -> str:

@@ -110,6 +110,7 @@ def complete_config(
     if errors:
         raise _explain(errors[0])
     config = _over(_preset_of(config, schema), config)
+    config.setdefault("models", {})  # a search for duplicates needs none
     shared = _fill(config.get("descriptors", {}), schema["properties"]["descriptors"], schema)["preset"]
     for inversion in config.get("inversions", {}).values():
         inversion.setdefault("descriptor", shared)
@@ -183,11 +184,14 @@ def _is_whole(config: Mapping[str, Any]) -> bool:
     return config.get("coverage") == "whole" and not _why_not_whole(config)
 
 
+def _searched(config: Mapping[str, Any]) -> list[str]:
+    """Names of the corpora that are searched: for the samples of a model, or for duplicates."""
+    return sorted({model["corpus"] for model in config["models"].values()} | {config.get("duplicates", "")} - {""})
+
+
 def _follow_coverage(config: Config, given: Config) -> None:
     """A corpus that is searched whole stores no frames, and has one clip for each video."""
-    for name in (
-        {model["corpus"] for model in config["models"].values()} & config["corpora"].keys() if _is_whole(config) else ()
-    ):
+    for name in config["corpora"].keys() & _searched(config) if _is_whole(config) else ():
         if given["corpora"][name].get("keep_frames"):
             where, hint = f"config key corpora.{name}.keep_frames", "leave it out, or set coverage: windows"
             raise VidmemError("no stored frames with coverage: whole", "keep_frames: true", where, hint)
@@ -376,6 +380,8 @@ def _check_against(config: Config) -> None:
 
 def _check_references(config: Config, schema: Config, families: Mapping[str, str]) -> None:
     corpora = sorted(config["corpora"])
+    if config.get("duplicates", corpora[0]) not in corpora:
+        raise VidmemError(f"a corpus of {corpora}", repr(config["duplicates"]), "config key duplicates")
     for name, model in config["models"].items():
         if model["corpus"] not in corpora:
             raise VidmemError(f"a corpus of {corpora}", repr(model["corpus"]), f"config key models.{name}.corpus")

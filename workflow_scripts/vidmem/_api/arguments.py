@@ -14,13 +14,15 @@ from functools import cache
 
 from .. import __version__
 from ..errors import VidmemError
-from ..planning._folder_options import POSITIVE, SCORE, Parser, add_options
+from ..planning._folder_options import POSITIVE, SCORE, Parser, _add_duplicate_options, add_options
 
 CONFIGURATIONS = (".yaml", ".yml", ".json")
 COMMANDS = {
     "audit": "audit samples or a model against training data; without arguments, run the built-in example",
     "content": "the same by content only, which is faster",
     "compare": "compare one sample with one training video or image",
+    "duplicates": "before training: find duplicates and overlaps in a folder, or leaks between two",
+    "split": "before training: hold data out, without duplicates or leaks",
     "find": "search the training data and the samples of an audit for one file",
     "collection": "dataset inference: test whether a model was trained on a collection",
     "gate": "fail if a model memorizes more than a released one",
@@ -35,6 +37,8 @@ COMMANDS = {
 }
 SUBJECTS = {"find": "FILE", "collection": "FOLDER", "gate": "VERDICT.json"}
 """Command -> what it asks about."""
+BEFORE_TRAINING = ("duplicates", "split")
+"""Commands on a folder alone."""
 LEADING = ("audit", "content", "compare", "init", *SUBJECTS)
 """Commands that may follow options. There the other commands are targets of Snakemake, which do the same."""
 PASSED_ON = """A word that ends in .yaml or .json is a configuration. All other options go to Snakemake, such as --cores 8,
@@ -78,17 +82,18 @@ def parser() -> Parser:
             own.add_argument("source", metavar="training", help="a training video or image, or a folder of frames")
             own.add_argument("--frame-rate", type=POSITIVE, metavar="HZ", help="rate of a folder of frames")
         else:
-            own.usage, own.epilog = (
-                f"%(prog)s {f'{SUBJECTS[name]} ' if name in SUBJECTS else ''}[FILE.yaml] [options]",
-                PASSED_ON,
-            )
+            subject = "FOLDER" if name in BEFORE_TRAINING else SUBJECTS.get(name, "")
+            own.usage, own.epilog = f"%(prog)s {subject}{' ' * bool(subject)}[FILE.yaml] [options]", PASSED_ON
             own.add_argument("--verbose", action="store_true", help="also show Snakemake's plan, all files and all notes")
         if name in SUBJECTS:
             own.add_argument("subject", metavar=SUBJECTS[name], help="without FILE.yaml, the only audit in ./results is asked")
-        if name in ("audit", "content", "compare"):
+        if name in ("audit", "content", "compare", *BEFORE_TRAINING):
             own.add_argument("--json", action="store_true", help="print the result as JSON, and all else to stderr")
             own.add_argument("--fail-on-copies", action="store_true", help=f"exit with {COPIES_FOUND} if a copy is verified")
-        if name != "init":
+        if name in BEFORE_TRAINING:
+            own.add_argument("--fail-on-leaks", action="store_true", help=f"exit with {COPIES_FOUND} if two sets share footage")
+            _add_duplicate_options(own, name == "split")
+        elif name != "init":
             for kind in ("content", "motion"):
                 own.add_argument(f"--{kind}-threshold", type=SCORE, metavar="X", help=f"score from which {kind} is flagged")
         if name in ("audit", "content", "preflight", "trial", "estimate"):
@@ -118,6 +123,8 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
             f"only the arguments of vidmem {given.command}", " ".join(rest), "vidmem", f"vidmem {given.command} --help"
         )
     _check_options(rest, given)
+    if given.command in BEFORE_TRAINING and rest and os.path.isdir(rest[0]):
+        raise VidmemError("one folder", f"also {rest[0]}", "vidmem", "vidmem duplicates FOLDER --against OTHER")
     if rest and rest[0] == own[1] and not rest[0].startswith("-") and not rest[0].endswith(CONFIGURATIONS):
         if os.path.isdir(rest[0]):
             raise VidmemError("options before folders", rest[0], "vidmem", "vidmem audit --training FOLDER --generated FOLDER")

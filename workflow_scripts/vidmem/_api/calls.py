@@ -143,9 +143,17 @@ def _has_gpu(device: str) -> bool:
 
 @contextmanager
 def _prepared(audit: Audit, progress: bool, cache: Path | str | bool | None, on_gpu: bool = False) -> Iterator[tuple]:
-    """Training videos, samples, settings and folder of an audit; for the block, also its cache and its progress bars."""
-    (corpus,), ((name, model),), active = audit.audited, audit.config["models"].items(), chosen_cache(cache)
+    """Training videos, samples, settings and folder of an audit; see _in_this_process."""
+    ((name, model),) = audit.config["models"].items()
     samples = [(made, "", 0) for made in list_made(name, model)]  # no sample of a folder has a target
+    with _in_this_process(audit, progress, cache, on_gpu) as (training, settings):
+        yield training, sample_videos(name, model, samples, settings.whole), settings, RunFolder(audit, settings)
+
+
+@contextmanager
+def _in_this_process(audit: Audit, progress: bool, cache: Path | str | bool | None, on_gpu: bool) -> Iterator[tuple]:
+    """Training videos and settings of an audit; for the block, also its cache and its progress bars."""
+    (corpus,), active = audit.audited, chosen_cache(cache)
     footage = audit.footage(corpus)
     listed = list_corpus(footage["sources"])
     threads, bar = cv2.getNumThreads(), _BAR.set(partial(tqdm, leave=False) if progress else None)
@@ -155,8 +163,7 @@ def _prepared(audit: Audit, progress: bool, cache: Path | str | bool | None, on_
         with using(active), warnings.catch_warnings():
             device = torch_device(Device("cuda" if on_gpu else "cpu"))
             settings = settings_of(audit, f"corpus-{corpus}", _weights(audit), threads=os.cpu_count() or 1, device=device)
-            training = training_videos(footage, corpus, listed, settings.whole)
-            yield training, sample_videos(name, model, samples, settings.whole), settings, RunFolder(audit, settings)
+            yield training_videos(footage, corpus, listed, settings.whole), settings
     finally:
         cv2.setNumThreads(threads)
         _BAR.reset(bar)

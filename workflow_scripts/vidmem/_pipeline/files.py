@@ -8,7 +8,7 @@ from contextlib import nullcontext
 from dataclasses import fields, replace
 from functools import partial
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import cv2
 import numpy as np
@@ -33,7 +33,10 @@ from ..features.natural_motion import FlowFeatures
 from ..search._indexing import Describer, save_indexed
 from ..search.references import ReferenceShards
 from .extract import Extracted, extract, flow_mark
-from .records import Calibration, Flow, Queries, Search, Settings, Video
+from .records import Calibration, Corpus, Flow, Queries, Search, Settings, Video
+
+if TYPE_CHECKING:
+    from ..search.through_index import CertifiedIndex
 
 
 def section_of(record: Any, keys: Mapping[str, Any]) -> Any:
@@ -73,7 +76,9 @@ def start_job(job: Any) -> Settings:
     # Only flow gains by more. Else the threads of OpenCV would spin while the network needs the cores.
     cv2.setNumThreads(job.threads if job.output.get("flows") else 1)
     role = "generated" if job.wildcards.get("model") else "corpus"
-    name = job.wildcards.get("set") or f"{role}-{job.wildcards.get('model') or job.wildcards.corpus}"
+    name = (
+        job.wildcards.get("set") or f"{role}-{job.wildcards.get('model') or job.wildcards.get('corpus') or job.params.corpus}"
+    )
     weights, device = job.input.get("weights") or "", device_of_job(job.config["device"], job.resources.get("gpu", 0))
     settings = settings_of(Audit(job.config), name, weights, job.input.get("flow_weights", ()), job.threads, device)
     search = section_of(Search, job.params.get("search", {}))  # a rule may keep it off the GPU
@@ -114,6 +119,12 @@ def stated_footage(references: ReferenceShards) -> Recordings:
         return {name: recording for name, recording in found.items() if recording}
 
     return footage
+
+
+def listed_corpus(path: Path | str, index: CertifiedIndex | None = None) -> Corpus:
+    """A corpus of whole videos that is searched by content, from the list of its shards."""
+    references = ReferenceShards.listed(path, "content")
+    return Corpus({"content": references}, stated_footage(references), indexes={"content": index})
 
 
 def extract_shard(videos: Iterable[Video], settings: Settings, paths: Mapping[str, Any], size: Sequence[int] = ()) -> None:

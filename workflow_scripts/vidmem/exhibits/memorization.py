@@ -10,6 +10,7 @@ import matplotlib.pyplot as plt
 import numpy as np
 import pandas as pd
 
+from .._pipeline.duplicates import groups_of
 from ..analysis._segments import matches_table
 from ..analysis._text import as_stated
 from ..analysis.clip_rows import training_clips
@@ -43,7 +44,8 @@ def make(run: Run) -> None:
     save_table(run.made("tables/clips.csv").removesuffix(".csv") + ".parquet", training)  # its texts are as they were
     chance = {key: score for corpus in run.corpora for key, score in _highest_by_chance(run, corpus).items()}
     unprompted = [name for name, model in run.models.items() if model.get("unconditional")]
-    run.save_table("training_to_fix", clips_to_fix(training, run.parts("prompts/curated-*.parquet"), chance, unprompted))
+    to_fix = clips_to_fix(training, run.parts("prompts/curated-*.parquet"), chance, unprompted)
+    run.save_table("training_to_fix", to_fix.assign(group=groups_of(run, to_fix)))
     run.draw("fig6_score_distributions", lambda: scores_figure(run))
     run.draw("fig9_copies", lambda: copies_figure(copies))
     run.draw("fig13_training_steps", lambda: training_figure(whole, checkpoints_of(run.models)))

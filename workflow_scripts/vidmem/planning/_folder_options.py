@@ -46,6 +46,7 @@ def _levels(text: str) -> str | list[float]:
 POSITIVE = _shaped(r"(?=.*[1-9])\d*\.?\d+", "a number above 0", float)
 COUNT = _shaped(r"[1-9]\d*", "a whole number above 0", int)
 SCORE = _shaped(r"0?\.\d+|[01](\.0*)?", "a number from 0 to 1", float)
+_SHARE = _shaped(r"0?\.\d*[1-9]\d*", "a share between 0 and 1, such as 0.1", float)
 READING: dict[str, dict[str, Any]] = {
     "sequences": {"choices": ["auto", "always", "never"], "help": "whether numbered images are one video"},
     "frame_rate": {"type": POSITIVE, "metavar": "HZ", "help": "rate of videos that are images or arrays"},
@@ -92,3 +93,24 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         group = parser.add_argument_group(title)
         for key, how in options.items():
             group.add_argument(f"--{key.replace('_', '-')}", **how)
+
+
+def _add_duplicate_options(parser: argparse.ArgumentParser, splits: bool) -> None:
+    """Give a parser the options of `vidmem duplicates`, or those of `vidmem split`."""
+    parser.add_argument("subject", metavar="FOLDER", help="videos and images; or an archive, a table of files, or FILE.yaml")
+    if splits:
+        parser.add_argument("--out", type=Path, metavar="FOLDER", help="gets training/ and held-out/; new, or an earlier split")
+        parser.add_argument("--held-out", dest="share", type=_SHARE, default=0.1, metavar="SHARE", help="of the items (0.1)")
+        parser.add_argument(
+            "--seed", type=_shaped(r"\d+", "a whole number", int), default=0, metavar="N", help="of the choice (0)"
+        )
+        parser.add_argument("--scenes", action="store_true", help="keep the items of one scene on one side, too")
+        parser.add_argument("--copy", action="store_true", help="copy the files in place of linking them")
+    else:
+        parser.add_argument(
+            "--against", type=Path, action=_Last, metavar="FOLDER", help="another set: what both have is a leak"
+        )
+    parser.add_argument("--name", help="results go to results/NAME; default: FOLDER-duplicates")
+    group = parser.add_argument_group("overriding what the inventory says was guessed")
+    for key in (key for key in READING if key != "grid"):
+        group.add_argument(f"--{key.replace('_', '-')}", **READING[key])

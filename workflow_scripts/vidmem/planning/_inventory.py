@@ -41,6 +41,7 @@ def inventory(config: Config) -> list[str]:
     """Lines on the folders of all corpora and models, and on texts of prompts. Names of files are put on one line."""
     lines = []
     used = {entry["corpus"] for kind in ("models", "inversions") for entry in config[kind].values()}
+    used |= {config.get("duplicates")}
     for source in (source for name, corpus in config["corpora"].items() if name in used for source in corpus["sources"]):
         if source["kind"] in ("folder", "images") and not source["repository"]:
             with suppress(VidmemError):  # the checks before the first job say what is wrong

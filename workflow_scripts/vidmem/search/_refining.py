@@ -157,12 +157,17 @@ def _reach(frames: Sequence[int], recording: Recording) -> range:
     return range(max(0, min(frames) - more), min(recording.frames, max(frames) + more + 1))
 
 
-def refine(places: Sequence[Place], samples: Mapping[str, Features], source: Features, describe: Describer) -> list[Segment]:
-    """Segments at the places of one training video, which is read once at most. If a file is gone, the coarse pair stands."""
-    frames, found = _Frames(source.recording), list[Segment]()
+def refine(
+    places: Sequence[Place], samples: Mapping[str, Features], source: Features, describe: Describer | None
+) -> list[Segment]:
+    """Segments at the places of one training video, which is read once at most. If a file is gone, the coarse pair stands.
+
+    Without `describe` no further frame is embedded. A segment then has the score of its keyframes, or 0 if it has none.
+    """
+    frames, found, network = _Frames(source.recording), list[Segment](), describe and describe.key
     for place in sorted(places, key=lambda place: (place.source_frames.start, place.query, place.sample_frames.start)):
         sample = samples[place.query]
-        entry = Entry(sample.recording.key, source.recording.key, describe.key, sample.keyframes, sample.descriptors, place[2:])
+        entry = Entry(sample.recording.key, source.recording.key, network, sample.keyframes, sample.descriptors, place[2:])
         pair = _Pair(place, sample, source, _Frames(sample.recording), frames, describe)
         try:
             found += [Segment(place.query, place.reference, *values) for values in entry.get(pair.segment_values)]
@@ -214,7 +219,7 @@ class _Pair:
     source: Features
     sample_frames: _Frames
     source_frames: _Frames
-    describe: Describer
+    describe: Describer | None
 
     def segment_values(self) -> list[tuple]:
         """The fields of its segments, without the names of the videos, which the cache does not know."""
@@ -273,7 +278,8 @@ class _Pair:
         seeds += [seed for seed in self.place.seeds if abs(shown.get(seed.sample_frame, math.inf) - seed.source_frame) <= fps]
         view = ", ".join(filter(None, (way.name, "mirrored" * way.mirrored)))
         fit = path.fit(correlations, min(MIN_SEGMENT_FRAMES, self.source.recording.frames, self.sample.recording.frames))
-        return Segment("", "", *max(seeds), int(sample[0]), int(source[0]), len(sample), path.speed, view, fit=fit)
+        best = max(seeds, default=Seed(0.0, int(sample[0]), int(source[0])))
+        return Segment("", "", *best, int(sample[0]), int(source[0]), len(sample), path.speed, view, fit=fit)
 
     def _unaligned(self, seeds: Sequence[Seed], correlations: np.ndarray, way: Geometry) -> Segment:
         """The best seed, tried against the frames around it. The segment spans the seeds that are about as good."""
@@ -291,6 +297,8 @@ class _Pair:
 
     def _embedded(self, pairs: Sequence[tuple[int, int]], way: Geometry) -> list[Seed]:
         """SSCD of pairs of frames, each by the parts that show the same."""
+        if not self.describe:
+            return []
         recording, parts, known = self.sample.recording, [], {}
         for pair in pairs:
             sample, source = self._frames(*pair)

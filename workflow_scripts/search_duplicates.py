@@ -1,0 +1,18 @@
+"""Look up a part of a corpus among its training items, and test the similar pairs by their pixels."""
+
+import json
+from pathlib import Path
+from typing import Any
+
+from vidmem._pipeline.duplicates import pairs_of_part
+from vidmem._pipeline.files import listed_corpus, start_job
+from vidmem.base.store import save_table
+from vidmem.search.through_index import CertifiedIndex
+
+if "snakemake" in globals():
+    snakemake: Any
+    settings, inputs, params = start_job(snakemake), snakemake.input, snakemake.params
+    suffices = any(json.loads(Path(file).read_text(encoding="utf-8"))["suffices"] for file in inputs.recall)
+    index = CertifiedIndex.open(inputs.index if suffices else [], inputs.recall, params.search, snakemake.threads)
+    part = int(snakemake.wildcards.part), params.parts
+    save_table(snakemake.output[0], pairs_of_part(listed_corpus(inputs.references, index), settings, part))

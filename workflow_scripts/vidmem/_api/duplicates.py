@@ -1,0 +1,148 @@
+"""Find duplicates and leaks, and hold data out, in this process."""
+
+from __future__ import annotations
+
+import json
+import os
+import sys
+import tempfile
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import pandas as pd
+
+from .._pipeline.duplicate_files import save_duplicates, save_split, split_folder
+from .._pipeline.duplicates import pairs_of_part
+from .._pipeline.files import extract_shard, stated_footage
+from .._pipeline.records import Corpus
+from ..analysis._duplicates import TRAINING
+from ..audit import Audit
+from ..base.shards import LISTED
+from ..corpus._tree import is_packed
+from ..errors import VidmemError
+from ..planning import _sides
+from ..planning._duplicate_settings import is_list, settings_of_sides
+from ..planning._inventory import inventory
+from ..planning.folder_audit import _completed
+from ..search.references import ReferenceShards
+from .calls import _has_gpu, _in_this_process
+from .inputs import is_path, many_items
+
+
+@dataclass(frozen=True, eq=False, repr=False)
+class Duplicates:
+    """What the items of a set share. docs/how-to/duplicates.md explains the columns.
+
+    Attributes:
+        items: a row for each file, with its `group`, whether to `keep` it, and the `reason`. A split adds its `side`.
+        pairs: a row for each span that two files share, with their `relation` and the seconds of both.
+        captions: the captions that many different items share.
+        answer: what `--json` prints.
+    """
+
+    items: pd.DataFrame
+    pairs: pd.DataFrame
+    captions: pd.DataFrame
+    answer: dict[str, Any]
+
+    @property
+    def keep(self) -> list[str]:
+        """The files of the first set that are neither duplicates nor leaks."""
+        return self.items.loc[self.items["keep"] & (self.items["set"] == TRAINING), "file"].tolist()
+
+    @property
+    def groups(self) -> pd.DataFrame:
+        """The rows of `items` that have a duplicate, group by group, with the file to keep first."""
+        return self.items[self.items["group"] != ""].sort_values(["group", "keep"], ascending=[True, False], ignore_index=True)
+
+    @property
+    def leaks(self) -> pd.DataFrame:
+        """The rows of `pairs` in which both sets have the same footage."""
+        return self.pairs[self.pairs["leak"]].reset_index(drop=True)
+
+    def __repr__(self) -> str:
+        return "\n".join(self.answer["summary"])
+
+
+def duplicates(
+    training: Any, against: Any = None, *, fps: float | None = None, descriptors: str | None = None, progress: bool = True,
+    cache: Path | str | bool | None = None, device: str = "auto", **reading: Any,
+) -> Duplicates:  # fmt: skip
+    """Find the duplicates and overlaps in a set of videos or images, as `vidmem duplicates` does. No file is changed.
+
+    Args:
+        training: a folder, an archive, a table of files, or anything else that `scan` takes.
+        against: another set, such as the test data. Footage that both have is a leak.
+        fps, descriptors, progress, cache, device, reading: see `scan`.
+
+    Raises:
+        VidmemError: a set has no image or video, a key is unknown, or 'cuda' finds no GPU.
+    """
+    given = {"training": training} | ({} if against is None else {"held-out": against})
+    return _search(given, {}, fps, descriptors, progress, cache, device, reading)
+
+
+def split(
+    folder: Path | str, out: Path | str, held_out: float = 0.1, *, seed: int = 0, scenes: bool = False, copy: bool = False,
+    fps: float | None = None, descriptors: str | None = None, progress: bool = True, cache: Path | str | bool | None = None,
+    device: str = "auto", **reading: Any,
+) -> Duplicates:  # fmt: skip
+    """Make out/training and out/held-out without duplicates or leaks, as `vidmem split` does.
+
+    Args:
+        folder: a folder, an archive or a table of files. It is only read.
+        out: a new or empty folder, or an earlier split of `folder`, whose files keep their sides.
+        held_out: share of the items that is held out, 0 to 1.
+        scenes: whether the items of one scene stay on one side, too.
+        copy: whether files are copied, and not linked.
+        fps, descriptors, progress, cache, device, reading: see `scan`.
+
+    Raises:
+        VidmemError: see `duplicates`; or `out` is another folder.
+    """
+    if not is_path(folder) or not (os.path.isdir(folder) or is_list(Path(folder)) or is_packed(folder)):
+        raise VidmemError(
+            "a folder, an archive or a table of files", folder if is_path(folder) else type(folder).__name__, "folder"
+        )
+    asked = {"seed": seed, "split": {"out": os.fspath(out), "held_out": held_out, "scenes": scenes, "copy": copy}}
+    return _search({"training": folder}, asked, fps, descriptors, progress, cache, device, reading)
+
+
+def _search(
+    given: dict[str, Any], asked: dict[str, Any], fps: float | None, preset: str | None, progress: bool,
+    cache: Path | str | bool | None, device: str, reading: dict[str, Any],
+) -> Duplicates:  # fmt: skip
+    on_gpu, reading = _has_gpu(device), reading | ({} if fps is None else {"frame_rate": fps})
+    asked |= {"descriptors": {"preset": preset or "sscd-288-gpu"}} if preset or on_gpu else {}
+    with tempfile.TemporaryDirectory(prefix="vidmem-") as scratch:
+        root = Path(scratch)
+        sides = {
+            name: ({"path": os.fspath(value)} if is_path(value) and is_list(Path(value)) else many_items(value, root / name))
+            | reading
+            for name, value in given.items()
+        }
+        audit = Audit(config := _completed(settings_of_sides("duplicates", sides) | asked))
+        audit.root = scratch
+        if "split" in config:
+            split_folder(config)
+        added, notices = _sides.settle(config)
+        _sides.add_keys(config, added)
+        print(*(f"{line}\n" for line in (*notices, *(inventory(config) if progress else ()))), sep="", end="", file=sys.stderr)
+        with _in_this_process(audit, progress, cache, on_gpu) as (training, settings):
+            extract_shard(
+                training,
+                settings,
+                paths := {name: own[0] for name, own in audit.listed_shards("corpus-training", "content").items()},
+            )
+            references = ReferenceShards(*([paths[name]] for name in LISTED["content"]))
+            corpus = Corpus({"content": references}, stated_footage(references))
+            items, *others = save_duplicates(root, config, corpus, pairs_of_part(corpus, settings), "exact")
+            if "split" in config:
+                table = save_split(root, config, corpus).set_index("id").loc[items["id"]]
+                items = items.assign(
+                    side=table["side"].to_numpy(),
+                    reason=table["reason"].where(table["reason"] != "", items["reason"].to_numpy()).to_numpy(),
+                )
+        answer = json.loads((root / ("split.json" if "split" in config else "duplicates.json")).read_text(encoding="utf-8"))
+        return Duplicates(items, *others, answer)

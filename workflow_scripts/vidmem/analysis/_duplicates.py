@@ -1,0 +1,206 @@
+"""The answer of `vidmem duplicates`: tables of files, pairs and captions, and the sentences that sum them up."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping
+from pathlib import PurePosixPath
+from typing import Any, NamedTuple
+
+import numpy as np
+import pandas as pd
+
+from ..base.clip_table import is_usable
+from ..corpus._folders import SIDE_FILES
+from ..corpus._recording import Recordings
+from ..search._shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
+from ._groups import NOT_COMPARED, Groups, components
+from ._text import clock, on_one_line, short_name
+
+TRAINING, AGAINST = "training", "against"
+ITEM_COLUMNS = ["file", "set", "keep", "group", "reason", "leak", "seconds", "repeats", "caption", "status", "id"]
+SPAN = ["start_s", "end_s", "other_start_s", "other_end_s"]
+PAIR_COLUMNS = ["file", "set", "other_file", "other_set", "relation", "leak", "score", *SPAN, "reason", "id", "other_id"]
+RELATIONS = DUPLICATE, OVERLAP, INTRO, NOT_COMPARED, SCENE
+"""In the order of the table."""
+MIN_SHARING_ITEMS = 3
+"""Different items from which their caption is listed."""
+EXAMPLES = 5
+"""Findings of each kind that the summary names."""
+
+
+class Tables(NamedTuple):
+    """A row for each file, for each span that two files share, and for each caption of many items."""
+
+    items: pd.DataFrame
+    pairs: pd.DataFrame
+    captions: pd.DataFrame
+
+
+def duplicate_tables(clips: pd.DataFrame, found: pd.DataFrame, footage: Recordings) -> Tables:
+    """What to keep of a corpus, given its clip table and a table of PAIR_TYPES. Its held-out items are the other set."""
+    items = _items(clips)
+    pairs, groups = _pairs(found, items), Groups(found, footage, items["file"].__getitem__)
+    files, against = items["file"], {*items.index[items["set"] == AGAINST]}
+    leaking = pairs[pairs["leak"]].drop_duplicates("id").set_index("id")
+    leaks = {name: told for told, group in ((own[0], own) for own in components(leaking.index, groups.equal)) for name in group}
+    leaks |= {name: name for name in leaking.index}
+    members, label = groups.keepers(), dict[str, str]()
+    for name in (name for name in groups.order if name in members and name not in against):
+        label.setdefault(members[name], files[name])
+    items["group"] = items.index.map(members).map(label).fillna("")
+    items["leak"] = items.index.isin({*leaks, *pairs.loc[pairs["leak"], "other_id"]})
+    kept = groups.keepers(without=against | leaks.keys())
+    dropped = {name: f"{groups.why_not(name, best)} {files[best]}" for name, best in kept.items() if name != best}
+    for name in leaks.keys() - against:
+        leak = leaking.loc[leaks[name]]
+        dropped[name] = f"a leak: it {'duplicates' if leak['relation'] == DUPLICATE else 'overlaps'} {leak['other_file']}"
+    reasons = dict.fromkeys(kept, "the most complete and the sharpest of its group") | dropped
+    items["keep"] = ~items.index.isin(dropped.keys())
+    items["reason"] = ["; ".join(filter(None, (reasons.get(name), own))) for name, own in items["reason"].items()]
+    items = items.reset_index().sort_values(["set", "file"], ascending=[False, True], ignore_index=True)[ITEM_COLUMNS]
+    return Tables(items, pairs, _captions(items[(items["set"] == TRAINING) & items["keep"]]))
+
+
+def _items(clips: pd.DataFrame) -> pd.DataFrame:
+    """The images and videos of a clip table, by their ids. `reason` says what of them was not compared."""
+    clips = clips[is_usable(clips) | ~clips["reason"].str.startswith(SIDE_FILES)].drop_duplicates("clip_id")
+    about = [*map(json.loads, clips["provenance"])]
+    seconds = [one.get("seconds", {}) for one in about]
+    unread = zip(is_usable(clips), (one.get("why") for one in seconds), clips["reason"])
+    columns = {
+        "file": [one.get("file", name) for name, one in zip(clips["clip_id"], about)],
+        "set": np.where(clips["split"] == "heldout", AGAINST, TRAINING),
+        "reason": [f"not compared: {why}" if not read else f"only partly compared: {part}" * bool(part)
+                   for read, part, why in unread],
+        "seconds": [one.get("present") or np.nan for one in seconds],
+        "repeats": clips["copies"].clip(1).to_numpy(),
+    }  # fmt: skip
+    columns |= {name: clips[name].to_numpy() for name in ("caption", "status")}
+    return pd.DataFrame(columns, pd.Index(clips["clip_id"], name="id"))
+
+
+def _pairs(found: pd.DataFrame, items: pd.DataFrame) -> pd.DataFrame:
+    """Each pair once. An item of the other set stands second, and so does a video that the first one lies within."""
+    table = found.rename(columns={"query": "id", "other": "other_id"})
+    is_later = table["id"].map(items["file"]).to_numpy(str) > table["other_id"].map(items["file"]).to_numpy(str)
+    is_outer = (inner := np.isfinite(table[["own_s", "other_own_s"]].to_numpy()))[:, 1] & ~inner[:, 0]
+    turn = (table["id"].map(items["set"]) == AGAINST).to_numpy() | is_outer | (is_later & (inner[:, 0] == inner[:, 1]))
+    turned = table.set_axis([name[6:] if name.startswith("other_") else f"other_{name}" for name in table], axis=1)
+    backwards = turned["start_s"] > turned["end_s"]
+    turned.loc[backwards, SPAN] = turned.loc[backwards, [SPAN[1], SPAN[0], SPAN[3], SPAN[2]]].to_numpy()
+    table.loc[turn, ["id", "other_id", *SPAN]] = turned.loc[turn, ["id", "other_id", *SPAN]]
+    for side in ("", "other_"):
+        table[[f"{side}file", f"{side}set"]] = items.loc[table[f"{side}id"], ["file", "set"]].to_numpy()
+    table["leak"] = table["relation"].isin([DUPLICATE, OVERLAP]) & (table["set"] != table["other_set"])
+    table["rank"] = table["relation"].map({name: rank for rank, name in enumerate(RELATIONS)})
+    table = table[table["rank"] == table.groupby(["id", "other_id"])["rank"].transform("min")]
+    table = table.sort_values(["rank", "file", "other_file", "start_s", "score"], ascending=[True] * 4 + [False])
+    return table.round(dict.fromkeys(SPAN, 2)).drop_duplicates(["id", "other_id", *SPAN])[PAIR_COLUMNS].reset_index(drop=True)
+
+
+def _captions(items: pd.DataFrame) -> pd.DataFrame:
+    """The captions of many items, which are a known cause of memorization. Case and spacing do not count."""
+    named = items[items["caption"] != ""]
+    same = named.groupby([" ".join(caption.casefold().split()) for caption in named["caption"]])
+    table = same.agg(caption=("caption", "first"), items=("file", "size"), example=("file", "first"))
+    return table[table["items"] >= MIN_SHARING_ITEMS].sort_values(
+        ["items", "caption"], ascending=[False, True], ignore_index=True
+    )
+
+
+def answer_of(tables: Tables, search: str) -> dict[str, Any]:
+    """The content of duplicates.json. `search` says how neighbours were found. Its texts are the user's."""
+    items, pairs, captions = tables
+    own, grouped = (
+        items[items["set"] == TRAINING],
+        items[items["group"] != ""].sort_values("keep", ascending=False, kind="stable"),
+    )
+    repeated = own[own["repeats"] > 1]
+    folders = repeated.groupby([[str(PurePosixPath(file).parent) for file in repeated["file"]], "repeats"]).size()
+    overlaps = pairs[(pairs["relation"] == OVERLAP) & ~pairs["leak"]]
+    is_unread = items["reason"].str.contains(r"(?:^|; )(?:not|only partly) compared: ")
+    answer = {
+        "n_items": len(own), "n_against": len(items) - len(own), "n_keep": int(own["keep"].sum()),
+        "n_duplicates": int((~own["keep"] & ~own["leak"]).sum()), "n_leaks": int(own["leak"].sum()),
+        "n_shared_intro": len({*pairs.loc[pairs["relation"] == INTRO, ["id", "other_id"]].to_numpy().ravel()}),
+        "n_same_scene": len({*pairs.loc[pairs["relation"] == SCENE, ["id", "other_id"]].to_numpy().ravel()}),
+        "search": search,
+        "groups": sorted(_groups(grouped), key=lambda group: -len(group["files"])),
+        "overlaps": _records(overlaps), "leaks": _records(pairs[pairs["leak"]]),
+        "captions": _records(captions),
+        "repeats": [{"folder": name, "repeats": int(times), "items": int(count)} for (name, times), count in folders.items()],
+        "not_compared": _records(items.loc[is_unread, ["file", "set", "status", "reason"]]),
+        "pairs_not_compared": _records(pairs[pairs["relation"] == NOT_COMPARED]),
+    }  # fmt: skip
+    return {"summary": [*_sentences(answer)]} | answer
+
+
+def _groups(items: pd.DataFrame) -> Iterator[dict[str, Any]]:
+    files = dict[str, list[dict[str, Any]]]()
+    for group, record in zip(items["group"], _records(items[["file", "set", "keep", "reason"]])):
+        files.setdefault(group, []).append(record)
+    return ({"group": group, "files": own} for group, own in sorted(files.items()))
+
+
+def _records(table: pd.DataFrame) -> list[dict[str, Any]]:
+    return json.loads(table.drop(columns=["id", "other_id"], errors="ignore").to_json(orient="records"))
+
+
+def some(count: int, thing: str) -> str:
+    """A count with its noun.
+
+    >>> some(1, "file"), some(1200, "file")
+    ('1 file', '1,200 files')
+    """
+    return f"{count:,} {thing}{'s' * (count != 1)}"
+
+
+def span_words(pair: Mapping[str, Any], verb: str = "is") -> str:
+    """Two files with the seconds that they share, on one line."""
+
+    def side(prefix: str) -> str:
+        ends = dict.fromkeys(clock(end) for name in SPAN[:2] if pd.notna(end := pair[prefix + name]))
+        return f"{short_name(pair[prefix + 'file'], 50)} {'-'.join(ends)}".rstrip()
+
+    return f"{side('')} {verb} {side('other_')}"
+
+
+def examples(lines: list[str]) -> list[str]:
+    """The first few of some lines, indented, and how many more there are."""
+    return [f"  {line}" for line in (*lines[:EXAMPLES], *[f"and {len(lines) - EXAMPLES:,} more"] * (len(lines) > EXAMPLES))]
+
+
+def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
+    if answer["n_against"]:
+        other = some(answer["n_against"], "file")
+        yield f"Leaks: {answer['n_leaks']:,} of {some(answer['n_items'], 'file')} with footage of the other set ({other})."
+        yield from examples([*map(span_words, answer["leaks"])])
+    dropped = [
+        one
+        for group in answer["groups"]
+        for one in group["files"]
+        if not one["keep"] and not one["reason"].startswith("a leak")
+    ]
+    yield f"Duplicates: {answer['n_duplicates']:,} of {some(answer['n_items'], 'file')}. Keep {answer['n_keep']:,}."
+    yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 90)}" for one in dropped])
+    if overlaps := answer["overlaps"]:
+        count = len({(one["file"], one["other_file"]) for one in overlaps})
+        yield f"Overlaps: {some(count, 'pair')}. Neither file lies within the other, so both stay."
+        yield from examples([*map(span_words, overlaps)])
+    for key, what in (("n_shared_intro", "an intro or an outro"), ("n_same_scene", "a scene")):
+        yield from [f"{answer[key]:,} files share {what} with another file. Nothing is dropped for that."] * bool(answer[key])
+    if captions := answer["captions"]:
+        yield "Captions of many different items, a known cause of memorization:"
+        yield from examples([f"{one['items']:,} items: {on_one_line(one['caption'], 80)}" for one in captions])
+    if repeats := answer["repeats"]:
+        yield "Repeats, which a trainer shows as it would show duplicates:"
+        yield from examples(
+            [f"{short_name(one['folder'], 50)}: {some(one['items'], 'item')}, {one['repeats']} times each" for one in repeats]
+        )
+    if unread := answer["not_compared"]:
+        yield f"NOT COMPARED, or only in part: {some(len(unread), 'file')}. Nothing is dropped for that."
+        yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 120)}" for one in unread])
+    if lost := answer["pairs_not_compared"]:
+        yield f"NOT COMPARED: {some(len(lost), 'similar pair')}, because {on_one_line(lost[0]['reason'])}."
+    yield from [f"The search: {answer['search']}."] * (answer["search"] != "exact")

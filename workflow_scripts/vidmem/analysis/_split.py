@@ -1,0 +1,108 @@
+"""Which items are held out: a seeded choice that keeps shared footage on one side, and moves no earlier item."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+import pandas as pd
+
+from ..base.seeding import seed_of
+from ..errors import USABLE
+from ..search._shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
+from ._duplicates import TRAINING, Tables, examples, some
+from ._groups import NOT_COMPARED, both_ways, components
+from ._text import on_one_line, percent, short_name
+
+HELD_OUT, LEFT_OUT = "held-out", "left out"
+SIDES = TRAINING, HELD_OUT
+BRIDGE = "it shares footage or a scene with both sides"
+LEVEL = 0.95
+"""Confidence of the one-sided exact bound on a rate, where no held-out item is flagged."""
+NEEDED = math.ceil(math.log(1 - LEVEL, 0.99))
+"""Held-out items for a bound of 1 %."""
+
+
+def split_table(tables: Tables, earlier: Mapping[str, str], share: float, seed: int, scenes: bool) -> pd.DataFrame:
+    """A row for each item of the first set, with its `side` and a `reason`. `leak` marks earlier items that share footage.
+
+    Args:
+        earlier: id -> side of the items that an earlier split has placed.
+        share: of the placed items that is to be held out, 0 to 1.
+        scenes: whether items of the same scene stay together, too.
+    """
+    items = tables.items[tables.items["set"] == TRAINING].set_index("id")
+    sides, reasons = dict(earlier), dict.fromkeys(earlier, "placed earlier")
+    links, placed = _links(tables, scenes), items.loc[[*earlier]].query("group != ''").groupby("group")["file"].first()
+    for name, group, keep, reason, status in items.drop(index=[*earlier])[["group", "keep", "reason", "status"]].itertuples():
+        if {earlier.get(other) for other in links.get(name, ())} >= {*SIDES}:
+            sides[name], reasons[name] = LEFT_OUT, BRIDGE
+        elif group in placed.index or not keep:
+            sides[name] = LEFT_OUT
+            reasons[name] = f"a duplicate of {placed[group]}, which was placed earlier" if group in placed.index else reason
+        elif status not in USABLE:  # it may leak, so it is no baseline
+            sides[name], reasons[name] = TRAINING, reason
+    among = {name: {other for other in own if sides.get(other) != LEFT_OUT} for name, own in links.items()}
+    order = sorted(items.index, key=lambda name: (name not in earlier, seed_of("split", seed, items.at[name, "file"])))
+    groups = [*components((name for name in order if sides.get(name) != LEFT_OUT), among)]
+    wanted, held = max(1, round(share * sum(map(len, groups)))), [*sides.values()].count(HELD_OUT)
+    for group in groups:
+        known, new = {sides[name] for name in group if name in sides}, [name for name in group if name not in sides]
+        fits = abs(held + len(new) - wanted) < abs(held - wanted) and len(groups) > 1
+        default = min(known, key=SIDES.index, default=HELD_OUT if fits else TRAINING)
+        for name in new:
+            near = {sides.get(other) for other in among.get(name, ())} & {*SIDES}
+            sides[name], reasons[name] = (LEFT_OUT, BRIDGE) if len(near) > 1 else (min(near, default=default), "")
+            held += sides[name] == HELD_OUT
+    crossing = {name for name in earlier if {earlier.get(other) for other in (name, *links.get(name, ()))} >= {*SIDES}}
+    table = items.assign(side=pd.Series(sides), reason=pd.Series(reasons, dtype=str), leak=items.index.isin(crossing))
+    return table.fillna({"reason": ""}).reset_index()[["file", "side", "reason", "leak", "group", "status", "id"]]
+
+
+def _links(tables: Tables, scenes: bool) -> dict[str, set[str]]:
+    """Items that belong on one side. The best item of a group shares what the others do, unless that is an intro."""
+    items, pairs = tables.items[tables.items["set"] == TRAINING], tables.pairs
+    pairs = pairs[pairs["other_set"] == TRAINING]
+    intros = {frozenset(pair) for pair in pairs.loc[pairs["relation"] == INTRO, ["id", "other_id"]].to_numpy()}
+    with_intro = {name for pair in intros for name in pair}
+    linked = pairs.loc[
+        pairs["relation"].isin([DUPLICATE, OVERLAP, NOT_COMPARED, *[SCENE] * scenes]), ["id", "other_id"]
+    ].to_numpy()
+    grouped = items[items["group"] != ""]
+    best = dict(zip(grouped["id"], grouped.sort_values("keep", kind="stable").groupby("group")["id"].last()[grouped["group"]]))
+    lifted = [(best.get(one, one), best.get(other, other)) for one, other in linked]
+    found = [*map(tuple, linked), *best.items(), *(pair for pair in lifted if not with_intro.issuperset(pair))]
+    return both_ways(pair for pair in found if pair[0] != pair[1])
+
+
+def split_answer(table: pd.DataFrame, command: str) -> dict[str, Any]:
+    """The content of split.json, given a split_table and the command that audits a model with it."""
+    counts = {
+        f"n_{side.replace('-', '_').replace(' ', '_')}": int((table["side"] == side).sum()) for side in (*SIDES, LEFT_OUT)
+    }
+    held = counts["n_held_out"]
+    answer = counts | {
+        "smallest_rate": 1 - (1 - LEVEL) ** (1 / held) if held else None,
+        "left_out": table.loc[table["side"] == LEFT_OUT, ["file", "reason"]].to_dict("records"),
+        "leaks": table.loc[table["leak"], "file"].tolist(),
+        "audit": command,
+    }
+    return {"summary": [*_sentences(answer)]} | answer
+
+
+def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
+    held = answer["n_held_out"]
+    yield f"Split: {answer['n_training']:,} for training, {held:,} held out, {answer['n_left_out']:,} left out."
+    if others := [one for one in answer["left_out"] if one["reason"] == BRIDGE or one["reason"].endswith("placed earlier")]:
+        yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 120)}" for one in others])
+    if leaks := answer["leaks"]:
+        yield f"LEAKS: {some(len(leaks), 'earlier file')} on both sides belong together. Split into a new folder."
+        yield from examples([short_name(file, 80) for file in leaks])
+    if held:
+        bound = percent(answer["smallest_rate"])
+        yield f"{some(held, 'held-out item')} can show that a baseline rate is below {bound}, with 95 % confidence."
+        yield from [f"Showing that it is below 1 % takes {NEEDED}."] * (answer["smallest_rate"] > 0.01)
+    else:
+        yield "Nothing is held out: the items that belong together are too many for that share."
+    yield f"After training: {answer['audit']}"

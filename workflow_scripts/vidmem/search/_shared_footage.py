@@ -1,0 +1,214 @@
+"""What two real items share: all of one, some seconds, an intro, or only a scene. See `shared_footage`.
+
+It aligns and tests as an audit does, but asks for more: a model may redraw a video, and a duplicate has its pixels.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import NamedTuple
+
+import numpy as np
+
+from ..errors import ClipError
+from ..features._keyframes import without_bars
+from ._alignment import CLEAR_CHANGE, SEGMENT_S, SURE_CORRELATION
+from ._copies import REACH_S, Moment, Pair
+from ._indexing import Features
+from ._overlay import Overlay
+from ._refining import Segment, joined_segments, places_of, refine
+from ._templates import OWN
+
+DUPLICATE, OVERLAP, INTRO, SCENE = "duplicate", "overlap", "shared intro", "same scene"
+MIN_SHARED_S = 1.0
+"""Seconds that two videos must share, unless that is all of one. Two takes of one scene agree for a moment."""
+LOOSE_END_S = 0.75
+"""A segment that stops so close to the end of a video reaches it. Alignment loses the frames of a fade or of a jerk."""
+MAX_OWN_S, MIN_COVERED = 0.25, 0.95
+"""A video lies within another if at most so many seconds at either end are its own, and this share of it is aligned."""
+MAX_INTRO_SHARE = 2 / 3
+"""Share of the longer video up to which a common beginning or end is an intro. Beyond that they are versions of one video."""
+
+
+class Span(NamedTuple):
+    """Seconds that show the same in two files; NaN for an image. `other_start_s` is the later one if a file runs backwards."""
+
+    start_s: float
+    end_s: float
+    other_start_s: float
+    other_end_s: float
+
+    def swapped(self) -> Span:
+        """The same, as the other file has it."""
+        order = -1 if self.other_start_s > self.other_end_s else 1
+        return Span(*self[2:][::order], *self[:2][::order])
+
+
+class Shared(NamedTuple):
+    """What an item has in common with another one.
+
+    Attributes:
+        relation: DUPLICATE if one lies within the other, OVERLAP, INTRO (also an outro), SCENE, or '' for nothing.
+        spans: the shared seconds.
+        own_s, other_own_s: seconds that only this one has, or only the other, if it lies within its partner; else infinite.
+        view: area that this one shows, as a multiple of what the other shows. A crop has less than 1.
+    """
+
+    relation: str
+    spans: tuple[Span, ...] = ()
+    own_s: float = math.inf
+    other_own_s: float = math.inf
+    view: float = 1.0
+
+    def swapped(self) -> Shared:
+        """The same, as the other item has it."""
+        return Shared(self.relation, tuple(map(Span.swapped, self.spans)), self.other_own_s, self.own_s, 1 / self.view)
+
+
+def shared_footage(one: Features, other: Features) -> Shared:
+    """Compare two videos or images by their pixels, wherever their keyframes resemble each other. No network takes part.
+
+    Raises:
+        ClipError: a file cannot be read again.
+    """
+    if one.recording.frames > other.recording.frames:
+        return shared_footage(other, one).swapped()
+    if one.recording.frames == 1:
+        return _of_image(one, other)
+    segments = _aligned(one, other)
+    # Only a sample is tried as a crop of its source.
+    if max((segment.fit for segment in segments), default=0) < SURE_CORRELATION and (reverse := _aligned(other, one)):
+        if (found := _of_videos(other, one, reverse).swapped()).spans or not segments:
+            return found
+    return _of_videos(one, other, segments)
+
+
+def _similar(one: Features, other: Features) -> np.ndarray:
+    return one.descriptors.astype(np.float32) @ other.descriptors.astype(np.float32).T
+
+
+def _of_image(image: Features, other: Features) -> Shared:
+    frame, video = int(other.keyframes[_similar(image, other).argmax()]), other.recording
+    pair = Pair(Moment(image.recording, 0, 0), Moment(video, frame, REACH_S[1]).at(frame))
+    if not pair.is_same_footage:
+        return Shared(SCENE * pair.overlay.shows_one_scene)
+    if video.frames == 1:
+        return Shared(DUPLICATE, (Span(*[math.nan] * 4),), 0.0, 0.0, _view(pair.overlay))
+    second = video.start_s + pair.source.frame / video.fps
+    return Shared(OVERLAP, (Span(math.nan, math.nan, second, second),), view=_view(pair.overlay))
+
+
+def _view(found: Overlay) -> float:
+    sample, source = (without_bars(one.pixels).area * math.prod(one.size) for one in (found.sample, found.source))
+    return float(abs(np.linalg.det(found.warp[:, :2])) * sample / source)
+
+
+def _aligned(sample: Features, source: Features) -> list[Segment]:
+    places = [place._replace(leading=True) for place in places_of("", sample, {"source": source})]
+    segments = refine(places, {"": sample}, source, None)
+    if note := next((segment.note for segment in segments if segment.note), ""):
+        raise ClipError("undecodable", note)
+    rates = sample.recording.fps, source.recording.fps
+    return [_to_ends(segment, sample, source) for segment in joined_segments(segments, *rates) if segment.fit]
+
+
+def _step(segment: Segment, sample: Features, source: Features) -> float:
+    return segment.speed * source.recording.fps / sample.recording.fps
+
+
+def _to_ends(segment: Segment, sample: Features, source: Features) -> Segment:
+    """A segment that is lengthened to where one of the videos begins or ends, if that is within LOOSE_END_S."""
+    step, first, last = _step(segment, sample, source), segment.query_first, segment.query_first + segment.frames - 1
+    low, high = sorted(round(first + (edge - segment.reference_first) / step) for edge in (0, source.recording.frames - 1))
+    low, high, reach = max(0, low), min(sample.recording.frames - 1, high), LOOSE_END_S * sample.recording.fps
+    first, last = low if 0 < first - low <= reach else first, high if 0 < high - last <= reach else last
+    shown = max(0, round(segment.reference_first + (first - segment.query_first) * step))
+    return replace(segment, query_first=first, frames=last + 1 - first, reference_first=shown)
+
+
+def _tests(segment: Segment, sample: Features, source: Features) -> Iterator[Pair]:
+    """A segment at the keyframes that the other video explains least and best, and then at frames far from these."""
+    own, step = range(segment.query_first, segment.query_first + segment.frames), _step(segment, sample, source)
+    ends = sorted(round(segment.reference_first + passed * step) for passed in (0, len(own) - 1))
+    theirs = range(max(0, ends[0] - 1), min(source.recording.frames, ends[1] + 2))
+    scores = dict(zip(sample.keyframes.tolist(), _similar(sample, source).max(axis=1)))
+    shown = [frame for frame in sample.keyframes[sample.descriptors.any(axis=1)].tolist() if frame in own]
+    tested = [*dict.fromkeys(end(shown, key=scores.__getitem__, default=own[len(own) // 2]) for end in (min, max))]
+    for frame in (own[len(own) * sixth // 6] for sixth in (3, 1, 5)):
+        tested += [frame] * all(abs(frame - other) > SEGMENT_S * sample.recording.fps for other in tested)
+    for frame in tested if theirs else ():
+        other = min(max(round(segment.reference_first + (frame - own.start) * step), theirs[0]), theirs[-1])
+        moment = Moment(sample.recording, frame, REACH_S[0], own, int(np.sign(step)))
+        yield Pair(moment.at(frame), Moment(source.recording, other, REACH_S[1] * max(1, abs(segment.speed)), theirs).at(other))
+
+
+def _is_one_footage(pair: Pair) -> bool:
+    """Whether two videos verify by their changes, and beyond doubt: equal throughout, equal in a frame, or changing alike."""
+    if not pair.change or not pair.agrees:
+        return False
+    return pair.is_same_footage or pair.overlay.differs_nowhere or pair.evidence >= CLEAR_CHANGE
+
+
+def _of_videos(sample: Features, source: Features, segments: list[Segment]) -> Shared:
+    moving, idle, scene, view = list[Segment](), list[Segment](), False, 1.0
+    shortest = min(MIN_SHARED_S * sample.recording.fps, sample.recording.frames, source.recording.frames) - 1
+    for segment in (segment for segment in segments if segment.frames >= shortest):
+        is_idle = True
+        for pair in _tests(segment, sample, source):
+            scene |= pair.overlay.shows_one_scene
+            if _is_one_footage(pair):
+                moving.append(segment)
+                view = _view(pair.overlay)
+                break
+            is_idle &= not pair.change and pair.is_same_footage
+            view = _view(pair.overlay) if is_idle and not moving else view
+        else:
+            idle += [segment] * is_idle
+    found = _measured(sample, source, moving + idle)._replace(view=view)
+    videos = sample, source
+    if found.relation == OVERLAP and all(_is_intro(span, videos, bool(moving)) for span in found.spans):
+        return found._replace(relation=INTRO)
+    # Where nothing happens, two takes of one camera are equal, too. So idle videos must agree from end to end.
+    return found if moving or max(found.own_s, found.other_own_s) < math.inf else Shared(SCENE * scene)
+
+
+def _measured(sample: Features, source: Features, segments: list[Segment]) -> Shared:
+    """Segments that have passed, in seconds of the files."""
+    spans, (mine, theirs) = list[Span](), (sample.recording, source.recording)
+    for segment in sorted(segments, key=lambda segment: segment.query_first):
+        start, length = segment.query_first / mine.fps, segment.frames / mine.fps
+        other = (segment.reference_first + (segment.speed < 0)) / theirs.fps
+        ends = np.clip([other, other + length * segment.speed], 0, theirs.frames / theirs.fps) + theirs.start_s
+        spans.append(Span(mine.start_s + start, mine.start_s + start + length, *ends.tolist()))
+    own = _own_seconds(sample, [span[:2] for span in spans]), _own_seconds(source, [span.swapped()[:2] for span in spans])
+    return Shared("" if not spans else OVERLAP if min(own) == math.inf else DUPLICATE, tuple(spans), *own)
+
+
+def _own_seconds(video: Features, spans: list[tuple[float, ...]]) -> float:
+    """Seconds at the ends of a video that no span covers; infinite unless it lies within them. Blank frames do not count."""
+    recording, frames = video.recording, np.arange(video.recording.frames)
+    seconds, keyframes = recording.start_s + (frames + 0.5) / recording.fps, video.keyframes
+    nearest = np.searchsorted((keyframes[1:] + keyframes[:-1]) / 2, frames)
+    left = video.descriptors.any(axis=1)[nearest]
+    for start, end in spans:
+        left &= (seconds < start) | (seconds > end)
+    ends = np.array([left.argmin(), left[::-1].argmin()])
+    is_within = spans and ends.max() <= MAX_OWN_S * recording.fps and left.sum() - ends.sum() <= (1 - MIN_COVERED) * len(left)
+    return float(ends.sum() / recording.fps) if is_within and not left.all() else math.inf
+
+
+def _is_intro(span: Span, videos: tuple[Features, Features], moves: bool) -> bool:
+    """Whether both videos begin with a span, or end with it. Two cuts of one film would go on alike.
+
+    A span in which nothing moves must be another picture than the rest, or it is the idle scene itself.
+    """
+    recordings = [video.recording for video in videos]
+    starts, ends = np.array([span[:2], span[2:]]).T - [one.start_s for one in recordings]
+    lengths = np.array([one.frames / one.fps for one in recordings])
+    inside = (starts[0] <= (seconds := videos[0].keyframes / recordings[0].fps)) & (seconds < ends[0])
+    is_cut = _similar(videos[0], videos[0])[np.ix_(inside, ~inside)].max(initial=0) < OWN
+    before, after = starts > LOOSE_END_S, lengths - ends > LOOSE_END_S
+    is_placed = (after.all() and not before.any()) or (before.all() and not after.any())
+    return bool(is_placed and (moves or is_cut) and span.end_s - span.start_s < MAX_INTRO_SHARE * lengths.max())
