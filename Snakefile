@@ -49,7 +49,7 @@ include: "rules/preflight.smk"
 include: "rules/gate.smk"
 include: "rules/find.smk"
 include: "rules/collection.smk"
-include: "rules/_duplicates.smk"
+include: "rules/duplicates.smk"
 
 
 rule all:

@@ -206,7 +206,11 @@ def add_answers(record):
                 and "\n\n" not in text[: len(finding)]
             ):
                 logger.info(f"So far, {finding} See {audit.root}/content.txt")
-    if record.msg == NOTHING_TO_BE_DONE_MSG and not workflow.dryrun and set(workflow.dag_settings.targets) <= {"content", "duplicates"}:
+    if (
+        record.msg == NOTHING_TO_BE_DONE_MSG
+        and not workflow.dryrun
+        and set(workflow.dag_settings.targets) <= {"content", "duplicates"}
+    ):
         record.msg += page_of(set(workflow.dag_settings.targets))
     if record.msg == NOTHING_TO_BE_DONE_MSG and not workflow.dryrun and asks_for_all(workflow.dag_settings):
         record.msg += f"\n{repeated_answer()}"

@@ -137,7 +137,7 @@ def _search(
             )
             references = ReferenceShards(*([paths[name]] for name in LISTED["content"]))
             corpus = Corpus({"content": references}, stated_footage(references))
-            items, *others = save_duplicates(root, config, corpus, pairs_of_part(corpus, settings), "exact")
+            items, pairs, captions = save_duplicates(root, config, corpus, pairs_of_part(corpus, settings), "exact")
             if "split" in config:
                 table = save_split(root, config, corpus).set_index("id").loc[items["id"]]
                 items = items.assign(
@@ -145,4 +145,4 @@ def _search(
                     reason=table["reason"].where(table["reason"] != "", items["reason"].to_numpy()).to_numpy(),
                 )
         answer = json.loads((root / ("split.json" if "split" in config else "duplicates.json")).read_text(encoding="utf-8"))
-        return Duplicates(items, *others, answer)
+        return Duplicates(items, pairs, captions, answer)

@@ -83,23 +83,24 @@ def split_folder(config: Mapping[str, Any]) -> SplitFolder:
 def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.DataFrame:
     """Fill the folder of the split from the files of save_duplicates, and save its table and its answer beside these."""
     tables, folder, listed, asked = load_duplicates(root), split_folder(config), _listed(config), config["split"]
-    # An item is known by its content, too, so that it keeps its side under another name.
-    keys = {name: [f"name {file}"] for name, file in zip(tables.items["id"], tables.items["file"])}
+    # An item keeps its side under another name. Its name counts only if its content is new.
+    keys = {name: f"name {file}" for name, file in zip(tables.items["id"], tables.items["file"])}
     known = folder.sides
     contents = {name: f"content {video.fingerprint} {video.part}" for name, video in corpus.footage(keys.keys()).items()}
-    earlier = {name: known[own[0]] for name, own in keys.items() if own[0] in known}
-    taken = {contents.get(name) for name in earlier}
-    for name in (name for name in tables.items.query("keep")["id"] if name not in earlier):
-        earlier |= {name: known[contents[name]]} if contents.get(name) in known.keys() - taken else {}
+    earlier, unclaimed = dict[str, str](), {*known}
+    for name in sorted(tables.items.sort_values("keep", ascending=False)["id"], key=lambda name: keys[name] not in known):
+        key = contents[name] if contents.get(name) in known else keys[name]
+        earlier |= {name: known[key]} if key in unclaimed else {}
+        unclaimed.discard(key)  # a further file with that content is a new duplicate
     table = split_table(tables, earlier, asked["held_out"], config["seed"], asked["scenes"])
     placed = table[table["side"] != LEFT_OUT]
     for name, side in zip(placed["id"], placed["side"]):
-        known |= dict.fromkeys(filter(None, (keys[name][0], contents.get(name))), side)
+        known |= dict.fromkeys(filter(None, (keys[name], contents.get(name))), side)
     sides = {side: [listed[name][1] for name in placed.loc[placed["side"] == side, "id"]] for side in SIDES}
     failed = folder.fill(sides, [listed[name][1] for name in keys], asked["copy"])
     answer = split_answer(table, _audit_command(config, folder.out, tables.items["seconds"].notna().any()))
     answer["not_placed"] = failed
-    answer["summary"][1:1] = ["NOT PLACED:", *examples([*map(on_one_line, failed)])] if failed else []
+    answer["summary"][1:1] = ["NOT PLACED, or no longer compared:", *examples([*map(on_one_line, failed)])] if failed else []
     duplicates = json.loads((root / "duplicates.json").read_text(encoding="utf-8"))
     answer = answer | {"summary": [*duplicates["summary"], *answer["summary"]], "duplicates": duplicates}
     for place in (root, folder.out):

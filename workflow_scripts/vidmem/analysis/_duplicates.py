@@ -48,7 +48,7 @@ def duplicate_tables(clips: pd.DataFrame, found: pd.DataFrame, footage: Recordin
     members, label = groups.keepers(), dict[str, str]()
     for name in (name for name in groups.order if name in members and name not in against):
         label.setdefault(members[name], files[name])
-    items["group"] = items.index.map(members).map(label).fillna("")
+    items["group"] = [label.get(members.get(name, ""), "") for name in items.index]
     items["leak"] = items.index.isin({*leaks, *pairs.loc[pairs["leak"], "other_id"]})
     kept = groups.keepers(without=against | leaks.keys())
     dropped = {name: f"{groups.why_not(name, best)} {files[best]}" for name, best in kept.items() if name != best}

@@ -98,8 +98,8 @@ class Groups:
         excerpts = {name for name, other in within if (other, name) not in within}
         self._ranks = {name: Rank(name in excerpts, name in cropped) for pair in within for name in pair}
         for group in components(sorted(self.equal), self.equal):
-            excerpt = not excerpts.isdisjoint(group)
-            self._ranks |= {name: Rank(excerpt, name in cropped, *own) for name, own in _qualities(footage(group)).items()}
+            excerpt, qualities = not excerpts.isdisjoint(group), _qualities(footage(group))
+            self._ranks |= {name: Rank(excerpt, name in cropped, *qualities.get(name, ())) for name in group}
         self.order = sorted(self._ranks, key=lambda name: (self._ranks[name], len(file_of(name)), file_of(name), name))
 
     def keepers(self, without: Collection[str] = ()) -> dict[str, str]:

@@ -12,7 +12,7 @@ from ..base.seeding import seed_of
 from ..errors import USABLE
 from ..search._shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
 from ._duplicates import TRAINING, Tables, examples, some
-from ._groups import NOT_COMPARED, both_ways, components
+from ._groups import MAX_LOST_S, NOT_COMPARED, both_ways, components
 from ._text import on_one_line, percent, short_name
 
 HELD_OUT, LEFT_OUT = "held-out", "left out"
@@ -34,13 +34,15 @@ def split_table(tables: Tables, earlier: Mapping[str, str], share: float, seed: 
     """
     items = tables.items[tables.items["set"] == TRAINING].set_index("id")
     sides, reasons = dict(earlier), dict.fromkeys(earlier, "placed earlier")
-    links, placed = _links(tables, scenes), items.loc[[*earlier]].query("group != ''").groupby("group")["file"].first()
+    links, seconds = _links(tables, scenes), items["seconds"].fillna(0)
+    placed = {group: name for name, group in items["group"][seconds[[*earlier]].sort_values().index].items() if group}
     for name, group, keep, reason, status in items.drop(index=[*earlier])[["group", "keep", "reason", "status"]].itertuples():
         if {earlier.get(other) for other in links.get(name, ())} >= {*SIDES}:
             sides[name], reasons[name] = LEFT_OUT, BRIDGE
-        elif group in placed.index or not keep:
-            sides[name] = LEFT_OUT
-            reasons[name] = f"a duplicate of {placed[group]}, which was placed earlier" if group in placed.index else reason
+        elif not keep:
+            sides[name], reasons[name] = LEFT_OUT, reason
+        elif group in placed and seconds[name] <= seconds[placed[group]] + MAX_LOST_S:
+            sides[name], reasons[name] = LEFT_OUT, f"a duplicate of {items.at[placed[group], 'file']}, which was placed earlier"
         elif status not in USABLE:  # it may leak, so it is no baseline
             sides[name], reasons[name] = TRAINING, reason
     among = {name: {other for other in own if sides.get(other) != LEFT_OUT} for name, own in links.items()}
@@ -52,7 +54,7 @@ def split_table(tables: Tables, earlier: Mapping[str, str], share: float, seed: 
         fits = abs(held + len(new) - wanted) < abs(held - wanted) and len(groups) > 1
         default = min(known, key=SIDES.index, default=HELD_OUT if fits else TRAINING)
         for name in new:
-            near = {sides.get(other) for other in among.get(name, ())} & {*SIDES}
+            near = {sides.get(other, "") for other in among.get(name, ())} & {*SIDES}
             sides[name], reasons[name] = (LEFT_OUT, BRIDGE) if len(near) > 1 else (min(near, default=default), "")
             held += sides[name] == HELD_OUT
     crossing = {name for name in earlier if {earlier.get(other) for other in (name, *links.get(name, ()))} >= {*SIDES}}

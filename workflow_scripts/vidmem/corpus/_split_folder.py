@@ -17,13 +17,15 @@ from pathlib import Path
 import pandas as pd
 from PIL import Image
 
+from ..base.list_cells import find_columns
 from ..base.store import save_json, write_atomic
 from ..errors import ClipError, VidmemError
 from ._captions import FILE, LISTS, PATH_LISTS, PROMPT_LISTS, key_of
 from ._contents import content_at
 from ._places import FRAMES, files_of, parse_part
 from ._reels import Reel
-from .item import Item
+from ._tree import is_packed
+from .item import VIDEO_SUFFIXES, Item
 
 RECORD = ".vidmem-split.json"
 """File by which a folder is known to be ours. It has the side of each item, and the hashes of what was written."""
@@ -66,7 +68,7 @@ class SplitFolder:
             raise VidmemError("a folder that can be written", above, "--out")
         self.sides: dict[str, str] = record.get("sides", {})
         self._written: dict[str, str] = record.get("written", {})
-        self._companions = cache(self._listed)
+        self._companions, self._unpacked = cache(self._listed), dict[str, str]()
 
     def fill(self, placed: Mapping[str, Sequence[Item]], every: Sequence[Item], copy: bool) -> list[str]:
         """Put items on their sides, and remove our links whose files are gone. Return a line for each item that failed.
@@ -74,13 +76,12 @@ class SplitFolder:
         Args:
             every: all images and videos of the source. None of them is taken for the side file of another.
         """
-        self._footage, failed = {file for item in every for file in loose_files(item)}, []
+        self._footage = {file for item in every for file in loose_files(item) or [Path(item.place.file)]}
+        failed, self._placed = list[str](), set[Path]()
         self._save()  # first, so that a killed run finds its sides again
         try:
             for side, items in placed.items():
                 (folder := self.out / side).mkdir(exist_ok=True)
-                for link in [path for path in folder.rglob("*") if path.is_symlink() and not path.exists()]:
-                    link.unlink()
                 names = dict[Path, Item]()
                 for item in items:
                     try:
@@ -88,11 +89,36 @@ class SplitFolder:
                     except ClipError as error:
                         failed.append(f"{item.name}: {error.reason}")
                 self._add_lists(names, folder)
+            failed += self._leftovers([*placed])
         except OSError as error:
             raise VidmemError("a folder that takes the files", error, str(self.out), "--copy needs no links") from error
         finally:
             self._save()
         return failed
+
+    def _leftovers(self, sides: Sequence[str]) -> list[str]:
+        """Remove the links that lead nowhere, or to an item of another side. A copy may be the last, so it is only named."""
+        footage = {file.resolve() for file in self._footage}
+        others = [path for side in sides for path in (self.out / side).rglob("*") if path not in self._placed]
+        for link in (path for path in others if path.is_symlink() and (not path.exists() or path.resolve() in footage)):
+            link.unlink()
+        names = (path.relative_to(self.out).as_posix() for path in others if path.is_file())
+        return [f"{name}: its source is gone, so it may leak" for name in sorted(names) if name in self._written]
+
+    def _bring(self, file: Path, goal: Path, copy: bool) -> None:
+        """Link or copy a file. What is there stays, except for an outdated link, and an outdated copy that nobody has edited."""
+        self._placed.add(goal)
+        if goal.is_symlink() and (copy or goal.resolve() != file.resolve()):
+            goal.unlink()
+        key, is_there = goal.relative_to(self.out).as_posix(), os.path.lexists(goal)
+        if not copy and not is_there:
+            goal.parent.mkdir(parents=True, exist_ok=True)
+            goal.symlink_to(os.path.relpath(file.resolve(), goal.parent.resolve()))  # it holds when both folders move
+        elif not is_there or (not goal.is_symlink() and _state(file) != _state(goal) == self._written.get(key)):
+            with file.open("rb") as opened:
+                write_atomic(goal, lambda written: shutil.copyfileobj(opened, written))
+            os.utime(goal, ns=(file.stat().st_atime_ns, file.stat().st_mtime_ns))
+            self._written[key] = _state(goal)
 
     def _save(self) -> None:
         save_json(self.out / RECORD, {"source": self._source, "sides": self.sides, "written": self._written})
@@ -106,7 +132,8 @@ class SplitFolder:
         found = defaultdict[str, list[Path]](list)
         for file in folder.iterdir():
             if file not in self._footage and (named := COMPANION.fullmatch(file.name)) and file.is_file():
-                found[named[1]].append(file)
+                is_footage = is_packed(file) or file.suffix.lower() in VIDEO_SUFFIXES
+                found[named[1]] += [file] * (not is_footage or file.suffix == ".npz")  # that of an image has its latents
         return found
 
     def _add(self, item: Item, folder: Path, copy: bool) -> Path:
@@ -119,7 +146,7 @@ class SplitFolder:
             own, stem = (frames, frames.name) if item.place.part else (files[0], files[0].stem)
             beside = [file for key in dict.fromkeys((stem, own.name)) for file in self._companions(own.parent).get(key, ())]
             for file in (*files, *beside):
-                _bring(file, folder / self._name_of(file), copy)
+                self._bring(file, folder / self._name_of(file), copy)
             name, has_text = self._name_of(own), any(file.suffix.lower() in (".txt", ".caption") for file in beside)
         else:
             name, has_text = self._unpack(item, folder), False
@@ -133,6 +160,8 @@ class SplitFolder:
         content = content_at(item.place)
         *above, last = (re.sub(r'[\x00-\x1f\\:*?"<>|#]', "_", part) for part in item.name.split("/") if part.strip("."))
         name = Path(*(part.replace(".", "_") for part in above), last)
+        if self._unpacked.setdefault(name.as_posix().replace(".", "_"), item.name) != item.name:
+            name = name.with_name(last := f"{item.clip_id[-8:]}-{last}")
         if isinstance(content, Reel):
             name = name.with_name(last.replace(".", "_"))
             for number in range(len(content.seconds)):
@@ -148,7 +177,7 @@ class SplitFolder:
         keys = {key_of(name) for name in names}
         for parent in {parent for name in names for parent in name.parents}:
             for file in (file for listed in LISTS if (file := self._root / parent / listed).is_file()):
-                with suppress(ValueError, StopIteration):  # the side file of another tool
+                with suppress(ValueError, AttributeError):  # the side file of another tool
                     self._write(folder / parent / file.name, _rows_of(file, parent, keys))
         places = self._root, Path(os.path.abspath(self._root)).parent
         found = [
@@ -161,6 +190,7 @@ class SplitFolder:
 
     def _write(self, path: Path, content: bytes) -> None:
         """Write a file of ours, unless somebody has edited it since."""
+        self._placed.add(path)
         key, digest = path.relative_to(self.out).as_posix(), hashlib.sha256(content).hexdigest()[:16]
         present = hashlib.sha256(path.read_bytes()).hexdigest()[:16] if path.exists() else None
         if present in (None, self._written.get(key)) and present != digest:
@@ -181,7 +211,9 @@ def _rows_of(file: Path, parent: Path, keys: set[str]) -> bytes:
     """A list of LISTS in a folder below the root, with the rows of some files."""
 
     def is_kept(row: Mapping[str, object]) -> bool:
-        stated = next(value for name, value in row.items() if name.strip().lower() in FILE[0].split("|"))
+        if not (column := find_columns([*row.keys()], FILE)):
+            raise ValueError("no column of files")
+        stated = row[column["file_name"]]
         return key_of(parent / str(stated).replace("\\", "/")) in keys
 
     if file.suffix == ".jsonl":
@@ -193,12 +225,5 @@ def _rows_of(file: Path, parent: Path, keys: set[str]) -> bytes:
     return table.to_csv(index=False).encode() if is_text else table.to_parquet(index=False)
 
 
-def _bring(file: Path, goal: Path, copy: bool) -> None:
-    """Link or copy a file. What is there stays, except for a link that is to be a copy, and a copy that is outdated."""
-    is_link = goal.is_symlink()
-    if not copy and not os.path.lexists(goal):
-        goal.parent.mkdir(parents=True, exist_ok=True)
-        goal.symlink_to(os.path.relpath(file.resolve(), goal.parent.resolve()))  # it holds when both folders move
-    elif copy if is_link or not goal.exists() else goal.stat().st_mtime < file.stat().st_mtime:
-        with file.open("rb") as opened:
-            write_atomic(goal, lambda written: shutil.copyfileobj(opened, written))
+def _state(file: Path) -> str:
+    return f"{file.stat().st_size} {file.stat().st_mtime_ns}"

@@ -49,7 +49,9 @@ def duplicates_page(tables: Tables, summary: Sequence[str], footage: Recordings)
     for title, relation in (("Shared intros", INTRO), ("Same scene", SCENE)):
         chosen[title] = others[others["relation"] == relation].sort_values("score", ascending=False)
     cards |= {title: [{"files": [], "pairs": [pair]} for pair in own.to_dict("records")] for title, own in chosen.items()}
-    sections = [{"title": title, "count": len(cards[title]), "cards": cards[title][:most]} for title, most in MAX_CARDS.items()]
+    sections: list[dict[str, Any]] = [
+        {"title": title, "count": len(cards[title]), "cards": cards[title][:most]} for title, most in MAX_CARDS.items()
+    ]
     shown = [(place, pair) for own in sections for card in own["cards"] for place, pair in enumerate(card["pairs"])]
     for _, pair in shown:
         pair |= {"words": span_words(pair, "beside" if pair["relation"] == SCENE else "is"), "address": "", "plays": False}

@@ -182,20 +182,25 @@ def _measured(sample: Features, source: Features, segments: list[Segment]) -> Sh
         other = (segment.reference_first + (segment.speed < 0)) / theirs.fps
         ends = np.clip([other, other + length * segment.speed], 0, theirs.frames / theirs.fps) + theirs.start_s
         spans.append(Span(mine.start_s + start, mine.start_s + start + length, *ends.tolist()))
-    own = _own_seconds(sample, [span[:2] for span in spans]), _own_seconds(source, [span.swapped()[:2] for span in spans])
+    ends_of = [span[:2] for span in spans], [span.swapped()[:2] for span in spans]
+    own = _own_seconds(sample, source, ends_of[0]), _own_seconds(source, sample, ends_of[1])
     return Shared("" if not spans else OVERLAP if min(own) == math.inf else DUPLICATE, tuple(spans), *own)
 
 
-def _own_seconds(video: Features, spans: list[tuple[float, ...]]) -> float:
+def _own_seconds(video: Features, other: Features, spans: list[tuple[float, float]]) -> float:
     """Seconds at the ends of a video that no span covers; infinite unless it lies within them. Blank frames do not count."""
     recording, frames = video.recording, np.arange(video.recording.frames)
     seconds, keyframes = recording.start_s + (frames + 0.5) / recording.fps, video.keyframes
     nearest = np.searchsorted((keyframes[1:] + keyframes[:-1]) / 2, frames)
-    left = video.descriptors.any(axis=1)[nearest]
+    left = np.asarray(video.descriptors.any(axis=1))[nearest]
     for start, end in spans:
         left &= (seconds < start) | (seconds > end)
     ends = np.array([left.argmin(), left[::-1].argmin()])
     is_within = spans and ends.max() <= MAX_OWN_S * recording.fps and left.sum() - ends.sum() <= (1 - MIN_COVERED) * len(left)
+    # A gap is a failure of alignment, unless the other video is shorter or has no such frames.
+    is_longer = len(left) / recording.fps > other.recording.frames / other.recording.fps + MIN_SHARED_S
+    missing = left & (is_longer | (_similar(video, other).max(axis=1) < OWN)[nearest])
+    is_within = is_within and missing.sum() <= MIN_SHARED_S * recording.fps
     return float(ends.sum() / recording.fps) if is_within and not left.all() else math.inf
 
 
@@ -207,7 +212,8 @@ def _is_intro(span: Span, videos: tuple[Features, Features], moves: bool) -> boo
     recordings = [video.recording for video in videos]
     starts, ends = np.array([span[:2], span[2:]]).T - [one.start_s for one in recordings]
     lengths = np.array([one.frames / one.fps for one in recordings])
-    inside = (starts[0] <= (seconds := videos[0].keyframes / recordings[0].fps)) & (seconds < ends[0])
+    seconds = videos[0].keyframes / recordings[0].fps
+    inside = (starts[0] <= seconds) & (seconds < ends[0])
     is_cut = _similar(videos[0], videos[0])[np.ix_(inside, ~inside)].max(initial=0) < OWN
     before, after = starts > LOOSE_END_S, lengths - ends > LOOSE_END_S
     is_placed = (after.all() and not before.any()) or (before.all() and not after.any())

@@ -7,7 +7,9 @@ Makes: the pairs that share footage, by part; tables, a list to keep and a page;
 _DEDUPLICATED = config.get("duplicates") or next(iter(config["models"].values()))["corpus"]
 _ITS_FEATURES = audit.corpus_list("content", _DEDUPLICATED)
 _ITS_INDEX = [f"{audit.root}/index/{_DEDUPLICATED}/content.{ending}" for ending in ("faiss", "lists")]
-_ITS_INDEX, _ITS_RECALL = (_ITS_INDEX, [f"{audit.root}/duplicates/recall.json"]) if config["search"]["method"] == "index" else ([], [])
+_ITS_INDEX, _ITS_RECALL = (
+    (_ITS_INDEX, [f"{audit.root}/duplicates/recall.json"]) if config["search"]["method"] == "index" else ([], [])
+)
 
 
 def _check_duplicates(dag):
@@ -15,7 +17,9 @@ def _check_duplicates(dag):
     due = {job.rule.name for job in dag.needrun_jobs()}
     try:
         if "search_duplicates" in due and not audit._whole:
-            raise VidmemError("coverage: whole", "windows", "config key coverage", "vidmem duplicates FOLDER needs no configuration")
+            raise VidmemError(
+                "coverage: whole", "windows", "config key coverage", "vidmem duplicates FOLDER needs no configuration"
+            )
         if not audit.models and due & {"write_verdict", "write_content", "write_thresholds"}:
             raise VidmemError("a model to audit", "none", "config key models", "without one, ask for duplicates or split")
         if "split" in due:

@@ -1,0 +1,164 @@
+"""`vidmem duplicates` and `vidmem split` on real footage, from the command and from Python."""
+
+import json
+import os
+import subprocess
+import sys
+import zipfile
+
+import numpy as np
+import pandas as pd
+import pytest
+from PIL import Image
+
+import vidmem
+from long_videos import seconds, write
+from vidmem.base.seeding import seed_of
+from vidmem.command import snakemake_call
+from workflow_helpers import ROOT
+
+FAST = {"descriptors": "sscd-distilled-160", "progress": False, "cache": False}
+QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]
+HOSTILE = "<img src=x onerror=alert(1)>.mp4"
+
+
+def command(folder, *words):
+    environment = os.environ | {"PYTHONPATH": str(ROOT / "workflow_scripts")}
+    return subprocess.run([sys.executable, "-m", "vidmem", *words], cwd=folder, env=environment, capture_output=True, text=True)
+
+
+def contents(folder):
+    return {path: (path.read_bytes(), path.stat().st_mtime_ns) for path in folder.rglob("*") if path.is_file()}
+
+
+@pytest.fixture(scope="module")
+def folder(weights, tmp_path_factory):
+    folder = tmp_path_factory.mktemp("duplicates")
+    (folder / "results").mkdir()
+    (folder / "results/weights").symlink_to(weights)
+    write(folder / "clips/early.mp4", seconds("one", 0, 4))
+    write(folder / "clips/late.mp4", seconds("one", 2, 6))
+    write(folder / "clips/10_whole/two.mp4", seconds("two", 0, 3))
+    write(folder / "clips" / HOSTILE, seconds("two", 0.5, 2.5)[:, :, ::-1])
+    write(folder / "clips/other.mp4", seconds("other", 0, 2))
+    (folder / "clips/other.txt").write_text("a caption")
+    (folder / "clips/junk.mp4").write_text("junk")
+    return folder
+
+
+@pytest.fixture(scope="module")
+def split(folder):
+    before = contents(folder / "clips")
+    ended = command(folder, "split", "clips", "--out", "data", "--held-out", "0.4", "--json", "--fail-on-copies", *QUICK)
+    assert ended.returncode == 3, ended.stderr
+    assert contents(folder / "clips") == before
+    return json.loads(ended.stdout)
+
+
+def test_the_command_groups_an_excerpt_places_an_overlap_and_splits_without_a_leak(folder, split):
+    found, results = split["duplicates"], folder / "results/clips-duplicates"
+    assert [[one["file"] for one in group["files"]] for group in found["groups"]] == [["10_whole/two.mp4", HOSTILE]]
+    (overlap,) = found["overlaps"]
+    spans = [overlap[key] for key in ("start_s", "end_s", "other_start_s", "other_end_s")]
+    assert overlap["file"] == "early.mp4"
+    assert spans == pytest.approx([2, 4, 0, 2], abs=0.3)
+    assert found["repeats"] == [{"folder": "10_whole", "repeats": 10, "items": 1}]
+    assert (results / "keep.txt").read_text().split() == ["10_whole/two.mp4", "early.mp4", "junk.mp4", "late.mp4", "other.mp4"]
+    page = (results / "duplicates.html").read_text()
+    assert page.count("data:video/mp4") >= 2
+    assert "<img src=x" not in page
+    assert "&lt;img src=x" in page
+
+    sides = pd.read_csv(folder / "data/split.csv").set_index("file")["side"]
+    assert sides["early.mp4"] == sides["late.mp4"]
+    assert (sides[HOSTILE], sides["junk.mp4"]) == ("left out", "training")
+    assert split["n_held_out"] == 2
+    assert (folder / "data" / sides["other.mp4"] / "other.txt").read_text() == "a caption"
+    assert all((folder / "data" / side / name).is_symlink() for name, side in sides.drop(HOSTILE).items())
+    assert split["audit"].startswith("vidmem audit --training data/training --held-out data/held-out")
+
+
+def test_shards_and_an_index_give_the_same_files(folder, split):
+    more = ["shards=2", "search={method: index}"]
+    ended = command(folder, "duplicates", "clips", "--name", "indexed", "--fail-on-leaks", *QUICK, *more)
+    assert ended.returncode == 0, ended.stderr
+    assert "index Flat: recall at 1 1 of 5" in ended.stdout
+    for name in ("duplicates.csv", "keep.txt"):
+        assert (folder / "results/indexed" / name).read_text() == (folder / "results/clips-duplicates" / name).read_text()
+
+
+def test_an_intro_is_no_overlap_and_hides_no_leak(tmp_path):
+    for name, film, start in (("a/one", "one", 0), ("a/two", "two", 0), ("b/test", "one", 1)):
+        write(tmp_path / f"{name}.mp4", np.concatenate([seconds("other", 6, 7.5), seconds(film, start, start + 3)]))
+    found = vidmem.duplicates(tmp_path / "a", tmp_path / "b", **FAST)
+    relations = {(row.file, row.other_file): row.relation for row in found.pairs.itertuples()}
+    assert relations["one.mp4", "two.mp4"] == "shared intro"
+    assert found.keep == ["two.mp4"]
+    assert {*found.leaks["other_file"]} == {"test.mp4"}
+
+
+def test_images_keep_the_sharpest_and_their_sides_under_new_names(tmp_path):
+    (source := tmp_path / "images").mkdir()
+    images = {name: Image.fromarray(seconds(name, 0.5, 1)[0]) for name in ("one", "two", "other")}
+    for name, image in images.items():
+        image.save(source / f"{name}-sharp.png")
+    images["one"].reduce(2).resize(images["one"].size).save(source / "a.bmp")
+    with zipfile.ZipFile(source / "more.zip", "w") as archive:
+        archive.write(source / "other-sharp.png", "inner.png")
+    (source / "other-sharp.png").unlink()
+    rows = [json.dumps({"file_name": f"{name}-sharp.png", "text": name, "extra": 1}) for name in ("one", "two")]
+    (source / "metadata.jsonl").write_text("\n".join(rows))
+
+    first = vidmem.split(source, out := tmp_path / "out", 0.3, copy=True, **FAST).items.set_index("file")
+    assert (first["side"]["a.bmp"], first["reason"]["a.bmp"]) == ("left out", "less sharp than one-sharp.png")
+    side = out / first["side"]["one-sharp.png"]
+    assert rows[0] in (side / "metadata.jsonl").read_text()
+    assert (side / "one-sharp.txt").read_text() == "one\n"
+    assert not (side / "one-sharp.png").is_symlink()
+    assert (out / first["side"]["more.zip/inner.png"] / "more_zip/inner.png").is_file()
+
+    (source / "two-sharp.png").rename(source / "renamed.png")
+    later = vidmem.split(source, out, 0.9, seed=1, copy=True, **FAST).items.set_index("file")["side"]
+    assert later.rename({"renamed.png": "two-sharp.png"}).to_dict() == first["side"].to_dict()
+
+
+@pytest.mark.parametrize(("out", "told"), [("full", "new or empty"), ("clips/inner", "outside")])
+def test_a_folder_that_is_not_ours_is_refused(folder, out, told):
+    (folder / "full").mkdir(exist_ok=True)
+    (folder / "full/mine.txt").touch()
+    with pytest.raises(vidmem.VidmemError, match=told):
+        vidmem.split(folder / "clips", folder / out, **FAST)
+    assert not (folder / out / "training").exists()
+
+
+@pytest.mark.parametrize(
+    ("words", "told"),
+    [("split clips", "--out"), ("duplicates nowhere", "does not exist"), ("split clips --out x --held-out 10", "share"),
+     ("duplicates clips results", "one folder"), ("duplicates a.yaml --against clips", "a folder with this option")],
+)  # fmt: skip
+def test_a_wrong_command_is_refused_before_the_workflow(folder, monkeypatch, words, told):
+    monkeypatch.chdir(folder)
+    with pytest.raises(vidmem.VidmemError, match=told):
+        snakemake_call(words.split())
+
+
+def test_swapped_names_move_no_footage_and_an_archive_is_no_side_file(tmp_path):
+    (source := tmp_path / "images").mkdir()
+    for name in ("one", "two", "other"):
+        Image.fromarray(seconds(name, 0.5, 1)[0]).save(source / f"{name}.png")
+    with zipfile.ZipFile(source / "one.zip", "w") as archive:
+        archive.write(source / "other.png", "inner.png")
+    (source / "other.png").rename(tmp_path / "spare.png")
+    (source / "metadata.jsonl").write_text('{"x": 1}')
+
+    def footage():
+        vidmem.split(source, tmp_path / "out", 0.5, seed=seed, **FAST)
+        return {(path.relative_to(tmp_path).parts[1], path.read_bytes()) for path in (tmp_path / "out").rglob("*.png")}
+
+    seed = next(seed for seed in range(20) if (seed_of("split", seed, "one.png") > seed_of("split", seed, "one.zip/inner.png")
+                                               > seed_of("split", seed, "two.png")))  # fmt: skip
+    before = footage()
+    assert [path.name for path in (tmp_path / "out/training").iterdir()] == ["one.png"]
+    for old, new in (("one", "x"), ("two", "one"), ("x", "two")):
+        (source / f"{old}.png").rename(source / f"{new}.png")
+    assert footage() == before
