@@ -73,6 +73,13 @@ rule content:
         f"{audit.root}/content.txt",
 
 
+rule duplicates:
+    input:
+        f"{audit.root}/duplicates.json",
+        f"{audit.root}/duplicates.html",
+        f"{audit.root}/keep.txt",
+
+
 rule tables:
     input:
         collect("results/{run}/tables/{table}.csv", run=audit.run, table=TABLES),

@@ -4,30 +4,8 @@ Takes: descriptors of the keyframes of one corpus that is searched whole; its in
 Makes: the pairs that share footage, by part; tables, a list to keep and a page; the folders of a split.
 """
 
-_DEDUPLICATED = config.get("duplicates") or next(iter(config["models"].values()))["corpus"]
-_ITS_FEATURES = audit.corpus_list("content", _DEDUPLICATED)
-_ITS_INDEX = [f"{audit.root}/index/{_DEDUPLICATED}/content.{ending}" for ending in ("faiss", "lists")]
-_ITS_INDEX, _ITS_RECALL = (
-    (_ITS_INDEX, [f"{audit.root}/duplicates/recall.json"]) if config["search"]["method"] == "index" else ([], [])
-)
 
-
-def _check_duplicates(dag):
-    """Stop a run before its first job if its targets do not fit the configuration, or if the split has no folder."""
-    due = {job.rule.name for job in dag.needrun_jobs()}
-    try:
-        if "search_duplicates" in due and not audit._whole:
-            raise VidmemError(
-                "coverage: whole", "windows", "config key coverage", "vidmem duplicates FOLDER needs no configuration"
-            )
-        if not audit.models and due & {"write_verdict", "write_content", "write_thresholds"}:
-            raise VidmemError("a model to audit", "none", "config key models", "without one, ask for duplicates or split")
-        if "split" in due:
-            from vidmem._pipeline.duplicate_files import split_folder
-
-            split_folder(config)
-    except VidmemError as error:
-        raise WorkflowError(f"The configuration does not hold.\n{error}") from None
+include: "inputs/duplicates.smk"
 
 
 localrules:
@@ -103,13 +81,6 @@ rule write_duplicates:
         code=digest_of("write_duplicates"),
     script:
         "../workflow_scripts/write_duplicates.py"
-
-
-rule duplicates:
-    input:
-        f"{audit.root}/duplicates.json",
-        f"{audit.root}/duplicates.html",
-        f"{audit.root}/keep.txt",
 
 
 # The rule has no output: Snakemake would delete the folder of an earlier split before it adds to it.

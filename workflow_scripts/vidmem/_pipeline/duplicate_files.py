@@ -98,7 +98,9 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
         known |= dict.fromkeys(filter(None, (keys[name], contents.get(name))), side)
     sides = {side: [listed[name][1] for name in placed.loc[placed["side"] == side, "id"]] for side in SIDES}
     failed = folder.fill(sides, [listed[name][1] for name in keys], asked["copy"])
-    answer = split_answer(table, _audit_command(config, folder.out, tables.items["seconds"].notna().any()))
+    answer = split_answer(
+        table, _audit_command(config, folder.out, tables.items["seconds"].notna().any(), bool(sides[HELD_OUT]))
+    )
     answer["not_placed"] = failed
     answer["summary"][1:1] = ["NOT PLACED, or no longer compared:", *examples([*map(on_one_line, failed)])] if failed else []
     duplicates = json.loads((root / "duplicates.json").read_text(encoding="utf-8"))
@@ -110,11 +112,12 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
     return table
 
 
-def _audit_command(config: Mapping[str, Any], out: Path, has_videos: bool) -> str:
+def _audit_command(config: Mapping[str, Any], out: Path, has_videos: bool, holds_out: bool) -> str:
     """The audit that reads a split as it was read here, and so finds its features in the cache."""
     (source,) = config["corpora"][corpus_name(config)]["sources"]
     out = out.relative_to(Path.cwd()) if out.is_relative_to(Path.cwd()) else out
-    words = ["vidmem", "audit", "--training", str(out / TRAINING), "--held-out", str(out / HELD_OUT), "--generated", "SAMPLES"]
+    held_out = ["--held-out", str(out / HELD_OUT)] * holds_out
+    words = ["vidmem", "audit", "--training", str(out / TRAINING), *held_out, "--generated", "SAMPLES"]
     for key in sorted(
         source.keys() & {"sequences", "frame_rate", "transparency", "levels", "caption_lines", "caption_extension"}
     ):

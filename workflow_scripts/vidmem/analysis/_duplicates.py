@@ -55,6 +55,7 @@ def duplicate_tables(clips: pd.DataFrame, found: pd.DataFrame, footage: Recordin
     for name in leaks.keys() - against:
         leak = leaking.loc[leaks[name]]
         dropped[name] = f"a leak: it {'duplicates' if leak['relation'] == DUPLICATE else 'overlaps'} {leak['other_file']}"
+        dropped[name] += " of the other set"
     reasons = dict.fromkeys(kept, "the most complete and the sharpest of its group") | dropped
     items["keep"] = ~items.index.isin(dropped.keys())
     items["reason"] = ["; ".join(filter(None, (reasons.get(name), own))) for name, own in items["reason"].items()]
@@ -163,7 +164,7 @@ def span_words(pair: Mapping[str, Any], verb: str = "is") -> str:
         ends = dict.fromkeys(clock(end) for name in SPAN[:2] if pd.notna(end := pair[prefix + name]))
         return f"{short_name(pair[prefix + 'file'], 50)} {'-'.join(ends)}".rstrip()
 
-    return f"{side('')} {verb} {side('other_')}"
+    return f"{side('')} {verb} {side('other_')}" + " of the other set" * (pair["other_set"] == AGAINST)
 
 
 def examples(lines: list[str]) -> list[str]:
@@ -182,11 +183,12 @@ def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
         for one in group["files"]
         if not one["keep"] and not one["reason"].startswith("a leak")
     ]
-    yield f"Duplicates: {answer['n_duplicates']:,} of {some(answer['n_items'], 'file')}. Keep {answer['n_keep']:,}."
+    title = "Duplicates beside the leaks" if answer["n_leaks"] else "Duplicates"
+    yield f"{title}: {answer['n_duplicates']:,} of {some(answer['n_items'], 'file')}. Keep {answer['n_keep']:,}."
     yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 90)}" for one in dropped])
     if overlaps := answer["overlaps"]:
         count = len({(one["file"], one["other_file"]) for one in overlaps})
-        yield f"Overlaps: {some(count, 'pair')}. Neither file lies within the other, so both stay."
+        yield f"Overlaps: {some(count, 'pair')}. Neither file lies within the other, so neither is dropped for that."
         yield from examples([*map(span_words, overlaps)])
     for key, what in (("n_shared_intro", "an intro or an outro"), ("n_same_scene", "a scene")):
         yield from [f"{answer[key]:,} files share {what} with another file. Nothing is dropped for that."] * bool(answer[key])

@@ -70,7 +70,7 @@ class Rank(NamedTuple):
     smallness: float = 0.0
 
 
-REASONS = "an excerpt of", "a crop of", "less sharp than", "as sharp as, but with bars:", "as sharp as, but smaller than"
+REASONS = "an excerpt of", "a crop of", "less sharp than", "as sharp as, but with bars:", "as sharp as, but a smaller file than"
 """How a file compares with the kept one, by the first field of Rank in which it is worse."""
 
 
@@ -121,7 +121,9 @@ class Groups:
 
     def why_not(self, name: str, best: str) -> str:
         """How an item compares with the one that is kept in its place, in the words that precede the name of that one."""
-        return next((why for why, own, other in zip(REASONS, self._ranks[name], self._ranks[best]) if own > other), "equal to")
+        return next(
+            (why for why, own, other in zip(REASONS, self._ranks[name], self._ranks[best]) if own > other), "as good as"
+        )
 
 
 def _qualities(videos: Mapping[str, Recording]) -> dict[str, tuple[float, bool, float]]:

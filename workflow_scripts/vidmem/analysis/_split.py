@@ -18,6 +18,7 @@ from ._text import on_one_line, percent, short_name
 HELD_OUT, LEFT_OUT = "held-out", "left out"
 SIDES = TRAINING, HELD_OUT
 BRIDGE = "it shares footage or a scene with both sides"
+EARLIER = "placed earlier"
 LEVEL = 0.95
 """Confidence of the one-sided exact bound on a rate, where no held-out item is flagged."""
 NEEDED = math.ceil(math.log(1 - LEVEL, 0.99))
@@ -33,7 +34,7 @@ def split_table(tables: Tables, earlier: Mapping[str, str], share: float, seed: 
         scenes: whether items of the same scene stay together, too.
     """
     items = tables.items[tables.items["set"] == TRAINING].set_index("id")
-    sides, reasons = dict(earlier), dict.fromkeys(earlier, "placed earlier")
+    sides, reasons = dict(earlier), dict.fromkeys(earlier, EARLIER)
     links, seconds = _links(tables, scenes), items["seconds"].fillna(0)
     placed = {group: name for name, group in items["group"][seconds[[*earlier]].sort_values().index].items() if group}
     for name, group, keep, reason, status in items.drop(index=[*earlier])[["group", "keep", "reason", "status"]].itertuples():
@@ -86,6 +87,7 @@ def split_answer(table: pd.DataFrame, command: str) -> dict[str, Any]:
     held = counts["n_held_out"]
     answer = counts | {
         "smallest_rate": 1 - (1 - LEVEL) ** (1 / held) if held else None,
+        "n_earlier": int((table["reason"] == EARLIER).sum()),
         "left_out": table.loc[table["side"] == LEFT_OUT, ["file", "reason"]].to_dict("records"),
         "leaks": table.loc[table["leak"], "file"].tolist(),
         "audit": command,
@@ -96,8 +98,10 @@ def split_answer(table: pd.DataFrame, command: str) -> dict[str, Any]:
 def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
     held = answer["n_held_out"]
     yield f"Split: {answer['n_training']:,} for training, {held:,} held out, {answer['n_left_out']:,} left out."
-    if others := [one for one in answer["left_out"] if one["reason"] == BRIDGE or one["reason"].endswith("placed earlier")]:
+    if others := [one for one in answer["left_out"] if one["reason"] == BRIDGE or one["reason"].endswith(EARLIER)]:
         yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 120)}" for one in others])
+    if earlier := answer["n_earlier"]:
+        yield f"{some(earlier, 'earlier file')} stayed in place. Split into a new folder to choose all anew."
     if leaks := answer["leaks"]:
         yield f"LEAKS: {some(len(leaks), 'earlier file')} on both sides belong together. Split into a new folder."
         yield from examples([short_name(file, 80) for file in leaks])
@@ -106,5 +110,5 @@ def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
         yield f"{some(held, 'held-out item')} can show that a baseline rate is below {bound}, with 95 % confidence."
         yield from [f"Showing that it is below 1 % takes {NEEDED}."] * (answer["smallest_rate"] > 0.01)
     else:
-        yield "Nothing is held out: the items that belong together are too many for that share."
+        yield "Nothing is held out: there are too few items that are independent of the others."
     yield f"After training: {answer['audit']}"

@@ -106,7 +106,7 @@ class SplitFolder:
         return [f"{name}: its source is gone, so it may leak" for name in sorted(names) if name in self._written]
 
     def _bring(self, file: Path, goal: Path, copy: bool) -> None:
-        """Link or copy a file. What is there stays, except for an outdated link, and an outdated copy that nobody has edited."""
+        """Link or copy a file. What is there stays, except for outdated links, and outdated copies that nobody has edited."""
         self._placed.add(goal)
         if goal.is_symlink() and (copy or goal.resolve() != file.resolve()):
             goal.unlink()

@@ -1,0 +1,26 @@
+"""What the rules of duplicates.smk take, and what is checked before their first job."""
+
+_DEDUPLICATED = config.get("duplicates") or next(iter(config["models"].values()))["corpus"]
+_ITS_FEATURES = audit.corpus_list("content", _DEDUPLICATED)
+_ITS_INDEX = [f"{audit.root}/index/{_DEDUPLICATED}/content.{ending}" for ending in ("faiss", "lists")]
+_ITS_INDEX, _ITS_RECALL = (
+    (_ITS_INDEX, [f"{audit.root}/duplicates/recall.json"]) if config["search"]["method"] == "index" else ([], [])
+)
+
+
+def _check_duplicates(dag):
+    """Stop a run before its first job if its targets do not fit the configuration, or if the split has no folder."""
+    due = {job.rule.name for job in dag.needrun_jobs()}
+    try:
+        if "search_duplicates" in due and not audit._whole:
+            raise VidmemError(
+                "coverage: whole", "windows", "config key coverage", "vidmem duplicates FOLDER needs no configuration"
+            )
+        if not audit.models and due & {"write_verdict", "write_content", "write_thresholds"}:
+            raise VidmemError("a model to audit", "none", "config key models", "without one, ask for duplicates or split")
+        if "split" in due:
+            from vidmem._pipeline.duplicate_files import split_folder
+
+            split_folder(config)
+    except VidmemError as error:
+        raise WorkflowError(f"The configuration does not hold.\n{error}") from None
