@@ -162,3 +162,10 @@ def test_swapped_names_move_no_footage_and_an_archive_is_no_side_file(tmp_path):
     for old, new in (("one", "x"), ("two", "one"), ("x", "two")):
         (source / f"{old}.png").rename(source / f"{new}.png")
     assert footage() == before
+
+
+def test_an_idle_video_is_a_duplicate_only_from_end_to_end(tmp_path):
+    still = np.repeat(seconds("one", 1, 2)[:1], 64, axis=0)
+    for name, frames in {"whole": still, "mirrored": still[:, :, ::-1], "shorter": still[:24]}.items():
+        write(tmp_path / f"{name}.mp4", frames)
+    assert {*vidmem.duplicates(tmp_path, **FAST).groups["file"]} == {"whole.mp4", "mirrored.mp4"}

@@ -14,7 +14,7 @@ import numpy as np
 
 from ..errors import ClipError
 from ..features._keyframes import without_bars
-from ._alignment import CLEAR_CHANGE, SEGMENT_S, SURE_CORRELATION
+from ._alignment import SEGMENT_S, SURE_CORRELATION
 from ._copies import REACH_S, Moment, Pair
 from ._indexing import Features
 from ._overlay import Overlay
@@ -28,6 +28,8 @@ LOOSE_END_S = 0.75
 """A segment that stops so close to the end of a video reaches it. Alignment loses the frames of a fade or of a jerk."""
 MAX_OWN_S, MIN_COVERED = 0.25, 0.95
 """A video lies within another if at most so many seconds at either end are its own, and this share of it is aligned."""
+MIN_SURE_CHANGE = 0.5
+"""Evidence from which two videos are one footage although their frames differ. Other takes have reached 0.31."""
 MAX_INTRO_SHARE = 2 / 3
 """Share of the longer video up to which a common beginning or end is an intro. Beyond that they are versions of one video."""
 
@@ -78,6 +80,10 @@ def shared_footage(one: Features, other: Features) -> Shared:
     if one.recording.frames == 1:
         return _of_image(one, other)
     segments = _aligned(one, other)
+    # Where little moves, any speed aligns. Videos of one length are then also tried frame by frame.
+    if other.recording.frames - one.recording.frames <= 1 and all(segment.speed != 1 for segment in segments):
+        if (found := _of_videos(one, other, [Segment("", "", 0.0, 0, 0, 0, 0, one.recording.frames)])).relation == DUPLICATE:
+            return found
     # Only a sample is tried as a crop of its source.
     if max((segment.fit for segment in segments), default=0) < SURE_CORRELATION and (reverse := _aligned(other, one)):
         if (found := _of_videos(other, one, reverse).swapped()).spans or not segments:
@@ -148,7 +154,7 @@ def _is_one_footage(pair: Pair) -> bool:
     """Whether two videos verify by their changes, and beyond doubt: equal throughout, equal in a frame, or changing alike."""
     if not pair.change or not pair.agrees:
         return False
-    return pair.is_same_footage or pair.overlay.differs_nowhere or pair.evidence >= CLEAR_CHANGE
+    return pair.is_same_footage or pair.overlay.differs_nowhere or pair.evidence >= MIN_SURE_CHANGE
 
 
 def _of_videos(sample: Features, source: Features, segments: list[Segment]) -> Shared:
