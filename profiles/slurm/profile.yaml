@@ -8,7 +8,7 @@ jobs: 10000
 # The rules of whole videos are arrays wherever the rules that they replace are.
 slurm-array-jobs: "read_corpus,read_features,fill_index,make_controls,generate_clips,read_generated,probe_guidance,describe_frames,compute_flow,\
   describe_regions,measure_flow,search_content,search_regions,search_motion,sharpen_regions,\
-  mitigate_clips,invert_images"
+  mitigate_clips,invert_images,search_duplicates"
 # A job that failed, was cancelled, preempted or ran out of memory or time is tried again, each time with more of both.
 retries: 2
 rerun-incomplete: true
@@ -43,6 +43,7 @@ set-threads:
   calibrate_videos: 4
   train_index: 4
   certify_index: 4
+  certify_duplicates: 4
   search_content: 4
   search_regions: 4
   search_motion: 4
@@ -164,6 +165,10 @@ set-resources:
     # slurm_partition: gpu              # yours
     # gpu_model: a100                   # yours
   search_motion:
+    runtime: 240 * attempt
+  certify_duplicates:
+    runtime: 240 * attempt
+  search_duplicates:
     runtime: 240 * attempt
     # slurm_partition: gpu              # yours
     # gpu_model: a100                   # yours

@@ -7,8 +7,6 @@ description: The configuration of one audit. Unknown keys are errors, and every 
 type: object
 additionalProperties: false
 required: [run, corpora]
-if: {required: [duplicates]}
-else: {required: [models]}
 properties:
   run:
     description: Name of the audit. Results go to results/<run>/.

@@ -110,7 +110,8 @@ def complete_config(
     if errors:
         raise _explain(errors[0])
     config = _over(_preset_of(config, schema), config)
-    config.setdefault("models", {})  # a search for duplicates needs none
+    if not config.setdefault("models", {}) and "duplicates" not in config:
+        raise VidmemError("the key models", "none", "the configuration", "only a search for duplicates needs no model")
     shared = _fill(config.get("descriptors", {}), schema["properties"]["descriptors"], schema)["preset"]
     for inversion in config.get("inversions", {}).values():
         inversion.setdefault("descriptor", shared)
