@@ -160,11 +160,12 @@ def _is_one_footage(pair: Pair) -> bool:
 def _of_videos(sample: Features, source: Features, segments: list[Segment]) -> Shared:
     moving, idle, scene, view = list[Segment](), list[Segment](), False, 1.0
     shortest = min(MIN_SHARED_S * sample.recording.fps, sample.recording.frames, source.recording.frames) - 1
-    for segment in (segment for segment in segments if segment.frames >= shortest):
+    for segment in (segment for segment in segments if segment.frames * min(1, abs(segment.speed)) >= shortest):
         is_idle = True
         for pair in _tests(segment, sample, source):
             scene |= pair.overlay.shows_one_scene
-            if _is_one_footage(pair):
+            # Where little happens, some speed always fits.
+            if _is_one_footage(pair) and (segment.speed == 1 or pair.evidence >= MIN_SURE_CHANGE):
                 moving.append(segment)
                 view = _view(pair.overlay)
                 break
