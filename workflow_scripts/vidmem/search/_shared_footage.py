@@ -165,7 +165,7 @@ def _of_videos(sample: Features, source: Features, segments: list[Segment]) -> S
         for pair in _tests(segment, sample, source):
             scene |= pair.overlay.shows_one_scene
             # Where little happens, some speed always fits.
-            if _is_one_footage(pair) and (segment.speed == 1 or pair.evidence >= MIN_SURE_CHANGE):
+            if _is_one_footage(pair) and (segment.speed == 1 or (pair.is_same_footage and pair.evidence >= MIN_SURE_CHANGE)):
                 moving.append(segment)
                 view = _view(pair.overlay)
                 break
