@@ -5,10 +5,10 @@ executor: slurm
 jobs: 10000
 # The shards of a rule are job arrays. The rules that have shards:
 # Snakemake also tries this value as the name of a file, so it may have 255 letters at most.
-# The rules of whole videos are arrays wherever the rules that they replace are.
+# The rules of whole videos and of duplicates are arrays wherever the rules that they replace or follow are.
 slurm-array-jobs: "read_corpus,read_features,fill_index,make_controls,generate_clips,read_generated,probe_guidance,describe_frames,compute_flow,\
   describe_regions,measure_flow,search_content,search_regions,search_motion,sharpen_regions,\
-  mitigate_clips,invert_images,search_duplicates"
+  mitigate_clips,invert_images"
 # A job that failed, was cancelled, preempted or ran out of memory or time is tried again, each time with more of both.
 retries: 2
 rerun-incomplete: true
@@ -166,8 +166,12 @@ set-resources:
     # gpu_model: a100                   # yours
   search_motion:
     runtime: 240 * attempt
+    # slurm_partition: gpu              # yours
+    # gpu_model: a100                   # yours
   certify_duplicates:
     runtime: 240 * attempt
+    # slurm_partition: gpu              # yours
+    # gpu_model: a100                   # yours
   search_duplicates:
     runtime: 240 * attempt
     # slurm_partition: gpu              # yours

@@ -179,7 +179,7 @@ def watch_controller(
 _REPLACED = {
     "read_videos": "read_features", "read_samples": "read_generated", "flow_videos": "compute_flow",
     "search_videos": "search_content", "search_negatives": "search_content", "verify_matches": "search_content",
-    "read_training_frames": "read_corpus",
+    "read_training_frames": "read_corpus", "search_duplicates": "search_content",
 }  # fmt: skip
 """Rule that releases did not have -> the rule that it replaces or follows."""
 
