@@ -125,7 +125,7 @@ def test_a_lock_that_is_not_released_costs_one_wait(folder, monkeypatch, caplog)
     fill([1])
     with FileLock(folder / f"{Entry(1).key[0] % _cache.N_FILES:02d}.lock"):
         assert fill([1]) == [1]
-        monkeypatch.setattr(_cache, "FileLock", None)
+        monkeypatch.setattr(_cache, "lock_file", None)
         assert fill([1]) == [1]
     assert caplog.text.count("is left out") == 1
 

@@ -11,6 +11,7 @@ import pandas as pd
 from ..analysis._grades import HELD_OUT, LEFT_OUT
 from ..base.clip_table import REFERENCE_SPLITS, usable
 from ..base.logs import LOGGER
+from ..base.store import stacked
 from ..errors import ClipError
 from ..features.clip_features import ClipFeatures
 from ..features.content import gsscd
@@ -31,6 +32,8 @@ from .verify import verify
 
 MATCHES_PER_EXCERPT = 64
 """Matches kept for an excerpt of a whole video, so that some are left beside its near-duplicates."""
+CONTROLS_AT_ONCE = 16
+"""Controls whose frames are in memory at once, 3 MB each."""
 
 
 def calibrate(corpus: Corpus, sample_seconds: np.ndarray, controls: Queries, settings: Settings) -> Baseline:
@@ -110,8 +113,9 @@ def score_calibration(negatives: Matches, excerpts: pd.DataFrame, controls: Quer
         return calibration_scores(corpus.clips("clip_id", "set", "source", "split", "status"), references, made, *how)
     (origins, copies), real, background = apart(controls.features["content"]), negatives.table("content"), _background(excerpts)
     plan, known = usable(copies.clips), references.features_of({*excerpts["clip_id"], *origins.spans})
-    edited = copies.only(list(copies.clips.loc[~copies.clips["control"].isin(STAGED), "clip_id"]))
-    found = search(Queries({"content": edited}, controls.footage), corpus, settings).table("content")
+    edited = list(copies.clips.loc[~copies.clips["control"].isin(STAGED), "clip_id"])
+    batches = (copies.only(edited[first : first + CONTROLS_AT_ONCE]) for first in range(0, len(edited) or 1, CONTROLS_AT_ONCE))
+    found = stacked([search(Queries({"content": own}, controls.footage), corpus, settings).table("content") for own in batches])
     # A control is found in every video that shows its scene as well as its own video does.
     close = found[found["score"] >= section.duplicate].groupby("query")["reference"].agg(set)
     targets = {name: {name} for name in usable(known.descriptors.clips, REFERENCE_SPLITS)["clip_id"] if name in origins.spans}
@@ -123,7 +127,7 @@ def score_calibration(negatives: Matches, excerpts: pd.DataFrame, controls: Quer
     asked = (narrowed(known.flows, excerpts), list(excerpts["clip_id"])), (controls.features["motion"], sorted(plan["clip_id"]))
     for metric in comparison.metrics:
         real_motion, copied_motion, *levels = (
-            calibration._nearest_motion(metric, *queries, among, comparison)
+            calibration._nearest_motion(metric, *queries, among, comparison, MATCHES_PER_EXCERPT)
             for among in (references.flows, OpenReferences(known.flows, background))
             for queries in asked
         )

@@ -7,6 +7,7 @@ A value carries its key and a checksum. So whatever happens to the files, a look
 
 from __future__ import annotations
 
+import errno
 import hashlib
 import json
 import logging
@@ -23,13 +24,13 @@ from contextvars import ContextVar
 from functools import cache, lru_cache
 from importlib import metadata
 from pathlib import Path
-from typing import Any
+from typing import Any, BinaryIO
 
 import numpy as np
-from filelock import FileLock, Timeout
 from platformdirs import user_cache_path
 
 from ..errors import ClipError, VidmemError
+from .file_locks import lock_file
 from .store import hash_file
 
 DEFAULT_LIMIT_GB = 5.0
@@ -50,8 +51,10 @@ SETTLED_S = 2.0
 """Age from which a file's ctime shows its next change. Some file systems count in steps of two seconds."""
 LIBRARIES = ("av", "numpy", "onnxruntime", "opencv-python", "opencv-python-headless", "pillow", "pillow-heif", "scipy", "torch")
 """Distributions whose versions may change a value."""
-PIECES_TOGETHER = 4
+PIECES_TOGETHER = 32
 """Consecutive pieces of an entry that lie in one file."""
+SCHEMA = """PRAGMA auto_vacuum = FULL;
+    CREATE TABLE entries (key BLOB UNIQUE, used INTEGER, age INTEGER, value BLOB); CREATE INDEX eviction ON entries (used - age);"""
 RAW = b"raw "
 """Beginning of a value that is not compressed."""
 NO_DAMAGE = ("SQLITE_FULL", "SQLITE_IOERR", "SQLITE_CANTOPEN", "SQLITE_READONLY", "SQLITE_PERM")
@@ -109,27 +112,39 @@ class Cache:
             if time.monotonic() < self._paused_until.get(number, -math.inf):
                 continue
             try:
-                self.folder.mkdir(0o700, parents=True, exist_ok=True)  # it holds frames of the user's videos
-                with FileLock(self.folder / f"{number:02d}.lock", MAX_WAIT_S).acquire(poll_interval=0.005):
+                with self._lock(number):
                     _transact(self.folder / f"{number:02d}.sqlite", work, own)
-            except (OSError, NotImplementedError, sqlite3.Error) as error:
+            except (OSError, sqlite3.Error) as error:
                 if not self._paused_until:
                     logging.getLogger("vidmem").warning("The feature cache %s is left out for now: %s", self.folder, error)
                 # One holder that does not let go has one file. Other faults are those of the folder.
-                numbers = [number] if isinstance(error, Timeout) else range(N_FILES)
+                numbers = [number] if isinstance(error, BlockingIOError) else range(N_FILES)
                 self._paused_until |= dict.fromkeys(numbers, time.monotonic() + PAUSE_S)
+
+    def _lock(self, number: int) -> BinaryIO:
+        """The lock of a file, which holds until it is closed. Raises BlockingIOError after MAX_WAIT_S."""
+        if not self.folder.is_dir():
+            self.folder.mkdir(0o700, parents=True, exist_ok=True)  # it holds frames of the user's videos
+        until = time.monotonic() + MAX_WAIT_S
+        while True:
+            try:
+                file, known = lock_file(self.folder / f"{number:02d}.lock")
+            except BlockingIOError:
+                if time.monotonic() > until:
+                    raise
+                time.sleep(0.005)
+                continue
+            if known:
+                return file
+            file.close()
+            raise OSError(errno.ENOLCK, "its file system has no locks")
 
 
 def _transact(path: Path, work: Callable[[sqlite3.Connection, list[bytes]], None], keys: list[bytes]) -> None:
     """Work on a file of entries, whose lock the caller holds. A damaged file is deleted."""
     try:
         with closing(sqlite3.connect(f"{path.absolute().as_uri()}?nolock=1", uri=True)) as database, database:
-            database.executescript(
-                "PRAGMA synchronous = OFF;"
-                + "PRAGMA auto_vacuum = FULL;" * (not path.stat().st_size)
-                + "CREATE TABLE IF NOT EXISTS entries (key BLOB UNIQUE, used INTEGER, age INTEGER, value BLOB);"
-                "CREATE INDEX IF NOT EXISTS eviction ON entries (used - age);"
-            )
+            database.executescript("PRAGMA synchronous = OFF;" + SCHEMA * (not path.stat().st_size))
             work(database, keys)
     except (sqlite3.Error, ValueError, TypeError, MemoryError) as error:
         if getattr(error, "sqlite_errorname", "").startswith(NO_DAMAGE):

@@ -17,7 +17,7 @@ import cv2
 import numpy as np
 from av.video.reformatter import VideoReformatter
 
-from ..base._cache import Entry, array_hash, load_all, save_all
+from ..base._cache import PIECES_TOGETHER, Entry, array_hash, load_all, save_all
 from ..base.devices import _while_awaited
 from ..errors import ClipError
 from ._contents import Content
@@ -38,8 +38,6 @@ from .video import Shown, Video
 BLOCKS, BLOCK = 64, 2**16
 """A fingerprint hashes the size of a file and so many evenly spread blocks of bytes: all of a file up to 4 MiB."""
 CHANGED = "the file has changed since it was searched"
-FRAMES_AT_ONCE = 8
-"""Frames of a whole video in an entry of the cache."""
 SLACK_S = 0.5
 """A header may state so much more than the frames last, without a sign of damage."""
 
@@ -159,24 +157,22 @@ class Recording:
         if not self.is_kept:
             yield from (frame[:3] for frame in self._decoded(wanted))
             return
-        entry, pieces = self._frames_entry(), dict[int, Any]()
+        entry, kept = self._frames_entry(), dict[int, Any]()
         for number in wanted:
-            piece, place = divmod(int(self.offset) + number, FRAMES_AT_ONCE)
-            if piece not in pieces:  # each visit to the cache opens a file, so the next pieces of a span come along
-                last = (int(self.offset) + numbers[-1]) // FRAMES_AT_ONCE if isinstance(numbers, range) else piece
-                ahead = range(piece, min(last, piece + 5) + 1)
-                pieces = dict(zip(ahead, load_all([*map(entry.piece, ahead)])))
-            if place >= len(pieces[piece] or ()):  # it was evicted
+            if number not in kept:  # each visit to the cache opens a file, so the next frames of a span come along
+                ahead = numbers[numbers.index(number) :][:PIECES_TOGETHER] if isinstance(numbers, range) else [number]
+                kept = dict(zip(ahead, load_all([entry.piece(int(self.offset) + one) for one in ahead])))
+            if kept[number] is None:  # it was evicted
                 yield from (frame[:3] for frame in self._decoded(chain([number], wanted)))
                 return
-            picture, damaged = pieces[piece][place]
-            yield number, picture, damaged
+            yield number, *kept[number]
 
     def kept_picture(self, number: int) -> np.ndarray | None:
         """One of its `pictures`; None if that would have to be decoded."""
-        piece, place = divmod(int(self.offset) + number, FRAMES_AT_ONCE)
-        kept = self.is_kept and self._frames_entry().piece(piece).load()
-        return kept[place][0] if kept and place < len(kept) else None
+        if self.held is not None or self.offset % 1:
+            return None
+        is_whole, kept = load_all([entry := self._frames_entry(), entry.piece(int(self.offset) + number)])
+        return kept[0] if is_whole and kept else None
 
     def first_pictures(self, count: int, has_room: Callable[[int], bool]) -> Iterator[tuple[int, np.ndarray, bool]]:
         """The first `pictures` of a whole video. The cache keeps them for later steps, unless it is a small image.
@@ -185,15 +181,14 @@ class Recording:
             has_room: whether they may, asked with the bytes of one picture.
         """
         entry, keeps = self._frames_entry(), None
-        for piece, frames in groupby(self._decoded(_while_awaited(range(count))), lambda frame: frame[0] // FRAMES_AT_ONCE):
+        for _, frames in groupby(self._decoded(_while_awaited(range(count))), lambda frame: frame[0] // PIECES_TOGETHER):
             kept = []
             for number, picture, damaged, pixels in frames:
                 if keeps is None:
                     keeps = bool(entry.key) and bool(self.fps or 3 * pixels > picture.size) and has_room(picture.nbytes)
-                kept.append((picture, damaged))
+                kept += [(entry.piece(number), (picture, damaged))] if keeps else []
                 yield number, picture, damaged
-            if keeps:
-                entry.piece(piece).save(kept)
+            save_all(kept)
         if keeps:
             entry.save(True)
 

@@ -146,6 +146,7 @@ class Frames:
         self.read(name, [clip_id for clip_id, video in videos.items() if not video])
         found = {clip_id: video or self._held(name, clip_id) for clip_id, video in videos.items()}
         self.frames.clear()
+        self._open.clear()  # an array then stays mapped only as long as these recordings live
         return found
 
     def _held(self, name: str, clip_id: str) -> Recording:

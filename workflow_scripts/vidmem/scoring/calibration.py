@@ -114,26 +114,26 @@ def _nearest_regions(
 
 
 def _nearest_motion(
-    metric: Metric, queries: ClipFeatures, names: Sequence[str], references: ReferenceShards, comparison: MotionComparison
-) -> pd.DataFrame:
-    """Best references of some query clips by a motion metric."""
+    metric: Metric, queries: ClipFeatures, names: Sequence[str], references: ReferenceShards, comparison: MotionComparison,
+    top: int = DEPTH,
+) -> pd.DataFrame:  # fmt: skip
+    """The `top` best references of some query clips by a motion metric."""
     preset = comparison.preset(metric, references.provenance)
     tables = [pd.DataFrame(columns=MATCH_COLUMNS)]
     for rule, group in comparison.by_rule(metric, queries.clips, names):
-        for block, found in _candidates(queries, group, references, rule):
-            depth = 2 * CANDIDATES if rule._aligns else DEPTH  # those of a sample, and as many of the clip's own scene
+        depth = 2 * CANDIDATES if rule._aligns else top  # those of a sample, and as many of the clip's own scene
+        for block, found in _candidates(queries, group, references, rule, depth + SPARE):
             matches = rescored_motion(block, references, found, rule, rule.filter.sides, depth)
             tables.append(motion_matches(block, matches, metric.name, "exact", preset))
     return pd.concat(tables[1:] or tables, ignore_index=True)
 
 
 def _candidates(
-    queries: ClipFeatures, names: Sequence[str], references: ReferenceShards, rule: MotionRule
+    queries: ClipFeatures, names: Sequence[str], references: ReferenceShards, rule: MotionRule, most: int
 ) -> list[tuple[MotionBlock, Candidates]]:
     """Query clips in blocks, and their candidates. Each shard is opened once for all blocks."""
     starts = range(0, len(names), QUERY_CLIPS)
     blocks = [block_of(queries, names[first : first + QUERY_CLIPS], rule, query=True) for first in starts]
-    most = DEPTH + SPARE
 
     def look(number: int) -> list[Candidates]:
         theirs = references.shard(number), references.names(number)
