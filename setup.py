@@ -6,7 +6,8 @@ from pathlib import Path
 from setuptools import setup
 from setuptools.command.build_py import build_py
 
-PARTS = ("Snakefile", "config.yaml", "configs", "envs", "profiles", "reference_models", "rules", "workflow_scripts")
+ROOT = Path(__file__).resolve().parent
+PARTS = ("LICENSE", "Snakefile", "config.yaml", "configs", "envs", "profiles", "reference_models", "rules", "workflow_scripts")
 
 
 class BuildWithWorkflow(build_py):
@@ -19,12 +20,13 @@ class BuildWithWorkflow(build_py):
         target = Path(self.build_lib, "vidmem", "workflow")
         shutil.rmtree(target, ignore_errors=True)
         for part in PARTS:
-            if Path(part).is_dir():
+            if (ROOT / part).is_dir():
                 left_out = shutil.ignore_patterns("vidmem", "*.egg-info", "__pycache__", "training.log")
-                shutil.copytree(part, target / part, ignore=left_out)
+                shutil.copytree(ROOT / part, target / part, ignore=left_out)
             else:
                 target.mkdir(parents=True, exist_ok=True)
-                shutil.copy2(part, target / part)
+                shutil.copy2(ROOT / part, target / part)
 
 
-setup(cmdclass={"build_py": BuildWithWorkflow})
+if __name__ == "__main__":  # light/setup.py takes the class, too
+    setup(cmdclass={"build_py": BuildWithWorkflow})

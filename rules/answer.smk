@@ -3,11 +3,11 @@
 import contextlib
 import json
 import os
-import shlex
 import sys
 from pathlib import Path
 
 from snakemake.common import NOTHING_TO_BE_DONE_MSG
+from vidmem.base._system import as_typed, relative
 from vidmem.base.first_look import _BRIEF
 from vidmem.base.identity import hash_text
 from vidmem.exhibits.undrawn import is_drawn
@@ -23,17 +23,17 @@ def called_as(cores="1"):
     """
     start, words = workflow.rundir, ["vidmem" if _BRIEF in os.environ else "snakemake"]
     implied = SCRIPTS.parent if _BRIEF in os.environ else start
-    if os.path.relpath(workflow.main_snakefile, implied) != "Snakefile":
-        words += ["--snakefile", os.path.relpath(workflow.main_snakefile, start)]
+    if relative(workflow.main_snakefile, implied) != "Snakefile":
+        words += ["--snakefile", relative(workflow.main_snakefile, start)]
     if workflow.overwrite_workdir is not None:
         words += ["--directory", str(workflow.overwrite_workdir)]
     if workflow.overwrite_configfiles:
-        words += ["--configfile", *(os.path.relpath(path, start) for path in workflow.overwrite_configfiles)]
+        words += ["--configfile", *(relative(path, start) for path in workflow.overwrite_configfiles)]
     if workflow.config_settings.config_args:
         words += ["--config", *workflow.config_settings.config_args]
     if config.get("gpus") == "all" and _gpu_limit() is not None:  # the first run lays the audit out by it
         words += ["--resources", f"gpu={_gpu_limit()}"]
-    return shlex.join([*words, "--cores", cores])
+    return as_typed([*words, "--cores", cores])
 
 
 PAGES = {
@@ -65,7 +65,7 @@ def page_of(targets):
 def end_with_answer(targets):
     """End the process with the status of the question that was asked, without the words of a failure: none was made."""
     asked = [Path(audit.root, "logs", f"{name}.status") for name in PAGES if name in targets]
-    if status := max((int(file.read_text()) for file in asked if file.exists()), default=0):
+    if status := max((int(file.read_text(encoding="utf-8")) for file in asked if file.exists()), default=0):
         sys.exit(status)
 
 
@@ -140,7 +140,7 @@ def closing_message(targets):
         shown = any(job.rule.name.startswith("show_") for job in workflow.dag.jobs)
         older = here([f"{audit.root}/verdict.json", f"{audit.root}/report.html"]) if shown else []
         return f"\n{' and '.join(older)} may be older: {called_as('all')} makes the whole audit." if older else ""
-    root = os.path.relpath(audit.root, workflow.rundir)
+    root = relative(audit.root, workflow.rundir)
     left_out = [f"  left out {root}/tables/not_done.csv  (models generated elsewhere: detection, inversion)"]
     verdict = current_verdict(json.loads(Path(audit.root, "verdict.json").read_text(encoding="utf-8")))
     why, but = nothing_compared(verdict), ", but for figures that could not be drawn" if failed_figures() else ""

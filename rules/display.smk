@@ -4,7 +4,6 @@ import functools
 import json
 import math
 import os
-import shlex
 import signal
 import subprocess
 import sys
@@ -12,6 +11,8 @@ import threading
 import time
 from collections import Counter
 from pathlib import Path
+
+from vidmem.base._system import WINDOWS, as_typed
 
 displays = []  # the display of this run, if it has one
 FEW = 20  # so many jobs are done before an estimate of them would help anybody
@@ -43,7 +44,7 @@ def show_run():
     logger.addHandler(display)
     displays.append(display)
     if threading.current_thread() is threading.main_thread():
-        if workflow.local_exec:
+        if workflow.local_exec and not WINDOWS:
             shell.prefix(IGNORE_INTERRUPT)
         signal.signal(signal.SIGINT, functools.partial(display.interrupt, local=workflow.local_exec))
 
@@ -66,5 +67,5 @@ def end_display():
             print("\n".join(display.held))
     if not any(display.interrupted for display in displays):
         return ""
-    again = "." if _BRIEF in os.environ else ": " + shlex.join(["snakemake", *sys.argv[1:]])
+    again = "." if _BRIEF in os.environ else ": " + as_typed(["snakemake", *sys.argv[1:]])
     return f"\nStopped. What was finished is kept, and long jobs go on where they were. Go on with the same command{again}"

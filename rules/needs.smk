@@ -256,6 +256,8 @@ def missing_gpu(due):
     """An error if device: cuda asks for a GPU that this machine lacks, and the jobs run here."""
     from vidmem.planning.machine_needs import gpu_memory
 
+    if config["device"] == "mps" and sys.platform != "darwin" and any(map(models_of, due)):
+        return {"device": VidmemError("a Mac, as device: mps asks", sys.platform, "config key device", "device: auto")}
     if config["device"] != "cuda" or not workflow.local_exec or gpu_memory():
         return {}
     users = sorted({job.rule.name for job in due if models_of(job)})

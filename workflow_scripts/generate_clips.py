@@ -4,7 +4,7 @@ import json
 import os
 from pathlib import Path
 
-from vidmem.base.devices import claim_device, torch_device
+from vidmem.base.devices import _claim_for_generation, torch_device
 
 
 def generate_clips(inputs, params, models: dict, corpora: dict, model: str, shard: int, device, threads: int, output) -> None:
@@ -18,7 +18,7 @@ def generate_clips(inputs, params, models: dict, corpora: dict, model: str, shar
     from vidmem.past._wrong_models import mark_of
 
     torch.set_num_threads(threads)
-    spec, seed, model_file, given = params.spec, params.seed, Path(inputs.model).read_text(), {}
+    spec, seed, model_file, given = params.spec, params.seed, Path(inputs.model).read_text(encoding="utf-8"), {}
     table = prompts_of_shard(load_table(inputs.prompts), shard, params.shards)
     if inputs.corpus:
         corpus, entry = Frames.listed(list(inputs.corpus), corpora), corpora[models[model]["corpus"]]
@@ -38,7 +38,7 @@ if "snakemake" in globals():
 
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     os.environ.setdefault("HF_HUB_OFFLINE", "1")
-    claimed = claim_device(snakemake.config["device"], snakemake.resources.get("gpu", 0))
+    claimed = _claim_for_generation(snakemake.config["device"], snakemake.resources.get("gpu", 0))
     generate_clips(
         snakemake.input,
         snakemake.params,

@@ -26,7 +26,7 @@ def invert_images(inputs, params, corpora: dict, slots: int, name: str, shard: i
     chosen, targets = load_targets(frames, inversion, seed, shard, params.shards)
     describe = load_describer(inputs.weights, inversion["descriptor"], threads)
     plan = plan_of(inversion["preset"], inversion["mode"], inversion["plan"] | {"replays": inversion["replays"]})
-    identity = Path(inputs.model).read_text() + inversion["descriptor"] + str(params.recipe)
+    identity = Path(inputs.model).read_text(encoding="utf-8") + inversion["descriptor"] + str(params.recipe)
     checkpoints = {seed + number: Path(f"{output.scores}.{number}.checkpoint") for number in range(inversion["seeds"])}
     found = invert_with_seeds(model, plan, describe, targets, checkpoints, slots, identity, name)
     save_noise(output.noise, noise_arrays(found))

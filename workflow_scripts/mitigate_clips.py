@@ -25,7 +25,7 @@ def mitigate_clips(inputs, params, machine: dict, name: str, shard: int, device,
     from vidmem.models.saved_files import with_commits
 
     torch.set_num_threads(threads)
-    spec, plan, seed, model_file = params.spec, params.mitigation, params.seed, Path(inputs.model).read_text()
+    spec, plan, seed, model_file = params.spec, params.mitigation, params.seed, Path(inputs.model).read_text(encoding="utf-8")
     chosen = most_copied(load_table(inputs.prompts), plan["prompts"], plan["splits"])
     table = prompts_of_shard(chosen, shard, params.shards)
     adapter = adapter_of(with_commits(spec, inputs.model), machine, seed, torch_device(device))

@@ -38,7 +38,7 @@ def train_model(
     settings = DiffusionPlan(**{key: plan[key] for key in SETTINGS if key in plan}, exports=tuple(plan["exports"]), seed=seed)
     trainer = DiffusionTrainer(pipeline, data, settings, device)
     train_and_save(trainer, checkpoint, Path(output[0]).parent, f"train {kind}")
-    ceiling = json.loads(Path(inputs.ceiling).read_text())
+    ceiling = json.loads(Path(inputs.ceiling).read_text(encoding="utf-8"))
     record = training_record(kind, clips, data, plan, seed, trainer.losses, trainer.seconds, device, ceiling)
     save_json(output.history, record)
     save_text(output.card, model_card(record))

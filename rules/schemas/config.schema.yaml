@@ -18,8 +18,8 @@ properties:
     minimum: 0
     default: 0
   device:
-    description: auto uses CUDA if the job was given a working GPU. cuda fails without one.
-    enum: [auto, cpu, cuda]
+    description: auto uses CUDA if the job was given a working GPU. cuda fails without one. mps generates samples on the GPU of a Mac, which has never been run.
+    enum: [auto, cpu, cuda, mps]
     default: auto
   coverage:
     description: >-

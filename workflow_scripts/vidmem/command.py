@@ -6,7 +6,6 @@ import gc
 import json
 import os
 import re
-import shlex
 import shutil
 import subprocess
 import sys
@@ -20,6 +19,7 @@ from platformdirs import user_cache_dir
 
 from ._api.arguments import BEFORE_TRAINING, COPIES_FOUND, parse
 from ._api.arguments import CONFIGURATIONS as CONFIGURATIONS
+from .base._system import as_typed, relative
 from .base.code_digest import workflow_folder
 from .base.first_look import _BRIEF
 from .base.strict_yaml import read_strictly
@@ -59,7 +59,7 @@ def _run(given: Namespace) -> int:
     as_json, dry = getattr(given, "json", False), any(map(_DRY_RUN.fullmatch, given.rest))
     shown = given.verbose or dry or any(map(_QUIET.fullmatch, given.rest))
     stream = sys.stderr if as_json else sys.stdout
-    print("$", shlex.join(["snakemake", *call]), file=stream, flush=True)
+    print("$", as_typed(["snakemake", *call]), file=stream, flush=True)
     command, environment = [sys.executable, "-m", "snakemake", *call], os.environ | {_BRIEF: "" if shown else "1"}
     status = subprocess.call(command, env=environment, **({"stdout": 2} if as_json else {}))  # type: ignore[arg-type]
     if status or dry or not (as_json or any(value for name, value in vars(given).items() if name.startswith("fail_on"))):
@@ -211,8 +211,8 @@ def _only_audit(folder: Path) -> str:
 
 def _seen(path: Path) -> str:
     """A path as short as it can be from here."""
-    relative = os.path.relpath(path)
-    return str(path) if relative.startswith(os.pardir) else relative
+    short = relative(path)
+    return str(path) if short.startswith(os.pardir) else short
 
 
 def _with_setting(asked: Sequence[str], rest: Sequence[str], cores: Sequence[str]) -> list[str]:
@@ -232,8 +232,10 @@ def write_example(file: Path) -> int:
     """
     if file.exists():
         raise VidmemError("a new file", f"{file}, which is there", os.getcwd(), "vidmem init OTHER.yaml")
-    data = os.path.relpath("data", file.parent)
-    data = data if data.startswith(".") else f"./{data}"  # else data/my-model would name a repository of the hub
+    data = relative("data", file.parent)
+    data = (
+        data if data.startswith(".") or os.path.isabs(data) else f"./{data}"
+    )  # else data/my-model would name a repository of the hub
     text = (workflow_folder() / "configs/your-model.yaml").read_text(encoding="utf-8")
     text = text.replace("configs/your-model.yaml", str(file)).replace("../data/", f"{data}/")
     negatives = file.with_name("negative_prompts.yaml")

@@ -102,7 +102,7 @@ def test_a_gpu_that_a_job_of_another_audit_fills_is_waited_for(machine):
     machine("13.0", {"7": 0})
     held = _try_lock("7")
     assert (_hide_unusable_or_full(), visible_gpus()) == ("", ["7", "8"])
-    os.close(held)
+    held.close()
 
 
 def test_a_job_that_wants_no_gpu_does_not_ask(machine):

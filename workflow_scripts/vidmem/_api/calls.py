@@ -10,6 +10,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
+from importlib.util import find_spec
 from pathlib import Path
 from typing import Any
 
@@ -66,7 +67,7 @@ def compare(
     Raises:
         VidmemError: an argument is no image or video, or cannot be read.
     """
-    with tempfile.TemporaryDirectory(prefix="vidmem-") as root:
+    with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as root:
         sides = {name: one_item(value, Path(root, name)) for name, value in (("training", training), ("generated", generated))}
         for name, keys in sides.items():
             source = {"name": name, "kind": "folder", "split": "member", "captions": "none"} | keys
@@ -111,7 +112,8 @@ def scan(
         VidmemError: an argument has no image or video, a key is unknown, or 'cuda' finds no GPU.
     """
     on_gpu = _has_gpu(device)
-    owner, descriptors = tempfile.TemporaryDirectory(prefix="vidmem-"), descriptors or ("sscd-288-gpu" if on_gpu else None)
+    owner = tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True)  # Windows keeps mapped files
+    descriptors = descriptors or ("sscd-288-gpu" if on_gpu else None)
     given = {"training": training, "generated": generated} | ({} if held_out is None else {"held-out": held_out})
     sides = {name: many_items(value, Path(owner.name, name)) | reading for name, value in given.items()}
     audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold)
@@ -131,7 +133,7 @@ def _has_gpu(device: str) -> bool:
     """Whether a call takes a GPU. Unlike a job, it leaves the other GPUs visible: the process is the user's."""
     if device not in ("auto", "cpu", "cuda"):
         raise VidmemError("auto, cpu or cuda", device, "the argument device", "CUDA_VISIBLE_DEVICES chooses among GPUs")
-    is_usable = device != "cpu" and bool(visible_gpus())
+    is_usable = device != "cpu" and bool(visible_gpus()) and find_spec("torch") is not None
     if is_usable and torch_device(Device("cuda")) == "cuda":
         import torch  # it takes seconds, so only where there is a GPU
 

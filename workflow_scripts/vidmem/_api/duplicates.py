@@ -115,7 +115,7 @@ def _search(
 ) -> Duplicates:  # fmt: skip
     on_gpu, reading = _has_gpu(device), reading | ({} if fps is None else {"frame_rate": fps})
     asked |= {"descriptors": {"preset": preset or "sscd-288-gpu"}} if preset or on_gpu else {}
-    with tempfile.TemporaryDirectory(prefix="vidmem-") as scratch:
+    with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch:
         root = Path(scratch)
         sides = {
             name: ({"path": os.fspath(value)} if is_path(value) and is_list(Path(value)) else many_items(value, root / name))

@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 import numpy as np
 from PIL import Image, ImageOps, ImageSequence
 
+from ..base._system import WINDOWS, legal_name, stand_in
 from ..base.identity import slug
 from ..corpus._pictures import is_deep
 from ..corpus._tree import is_hidden, is_packed
@@ -273,7 +274,7 @@ def _link(paths: Sequence[Path], folder: Path) -> dict[str, Any]:
         # Its name may be that of an array, or that of a folder which tells two other files apart.
         link = folder / (name if name not in parents and not os.path.lexists(folder / name) else Path(*path.parts[1:]))
         link.parent.mkdir(parents=True, exist_ok=True)
-        link.symlink_to(path.resolve())
+        stand_in(path, link)
     return {"path": str(folder)} | ({} if folders else APART)
 
 
@@ -315,11 +316,11 @@ def many_items(value: Any, folder: Path) -> dict[str, Any]:
     if isinstance(collection, Mapping) and len({*map(str, collection)}) < len(collection):
         raise VidmemError("keys that differ as texts", "two that do not, such as 1 and '1'", folder.name)
     for name, number, where, item in items_in(collection, folder.name):
-        stem = folder / (slug(name, 80) + ("" if number is None else f"-{number}"))
+        stem = folder / ((legal_name if WINDOWS else str)(slug(name, 80)) + ("" if number is None else f"-{number}"))
         if not is_path(item):
             _save(item, stem, where)
         elif isinstance(collection, Mapping) and (file := _existing(item, where)).is_file():
-            stem.with_name(stem.name + file.suffix).symlink_to(file.resolve())
+            stand_in(file, stem.with_name(stem.name + file.suffix))
         else:
             paths.append(_existing(item, where))
     if not paths and not any(folder.iterdir()):

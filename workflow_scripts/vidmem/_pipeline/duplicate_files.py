@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import shlex
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -14,6 +13,7 @@ import pandas as pd
 from ..analysis._duplicates import TRAINING, Tables, answer_of, duplicate_tables, examples
 from ..analysis._split import HELD_OUT, LEFT_OUT, SIDES, split_answer, split_table
 from ..analysis._text import on_one_line
+from ..base._system import as_typed, relative
 from ..base.store import load_csv, load_tables, save_csv, save_json, save_text, write_atomic
 from ..corpus._split_folder import SplitFolder, loose_files
 from ..corpus.item import Item
@@ -41,7 +41,7 @@ def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found
     for name in tables.items.query("keep and set == @TRAINING")["id"]:
         source, item = listed[name]
         folder = Path(source["path"]) if os.path.isdir(source["path"]) else Path(source["path"]).parent
-        lines += [Path(os.path.relpath(file, folder)).as_posix() for file in loose_files(item)] or [item.name]
+        lines += [relative(file, folder) for file in loose_files(item)] or [item.name]
     # A line break in a name would let the list name another file.
     text = "".join(f"{json.dumps(line) if {*line} & {chr(10), chr(13)} else line}\n" for line in dict.fromkeys(lines))
     write_atomic(root / "keep.txt", lambda file: file.write(os.fsencode(text)))
@@ -127,4 +127,4 @@ def _audit_command(config: Mapping[str, Any], out: Path, has_videos: bool, holds
         ]
     preset = config["descriptors"]["preset"]
     settings = [*["coverage=whole"] * (not has_videos), *[f"descriptors={{preset: {preset}}}"] * (preset[:8] != "sscd-288")]
-    return shlex.join([*words, *["--config"] * bool(settings), *settings])
+    return as_typed([*words, *["--config"] * bool(settings), *settings])

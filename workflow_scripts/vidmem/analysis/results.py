@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import math
-import os
 from collections.abc import Callable, Iterable, Mapping
 from fnmatch import fnmatch
 from functools import cached_property
@@ -14,6 +13,7 @@ from typing import Any
 import pandas as pd
 
 from ..audit import described
+from ..base._system import relative
 from ..base.store import load_csv, load_table, load_tables
 from ..corpus.clip_frames import Frames
 from ..errors import VidmemError
@@ -43,7 +43,7 @@ class Results:
 
     def __init__(self, root: Path | str, files: Iterable[Path | str], settings: Mapping[str, Any]):
         self.root, self.settings = Path(root), settings
-        self._files = {os.path.relpath(path, root): str(path) for path in files}
+        self._files = {relative(path, root): str(path) for path in files}
         self._read: dict[tuple, pd.DataFrame] = {}
 
     # What the configuration says.

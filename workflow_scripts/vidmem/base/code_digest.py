@@ -9,6 +9,7 @@ import ast
 import hashlib
 import itertools
 import os
+import posixpath
 import re
 import subprocess
 import sys
@@ -113,7 +114,7 @@ def relative_imports(library: Path, module: str) -> tuple[str, ...]:
     """Modules of the package that a module names in its relative imports, also inside functions."""
     imported: dict[str, None] = {}
     for dots, named, listed in RELATIVE.findall(_source(f"{library}/{module}.py").decode()):
-        base = os.path.normpath(os.path.join(os.path.dirname(module), *[".."] * (len(dots) - 1), *named.split(".")))
+        base = posixpath.normpath(posixpath.join(posixpath.dirname(module), *[".."] * (len(dots) - 1), *named.split(".")))
         imported |= dict.fromkeys(_named(library, base, listed))
     return tuple(imported)
 
@@ -121,7 +122,7 @@ def relative_imports(library: Path, module: str) -> tuple[str, ...]:
 def _named(library: Path, base: str, listed: str) -> list[str]:
     """Modules that one import names: `base` itself, or names in it."""
     candidates = [base, *(f"{base}/{name}" for name in re.findall(r"\w+", listed))]
-    return [os.path.normpath(path) for path in candidates if os.path.isfile(f"{library}/{path}.py")]
+    return [posixpath.normpath(path) for path in candidates if os.path.isfile(f"{library}/{path}.py")]
 
 
 def imported_packages(scripts: Path) -> set[str]:

@@ -12,6 +12,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ._system import relative
+
 PATH_KEYS = (
     *(f"corpora.*.sources.*.{key}" for key in ("path", "root", "recover")),
     *(f"{kind}.*.{key}" for kind in ("models", "inversions") for key in (
@@ -130,7 +132,7 @@ def _resolved(value: str, file: Path, folder: Path, model: bool) -> tuple[str, b
     """A path as seen from the working folder, and whether it was found there only."""
     if os.path.isabs(value) or "://" in value or file.parent.resolve() == folder.resolve():  # an address is refused later
         return value, False
-    own = os.path.relpath(file.parent / value, folder)
+    own = relative(file.parent / value, folder)
     if _there(folder / own):
         return own, False
     if _there(folder / value):
@@ -146,9 +148,9 @@ def _there(path: Path) -> bool:
 
 
 def _notice(file: Path, values: Sequence[str], folder: Path) -> str:
-    better = os.path.relpath(folder / values[0], file.parent)
+    better = relative(folder / values[0], file.parent)
     what = f"{len(values)} paths, such as {values[0]}, are" if len(values) > 1 else f"the path {values[0]} is"
     return (
-        f"{os.path.relpath(file, folder)}: {what} found in the working folder only. "
+        f"{relative(file, folder)}: {what} found in the working folder only. "
         f"Paths are relative to the file that sets them: write {better}"
     )

@@ -7,7 +7,6 @@ allocation of several GPUs claim them by locks, as on one machine.
 
 from __future__ import annotations
 
-import fcntl
 import logging
 import math
 import os
@@ -22,9 +21,10 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from contextvars import ContextVar, copy_context
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TypeVar
+from typing import BinaryIO, TypeVar
 
 from ..errors import VidmemError
+from .file_locks import lock_file
 
 FLOAT32_ALONE = ("DDPMPipeline", "DDIMPipeline", "LDMPipeline")
 """Pipelines that compute in float32 only: they draw float32 noise, or pass images to NumPy, which has no bfloat16."""
@@ -38,7 +38,7 @@ _Value = TypeVar("_Value")
 _MAX_THREADS = 16
 """Most items that are worked on at once. Each may hold a decoder, which takes up to 400 MB for 4K."""
 _ENDED: ContextVar[threading.Event | None] = ContextVar("ended", default=None)
-_HELD: list[int] = []  # open lock files; kept open for the life of the process
+_HELD: list[BinaryIO] = []  # open lock files; kept open for the life of the process
 
 
 @dataclass(frozen=True)
@@ -46,7 +46,7 @@ class Device:
     """Where a job computes.
 
     Attributes:
-        kind: 'cpu' or 'cuda'.
+        kind: 'cpu', 'cuda' or 'mps'.
         gpu: numbers of its GPUs, with commas between; '' on the CPU.
     """
 
@@ -58,7 +58,7 @@ def claim_device(wanted: str, gpus_given: int, wait_s: float = math.inf) -> Devi
     """Choose the device of this job and hide the other GPUs from it.
 
     Args:
-        wanted: 'auto', 'cpu' or 'cuda'.
+        wanted: 'auto', 'cpu' or 'cuda'. 'mps' gives the CPU here; see _claim_for_generation.
         gpus_given: GPUs the scheduler granted (snakemake.resources.gpu).
         wait_s: longest wait for a free GPU, in seconds.
 
@@ -74,7 +74,7 @@ def claim_device(wanted: str, gpus_given: int, wait_s: float = math.inf) -> Devi
     if wanted == "cuda" and not (gpus_given and present):
         got = fault or f"{gpus_given} granted, {len(present)} present"
         raise VidmemError("a GPU", got, "config key device", "run with --resources gpu=N, or device: auto")
-    if wanted == "cpu" or not gpus_given or not present:
+    if wanted in ("cpu", "mps") or not gpus_given or not present:
         os.environ["CUDA_VISIBLE_DEVICES"] = ""
         return Device("cpu")
     if "SLURM_JOB_ID" in os.environ and len(present) <= gpus_given:
@@ -82,6 +82,19 @@ def claim_device(wanted: str, gpus_given: int, wait_s: float = math.inf) -> Devi
     gpu = _lock_free_gpu(present, wait_s)
     os.environ["CUDA_VISIBLE_DEVICES"] = gpu
     return Device("cuda", gpu)
+
+
+def _claim_for_generation(wanted: str, gpus_given: int) -> Device:
+    """See claim_device. Only generation takes the GPU of a Mac, which lacks the float64 of the other stages."""
+    if wanted != "mps":
+        return claim_device(wanted, gpus_given)
+    import torch
+
+    if not torch.backends.mps.is_available():
+        raise VidmemError(
+            "the GPU of a Mac, as device: mps asks", "none that torch can use", "config key device", "device: auto"
+        )
+    return Device("mps")
 
 
 def visible_gpus() -> list[str]:
@@ -110,7 +123,7 @@ def ask_driver(quantity: str) -> list[str]:
 
 def torch_device(device: Device) -> str:
     """Name of the device for torch. A pretended GPU computes on the CPU."""
-    return "cpu" if device.kind == "cpu" or os.environ.get("VIDMEM_PRETEND_GPUS") else "cuda"
+    return "cpu" if os.environ.get("VIDMEM_PRETEND_GPUS") else device.kind
 
 
 def device_of_job(wanted: str, gpus_given: int) -> str:
@@ -167,28 +180,25 @@ def _hide_unusable_or_full() -> str:
     present, idle = visible_gpus(), []
     for gpu in present:
         if (handle := _try_lock(gpu)) is not None:
-            os.close(handle)
+            handle.close()
             idle.append(gpu)
     return hide_unusable(present, idle)
 
 
 def _lock_folder() -> Path:
     # Two allocations of Slurm on one node may both call their first GPU 0.
-    owner = "-".join([str(os.getuid()), *filter(None, [os.environ.get("SLURM_JOB_ID")])])
+    owner = "-".join([str(getattr(os, "getuid", str)()), *filter(None, [os.environ.get("SLURM_JOB_ID")])])
     return Path(os.environ.get("VIDMEM_LOCKS", Path(tempfile.gettempdir()) / f"vidmem-gpus-{owner}"))
 
 
-def _try_lock(gpu: str) -> int | None:
+def _try_lock(gpu: str) -> BinaryIO | None:
     """The open and locked file of a GPU; None if another job has it."""
     _lock_folder().mkdir(mode=0o700, parents=True, exist_ok=True)
     name = gpu.replace("/", "_")  # of a part of a GPU: MIG-GPU-.../1/0
-    handle = os.open(_lock_folder() / f"gpu{name}.lock", os.O_RDWR | os.O_CREAT, 0o600)
     try:
-        fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        return lock_file(_lock_folder() / f"gpu{name}.lock")[0]
     except BlockingIOError:
-        os.close(handle)
         return None
-    return handle
 
 
 def _lock_free_gpu(present: list[str], wait_s: float) -> str:

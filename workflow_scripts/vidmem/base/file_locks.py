@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import contextlib
 import errno
-import fcntl
 import os
+import platform
 import sys
 import threading
 import time
@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import BinaryIO
 
 from ..errors import VidmemError
+from ._system import WINDOWS
 
 NO_LOCKS = {errno.ENOLCK, errno.ENOTSUP, errno.ENOSYS}
 BEAT_S = 5.0
@@ -34,10 +35,13 @@ def lock_file(path: Path) -> tuple[BinaryIO, bool]:
     Raises:
         BlockingIOError: another process holds the lock.
     """
+    from filelock import lock_descriptor  # every job reads the rules, and few of them lock
+
     while True:
         file, known = os.fdopen(os.open(path, os.O_RDWR | os.O_CREAT, 0o666), "r+b"), True
         try:
-            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            if not lock_descriptor(file.fileno(), blocking=False):
+                raise BlockingIOError(errno.EAGAIN, "another process holds its lock", str(path))
         except OSError as error:
             known = error.errno not in NO_LOCKS
             if known:
@@ -79,8 +83,20 @@ def hold_locks(hints: Mapping[Path, str]) -> Iterator[None]:
             beats.join()
         for path, file in held.items():
             if _is_at(path, file):  # not if it was unlocked by hand, and another run has it now
-                path.unlink()
+                with contextlib.suppress(PermissionError):  # on Windows, the next run has opened it
+                    _released(file, path).unlink()
             file.close()
+
+
+def _released(file: BinaryIO, path: Path) -> Path:
+    """The path of a locked file, ready to be renamed or removed.
+
+    Windows does neither to an open file, so there it is closed. Elsewhere it stays locked, lest another process take it.
+    """
+    if WINDOWS:
+        with contextlib.suppress(OSError):  # what could not be written is dropped
+            file.close()
+    return path
 
 
 def _take(path: Path, hint: str) -> BinaryIO:
@@ -92,29 +108,37 @@ def _take(path: Path, hint: str) -> BinaryIO:
         raise _taken(path, hint) from error
     except OSError as error:
         raise VidmemError("a lock file that can be written", error.strerror, str(path), "or add --nolock") from error
-    holder = file.read().decode()
-    if holder and not (known and holder.endswith(f" on {os.uname().nodename}")) and _is_renewed(path):
+    holder = _holder(file)
+    if holder and not (known and holder.endswith(f" on {platform.node()}")) and _is_renewed(path):
         file.close()
         raise _taken(path, hint)
     if holder:
         print(f"{path}: {holder}, was killed. If jobs of it still run, end them.", file=sys.stderr)
     with contextlib.suppress(OSError):  # on a full disk the lock holds, too
         file.truncate(0)
-        told = f"process {os.getpid()}, since {time.strftime('%Y-%m-%d %H:%M:%S')}, on {os.uname().nodename}"
-        os.pwrite(file.fileno(), told.encode(), 0)
+        told = f"process {os.getpid()}, since {time.strftime('%Y-%m-%d %H:%M:%S')}, on {platform.node()}"
+        os.lseek(file.fileno(), WINDOWS, os.SEEK_SET)
+        os.write(file.fileno(), told.encode())
     return file
 
 
+def _holder(file: BinaryIO) -> str:
+    file.seek(WINDOWS)  # there, no other process may read the first byte, which is the locked one
+    return file.read().decode(errors="replace")
+
+
 def _taken(path: Path, hint: str) -> VidmemError:
-    holder = path.read_text(encoding="utf-8") if path.exists() else ""
+    holder = ""
+    with contextlib.suppress(OSError), open(path, "rb") as file:
+        holder = _holder(file)
     return VidmemError("no other run that makes the same files", holder or "one that has just begun or ended", str(path), hint)
 
 
 def _renew(held: dict[Path, BinaryIO], ended: threading.Event) -> None:
     while not ended.wait(BEAT_S):
-        for file in held.values():
+        for path, file in held.items():
             with contextlib.suppress(OSError):
-                os.utime(file.fileno())
+                os.utime(path if WINDOWS else file.fileno())
 
 
 def _is_renewed(path: Path) -> bool:

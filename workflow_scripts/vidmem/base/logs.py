@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import logging
-import resource
 import sys
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sized
+from contextlib import suppress
 from contextvars import ContextVar
 from pathlib import Path
 from types import TracebackType
@@ -23,6 +23,8 @@ LONGEST = 2000
 """Most characters of a line in a log."""
 EVERY_S = 10.0
 """Shortest time in seconds between two lines that tell how far a job is."""
+_OPEN_FILES_OF_MACOS = (61440, 24576, 10240)
+"""Limits that its versions accept. They state an unlimited maximum, and refuse it."""
 _BAR: ContextVar[Callable[..., Iterable] | None] = ContextVar("bar", default=None)
 """What shows progress outside a job, called as tqdm is."""
 
@@ -82,8 +84,13 @@ def start_logging(path: Path | str | None, checkout: Path | str, parameters: Map
 
 def allow_open_files() -> None:
     """Raise the limit of open files to the allowed maximum: a job that reads a whole set maps the files of all its shards."""
-    _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
+    with suppress(ImportError):  # Windows has no such limit
+        import resource
+
+        present, most = resource.getrlimit(resource.RLIMIT_NOFILE)
+        for wanted in (most, *(limit for limit in _OPEN_FILES_OF_MACOS if limit > present)):
+            with suppress(ValueError, OSError):
+                return resource.setrlimit(resource.RLIMIT_NOFILE, (wanted, most))
 
 
 class Progress:

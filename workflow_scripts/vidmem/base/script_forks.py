@@ -137,7 +137,7 @@ class ScriptForks:
             OSError: the process that forks is gone.
         """
         reading, writing = os.pipe()
-        answer = os.fdopen(reading)
+        answer = os.fdopen(reading, encoding="ascii")
         try:
             socket.send_fds(self.connection, [json.dumps(asdict(script)).encode()], [writing])
         finally:

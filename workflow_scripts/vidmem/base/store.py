@@ -7,12 +7,14 @@ partial file under the final name. Arrays and tables carry checksums, and their 
 from __future__ import annotations
 
 import errno
+import gc
 import hashlib
 import io
 import json
 import os
+import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, BinaryIO
@@ -21,9 +23,10 @@ import numpy as np
 
 from ..errors import VidmemError
 from ..past.formats import format_of, read_columns, with_former_columns, with_former_keys
+from ._system import WINDOWS
 from .checksums import TABLE_KEYS, CheckedFile, append_checksums, check_table, damaged, sign_table
 from .file_locks import NO_LOCKS as NO_LOCKS
-from .file_locks import lock_file
+from .file_locks import _released, lock_file
 from .identity import hash_text as hash_text
 from .identity import shard_of as shard_of
 from .identity import slug as slug
@@ -61,14 +64,24 @@ def writing(path: Path | str) -> Iterator[BinaryIO]:
                 yield file
                 file.flush()
                 os.fsync(file.fileno())
-                os.replace(temporary, path)  # renamed while it is locked, so that no other process has it open
+                _replace(_released(file, temporary), path)
             except BaseException:
-                temporary.unlink(missing_ok=True)
+                _released(file, temporary).unlink(missing_ok=True)
                 raise
     except OSError as error:
         if error.filename is None or Path(error.filename) in (temporary, *path.parents):
             raise _named(error, path) from error
         raise
+
+
+def _replace(temporary: Path, path: Path) -> None:
+    """Rename a file. Windows refuses while a virus scanner reads it, or while an array that nobody needs maps the old one."""
+    for _ in range(20 * WINDOWS):
+        with suppress(PermissionError):
+            return os.replace(temporary, path)
+        gc.collect()
+        time.sleep(0.25)
+    os.replace(temporary, path)
 
 
 def _claim(temporary: Path) -> BinaryIO:

@@ -10,6 +10,7 @@ import math
 import os
 import tarfile
 import tempfile
+import threading
 import zipfile
 import zlib
 from collections.abc import Callable, Iterable, Iterator
@@ -285,11 +286,13 @@ def _tar(path: Path, most_gb: float) -> Archive:
     if damage == TOO_MANY:
         file.close()
         raise _too_many()
-    members, size = dict[str, Member](), file.seek(0, os.SEEK_END)
+    members, size, in_turn = dict[str, Member](), file.seek(0, os.SEEK_END), threading.Lock()  # threads share the file
 
     def read(one: TarMember, most: int | None) -> bytes:
         wanted = one.size if most is None else min(most, one.size)
-        content = os.pread(file.fileno(), wanted, one.offset) if one.offset + one.size <= size else b""  # threads share it
+        with in_turn:
+            file.seek(one.offset)
+            content = file.read(wanted) if one.offset + one.size <= size else b""
         if len(content) < wanted:
             raise EOFError
         return content

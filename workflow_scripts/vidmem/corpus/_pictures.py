@@ -18,6 +18,7 @@ import numpy as np
 from PIL import ExifTags, Image, ImageOps
 from pillow_heif import register_heif_opener
 
+from ..base._system import stand_in
 from ..errors import ClipError
 from .files import File
 
@@ -157,7 +158,7 @@ def _decoded(file: File, flags: int) -> np.ndarray | None:
     """Only this form of imread writes into an array of NumPy. All others hold the image twice, and imdecode the file, too."""
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder, "image")  # OpenCV does not take every name
-        path.write_bytes(file) if isinstance(file, bytes) else path.symlink_to(Path(file).absolute())
+        path.write_bytes(file) if isinstance(file, bytes) else stand_in(file, path)
         return cv2.imread(str(path), None, flags)
 
 

@@ -17,6 +17,7 @@ from pathlib import Path
 import pandas as pd
 from PIL import Image
 
+from ..base._system import legal_name, relative
 from ..base.list_cells import find_columns
 from ..base.store import save_json, write_atomic
 from ..errors import ClipError, VidmemError
@@ -51,7 +52,7 @@ class SplitFolder:
 
     def __init__(self, out: Path, source: Path) -> None:
         self.out, self._root = out, source if source.is_dir() else source.parent
-        self._source, record = Path(os.path.relpath(source.resolve(), out.resolve())).as_posix(), {}
+        self._source, record = relative(source.resolve(), out.resolve()), {}
         if source.is_dir() and out.resolve().is_relative_to(source.resolve()):
             raise VidmemError(f"a folder outside {source}", out, "--out", "its links would be read as further files")
         with suppress(OSError, ValueError):
@@ -113,7 +114,7 @@ class SplitFolder:
         key, is_there = goal.relative_to(self.out).as_posix(), os.path.lexists(goal)
         if not copy and not is_there:
             goal.parent.mkdir(parents=True, exist_ok=True)
-            goal.symlink_to(os.path.relpath(file.resolve(), goal.parent.resolve()))  # it holds when both folders move
+            goal.symlink_to(Path(relative(file.resolve(), goal.parent.resolve())))  # it holds when both folders move
         elif not is_there or (not goal.is_symlink() and _state(file) != _state(goal) == self._written.get(key)):
             with file.open("rb") as opened:
                 write_atomic(goal, lambda written: shutil.copyfileobj(opened, written))
@@ -158,7 +159,7 @@ class SplitFolder:
     def _unpack(self, item: Item, folder: Path) -> Path:
         """No link leads into an archive or an array. A member is copied, and pixels become PNG files."""
         content = content_at(item.place)
-        *above, last = (re.sub(r'[\x00-\x1f\\:*?"<>|#]', "_", part) for part in item.name.split("/") if part.strip("."))
+        *above, last = (legal_name(part.replace("#", "_")) for part in item.name.split("/") if part.strip("."))
         name = Path(*(part.replace(".", "_") for part in above), last)
         if self._unpacked.setdefault(name.as_posix().replace(".", "_"), item.name) != item.name:
             name = name.with_name(last := f"{item.clip_id[-8:]}-{last}")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 from typing import Any
@@ -11,6 +10,7 @@ import matplotlib.pyplot as plt
 import pandas as pd
 
 from ..analysis.results import Results
+from ..base._system import relative
 from ..base.logs import LOGGER
 from ..errors import VidmemError
 from .figures import empty_figure, plain_text, save_figure
@@ -23,7 +23,7 @@ class Run(Results):
 
     def __init__(self, root: Path | str, files: Iterable[Path | str], made: Iterable[Path | str], settings: Mapping[str, Any]):
         super().__init__(root, files, settings)
-        self._made = {os.path.relpath(path, root): str(path) for path in made}
+        self._made = {relative(path, root): str(path) for path in made}
 
     def made(self, name: str) -> str:
         """Path of a file that the job makes, by its name.

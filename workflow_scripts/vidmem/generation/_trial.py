@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import resource
+import sys
 import time
 from collections.abc import Mapping
 from contextlib import suppress
@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import numpy as np
+import psutil
 import torch
 
 from ..audit import generation_keys
@@ -25,7 +26,7 @@ def tried(model: Mapping[str, Any], seed: int, device: str) -> dict[str, Any]:
     free_memory()
     with suppress(OSError):
         Path("/proc/self/clear_refs").write_text("5", encoding="ascii")  # forgets the peak of the model before
-    if device != "cpu":
+    if device == "cuda":
         torch.cuda.reset_peak_memory_stats()
     steps, began = min(STEPS, model["steps"]), time.monotonic()
     try:
@@ -41,13 +42,17 @@ def tried(model: Mapping[str, Any], seed: int, device: str) -> dict[str, Any]:
     return {
         "status": sample.status, "reason": sample.reason, "steps": steps, "load_s": loaded - began,
         "sample_s": time.monotonic() - loaded, "host_bytes": _peak_bytes(),
-        "gpu_bytes": torch.cuda.max_memory_allocated() if device != "cpu" else None,
+        "gpu_bytes": torch.cuda.max_memory_allocated() if device == "cuda" else None,
     }  # fmt: skip
 
 
 def _peak_bytes() -> int:
     with suppress(OSError, IndexError):
         return 1024 * int(Path("/proc/self/status").read_text(encoding="ascii").split("VmHWM:")[1].split()[0])
+    if sys.platform == "win32":
+        return psutil.Process().memory_info().peak_wset
+    import resource
+
     return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss  # bytes on macOS
 
 

@@ -321,7 +321,7 @@ CALLS: dict[str, Callable[..., Any]] = {
             "vidmem.exhibits.verdict"
         ).assemble_verdict(
             read_csv(table),
-            {name: json.loads(Path(path).read_text()) for name, path in fingerprints.items()},
+            {name: json.loads(Path(path).read_text(encoding="utf-8")) for name, path in fingerprints.items()},
             list(map(import_module("vidmem.base.store").load_table, scores)),
             clips,
             training,

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import argparse
-import os
 import re
 from pathlib import Path
 from typing import Any
 
+from ..base._system import relative
 from ..config import hub_repository
 from ..errors import VidmemError
 from ..models.families.records import official_call
@@ -40,7 +40,7 @@ def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
         return next((call[name] for name in names if call.get(name)), None)
 
     def placed(path: str) -> str:
-        return path if hub_repository(path) else os.path.relpath(path, results)
+        return path if hub_repository(path) else relative(path, results)
 
     network = _config(folder / "unet") or _config(folder / "transformer") or _config(folder)
     frames = default(*FRAMES) or network.get("num_frames") or network.get("sample_frames") or 16
@@ -59,7 +59,7 @@ def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
     if "image" in call and (re.search("Image(To|2)Video|I2V", pipeline) or "prompt" not in call):
         found["first_frame"] = "target"
     if call.keys() & {"prompt", "class_labels", "image"}:
-        found["prompts"] = {"file": os.path.relpath(given.prompts, results)} if given.prompts else {"limit": PROMPTS}
+        found["prompts"] = {"file": relative(given.prompts, results)} if given.prompts else {"limit": PROMPTS}
         found["samples"] = given.samples or SAMPLES
     elif given.prompts:
         raise VidmemError("a model that takes prompts", pipeline, "--prompts")

@@ -5,7 +5,8 @@ from __future__ import annotations
 import json
 import os
 import subprocess
-import tempfile
+import uuid
+from pathlib import Path
 
 from ..base.first_look import _BRIEF
 from ..config import Config
@@ -26,13 +27,15 @@ def count_jobs(python: str, snakefile: str, config: Config, *arguments: str) -> 
         VidmemError: the dry run fails. The error quotes the end of what it printed.
     """
     # In the working folder, because paths of a configuration are relative to its file.
-    with tempfile.NamedTemporaryFile("w", prefix=".dry-run-", suffix=".json", dir=".") as file:
-        json.dump(config, file)
-        file.flush()
+    file = Path(f".dry-run-{uuid.uuid4().hex}.json")
+    file.write_text(json.dumps(config), encoding="utf-8")
+    try:
         command = [python, "-m", "snakemake", "--dry-run", "--nolock", "--snakefile", snakefile, "--cores", "1"]
         command += ["--configfile", file.name, *arguments]
         whole = os.environ | {_BRIEF: ""}  # the short output of the command lacks the table of jobs
         result = subprocess.run(command, capture_output=True, text=True, stdin=subprocess.DEVNULL, env=whole)
+    finally:
+        file.unlink()
     printed = (result.stdout + result.stderr).strip()
     if result.returncode:
         hint = "the audit itself would stop there, too"

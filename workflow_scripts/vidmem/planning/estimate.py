@@ -547,7 +547,7 @@ def estimate_audit(config: Config, jobs: Mapping[str, int], to_do: Mapping[str, 
 
 def planned_device(config: Config) -> str:
     """Device that the rates are for: as estimate.device says, else as the audit's device says, else as this machine has."""
-    named = [device for device in (config["estimate"]["device"], config["device"]) if device != "auto"]
+    named = [device for device in (config["estimate"]["device"], config["device"]) if device not in ("auto", "mps")]
     return named[0] if named else "cuda" if visible_gpus() else "cpu"
 
 

@@ -12,6 +12,7 @@ from typing import Any
 
 import yaml
 
+from ..base._system import DEVICE, WINDOWS, relative
 from ..base.code_digest import workflow_folder
 from ..base.identity import slug
 from ..config import Config, complete_config, load_schema
@@ -102,7 +103,7 @@ def _write(given: argparse.Namespace, others: Sequence[str]) -> Path:
 
 def _seen_from(results: Path, folder: str) -> str:
     """A folder as the configuration names it. YAML holds no bytes that are not UTF-8, so such a path gets a link."""
-    path = os.path.relpath(folder, results)
+    path = relative(folder, results)
     if readable(path) == path:
         return path
     link = results / f"{_name_of(ascii(path))}{''.join(Path(readable(path)).suffixes[-2:])}"
@@ -162,7 +163,9 @@ def _name_of(text: str) -> str:
     ('samples', 'none-samples', 48)
     """
     name = slug(text := readable(text))
-    return f"{name}-samples" if name in _MISSING else name if len(name) <= _LONGEST_NAME else slug(text, _LONGEST_NAME - 9)
+    if name in _MISSING or (WINDOWS and DEVICE.match(name)):
+        return f"{name}-samples"
+    return name if len(name) <= _LONGEST_NAME else slug(text, _LONGEST_NAME - 9)
 
 
 def _shown(text: str) -> str:

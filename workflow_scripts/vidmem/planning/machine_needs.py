@@ -11,6 +11,7 @@ from collections.abc import Iterable, Mapping
 from itertools import chain
 from pathlib import Path
 
+import psutil
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 from packaging.version import InvalidVersion, Version
@@ -40,7 +41,7 @@ def gpu_memory() -> list[int]:
     """
     if os.environ.get("CUDA_VISIBLE_DEVICES") in ("", "-1"):
         return []
-    shared = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
+    shared = psutil.virtual_memory().total
     return [int(told) << 20 if told.isdigit() else shared for told in ask_driver("memory.total")]
 
 

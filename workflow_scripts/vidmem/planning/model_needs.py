@@ -9,6 +9,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+import psutil
+
 from ..base._cuda import hide_unusable
 from ..base._weights import WEIGHTS, _cached
 from ..base.devices import check_precision, visible_gpus
@@ -294,7 +296,7 @@ def memory_needs(config: Config, models: Mapping[str, Config], cache: Path) -> l
     fault = hide_unusable(visible_gpus()) if config["device"] != "cpu" else ""
     gpus = gpu_memory()
     absent, on_gpu = config["device"] == "cuda" and not gpus, bool(gpus) and config["device"] != "cpu"
-    room = min(gpus) if on_gpu else math.inf if absent else os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
+    room = min(gpus) if on_gpu else math.inf if absent else psutil.virtual_memory().total
     size = "no GPU here to compare with" if absent else size_of(Span.of(room))
     device = f"a GPU of {size}" if on_gpu else size if absent else f"no GPU is used: {size} of main memory"
     told: dict[tuple, list[str]] = {}

@@ -6,7 +6,6 @@ A rate says how many seconds a unit of a rule's work takes on a device. It also 
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cache
@@ -20,6 +19,7 @@ import pyarrow.parquet as parquet
 import yaml
 
 from ..audit import MODEL_RULES as MODEL_RULES
+from ..base._system import relative
 from ..base.code_digest import workflow_folder
 from ..config import Config, _is_whole
 from ..errors import VidmemError
@@ -277,7 +277,7 @@ def evaluation_rate(rates: Sequence[Rate], rule: str, model: Config) -> Rate | N
     """
     path, shape = model["path"], shape_of(model)
     # Models that ship are named from the project's folder, wherever the audit was started.
-    places = (f"{path}/", f"{os.path.relpath(path, workflow_folder())}/")
+    places = (f"{path}/", f"{relative(path, workflow_folder())}/")
     known = [rate for rate in rates if rate.unit == "evaluation" and any(place.startswith(f"{rate.of}/") for place in places)]
     if not known:
         return None
