@@ -14,8 +14,9 @@ import numpy as np
 
 from ..errors import ClipError
 from ..features._keyframes import without_bars
-from ._alignment import SEGMENT_S, SURE_CORRELATION
+from ._alignment import SEGMENT_S, SPEED_STEPS, SURE_CORRELATION
 from ._copies import REACH_S, Moment, Pair
+from ._every_frame import agreement
 from ._indexing import Features
 from ._overlay import Overlay
 from ._refining import Segment, joined_segments, places_of, refine
@@ -28,8 +29,11 @@ LOOSE_END_S = 0.75
 """A segment that stops so close to the end of a video reaches it. Alignment loses the frames of a fade or of a jerk."""
 MAX_OWN_S, MIN_COVERED = 0.25, 0.95
 """A video lies within another if at most so many seconds at either end are its own, and this share of it is aligned."""
-MIN_SURE_CHANGE = 0.5
-"""Evidence from which two videos are one footage although their frames differ. Other takes have reached 0.31."""
+MOVING, IDLE = "moving", "idle"
+MIN_SURE_CHANGE, CLEAR_CHANGE = 0.5, 0.8
+"""Evidence from which two frames may differ, and from which all may. Two people who take one path have reached 0.53."""
+MAX_CONTRADICTING_S, MIN_STATES = 0.3, 3
+"""See Agreement. So many equal frames show one footage where it moves too fast for its changes to be compared."""
 MAX_INTRO_SHARE = 2 / 3
 """Share of the longer video up to which a common beginning or end is an intro. Beyond that they are versions of one video."""
 
@@ -150,29 +154,45 @@ def _tests(segment: Segment, sample: Features, source: Features) -> Iterator[Pai
         yield Pair(moment.at(frame), Moment(source.recording, other, REACH_S[1] * max(1, abs(segment.speed)), theirs).at(other))
 
 
-def _is_one_footage(pair: Pair) -> bool:
+def _changes_alike(pair: Pair, speed: float) -> bool:
     """Whether two videos verify by their changes, and beyond doubt: equal throughout, equal in a frame, or changing alike."""
     if not pair.change or not pair.agrees:
         return False
-    return pair.is_same_footage or pair.overlay.differs_nowhere or pair.evidence >= MIN_SURE_CHANGE
+    signs = pair.evidence >= MIN_SURE_CHANGE, pair.is_same_footage
+    if abs(speed - 1) > SPEED_STEPS[-1] - 1:  # where little happens, some speed always fits
+        return all(signs)
+    return any(signs) or pair.overlay.differs_nowhere
+
+
+def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, Pair | None]:
+    """Whether a segment is MOVING or IDLE footage of both videos, one SCENE, or ''; and the pair that registers them."""
+    tested, step = list[Pair](), _step(segment, sample, source)
+    for pair in _tests(segment, sample, source):
+        tested.append(pair)
+        if _changes_alike(pair, segment.speed) and pair.evidence >= CLEAR_CHANGE:  # also under new subtitles
+            return MOVING, pair
+    if not (scenes := [pair for pair in tested if pair.overlay.shows_one_scene]):
+        return "", None
+    best, first = max(scenes, key=lambda pair: pair.overlay.correlation), segment.query_first
+    found = agreement(
+        best, range(first, first + segment.frames), lambda at: round(segment.reference_first + (at - first) * step)
+    )
+    if found.contradicting_s > MAX_CONTRADICTING_S:
+        return SCENE, best
+    if found.states >= MIN_STATES or any(_changes_alike(pair, segment.speed) for pair in tested):
+        return MOVING, best
+    return IDLE if all(not pair.change and pair.is_same_footage for pair in tested) else SCENE, best
 
 
 def _of_videos(sample: Features, source: Features, segments: list[Segment]) -> Shared:
-    moving, idle, scene, view = list[Segment](), list[Segment](), False, 1.0
     shortest = min(MIN_SHARED_S * sample.recording.fps, sample.recording.frames, source.recording.frames) - 1
+    moving, idle, scene, view = list[Segment](), list[Segment](), False, 1.0
     for segment in (segment for segment in segments if segment.frames * min(1, abs(segment.speed)) >= shortest):
-        is_idle = True
-        for pair in _tests(segment, sample, source):
-            scene |= pair.overlay.shows_one_scene
-            # Where little happens, some speed always fits.
-            if _is_one_footage(pair) and (segment.speed == 1 or (pair.is_same_footage and pair.evidence >= MIN_SURE_CHANGE)):
-                moving.append(segment)
-                view = _view(pair.overlay)
-                break
-            is_idle &= not pair.change and pair.is_same_footage
-            view = _view(pair.overlay) if is_idle and not moving else view
-        else:
-            idle += [segment] * is_idle
+        what, pair = _tested(segment, sample, source)
+        if pair and what != SCENE:
+            view = _view(pair.overlay) if what == MOVING or not moving else view
+            (moving if what == MOVING else idle).append(segment)
+        scene |= bool(what)
     found = _measured(sample, source, moving + idle)._replace(view=view)
     videos = sample, source
     if found.relation == OVERLAP and all(_is_intro(span, videos, bool(moving)) for span in found.spans):
