@@ -112,6 +112,7 @@ rule train_reference:
 onstart:
     # Snakemake skips this in a dry run and when there is nothing to be done, so that neither changes a file or its date.
     if not workflow.touch:  # which runs no job
+        _check_installed(workflow.dag)
         _check_gpus(workflow.dag)
         _show_inventory(workflow.dag)
         _check_duplicates(workflow.dag)

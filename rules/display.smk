@@ -24,6 +24,7 @@ def show_run():
     before = next((handler for handler in logger.handlers if handler.name == "DefaultStreamHandler"), None)
     if before is None or "rules" not in quiet or quiet & {"progress", "all"}:
         return
+    from vidmem.planning._activities import activity
     from vidmem.planning.run_display import IGNORE_INTERRUPT, RunDisplay, screen_on
     from vidmem.planning.run_times import RunTimes
 
@@ -37,7 +38,9 @@ def show_run():
     times = RunTimes(counts[1], lanes, time.monotonic())
     if counts[1].total() > FEW:
         threading.Thread(target=estimate_times, args=(times, *counts), daemon=True).start()
-    display = RunDisplay(before, times, stages, screen_on(before.stream))
+    has_videos = any(corpus["frames"] > 1 for corpus in config["corpora"].values())
+    words = functools.partial(activity, has_videos=has_videos) if os.environ.get(_BRIEF) else None
+    display = RunDisplay(before, times, stages, screen_on(before.stream), _words=words)
     if set(workflow.dag_settings.targets) in ({"preflight"}, {"gate"}):
         display.held = []  # the page says why it fails
     logger.removeHandler(before)

@@ -66,6 +66,7 @@ rule write_duplicates:
         references=_ITS_FEATURES,
         pairs=collect("results/{{run}}/duplicates/{part}.parquet", part=audit.sample_shards),
         recall=_ITS_RECALL,
+        listed=ancient(_user_inputs(audit.label_files)),
     output:
         multiext("results/{run}/duplicates", ".csv", ".json", ".txt", ".html"),
         "results/{run}/pairs.csv",
@@ -78,6 +79,7 @@ rule write_duplicates:
     resources:
         mem_mb=growing(3000),
     params:
+        listed=digest_files(*audit.label_files),
         code=digest_of("write_duplicates"),
     script:
         "../workflow_scripts/write_duplicates.py"

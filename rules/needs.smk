@@ -76,6 +76,26 @@ def check_needs(dag):
         raise WorkflowError(f"What the run needs is not there; for everything see {called_as()} preflight\n{told}")
 
 
+def _check_installed(dag):
+    """Stop a run before its first job if it needs what the light install lacks. With conda, jobs bring their own."""
+    from vidmem.base._installed import require
+
+    due = {job.rule.name for job in dag.needrun_jobs()}
+    if workflow.deployment_settings.deployment_method:
+        return
+    kinds = {source["kind"] for name in audit.read for source in config["corpora"][name]["sources"]}
+    try:
+        if due & {*MODEL_RULES, "convert_model", "train_model", "train_autoencoder", "trial", "collection", "hidden"}:
+            require("this run loads a model; an audit of --training and --generated does not")
+        if due & {*READING, *_SAMPLE_READING, "find"}:
+            require("config key descriptors.preset", ("torch",) * bool(audit.descriptor_gpus))
+            require("config key flow.estimator", ("torch",) * bool(audit.flow_weights))
+            require("a source of the kind gameplay", ("ale_py",) * ("gameplay" in kinds))
+        require("config key search.gpu", ("torch",) * config["search"]["gpu"])
+    except VidmemError as error:
+        raise WorkflowError(f"What the run needs is not there.\n{error}") from None
+
+
 def _show_inventory(dag):
     """Say what was understood of the user's folders and prompts, if a job is to read them or a preflight is asked for."""
     if {job.rule.name for job in dag.needrun_jobs()} & {*READING, *_SAMPLE_READING, "list_prompts", "preflight"}:

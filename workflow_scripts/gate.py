@@ -21,7 +21,7 @@ def gate(verdict: Path, against: str, section: dict, level: float, destination: 
         rows += compare_verdicts(now, read_verdict(against, "against"), section, level)
     table = pd.DataFrame(rows, columns=COLUMNS)
     save_csv(table_file, table)
-    save_text(page, gate_text(table) + "\n")
+    save_text(page, gate_text(table, now["models"]) + "\n")
     return bool(len(table)) and bool(table["passes"].all())
 
 

@@ -6,6 +6,7 @@ from typing import Any
 
 from vidmem._pipeline.duplicate_files import save_duplicates
 from vidmem._pipeline.files import listed_corpus
+from vidmem.analysis._decisions import contents_of
 from vidmem.base.logs import start_logging
 from vidmem.base.store import load_tables, save_text
 from vidmem.exhibits._duplicates_page import duplicates_page
@@ -18,4 +19,5 @@ if "snakemake" in globals():
     corpus = listed_corpus(inputs.references)
     tables = save_duplicates(root, snakemake.config, corpus, load_tables(inputs.pairs), search)
     summary = (root / "duplicates.txt").read_text(encoding="utf-8").splitlines()
-    save_text(root / "duplicates.html", duplicates_page(tables, summary, corpus.footage))
+    contents, page = contents_of(corpus.clips("clip_id", "provenance", "pixels")), root / "duplicates.html"
+    save_text(page, duplicates_page(tables, summary, corpus.footage, contents, page, snakemake.config["labels"]["file"]))

@@ -186,6 +186,7 @@ def page_files():
         *scores_of(*GENERATED),
         *audit.lists("frames", GENERATED + REAL),
         *audit.lists("motion", GENERATED + REAL),
+        *parts_of("matches", GENERATED, *(f"{kind}.parquet" for kind in KINDS)),
         *(THRESHOLDS + _FINDINGS["generated"]),
         *below(
             "verdict.json",

@@ -115,6 +115,16 @@ properties:
               required: [n, found, mean_loss]
               properties: {n: {type: integer}, found: {type: integer}, mean_loss: {type: [number, "null"]}}
         wrong_samples: {type: string, description: Why the stored samples of an earlier version must be generated again.}
+        names: {type: object, additionalProperties: {type: string}, description: The file or prompt behind each flagged id.}
+        reviewed:
+          description: n of the decisions in the labels file are about this model's matches. `changed` differ from the finding.
+          type: object
+          additionalProperties: false
+          required: [n, of, changed]
+          properties:
+            n: {type: integer}
+            of: {type: integer}
+            changed: {type: array, items: {type: object, required: [kind, generated_file, training_file, was, now]}}
         read_as:
           description: Conventions by which the files of each side were read, such as frames, grids or transparency.
           type: object

@@ -49,6 +49,12 @@ def __dir__() -> list[str]:
     return sorted({*globals(), *__all__})
 
 
+def _require(call: str) -> None:
+    from .base._installed import require
+
+    require(f"vidmem.{call}")
+
+
 def load_pipeline(pipeline: str, path: Path | str) -> diffusers.DiffusionPipeline:
     """Load a saved pipeline from safetensors files, also one of the model families that diffusers does not have.
 
@@ -56,6 +62,7 @@ def load_pipeline(pipeline: str, path: Path | str) -> diffusers.DiffusionPipelin
         pipeline: class name, such as TextToVideoSDPipeline.
         path: folder.
     """
+    _require("load_pipeline")
     from .models.loading import GenerationSpec, load_pipeline
 
     return load_pipeline(GenerationSpec(pipeline, str(path)))
@@ -75,6 +82,7 @@ def guard(
     Returns:
         The guarded pipeline; see vidmem.detection.guard.Guard.
     """
+    _require("guard")
     from .detection.guard import guard  # torch is imported only where it is used
 
     return guard(pipeline, detector, rate, action)
@@ -89,6 +97,7 @@ def watch(pipeline: diffusers.DiffusionPipeline, corpus: Path | str, every: int 
         every: steps between evaluations; None for as many as 2 % of the training's time allow.
         settings: see vidmem.detection.watch.Watch.
     """
+    _require("watch")
     from .detection.watch import Watch
 
     return Watch(pipeline, corpus, every, **settings)

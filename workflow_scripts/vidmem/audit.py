@@ -367,6 +367,8 @@ class Audit:
             "list_negatives": self.negative_files,
             "curate_prompts": self.prompt_lists,
             "show_labels": self.label_files,
+            "write_duplicates": self.label_files,
+            "write_content": self.label_files,
             "fit_background": self.background_files,
             "find": self.looked_up_file,
             "collection": self.collections,

@@ -1,4 +1,4 @@
-"""The command `vidmem`. Each call prints the Snakemake call that it stands for, and runs it."""
+"""The command `vidmem`. Each call runs the Snakemake call that it stands for, which --verbose prints."""
 
 from __future__ import annotations
 
@@ -35,6 +35,10 @@ CORES = ("-c", "--cores", "-j", "--jobs", "--profile", "--workflow-profile", "--
 USAGE = "vidmem --help lists the commands, and vidmem COMMAND --help their options.\n"
 _DRY_RUN, _QUIET = re.compile(r"--dry(-?run)?|-[pkfFqt]*n\w*"), re.compile(r"--quiet(=.*)?|-[pkfFt]*q\w*")
 """Options with which somebody asks for what Snakemake has to say; short ones also joined, as in -np."""
+_WITHOUT_PROFILE_LINE = """import snakemake.cli as cli
+cli.print = lambda *words, **how: str(words[:1]).endswith("default command line arguments.',)") or print(*words, **how)
+cli.main()"""
+"""Snakemake names its profile before it reads anything of ours that could keep it quiet."""
 
 
 def main() -> int:
@@ -59,8 +63,10 @@ def _run(given: Namespace) -> int:
     as_json, dry = getattr(given, "json", False), any(map(_DRY_RUN.fullmatch, given.rest))
     shown = given.verbose or dry or any(map(_QUIET.fullmatch, given.rest))
     stream = sys.stderr if as_json else sys.stdout
-    print("$", as_typed(["snakemake", *call]), file=stream, flush=True)
-    command, environment = [sys.executable, "-m", "snakemake", *call], os.environ | {_BRIEF: "" if shown else "1"}
+    if shown:
+        print("$", as_typed(["snakemake", *call]), file=stream, flush=True)
+    command = [sys.executable, *(("-m", "snakemake") if shown else ("-c", _WITHOUT_PROFILE_LINE)), *call]
+    environment = os.environ | {_BRIEF: "" if shown else "1"}
     status = subprocess.call(command, env=environment, **({"stdout": 2} if as_json else {}))  # type: ignore[arg-type]
     if status or dry or not (as_json or any(value for name, value in vars(given).items() if name.startswith("fail_on"))):
         return status
@@ -85,13 +91,14 @@ def _answer(root: Path, command: str) -> tuple[Any, bool]:
     file = root / ("content.csv" if command == "content" else "verdict.json")
     if not file.is_file():
         raise VidmemError("a run that ends in an answer", "no such file", str(file), "leave out targets and --until")
-    if command == "content":
-        from ._api.results import read_matches, records_of
+    from ._api.results import _strongest_first, load_results, read_matches, records_of
 
-        matches = read_matches(file)
-        return {"matches": records_of(matches)}, bool(matches["verified"].any())
+    matches = read_matches(file) if command == "content" else load_results(root).matches
+    copies = records_of(_strongest_first(matches[matches["verified"]]))
+    if command == "content":
+        return {"copies": copies, "matches": records_of(matches)}, bool(copies)
     verdict = json.loads(file.read_text(encoding="utf-8"))
-    return verdict, any(model["content"]["verified"]["n"] for model in verdict["models"].values())
+    return {"copies": copies} | verdict, any(model["content"]["verified"]["n"] for model in verdict["models"].values())
 
 
 def _end(given: Namespace, result: Any, has_copies: bool) -> int:
@@ -148,6 +155,12 @@ def _call(given: Namespace) -> list[str]:
         if not (Path(given.subject).is_file() or (command == "collection" and Path(given.subject).is_dir())):
             raise VidmemError(f"a file after vidmem {command}", given.subject, os.getcwd())
         asked.append(f"{ASKED[command]}={given.subject}")
+    if (labels := getattr(given, "labels", None)) not in (None, "none"):
+        from .scoring.labels import _rows_of
+
+        if not os.path.isfile(labels):
+            raise VidmemError("a file of labels", f"{labels}, which does not exist", "--labels", "the page saves decisions.csv")
+        _rows_of(labels)  # before a configuration names it
     configurations = [_shipped(path, "configs/") for path in given.configurations]
     if command in BEFORE_TRAINING:
         configurations.insert(0, _duplicates_configuration(given))
@@ -159,6 +172,12 @@ def _call(given: Namespace) -> list[str]:
 
         own = str(_write(given, rest))
         configurations = [own, *(path for path in configurations if path != own)]
+    has_folders = getattr(given, "training", None) or (
+        command in BEFORE_TRAINING and not given.subject.endswith((".yaml", ".yml"))
+    )
+    if labels == "none" and not has_folders:
+        raise VidmemError("a file of labels", "none", "--labels", "with a configuration, delete its key labels")
+    asked += [f"labels={json.dumps({'file': labels}, ensure_ascii=False)}"] * bool(labels and not has_folders)
     for path in configurations:
         if not Path(path).is_file():
             raise VidmemError("a configuration", path, os.getcwd(), "vidmem init writes one")

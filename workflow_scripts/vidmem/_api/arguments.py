@@ -84,12 +84,18 @@ def parser() -> Parser:
         else:
             subject = "FOLDER" if name in BEFORE_TRAINING else SUBJECTS.get(name, "")
             own.usage, own.epilog = f"%(prog)s {subject}{' ' * bool(subject)}[FILE.yaml] [options]", PASSED_ON
-            own.add_argument("--verbose", action="store_true", help="also show Snakemake's plan, all files and all notes")
+            own.add_argument(
+                "--verbose", action="store_true", help="also show Snakemake's call, plan and jobs, all files and all notes"
+            )
         if name in SUBJECTS:
             own.add_argument("subject", metavar=SUBJECTS[name], help="without FILE.yaml, the only audit in ./results is asked")
         if name in ("audit", "content", "compare", *BEFORE_TRAINING):
             own.add_argument("--json", action="store_true", help="print the result as JSON, and all else to stderr")
             own.add_argument("--fail-on-copies", action="store_true", help=f"exit with {COPIES_FOUND} if a copy is verified")
+        if name in ("audit", "content", "gate", *BEFORE_TRAINING):
+            own.add_argument(
+                "--labels", metavar="FILE", help="decisions that the page saved; later runs keep them, until: none"
+            )
         if name in BEFORE_TRAINING:
             own.add_argument("--fail-on-leaks", action="store_true", help=f"exit with {COPIES_FOUND} if two sets share footage")
             _add_duplicate_options(own, name == "split")

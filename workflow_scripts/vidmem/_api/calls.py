@@ -21,6 +21,7 @@ from tqdm import tqdm
 from .._pipeline import steps
 from .._pipeline.files import sample_videos, settings_of, training_videos
 from .._pipeline.folder import RunFolder
+from ..analysis._decisions import listed_decisions
 from ..analysis._segments import matches_table
 from ..analysis._statement import save_verdict
 from ..audit import Audit
@@ -92,7 +93,7 @@ def compare(
 def scan(
     training: Any, generated: Any, held_out: Any = None, *, content_threshold: float | None = None,
     motion_threshold: float | None = None, fps: float | None = None, descriptors: str | None = None, progress: bool = True,
-    cache: Path | str | bool | None = None, device: str = "auto", **reading: Any,
+    cache: Path | str | bool | None = None, device: str = "auto", labels: Path | str | None = None, **reading: Any,
 ) -> Result:  # fmt: skip
     """Audit samples against training data, as `vidmem audit --training --generated` does, without figures.
 
@@ -105,6 +106,7 @@ def scan(
         fps, descriptors, cache: see `compare`.
         device: 'cuda' computes descriptors on a GPU, by default with the preset sscd-288-gpu. 'auto' does if torch can use
             one, and 'cpu' never does. Decoding and flow run on all cores.
+        labels: file with the decisions that a report page saved. The answer follows them.
         progress: whether the inventory of the folders and progress bars are shown.
         reading: keys that say how folders are read, such as ``grid="1x3"`` or ``exclude=["*.7z"]``.
 
@@ -117,6 +119,7 @@ def scan(
     given = {"training": training, "generated": generated} | ({} if held_out is None else {"held-out": held_out})
     sides = {name: many_items(value, Path(owner.name, name)) | reading for name, value in given.items()}
     audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold)
+    audit.config["labels"] |= _labels(labels)
     added, notices = _sides.settle(audit.config)
     _sides.add_keys(audit.config, added)
     for line in (*notices, *(inventory(audit.config) if progress else ())):
@@ -127,6 +130,14 @@ def scan(
         save_verdict(folder.results(), folder.root / "verdict.json", folder.root / "statement.md")
         save_csv(folder.root / "tables/matches.csv", matches_table(folder.results()))
     return replace(load_results(audit.root), _owner=owner)
+
+
+def _labels(path: Path | str | None) -> dict[str, str]:
+    """The section `labels`. Raises VidmemError now, and not after the search, if the file is no list of labels."""
+    if path is not None and not os.path.isfile(path):
+        raise VidmemError("a file of labels", f"{path}, which does not exist", "the argument labels")
+    listed_decisions(path)
+    return {} if path is None else {"file": os.path.abspath(path)}
 
 
 def _has_gpu(device: str) -> bool:
@@ -156,6 +167,10 @@ def _prepared(audit: Audit, progress: bool, cache: Path | str | bool | None, on_
 def _in_this_process(audit: Audit, progress: bool, cache: Path | str | bool | None, on_gpu: bool) -> Iterator[tuple]:
     """Training videos and settings of an audit; for the block, also its cache and its progress bars."""
     (corpus,), active = audit.audited, chosen_cache(cache)
+    if audit.descriptor_gpus:
+        from ..base._installed import require
+
+        require("the argument descriptors", ("torch",))
     footage = audit.footage(corpus)
     listed = list_corpus(footage["sources"])
     threads, bar = cv2.getNumThreads(), _BAR.set(partial(tqdm, leave=False) if progress else None)

@@ -26,7 +26,7 @@ from ..planning._duplicate_settings import is_list, settings_of_sides
 from ..planning._inventory import inventory
 from ..planning.folder_audit import _completed
 from ..search.references import ReferenceShards
-from .calls import _has_gpu, _in_this_process
+from .calls import _has_gpu, _in_this_process, _labels
 from .inputs import is_path, many_items
 
 
@@ -67,26 +67,26 @@ class Duplicates:
 
 def duplicates(
     training: Any, against: Any = None, *, fps: float | None = None, descriptors: str | None = None, progress: bool = True,
-    cache: Path | str | bool | None = None, device: str = "auto", **reading: Any,
+    cache: Path | str | bool | None = None, device: str = "auto", labels: Path | str | None = None, **reading: Any,
 ) -> Duplicates:  # fmt: skip
     """Find the duplicates and overlaps in a set of videos or images, as `vidmem duplicates` does. No file is changed.
 
     Args:
         training: a folder, an archive, a table of files, or anything else that `scan` takes.
         against: another set, such as the test data. Footage that both have is a leak.
-        fps, descriptors, progress, cache, device, reading: see `scan`.
+        fps, descriptors, progress, cache, device, labels, reading: see `scan`.
 
     Raises:
         VidmemError: a set has no image or video, a key is unknown, or 'cuda' finds no GPU.
     """
     given = {"training": training} | ({} if against is None else {"held-out": against})
-    return _search(given, {}, fps, descriptors, progress, cache, device, reading)
+    return _search(given, {"labels": _labels(labels)}, fps, descriptors, progress, cache, device, reading)
 
 
 def split(
     folder: Path | str, out: Path | str, held_out: float = 0.1, *, seed: int = 0, scenes: bool = False, copy: bool = False,
     fps: float | None = None, descriptors: str | None = None, progress: bool = True, cache: Path | str | bool | None = None,
-    device: str = "auto", **reading: Any,
+    device: str = "auto", labels: Path | str | None = None, **reading: Any,
 ) -> Duplicates:  # fmt: skip
     """Make out/training and out/held-out without duplicates or leaks, as `vidmem split` does.
 
@@ -96,7 +96,7 @@ def split(
         held_out: share of the items that is held out, 0 to 1.
         scenes: whether the items of one scene stay on one side, too.
         copy: whether files are copied, and not linked.
-        fps, descriptors, progress, cache, device, reading: see `scan`.
+        fps, descriptors, progress, cache, device, labels, reading: see `scan`.
 
     Raises:
         VidmemError: see `duplicates`; or `out` is another folder.
@@ -106,6 +106,7 @@ def split(
             "a folder, an archive or a table of files", folder if is_path(folder) else type(folder).__name__, "folder"
         )
     asked = {"seed": seed, "split": {"out": os.fspath(out), "held_out": held_out, "scenes": scenes, "copy": copy}}
+    asked["labels"] = _labels(labels)
     return _search({"training": folder}, asked, fps, descriptors, progress, cache, device, reading)
 
 

@@ -10,6 +10,7 @@ from typing import Any
 
 import pandas as pd
 
+from ..analysis._decisions import decided_pairs
 from ..analysis._duplicates import TRAINING, Tables, answer_of, duplicate_tables, examples
 from ..analysis._split import HELD_OUT, LEFT_OUT, SIDES, split_answer, split_table
 from ..analysis._text import on_one_line
@@ -34,7 +35,8 @@ def corpus_name(config: Mapping[str, Any]) -> str:
 
 def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found: pd.DataFrame, search: str) -> Tables:
     """Save the tables, the list to keep, and the answer as JSON and as text; see duplicate_tables and answer_of."""
-    tables = duplicate_tables(load_tables([clips for clips, *_ in corpus.references["content"].files]), found, corpus.footage)
+    clips = load_tables([clips for clips, *_ in corpus.references["content"].files])
+    tables = duplicate_tables(clips, found, corpus.footage, decided_pairs(config["labels"]["file"], clips, clips))
     for name, table in zip(NAMES, tables):
         save_csv(root / name, table)
     listed, lines = _listed(config), list[str]()

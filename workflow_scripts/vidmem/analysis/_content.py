@@ -44,7 +44,8 @@ class ContentResults(Results):
         corpus, metric = self.models[name]["corpus"] if role == "generated" else name, self.settings["content"]["metric"]
         self._in_force[corpus][metric].required(f"calibration of corpus {corpus}, metric {metric}")
         prompts = dict(zip(self.clips(clips)["clip_id"], self.clips(clips)["prompt_id"]))
-        return top_scores(self.parts(f"matches/{clips}/*.content.parquet"), prompts, self.thresholds(corpus))
+        scores = top_scores(self.parts(f"matches/{clips}/*.content.parquet"), prompts, self.thresholds(corpus))
+        return self._reviewed(clips, scores)
 
     def _negatives(self, corpus: str) -> pd.DataFrame:
         excerpts = self.parts(f"data/corpus-{corpus}/excerpts.parquet")

@@ -14,14 +14,16 @@ from ..base.clip_table import is_usable
 from ..corpus._folders import SIDE_FILES
 from ..corpus._recording import Recordings
 from ..search._shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
-from ._groups import NOT_COMPARED, Groups, components
-from ._text import clock, on_one_line, short_name
+from ._decisions import Decided
+from ._grades import COPY, UNRELATED
+from ._groups import DECIDED, MAX_LOST_S, NOT_COMPARED, Groups, components
+from ._text import clock, on_one_line, short_name, some
 
 TRAINING, AGAINST = "training", "against"
 ITEM_COLUMNS = ["file", "set", "keep", "group", "reason", "leak", "seconds", "repeats", "caption", "status", "id"]
 SPAN = ["start_s", "end_s", "other_start_s", "other_end_s"]
 PAIR_COLUMNS = ["file", "set", "other_file", "other_set", "relation", "leak", "score", *SPAN, "reason", "id", "other_id"]
-RELATIONS = DUPLICATE, OVERLAP, INTRO, NOT_COMPARED, SCENE
+RELATIONS = DUPLICATE, OVERLAP, INTRO, NOT_COMPARED, SCENE, UNRELATED
 """In the order of the table."""
 MIN_SHARING_ITEMS = 3
 """Different items from which their caption is listed."""
@@ -37,9 +39,10 @@ class Tables(NamedTuple):
     captions: pd.DataFrame
 
 
-def duplicate_tables(clips: pd.DataFrame, found: pd.DataFrame, footage: Recordings) -> Tables:
+def duplicate_tables(clips: pd.DataFrame, found: pd.DataFrame, footage: Recordings, decided: Decided | None = None) -> Tables:
     """What to keep of a corpus, given its clip table and a table of PAIR_TYPES. Its held-out items are the other set."""
     items = _items(clips)
+    found = _as_decided(found, decided or {}, items["seconds"])
     pairs, groups = _pairs(found, items), Groups(found, footage, items["file"].__getitem__)
     files, against = items["file"], {*items.index[items["set"] == AGAINST]}
     leaking = pairs[pairs["leak"]].drop_duplicates("id").set_index("id")
@@ -61,6 +64,22 @@ def duplicate_tables(clips: pd.DataFrame, found: pd.DataFrame, footage: Recordin
     items["reason"] = ["; ".join(filter(None, (reasons.get(name), own))) for name, own in items["reason"].items()]
     items = items.reset_index().sort_values(["set", "file"], ascending=[False, True], ignore_index=True)[ITEM_COLUMNS]
     return Tables(items, pairs, _captions(items[(items["set"] == TRAINING) & items["keep"]]))
+
+
+def _as_decided(found: pd.DataFrame, decided: Decided, seconds: pd.Series) -> pd.DataFrame:
+    """Pairs as a person decided on them. Of two files that are copies by a decision, the shorter lies within the other."""
+    found = found.copy()
+    for place, pair in found.iterrows() if decided else ():
+        if not (word := decided.get(("content", pair["query"], pair["other"]))):
+            continue
+        was = COPY if pair["relation"] in (DUPLICATE, OVERLAP) else pair["relation"]
+        cells: dict[str, Any] = {"reason": f"{DECIDED}{word}" + f", not {pair['relation']}" * (word != was)}
+        if word != was:
+            longer = seconds[pair["query"]] - seconds[pair["other"]] if word == COPY else np.nan
+            own = [np.inf if word != COPY or sign * longer > MAX_LOST_S else 0.0 for sign in (1, -1)]
+            cells |= {"relation": DUPLICATE if word == COPY else word, "own_s": own[0], "other_own_s": own[1]}
+        found.loc[place, [*cells]] = [*cells.values()]
+    return found
 
 
 def _items(clips: pd.DataFrame) -> pd.DataFrame:
@@ -132,6 +151,7 @@ def answer_of(tables: Tables, search: str) -> dict[str, Any]:
         "captions": _records(captions),
         "repeats": [{"folder": name, "repeats": int(times), "items": int(count)} for (name, times), count in folders.items()],
         "not_compared": _records(items.loc[is_unread, ["file", "set", "status", "reason"]]),
+        "decided": _records(pairs[pairs["reason"].str.startswith(DECIDED)].drop_duplicates(["id", "other_id"])),
         "pairs_not_compared": _records(pairs[pairs["relation"] == NOT_COMPARED]),
     }  # fmt: skip
     return {"summary": [*_sentences(answer)]} | answer
@@ -146,15 +166,6 @@ def _groups(items: pd.DataFrame) -> Iterator[dict[str, Any]]:
 
 def _records(table: pd.DataFrame) -> list[dict[str, Any]]:
     return json.loads(table.drop(columns=["id", "other_id"], errors="ignore").to_json(orient="records"))
-
-
-def some(count: int, thing: str) -> str:
-    """A count with its noun.
-
-    >>> some(1, "file"), some(1200, "file")
-    ('1 file', '1,200 files')
-    """
-    return f"{count:,} {thing}{'s' * (count != 1)}"
 
 
 def span_words(pair: Mapping[str, Any], verb: str = "is") -> str:
@@ -186,6 +197,10 @@ def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
     title = "Duplicates beside the leaks" if answer["n_leaks"] else "Duplicates"
     yield f"{title}: {answer['n_duplicates']:,} of {some(answer['n_items'], 'file')}. Keep {answer['n_keep']:,}."
     yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 90)}" for one in dropped])
+    if decided := answer["decided"]:
+        changed = [one for one in decided if ", not " in one["reason"]]
+        yield f"A person decided on {some(len(decided), 'pair')}, and changed {len(changed):,}."
+        yield from examples([f"{span_words(one, 'and')}: {one['reason'].removeprefix(DECIDED)}" for one in changed])
     if overlaps := answer["overlaps"]:
         count = len({(one["file"], one["other_file"]) for one in overlaps})
         yield f"Overlaps: {some(count, 'pair')}. Neither file lies within the other, so neither is dropped for that."

@@ -18,8 +18,9 @@ from ..corpus._recording import Recording, Recordings
 from ..errors import ClipError, VidmemError
 from ..features._keyframes import without_bars
 from ..features.regions import FRAME, cut_region
+from ._grades import SCENE, UNRELATED
 
-NOT_COMPARED = "not compared"
+NOT_COMPARED, DECIDED = "not compared", "a person decided: "
 PAIR_TYPES = {"query": "str", "other": "str", "relation": "str", "reason": "str"} | dict.fromkeys(
     ("score", "start_s", "end_s", "other_start_s", "other_end_s", "own_s", "other_own_s", "view"), "float64"
 )
@@ -93,6 +94,9 @@ class Groups:
             for name, other, own_s, view in (side for side in sides if side[2] < math.inf):
                 self._inside[other][name] = own_s
                 cropped |= {name} if view * MAX_VIEW_RATIO < 1 else set()
+        # A chain of duplicates must not join what a person has told apart.
+        apart = pairs[pairs["reason"].str.startswith(DECIDED) & pairs["relation"].isin([SCENE, UNRELATED])]
+        self._apart = both_ways(zip(apart["query"], apart["other"]))
         within = {(name, other) for other, own in self._inside.items() for name in own}
         self.equal = both_ways(pair for pair in within if pair[::-1] in within)
         excerpts = {name for name, other in within if (other, name) not in within}
@@ -113,7 +117,8 @@ class Groups:
             kept[best] = best
             for member, lost_s in (found := [(best, 0.0)]):
                 for name, own_s in self._inside.get(member, {}).items():
-                    if name not in kept and name not in without and lost_s + own_s <= MAX_LOST_S:
+                    is_free = name not in kept and name not in without and name not in self._apart.get(best, ())
+                    if is_free and lost_s + own_s <= MAX_LOST_S:
                         kept[name] = best
                         found.append((name, lost_s + own_s))
         shared = {best for name, best in kept.items() if name != best}

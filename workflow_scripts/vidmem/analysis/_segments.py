@@ -12,8 +12,8 @@ import pandas as pd
 from ..base.clip_table import is_usable
 from ..corpus._samples import file_of
 from ..features.metrics import KINDS, _aligning_metrics
-from ._grades import LOOK, SCENE, finding_of, grade, template_words
-from .dismissed import _findings_of, dismissed_pairs, is_dismissed
+from ._grades import COPY, LOOK, SCENE, finding_of, grade, template_words
+from .dismissed import _dismissed_in, _findings_of, is_dismissed
 from .results import Results
 
 COLUMNS = [
@@ -80,7 +80,7 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
     found = {query: [_placed(one, own) for one in own] for query, own in found.items()} if aligned else found
     for query, findings in _findings_of(run, model).groupby("query") if kind == "content" else ():
         found[query] = _with_findings(found.get(query, []), findings.to_dict("records"), bool(aligned))
-    gone = dismissed_pairs(run.settings["labels"]["file"])
+    gone, decided = _dismissed_in(run), run._decided(model)
     for clip, is_read in zip(made.itertuples(), is_usable(made)):
         about = {"model": model, "kind": kind, "generated_id": clip.clip_id, "threshold": threshold}
         about |= {"flagged": False, "verified": False}
@@ -95,6 +95,7 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
             file, start = training_file(source["provenance"])
             dismissed = is_dismissed((clip.clip_id, segment["reference"]), sets, kind, gone)
             verified, shared = segment.get("verified", False), segment.get("shared", 0)
+            word = decided.get((kind, clip.clip_id, segment["reference"]))
             rank = grade(segment["score"], threshold, verified, shared, segment.get("scene", False)) if not dismissed else ""
             rank = "" if kind != "content" and rank == LOOK else rank
             note = template_words(shared) if shared else segment["note"]
@@ -108,9 +109,9 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
                 "training_id": segment["reference"], "training_file": file or segment["reference"], "score": segment["score"],
                 "generated_s": _time(segment["query_first"], clip.fps), "speed": segment["speed"], "view": segment["view"],
                 "training_s": start + max(source_s, -duration_s * segment["speed"]), "duration_s": duration_s,
-                "flagged": not dismissed and bool(verified or (not shared and segment["score"] >= threshold)),
+                "flagged": not dismissed and bool(verified or word == COPY or (not shared and segment["score"] >= threshold)),
                 "verified": verified, "grade": rank, "finding": finding_of(rank) if kind == "content" else "",
-                "reason": "dismissed by a person" if dismissed else note,
+                "reason": f"a person decided: {word}" if word else "dismissed by a person" if dismissed else note,
             }  # fmt: skip
 
 

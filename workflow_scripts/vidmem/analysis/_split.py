@@ -11,9 +11,9 @@ import pandas as pd
 from ..base.seeding import seed_of
 from ..errors import USABLE
 from ..search._shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
-from ._duplicates import TRAINING, Tables, examples, some
+from ._duplicates import TRAINING, Tables, examples
 from ._groups import MAX_LOST_S, NOT_COMPARED, both_ways, components
-from ._text import on_one_line, percent, short_name
+from ._text import on_one_line, percent, short_name, some
 
 HELD_OUT, LEFT_OUT = "held-out", "left out"
 SIDES = TRAINING, HELD_OUT

@@ -42,6 +42,15 @@ def short_name(name: str, width: int) -> str:
     return whole if len(whole) <= width else f"{whole[:head]}…{whole[head + 1 - width :]}"
 
 
+def some(count: int, thing: str) -> str:
+    """A count with its noun.
+
+    >>> some(1, "file"), some(1200, "file")
+    ('1 file', '1,200 files')
+    """
+    return f"{count:,} {thing}{'s' * (count != 1)}"
+
+
 def percent(share: float) -> str:
     """A share in words: whole percents from 10 % on, a decimal below.
 
@@ -98,6 +107,22 @@ def findings_sentences(model: Mapping[str, Any]) -> list[str]:
     if not found["same_scene"]["baseline"]:
         return [*said, "Whether these scenes are memorized is unknown, because there are no real items to compare."]
     return [*said, "Samples do not share scenes significantly more often than real items, so scenes are no evidence here."]
+
+
+def review_sentences(model: Mapping[str, Any]) -> list[str]:
+    """What a person's decisions changed: a sentence, and a line for each of the first changes. They hold untrusted text."""
+    if not (found := model.get("reviewed")):
+        return []
+    if not found["n"]:
+        return [f"No decision of the {found['of']:,} in the file of labels is about these files."]
+    changed = found["changed"]
+    told = [
+        f"{short_name(one['generated_file'], 40)} and {short_name(one['training_file'], 40)}"
+        f"{' by motion' * (one['kind'] == 'motion')}: {one['now']}, not {one['was']}."
+        for one in changed[:SHOWN]
+    ]
+    head = f"A person decided on {found['n']:,} pair{'s' * (found['n'] > 1)}, and changed {len(changed):,}."
+    return [head, *told, *["The verdict lists the others."] * (len(changed) > SHOWN)]
 
 
 def check_sentences(model: Mapping[str, Any]) -> list[str]:

@@ -17,7 +17,7 @@ from ..features.motion_rule import MotionRule
 from ..features.natural_motion import natural_windows
 from ._coverage import is_clip
 from ._segments import training_file
-from .dismissed import Dismissed, _findings_of, dismissed_pairs, dismissed_rows
+from .dismissed import Dismissed, _dismissed_in, _findings_of, dismissed_rows
 from .results import Results
 
 ABOUT = ["clip_id", "corpus", "source", "split", "file", "start_s", "caption", "copies", "status", "reason"]
@@ -45,7 +45,7 @@ def _clips_of(run: Results, corpus: str) -> pd.DataFrame:
         )
     )
     metrics, limits = {kind: run.settings[kind]["metric"] for kind in run.kinds}, run.thresholds(corpus)
-    gone = dismissed_pairs(run.settings["labels"]["file"])
+    gone = _dismissed_in(run)
     pairs = {kind: _looked_at(pair_scores(matches, scores, metrics[kind]), corpus, kind, gone) for kind in KINDS}
     pairs["content"] = _with_findings(run, models, pairs["content"], limits[metrics["content"]])
     unscored = training[~training["clip_id"].isin(pairs["motion"]["clip_id"])]

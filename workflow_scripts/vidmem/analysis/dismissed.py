@@ -1,4 +1,4 @@
-"""Matches that a person has looked at and dismissed: pairs with the label 0 in the file of labels."""
+"""Matches that a person has looked at and dismissed: pairs with the label 0 in the file of labels, or by a decision."""
 
 from __future__ import annotations
 
@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pandas as pd
 
+from ._decisions import dismisses
+from ._grades import COPY, SAMPLE, SCENE, UNRELATED, findings_table
 from .results import Results
 
 Dismissed = frozenset[tuple[str, frozenset[str]]]
@@ -22,6 +24,16 @@ def dismissed_pairs(path: Path | str | None) -> Dismissed:
     rows = listed_labels(path)
     return frozenset((kind, frozenset((first, second)))
                      for _, first, second, label, counted in rows if not LABELS[label] for kind in KINDS[counted])  # fmt: skip
+
+
+def _dismissed_in(run: Results) -> Dismissed:
+    """The matches of a run that its labels or a person's decisions dismiss."""
+    return dismissed_pairs(run.settings["labels"]["file"]) | {
+        (kind, frozenset((f"generated-{model}/{clip}", f"corpus-{about['corpus']}/{match}")))
+        for model, about in run.models.items()
+        for (kind, clip, match), word in run._decided(model).items()
+        if dismisses(kind, word)
+    }
 
 
 def without_dismissed(scores: pd.DataFrame, sets: tuple[str, str], kind: str, pairs: Dismissed) -> pd.DataFrame:
@@ -53,10 +65,22 @@ def _names(sets: tuple[str, str], clip: str, match: str) -> Collection[tuple[str
 
 
 def _findings_of(run: Results, model: str) -> pd.DataFrame:
-    """The findings on the samples of a model. A pair that a person has dismissed is not verified."""
+    """The findings on the samples of a model. A pair that a person has dismissed is not verified, and a decision holds."""
     sets = f"generated-{model}", f"corpus-{run.models[model]['corpus']}"
     findings = run._findings(sets[0])
     if gone := dismissed_pairs(run.settings.get("labels", {}).get("file")):
         pairs = findings.rename(columns={"query": "clip_id", "reference": "match"})
         findings = findings.assign(verified=findings["verified"] & ~dismissed_rows(pairs, sets, "content", gone))
-    return findings
+    if not (decided := {key[1:]: word for key, word in run._decided(model).items() if key[0] == "content"}):
+        return findings
+    rows = findings.to_dict("records")
+    if untested := decided.keys() - {(row["query"], row["reference"]) for row in rows}:
+        scores = run.scores(sets[0]).rename(columns={"clip_id": "query", "match": "reference", "value": "score"})
+        own = scores[scores["metric"] == run.settings["content"]["metric"]].to_dict("records")
+        blank = {"role": SAMPLE, "duplicates": "", "counted": False, "shared": 0}
+        rows += [row | blank for row in own if (row["query"], row["reference"]) in untested]
+    for row in rows:
+        if word := decided.get((row["query"], row["reference"])):
+            row |= {"verified": word == COPY, "scene": word == SCENE, "reason": ""}
+            row |= {"score": 0.0} if word == UNRELATED else {"shared": 0}  # beside a template, its score would flag it
+    return findings_table(rows)

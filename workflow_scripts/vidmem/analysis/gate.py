@@ -25,7 +25,7 @@ from ..past._older_audits import (
 )
 from ..past.formats import KNOWN
 from ._samples import Counts
-from ._text import lost_seconds, on_one_line, percent
+from ._text import lost_seconds, on_one_line, percent, review_sentences
 from .answers import REPLAYS, AnswerRule, difference_interval, lacking_parts
 from .summary import Model, things
 
@@ -360,30 +360,32 @@ def check_limits(verdict: Mapping[str, Any], limits: Mapping[str, float]) -> Ite
             yield _row(name, model, kind=kind, rule=limit, now=value, allowed=allowed, passes=passes, note=note)
 
 
-def gate_text(table: pd.DataFrame) -> str:
-    """The gate in words: a line for each row, and the prompts that replay now only."""
+def gate_text(table: pd.DataFrame, _models: Mapping[str, Model] | None = None) -> str:
+    """The gate in words: a line for each row, and the prompts that replay now only. `_models` are those of the new verdict."""
     if table.empty:
         return "Nothing to check: run vidmem gate VERDICT.json, or set gate.limits in the configuration."
-    lines = [line for row in table.to_dict("records") for line in _lines(row)]
+    models = _models or {}
+    lines = [line for row in table.to_dict("records") for line in _lines(row, models.get(row["model"], {}).get("names", {}))]
+    lines += [f"      {on_one_line(name)}: {text}" for name, model in models.items() for text in review_sentences(model)[:1]]
     passed = table["passes"].all()
     return "\n".join([*lines, "The models pass the gate." if passed else "The models fail the gate."])
 
 
-def _lines(row: Mapping[str, Any]) -> list[str]:
+def _lines(row: Mapping[str, Any], names: Mapping[str, str]) -> list[str]:
     """A row of the gate in words. Where nothing was measured, its note says why."""
     what = row["kind"] if row["rule"] == "against" and row["kind"] else row["rule"]
     head = f"{'pass' if row['passes'] else 'FAIL'}  {on_one_line(row['model'])}, {what}: "
     if pd.isna(row["now"]):
         return [head + row["note"]]
     if row["rule"] == "new_copies":
-        new = [f"      new: {on_one_line(name)}" for name in row["new"].split()]
+        new = [f"      new: {on_one_line(names.get(name, name))}" for name in row["new"].split()]
         return [f"{head}{row['note']}, allowed {row['allowed']:.0f}", *new]
     if row["rule"] != "against":
         return [f"{head}{percent(row['now'])}, allowed {percent(row['allowed'])}"]
     counted = "samples" if row["counted"] == "clips" else row["counted"]  # the table keeps the word that programs read
     change = f"{percent(row['before'])} -> {percent(row['now'])} of {row['n']} {counted}"
     ends = f"difference {_points(row['low'])} to {_points(row['high'])} percentage points, allowed {_points(row['allowed'])}"
-    new = [f"      new: {on_one_line(name)}" for name in row["new"].split()]
+    new = [f"      new: {on_one_line(names.get(name, name))}" for name in row["new"].split()]
     return [
         f"{head}{change}, {ends}, p = {row['p']:.3g} ({row['test']})",
         *([f"      {row['note']}"] if row["note"] else []),

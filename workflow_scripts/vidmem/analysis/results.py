@@ -23,6 +23,7 @@ from ..features.motion_comparison import MotionComparison
 from ..features.statistics import IntervalRule
 from ..past.formats import check_format, current_verdict
 from ..scoring.thresholds import Threshold, load_in_force
+from ._decisions import Decided, decided_pairs, with_decisions
 from ._grades import findings_table
 from ._text import on_one_line
 
@@ -45,6 +46,7 @@ class Results:
         self.root, self.settings = Path(root), settings
         self._files = {relative(path, root): str(path) for path in files}
         self._read: dict[tuple, pd.DataFrame] = {}
+        self._decisions: dict[tuple[str, str], Decided] = {}
 
     # What the configuration says.
 
@@ -90,7 +92,19 @@ class Results:
 
     def scores(self, clips: str) -> pd.DataFrame:
         """Scores of a set of clips, as score_clips writes them."""
-        return self._once(load_table, self.file(f"scores/{clips}.parquet"))
+        return self._reviewed(clips, self._once(load_table, self.file(f"scores/{clips}.parquet")))
+
+    def _reviewed(self, clips: str, scores: pd.DataFrame) -> pd.DataFrame:
+        role, _, model = clips.partition("-")
+        decided = self._decided(model) if role == "generated" else {}
+        return with_decisions(scores, decided, {kind: self.settings[kind]["metric"] for kind in KINDS}) if decided else scores
+
+    def _decided(self, model: str) -> Decided:
+        """A person's decisions on the samples of a model and their training clips, if the job declares the labels."""
+        if (path := self.settings.get("labels", {}).get("file")) and (path, model) not in self._decisions:
+            sets = f"generated-{model}", f"corpus-{self.models[model]['corpus']}"
+            self._decisions[path, model] = decided_pairs(path, *map(self.clips, sets))
+        return self._decisions.get((path, model), {})
 
     def clips(self, clips: str) -> pd.DataFrame:
         """Clip table of a set."""

@@ -5,8 +5,7 @@ from __future__ import annotations
 import math
 import textwrap
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from itertools import groupby
-from pathlib import PurePosixPath
+from itertools import groupby, takewhile
 from typing import Any
 
 from ..features.metrics import KINDS, REGIONS, _aligning_metrics
@@ -21,6 +20,7 @@ from ._text import (
     match_sentence,
     on_one_line,
     percent,
+    review_sentences,
     unread,
     unusable_sentences,
 )
@@ -37,6 +37,9 @@ _PLACES = 5
 LONGEST = 64
 """Letters of a clip's name in the summary; a longer one is cut in its middle."""
 
+_SCREEN = 19
+"""Lines of a brief summary that leave room for the paths of the results on a terminal of 24 lines."""
+_MORE = "  and more: the CSV file of matches lists them all"
 _BEGINNING = 30
 """Letters by which the reason of an answer is known in a paragraph."""
 Model = Mapping[str, Any]
@@ -67,6 +70,7 @@ def _summary(models: Sequence[Model], level: float, kinds: Sequence[str]) -> lis
     ]
     return [
         *told,
+        *_reviewed(models),
         *_scenes_in_rate(models),
         *([] if _verified_pairs(models) else _strongest(models)),
         *(_moving_alike(models) if "motion" in kinds else []),
@@ -75,6 +79,11 @@ def _summary(models: Sequence[Model], level: float, kinds: Sequence[str]) -> lis
         *_covered(models),
         *_unusable(models),
     ]
+
+
+def _reviewed(models: Sequence[Model]) -> list[str]:
+    told = [f"{on_one_line(model['label'])}: {' '.join(own)}" for model in models if (own := review_sentences(model))]
+    return [line for text in told for line in ["", *_wrapped(text)]]
 
 
 def _scenes_in_rate(models: Sequence[Model]) -> list[str]:
@@ -111,7 +120,7 @@ def _score(match: Mapping[str, Any]) -> str:
 
 def _pair_lines(matches: Sequence[Mapping[str, Any]], more: bool) -> list[str]:
     lines = [textwrap.wrap(f"{_score(one)}  {match_sentence(one)}", WIDTH - 8, break_on_hyphens=False) for one in matches]
-    lines += [["and more: the CSV file of matches lists them all"]] * more
+    lines += [[_MORE.strip()]] * more
     return [f"{'  ' if not place else '        '}{line}" for own in lines for place, line in enumerate(own)]
 
 
@@ -161,8 +170,7 @@ def _strongest(models: Sequence[Model]) -> list[str]:
         return []
     if "duration_s" in best and any("generated_file" in best or model["coverage"]["mode"] == "whole" for model in models):
         return _places(models, best)
-    files = {"generated": best.get("generated_file", ""), "training": PurePosixPath(best.get("training_file", "")).name}
-    names = {side: best[side] + (f" ({on_one_line(file)})" if file else "") for side, file in files.items()}
+    names = {side: on_one_line(best.get(f"{side}_file", best[side]), 1000) for side in ("generated", "training")}
     about = f"Strongest match, {at_least(best['score'])} of 1"
     return ["", f"{about}:", *(f"  {side:9}  {shortened(name)}" for side, name in names.items())]
 
@@ -462,4 +470,18 @@ def _brief_summary(verdict: Mapping[str, Any]) -> list[str]:
     open_ones = (model[kind] for model in models for kind, answers in told.items() if model[kind]["answer"] in answers)
     reasons = [sentence(found["reason"])[:_BEGINNING] for found in open_ones]
     notes = [own for own in _paragraphs(_explained(models)) if not any(reason in " ".join(own) for reason in reasons)]
-    return [line for own in _paragraphs(verdict["summary"]) if own not in notes for line in ("", *own)][1:]
+    shown = [own for own in _paragraphs(verdict["summary"]) if own not in notes]
+    shown = [[*takewhile(lambda line: not line.startswith("Self-test:"), own)] for own in shown]
+    for most in range(_PLACES, 0, -1):
+        if len(lines := [line for own in shown for line in ("", *_with_first_pairs(own, most))][1:]) <= _SCREEN:
+            break
+    return lines
+
+
+def _with_first_pairs(paragraph: Sequence[str], most: int) -> list[str]:
+    """A paragraph in which a list of _pair_lines has at most so many pairs."""
+    kept, count = list[str](), 0
+    for line in paragraph:
+        count = count + (line[2] != " ") if line.startswith("  ") and (count or line[2:3].isdigit()) else 0
+        kept += [line] if count <= most else [_MORE] * (kept[-1] != _MORE)
+    return kept

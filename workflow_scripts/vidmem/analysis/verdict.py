@@ -28,6 +28,7 @@ from ..past.formats import KNOWN
 from ..scoring.scores import VerdictRule, prompt_verdicts
 from ..scoring.thresholds import Threshold
 from ._coverage import add_reading, clips_to_compare, count_unusable, coverage_of, is_clip
+from ._review import names_part, review_part
 from ._samples import (
     NO_REGIONS,
     Continuations,
@@ -44,7 +45,7 @@ from ._samples import (
 from ._segments import matches_table, training_file
 from ._text import lost_seconds, unread
 from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, Answer, AnswerRule, Floor, answer_of, lacking_parts
-from .dismissed import Dismissed, dismissed_pairs, dismissed_rows, without_dismissed
+from .dismissed import Dismissed, _dismissed_in, dismissed_rows, without_dismissed
 from .rates import HELD_OUT, Calibrated, calibrated_thresholds, enough_clips, shares, unseen_clips
 from .results import Results
 from .sample_quality import doubts_of, shared_matches
@@ -92,7 +93,7 @@ def _verdict(run: Results, not_done: pd.DataFrame, matches: pd.DataFrame) -> dic
     regions = {name: run.parts(f"regions/{clips}/*.parquet") for name, clips in made.items()} if REGIONS in run.kinds else {}
     scores, clips = ([read(name) for name in made.values()] for read in (run.scores, run.clips))
     training = stacked([run.clips(f"corpus-{corpus}") for corpus in run.corpora])
-    dismissed = dismissed_pairs(run.settings["labels"]["file"])
+    dismissed = _dismissed_in(run)
     about = training, dict(run.settings), not_done, regions, doubts_of(run), chance_of(run), dismissed, shared_matches(run)
     verified = [name for name in run.models if run.files(f"verified/generated-{name}/*.parquet")]
     samples = {name: {kind: samples_of(run, name, kind) for kind in KINDS} for name in verified}
@@ -102,6 +103,7 @@ def _verdict(run: Results, not_done: pd.DataFrame, matches: pd.DataFrame) -> dic
         add_reading(model, run, name)
         _apply_coverage(model, run.settings["answer"]["missing"])
         _add_places(model, matches[matches["model"] == name])
+        model |= review_part(run, name, matches) | names_part(run, name, model)
         if why := _why_wrong(run, name):
             model["wrong_samples"] = f"Its samples are of an earlier version, and must be generated again: {why}."
             model["notes"].insert(0, model["wrong_samples"])

@@ -54,7 +54,8 @@ LIBRARIES = ("av", "numpy", "onnxruntime", "opencv-python", "opencv-python-headl
 PIECES_TOGETHER = 32
 """Consecutive pieces of an entry that lie in one file."""
 SCHEMA = """PRAGMA auto_vacuum = FULL;
-    CREATE TABLE entries (key BLOB UNIQUE, used INTEGER, age INTEGER, value BLOB); CREATE INDEX eviction ON entries (used - age);"""
+    CREATE TABLE entries (key BLOB UNIQUE, used INTEGER, age INTEGER, value BLOB);
+    CREATE INDEX eviction ON entries (used - age);"""
 RAW = b"raw "
 """Beginning of a value that is not compressed."""
 NO_DAMAGE = ("SQLITE_FULL", "SQLITE_IOERR", "SQLITE_CANTOPEN", "SQLITE_READONLY", "SQLITE_PERM")

@@ -45,6 +45,10 @@ def hide_unusable(present: Sequence[str], idle: Collection[str] = ()) -> str:
 
 def _ask_torch(present: Sequence[str], idle: Collection[str]) -> list[str]:
     """For each GPU why torch cannot compute on it; '' where it can."""
+    from importlib.util import find_spec
+
+    if find_spec("torch") is None:
+        return ["it is not installed, as in the light install"] * len(present)
     environment = os.environ | {"CUDA_VISIBLE_DEVICES": ",".join(present)}
     needed = [str(MIN_FREE_BYTES * (gpu in idle)) for gpu in present]
     command = [sys.executable, "-P", __file__, *needed]  # -P: the modules beside this one hide no package

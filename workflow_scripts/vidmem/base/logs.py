@@ -21,7 +21,7 @@ Item = TypeVar("Item")
 LOGGER = logging.getLogger("vidmem")
 LONGEST = 2000
 """Most characters of a line in a log."""
-EVERY_S = 10.0
+EVERY_S = 3.0
 """Shortest time in seconds between two lines that tell how far a job is."""
 _OPEN_FILES_OF_MACOS = (61440, 24576, 10240)
 """Limits that its versions accept. They state an unlimited maximum, and refuse it."""
@@ -94,7 +94,7 @@ def allow_open_files() -> None:
 
 
 class Progress:
-    """How far a job is: a line in its log at most every ten seconds. The display of the run shows the last of these lines.
+    """How far a job is: a line in its log at most every EVERY_S seconds. The display of the run shows the last of these lines.
 
     Args:
         label: name of the work.

@@ -1,46 +1,130 @@
-"""Parts of the report page that say where the copies are, and the choice of the pairs that it has room for."""
+"""The matches of the report page: where they lie, in which order they are reviewed, and what the viewer plays of them."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import cache
+from pathlib import Path
 from typing import Any
 
+import numpy as np
 import pandas as pd
 
+from ..analysis._decisions import contents_of
 from ..analysis._text import match_sentence
+from ..base.clip_table import usable
+from ..base.identity import video_of
 from ..corpus._recording import Recording
-from ..features.metrics import _WOFS, KINDS, metric_of
-from .best_matches import Match
-from .report_page import _matches, chosen_pairs, playing_pairs
+from ..errors import ClipError, VidmemError
+from ..features._compensated import without_camera
+from ..features.metrics import _WOFS, KINDS, _aligning_metrics, metric_of
+from ._previews import Shown, Side, source_of
+from .report_page import _matches
 from .run import Run
 
-ROOM = 9_500_000
-"""Bytes of a page with its pairs. A page that is larger without them keeps LEAST bytes of pairs."""
-LEAST = 1_000_000
-CARDS = {"content": 4, "motion": 2}
-"""Pairs of each model and kind that page.js shows unasked, each with another training clip."""
-AT_ONCE = 32
-"""Pairs that are made before their size is looked at."""
 VIDEOS, SEGMENTS = 50, 200
 """Most timelines, and most segments of one."""
+Row = dict[str, Any]
 
 
-def add_places(rows: Sequence[Mapping[str, Any]], matches: pd.DataFrame) -> None:
-    """Give the matches of sample_rows the key 'where', a sentence with files and times. `matches` is tables/matches.csv."""
-    best = matches[matches["training_id"] != ""].drop_duplicates(["model", "kind", "generated_id"]).to_dict("records")
-    told = {(one["model"], one["kind"], one["generated_id"], one["training_id"]): match_sentence(one) for one in best}
-    for row in rows:
-        for kind in (kind for kind in KINDS if row[kind]):
-            row[kind]["where"] = told.get((row["model"], kind, row["id"], row[kind]["match"]), "")
+def add_places(rows: Sequence[Row], matches: pd.DataFrame) -> None:
+    """Give the matches of sample_rows the keys `where`, a sentence, and `span`: both starts, the length and the speed.
+
+    A row gets `more`, with its flagged or decided matches of further training clips. `matches` is tables/matches.csv.
+    """
+    known = {(row["model"], row["id"]): row for row in rows}
+    best = matches[matches["training_id"] != ""].sort_values("verified", ascending=False, kind="stable")
+    for one in best.drop_duplicates(["model", "kind", "generated_id", "training_id"]).to_dict("records"):
+        row, span = (
+            known[one["model"], one["generated_id"]],
+            [one[key] for key in ("training_s", "generated_s", "duration_s", "speed")],
+        )
+        place = {"where": match_sentence(one), "span": np.nan_to_num(span).round(3).tolist()}
+        if (own := row[one["kind"]]) and own["match"] == one["training_id"]:
+            own |= place
+        elif one["flagged"] or one["reason"].startswith("a person"):
+            about = {"kind": one["kind"], "match": one["training_id"], "score": round(one["score"], 3), "view": one["view"]}
+            row.setdefault("more", []).append(about | place | {"verdict": one["flagged"], "verified": int(one["verified"])})
 
 
-def add_wofs(run: Run, rows: Sequence[dict[str, Any]]) -> None:
+def add_wofs(run: Run, rows: Sequence[Row]) -> None:
     """Where WOFS-k is shown beside the verdict, give the rows of sample_rows the key 'wofs': its score and training clip."""
     if metric_of(run.settings["motion"]["metric"])._beside == _WOFS:
         scores = {name: run.scores(f"generated-{name}") for name in run.models}
         best = {name: _matches(own[own["metric"] == _WOFS]) for name, own in scores.items()}
         for row in rows:
             row["wofs"] = best[row["model"]].get(row["id"])
+
+
+def matches_of(row: Mapping[str, Any]) -> Iterator[tuple[str, Row]]:
+    """Kind and content of each match of a row."""
+    yield from ((kind, row[kind]) for kind in KINDS if row[kind])
+    yield from ((one["kind"], one) for one in row.get("more", ()))
+
+
+def add_files(run: Run, rows: Sequence[Row], clips: Sequence[Row], page: Path) -> None:
+    """Give samples and their training clips the key `file_is`: their `content`, and what source_of says."""
+    matched = {match["match"] for row in rows for _, match in matches_of(row)}
+    sets = {f"generated-{model}": {row["id"]: row for row in rows if row["model"] == model} for model in run.models}
+    sets |= {f"corpus-{name}": {one["clip_id"]: one for one in clips if one["clip_id"] in matched} for name in run.corpora}
+    for name, records in sets.items():
+        table = (table := usable(run.clips(name)))[table["clip_id"].isin(records.keys())]
+        videos = dict(zip(table["clip_id"], map(Recording.of_provenance, table["provenance"])))
+        for clip_id, content in contents_of(table).items():
+            records[clip_id]["file_is"] = {"content": content} | source_of(videos[clip_id], page)
+
+
+def in_review_order(rows: Sequence[Row]) -> list[tuple[Row, str, Row]]:
+    """Row, kind and match of all pairs, as the viewer sorts them first. Each match gets its `rank` among them.
+
+    Copies lead, then other flagged pairs, then the closest ones. Motion follows content, and does not repeat its pairs.
+    """
+
+    def order(pair: tuple[Row, str, Row]) -> tuple:
+        row, kind, match = pair
+        is_repeated = kind == "motion" and (row["content"] or {}).get("verified") and row["content"]["match"] == match["match"]
+        is_listed = match["verdict"] or match.get("scene")
+        level = 0 if match.get("verified") else 3 if not is_listed else 2 if is_repeated or kind == "content" else 1
+        return level, kind, "shared" in match, -match["score"], row["model"], row["id"]
+
+    pairs = sorted(((row, kind, match) for row in rows for kind, match in matches_of(row)), key=order)
+    for rank, (_, _, match) in enumerate(pairs):
+        match["rank"] = rank
+    return pairs
+
+
+def shown_pairs(run: Run, pairs: Sequence[tuple[Row, str, Row]]) -> Iterator[Shown]:
+    """What the viewer plays of some pairs. A match gets the key `other`: id and score of the next training clip."""
+    aligns = run.settings["motion"]["metric"] in _aligning_metrics()
+
+    @cache
+    def searched(model: str, kind: str) -> pd.DataFrame:
+        table = run.parts(f"matches/generated-{model}/*.{kind}.parquet")
+        return table[(table["metric"] == run.settings[kind]["metric"]) & table["score"].notna()]
+
+    def side(name: str, clip_id: str, start_s: float, speed: float, with_flow: bool = False) -> Side:
+        video, flows = run.frames._recordings(name, [clip_id])[clip_id], None
+        if with_flow and clip_id in (features := run.features(name, "motion", [clip_id])).spans:
+            flows = without_camera(features.of(clip_id)) if aligns else np.asarray(features.of(clip_id))
+        return Side(video, start_s, speed, flows)
+
+    starts = {row.clip_id: row.start_s for row in run.table("clips", usecols=["clip_id", "start_s"]).itertuples()}
+    for row, kind, match in (pair for pair in pairs if "span" in pair[2]):
+        sets = f"corpus-{run.models[row['model']]['corpus']}", f"generated-{row['model']}"
+        source_s, sample_s, length_s, speed = match["span"]
+        with suppress(ClipError, VidmemError):  # the viewer says that the pair has no preview
+            left = side(sets[0], match["match"], source_s, speed, kind == "motion")
+            if left.video.held is not None:  # a window, whose frames begin where it does in its file
+                left = left._replace(video=replace(left.video, start_s=float(starts.get(match["match"]) or 0)))
+            sides = [left, side(sets[1], row["id"], sample_s, 1.0, kind == "motion")]
+            own = (table := searched(row["model"], kind))[table["query"] == row["id"]].sort_values("score", ascending=False)
+            for other in own[own["reference"].map(video_of) != video_of(match["match"])].head(1).itertuples():
+                match["other"] = [other.reference, round(other.score, 3)]
+                video = side(sets[0], other.reference, 0, 0).video
+                sides.append(Side(video, video.start_s + other.reference_frame / (video.fps or 1), 0.0))
+            yield Shown("/".join([row["model"], row["id"], match["match"], kind]), sides, length_s)
 
 
 def timelines(run: Run, matches: pd.DataFrame) -> list[dict[str, Any]]:
@@ -58,37 +142,3 @@ def timelines(run: Run, matches: pd.DataFrame) -> list[dict[str, Any]]:
             ]  # fmt: skip
             found.append({"file": own["training_file"].iloc[0], "end": end, "segments": segments, "count": len(own)})
     return found
-
-
-def page_pairs(rows: Sequence[Mapping[str, Any]], training: pd.DataFrame, most: int) -> list[tuple[Match, str]]:
-    """The pairs of chosen_pairs, but first those that the page shows unasked."""
-    cards, pairs = set(), chosen_pairs(rows, training, 2 * (len(rows) + len(training)))
-    for kind, count in CARDS.items():
-        shown: dict[str, set[str]] = {}
-        scored = (row for row in rows if row[kind] and not row[kind].get("dismissed"))
-        for row in sorted(scored, key=lambda row: (-row[kind].get("verified", 0), "shared" in row[kind], -row[kind]["score"])):
-            if len(own := shown.setdefault(row["model"], set())) < count and row[kind]["match"] not in own:
-                own.add(row[kind]["match"])
-                cards.add((row["model"], row["id"], row[kind]["match"], kind))
-    return sorted(pairs, key=lambda pair: (pair[0].model, pair[0].generated, pair[0].training, pair[1]) not in cards)[:most]
-
-
-def pairs_within(
-    run: Run, pairs: Sequence[tuple[Match, str]], address: Callable[[str, bytes], str], threads: int, taken: int
-) -> dict[str, dict[str, Any]]:
-    """The first playing pairs, as many as fit into a page that has `taken` bytes without them; see playing_pairs."""
-    room, found = max(LEAST, ROOM - taken), dict[str, dict[str, Any]]()
-    for first in range(0, len(pairs), AT_ONCE):
-        named = lambda name, content, first=first: address(name.replace("pair-", f"pair-{first // AT_ONCE}-"), content)  # noqa: E731
-        for key, pair in playing_pairs(run, pairs[first : first + AT_ONCE], named if first else address, threads).items():
-            if (room := room - len(pair["address"]) - len(key) - 100) < 0:
-                return found
-            found[key] = pair
-        run.frames._windows.clear()
-    return found
-
-
-def lost_files(run: Run) -> list[str]:
-    """A sentence for each video whose frames could not be read again for the page."""
-    videos = {key: run.frames._recording(*key) for key in run.frames._lost}
-    return [f"{video.file}: {run.frames._lost[key]}" for key, video in videos.items() if isinstance(video, Recording)]

@@ -11,16 +11,20 @@ import yaml
 
 from ..analysis._samples import graded_scores
 from ..analysis._segments import NUMBERS, TEXTS
-from ..analysis.dismissed import dismissed_pairs
+from ..analysis.dismissed import _dismissed_in
 from ..analysis.summary import chance_of
 from ..base.store import save_text, stacked, write_atomic
 from ..features.metrics import KINDS
 from . import report_page
-from ._page_parts import add_places, add_wofs, lost_files, page_pairs, pairs_within, timelines
+from ._page_parts import add_files, add_places, add_wofs, in_review_order, shown_pairs, timelines
+from ._previews import ROOM, previews
 from .catalogue import PAGE_FIGURES, PAGE_TABLES
 from .contact_sheet import contact_sheet
 from .findings import findings
 from .run import Run
+
+LEAST = 1_000_000
+"""Bytes of previews that even a page keeps which is too large without them."""
 
 
 def beside(folder: str, name: str, content: bytes) -> str:
@@ -37,7 +41,7 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     scores = [stacked([graded_scores(run, name, kind) for kind in KINDS]) for name in run.models]
     rows = report_page.sample_rows(list(run.models), [*map(run.clips, made)], scores, metrics)
     corpora = {name: about["corpus"] for name, about in run.models.items()}
-    report_page.mark_dismissed(rows, corpora, dismissed_pairs(config["labels"]["file"]))
+    report_page.mark_dismissed(rows, corpora, _dismissed_in(run))
     training = run.table("clips", na_values={f"{kind}_score": "" for kind in KINDS})
     verdict = json.loads(Path(run.file("verdict.json")).read_text(encoding="utf-8"))
     known = {what: name for what, name in PAGE_TABLES.items() if run.files(f"tables/{name}.csv")}
@@ -48,10 +52,13 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     matches = run.table("matches", na_values=dict.fromkeys(NUMBERS, ""), dtype=dict.fromkeys(TEXTS, str))
     add_places(rows, matches)
     add_wofs(run, rows)
+    add_files(run, rows, clips := report_page.clip_records(training), Path(page))
+    pairs = in_review_order(rows)[: config["report"]["pairs"]]
     sheets = {name: contact_sheet(run, name) for name in run.models}
     parts = {
         "verdict": verdict, "models": run.models, "rows": rows, "beside": bool(folder), "timelines": timelines(run, matches),
-        "counts": report_page.clips_of_models(rows, verdict), "training": report_page.clip_records(training),
+        "counts": report_page.clips_of_models(rows, verdict), "training": clips,
+        "labels": report_page._labels_for_viewer(config["labels"]["file"]),
         "to_fix": run.table("training_to_fix").to_dict("records"), "chance": list(chance_of(list(verdict["models"].values()))),
         "findings": findings(tables, training, run.models, metrics, inverted), "corpora": config["corpora"],
         "supplied": [name for name, model in config["models"].items() if model["kind"] == "files"],
@@ -61,5 +68,7 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
         "pictures": {what: address(f"{what}.png", Path(path).read_bytes()) for what, path in pictures.items()},
     }  # fmt: skip
     taken = len(report_page.render_page(parts | {"videos": {}}).encode())
-    videos = pairs_within(run, page_pairs(rows, training, config["report"]["pairs"]), address, threads, taken)
-    save_text(page, report_page.render_page(parts | {"videos": videos, "lost": lost_files(run)}))
+    videos = dict(previews(shown_pairs(run, pairs), len(pairs), address, max(LEAST, ROOM - taken), threads))
+    lost = {f"{video.file}: {why}" for key, why in run.frames._lost.items() if (video := run.frames._recording(*key))}
+    lost |= {why for why in videos.values() if isinstance(why, str)}
+    save_text(page, report_page.render_page(parts | {"videos": videos, "lost": sorted(lost)}))

@@ -15,9 +15,6 @@ from ..features.metrics import _COFS, _WOFS, KINDS, metric_of
 from .calibration import CONFIGURED
 from .detection import steps_read
 
-_TRANSFERS, _TRANSFERS_FOUND = 42, {_COFS: 28, _WOFS: 8}
-"""Outputs of models that copied a clip's motion, and those that each metric finds; docs/reference/methods/motion.md."""
-
 
 def findings(
     tables: Mapping[str, pd.DataFrame],
@@ -114,7 +111,8 @@ def copied_most(training: pd.DataFrame) -> list[str]:
     Args:
         training: table of training_rows.
     """
-    often = training.sort_values(["content_times", "content_score", "clip_id"], ascending=[False, False, True])
+    times = "content_verified" if training.get("content_verified", pd.Series(dtype=int)).any() else "content_times"
+    often = training.sort_values([times, "content_score", "clip_id"], ascending=[False, False, True])
     close = training[training["content_verdict"].astype(bool)].sort_values(
         ["content_score", "clip_id"], ascending=[False, True]
     )
@@ -127,7 +125,7 @@ def copied_most(training: pd.DataFrame) -> list[str]:
     return [
         f"{verbs[0]} most closely: training item {named(first['clip_id'], place_of(first), first['caption'])}; {score}.",
         f"{verbs[1]} most often: training item {named(most['clip_id'], place_of(most), most['caption'])}; "
-        f"{most['content_times']} sample{'s match' if most['content_times'] != 1 else ' matches'} its content.",
+        f"{most[times]} sample{'s match' if most[times] != 1 else ' matches'} its content.",
     ]
 
 
@@ -142,12 +140,13 @@ def place_of(row: Mapping[str, Any]) -> str:
 
 
 def named(clip: str, *about: str) -> str:
-    """A clip with its file and caption, where there are any.
+    """A clip by its file, or by its id without one, with its caption.
 
     >>> named("a", "films/a.mp4", ""), named("a", "", "")
-    ('a (films/a.mp4)', 'a')
+    ('films/a.mp4', 'a')
     """
-    return f"{clip} ({'; '.join(filter(None, about))})" if any(about) else clip
+    name, *rest = about[0] or clip if about else clip, *filter(None, about[1:])
+    return f"{name} ({'; '.join(rest)})" if rest else name
 
 
 def calibrated(table: pd.DataFrame, shares: pd.DataFrame, metrics: Mapping[str, str]) -> list[str]:
@@ -172,11 +171,10 @@ def calibrated(table: pd.DataFrame, shares: pd.DataFrame, metrics: Mapping[str, 
 def _on_transfers(rows: pd.DataFrame, metric: str) -> list[str]:
     """What a motion metric finds of real copies of motion, and what the metric beside it finds of the edited ones."""
     harder = "Real motion copies are harder to find than edited ones"
-    if metric not in _TRANSFERS_FOUND:
+    if metric not in (_COFS, _WOFS):
         return [f"{harder}, and {metric} has many false positives: try {_COFS}."]
-    found = f"At the threshold 0.5, {metric} found {_TRANSFERS_FOUND[metric]} of {_TRANSFERS} real motion transfers"
-    said = [f"{harder}. {found} in our benchmark, which this audit does not repeat."]
-    said += [] if metric == _COFS else [f"motion: {{metric: {_COFS}}} found {_TRANSFERS_FOUND[_COFS]}."]
+    said = [f"{harder}; docs/reference/methods/motion.md says how many {metric} finds."]
+    said += [] if metric == _COFS else [f"motion: {{metric: {_COFS}}} finds more of them."]
     beside = rows[(rows["metric"] == metric_of(metric)._beside) & rows["recall"].notna()]
     said += [f"{name}, not used for the verdict, has a recall of {percent(recall)} on the edited copies of {corpus}."
              for name, recall, corpus in beside[["metric", "recall", "corpus"]].to_numpy()]  # fmt: skip

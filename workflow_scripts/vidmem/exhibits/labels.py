@@ -6,7 +6,7 @@ import pandas as pd
 
 from ..features.metrics import KINDS, metrics_of, searched_metrics
 from ..features.statistics import IntervalRule
-from ..scoring.labels import label_scores, name_by_set, read_labels
+from ..scoring.labels import label_scores, listed_labels, name_by_set, read_labels
 from ..scoring.thresholds import thresholds_of
 from .run import Run
 from .validation import VALIDATION_COLUMNS, compare
@@ -15,7 +15,7 @@ from .validation import VALIDATION_COLUMNS, compare
 def make(run: Run) -> None:
     """Make the table of a run. Without labels it is empty."""
     path = run.settings["labels"]["file"]
-    if not path:
+    if not path or not listed_labels(path):
         run.save_table("label_validation", pd.DataFrame(columns=VALIDATION_COLUMNS))
         return
     scores = judged_pairs(run, path)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import gzip
 import io
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
@@ -10,8 +11,8 @@ from pathlib import Path
 from typing import Any
 
 import jinja2
-import numpy as np
 import pandas as pd
+from jinja2.utils import htmlsafe_json_dumps
 
 from ..analysis._text import (
     as_shown,
@@ -22,6 +23,7 @@ from ..analysis._text import (
     headline,
     match_sentence,
     percent,
+    review_sentences,
 )
 from ..analysis.dismissed import Dismissed, is_dismissed
 from ..analysis.summary import region_sentence, sentence
@@ -29,7 +31,8 @@ from ..base.logs import progress
 from ..corpus._samples import file_of
 from ..corpus.clip_frames import Frames
 from ..features.metrics import KINDS
-from ._moving_pairs import MovingPairs
+from ..scoring.labels import _rows_of
+from ._first_screen import advice, answer_of, over_training, rates_of
 from .best_matches import Match, _shown, playing_frames
 from .playable_clips import flickers, write_mp4
 from .run import Run
@@ -37,6 +40,7 @@ from .run import Run
 PAGE = Path(__file__).parent / "page"
 HEIGHT = 64
 """Smallest height of a playing pair, pixels. The page enlarges the pixels of small clips without blurring them."""
+_LONGEST_JSON = 1_000_000
 MEDIA = {".mp4": "video/mp4", ".png": "image/png", ".jpg": "image/jpeg"}
 
 
@@ -48,10 +52,7 @@ def playing_pair(match: Match, frames: Frames, corpus: str, length: int) -> tupl
         corpus: name of the corpus that has the training clip.
         length: number of matching frames.
     """
-    return _played(match, frames, playing_frames(match, frames, corpus, length), max(_shown(match, frames, corpus)[2:]))
-
-
-def _played(match: Match, frames: Frames, both: np.ndarray, first: int) -> tuple[bytes, dict[str, Any]]:
+    both, first = playing_frames(match, frames, corpus, length), max(_shown(match, frames, corpus)[2:])
     file, fps = io.BytesIO(), max(1, round(frames.fps(f"generated-{match.model}", match.generated)))
     write_mp4(file, both, fps, HEIGHT, 1)
     return file.getvalue(), {"fps": fps, "first": first, "flickers": flickers(both, fps)}
@@ -66,10 +67,7 @@ def playing_pairs(
         pairs: matches, each with its kind, which says how many frames match.
     """
     corpora = {name: about["corpus"] for name, about in run.models.items()}
-    # Programs for releases declare no flows.
-    with_flow = [match for match, kind in pairs if kind == "motion" and run.lists("motion")]
-    moving = MovingPairs(run, with_flow) if with_flow else None
-    plain = [match for match, kind in pairs if kind != "motion" or not moving]
+    plain = [match for match, _ in pairs]
     for match in plain:
         run.frames._read_around(f"generated-{match.model}", [(match.generated, match.generated_frame)])
     for corpus in run.corpora:
@@ -78,8 +76,6 @@ def playing_pairs(
 
     def film(pair: tuple[Match, str]) -> tuple[bytes, dict[str, Any]]:
         match, kind = pair
-        if kind == "motion" and moving:
-            return _played(match, run.frames, *moving.frames(match))
         length = run.settings["motion"]["k"] + 1 if kind == "motion" else 1
         return playing_pair(match, run.frames, corpora[match.model], length)
 
@@ -204,6 +200,17 @@ def clips_of_models(rows: Iterable[Mapping[str, Any]], verdict: Mapping[str, Any
     return found
 
 
+def _labels_for_viewer(path: str | None) -> list[tuple[str, ...]]:
+    """Both names, label and kind of each row of a file of labels. The viewer saves them again, so that one file has all."""
+    return [row[1:] for row in _rows_of(path)] if path else []
+
+
+def _packed(value: Any) -> str:
+    """A value as the text of a script element: JSON, or base64 of its gzip where that is long."""
+    text = htmlsafe_json_dumps(value, separators=(",", ":"))
+    return text if len(text) < _LONGEST_JSON else base64.b64encode(gzip.compress(text.encode(), 6, mtime=0)).decode()
+
+
 def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> str:
     """A page. Everything that comes from prompts, captions and file names is escaped by the template."""
     loader = jinja2.FileSystemLoader(PAGE)
@@ -213,6 +220,8 @@ def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> s
     environment.filters |= {"percent": percent, "region_sentence": region_sentence, "sentence": sentence}
     environment.filters |= {"coverage": coverage_sentences, "clock": clock, "headline": headline, "place": match_sentence}
     environment.filters |= {"copy_notes": copy_notes, "scenes": findings_sentences, "as_shown": as_shown}
+    environment.filters |= {"answer": answer_of, "rates": rates_of, "advice": advice, "over_training": over_training}
+    environment.filters |= {"reviewed": review_sentences, "packed": _packed}
     environment.filters["counted"] = lambda prompted: "prompts" if prompted else "samples"
     environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))
     return environment.get_template(template).render(parts) + "\n"

@@ -11,10 +11,11 @@ from typing import Any
 
 import yaml
 
+from ..corpus._split_folder import SplitFolder
 from ..corpus._tree import is_packed
 from ..corpus.listing import list_source
 from ..errors import VidmemError
-from .folder_audit import FEW_FILES, _completed, _name_of, _reading_keys, _seen_from, _settings
+from .folder_audit import FEW_FILES, _completed, _labels, _name_of, _reading_keys, _seen_from, _settings
 
 LIST_ENDINGS = (".csv", ".tsv", ".jsonl", ".parquet", ".xlsx")
 FILES_PER_SHARD, MAX_SHARDS = 2000, 1024
@@ -76,8 +77,10 @@ def write_settings(given: argparse.Namespace) -> Path:
     for source in settings["corpora"]["training"]["sources"]:
         source["path"] = paths[source["name"]]
     settings |= {"shards": stored.get("shards", settings["shards"]), "gpus": "all"}  # other shards would read all again
+    settings |= _labels(given, stored, file)
     if given.command == "split":
         out = os.path.abspath(given.out)
+        SplitFolder(given.out, folders["training"])  # refuses a folder that is not ours
         settings |= {
             "seed": given.seed,
             "split": {"out": out, "held_out": given.share, "scenes": given.scenes, "copy": given.copy},

@@ -10,7 +10,7 @@ from dataclasses import replace
 from itertools import islice
 from pathlib import Path
 
-from ..analysis._text import on_one_line, short_name
+from ..analysis._text import on_one_line, short_name, some
 from ..config import Config
 from ..corpus._contents import content_at
 from ..corpus._folders import FORKED, NO_FOOTAGE, PHOTOGRAPHS, PREVIEW, SIDE_FILES
@@ -57,7 +57,7 @@ def inventory(config: Config) -> list[str]:
         from ..prompts._sample_prompts import n_changed
 
         if changed := n_changed(model["prompts"]["file"], model["prompts"]["columns"]):
-            told = f"comments and options such as --n and --w are left out of {_some(changed, 'line')} (prompts.columns)"
+            told = f"comments and options such as --n and --w are left out of {some(changed, 'line')} (prompts.columns)"
             lines.append(f"Prompts {_path(model['prompts']['file'])}: {told}")
     return lines
 
@@ -66,15 +66,11 @@ def _path(path: str) -> str:
     return short_name(os.fsencode(path).decode(errors="replace"), 60)
 
 
-def _some(count: int, thing: str) -> str:
-    return f"{count:,} {thing}{'s' * (count != 1)}"
-
-
 def _bytes(size: int) -> str:
     unit, length = next(
         ((unit, 1000**power) for power, unit in ((4, "TB"), (3, "GB"), (2, "MB"), (1, "kB")) if size >= 1000**power), ("", 0)
     )
-    return f"{size / length:.1f} {unit}" if unit else _some(size, "byte")
+    return f"{size / length:.1f} {unit}" if unit else some(size, "byte")
 
 
 def _folder(title: str, keys: Config, items: Sequence[Item], caption: str) -> list[str]:
@@ -83,7 +79,7 @@ def _folder(title: str, keys: Config, items: Sequence[Item], caption: str) -> li
     still = {item.place: is_still(item) for item in read}
     images, videos = ([item for item in read if still[item.place] == wanted] for wanted in (True, False))
     captioned = sum(bool(item.caption) for item in read)
-    found = _some(len(videos), "video") + _duration(videos), _some(len(images), "image"), _some(captioned, caption)
+    found = some(len(videos), "video") + _duration(videos), some(len(images), "image"), some(captioned, caption)
     first = f" (its first {LISTED_FILES:,} files)" * (len(items) == LISTED_FILES)
     lines = {
         "read as": "; ".join([*_guesses(read, videos, caption), *_looks(images, Look.of(keys))]),
@@ -133,21 +129,21 @@ def _guesses(read: Sequence[Item], videos: Sequence[Item], caption: str) -> Iter
             marked[mark].append(item)
     if joined := [item for item in videos if {"frames", "arrays"} & {*item._read_as}]:
         rates = " or ".join(f"{rate:g}" for rate in sorted({parse_part(item.place.part)[1] for item in joined}))
-        yield f"{_some(len(joined), 'video')} of single frames at {rates} Hz{_such_as(joined[0].name, 'sequences, frame_rate')}"
+        yield f"{some(len(joined), 'video')} of single frames at {rates} Hz{_such_as(joined[0].name, 'sequences, frame_rate')}"
     if apart := marked[PHOTOGRAPHS]:
-        yield f"{_some(len(apart), 'numbered image')} as photographs, not as frames{_such_as(apart[0].name, 'sequences')}"
+        yield f"{some(len(apart), 'numbered image')} as photographs, not as frames{_such_as(apart[0].name, 'sequences')}"
     if animated := sum(_names_image(item.place) for item in videos):
-        yield f"{_some(animated, 'animated image')} as video"
+        yield f"{some(animated, 'animated image')} as video"
     if tiles := marked["grids"]:
-        grids = _some(len({item.place for item in tiles}), "grid")
-        yield f"{_some(len(tiles), 'tile')} of {grids}{_such_as(tiles[0].name.rpartition(' (')[0], 'grid')}"
+        grids = some(len({item.place for item in tiles}), "grid")
+        yield f"{some(len(tiles), 'tile')} of {grids}{_such_as(tiles[0].name.rpartition(' (')[0], 'grid')}"
     for kind in ("archive", "array"):
         if inside := marked[f"{kind}s"]:
-            yield f"{_some(len(inside), 'item')} in {_some(len({item.place.file for item in inside}), kind)}"
-    yield from (f"{_some(len(marked[mark]), caption)} {words}" for mark, words in CAPTIONS.items() if marked[mark])
+            yield f"{some(len(inside), 'item')} in {some(len({item.place.file for item in inside}), kind)}"
+    yield from (f"{some(len(marked[mark]), caption)} {words}" for mark, words in CAPTIONS.items() if marked[mark])
     if named := marked["folder_names"]:
         example = _such_as(f"{named[0].copies} for {named[0].name}", "repeats")
-        yield f"repeats of {_some(len(named), 'item')} from the names of folders{example}"
+        yield f"repeats of {some(len(named), 'item')} from the names of folders{example}"
 
 
 def _looks(images: Sequence[Item], look: Look) -> Iterator[str]:
@@ -159,7 +155,7 @@ def _looks(images: Sequence[Item], look: Look) -> Iterator[str]:
                 reasons.append(read_image(content, look).reason)
     for note, words in ((COMPOSITED, f"on {look.transparency} (transparency)"), (SCALED, f"{SCALED} (levels)")):
         if count := sum(note in reason for reason in reasons):
-            yield f"{count} of {_some(len(opened), 'opened image')} {words}"
+            yield f"{count} of {some(len(opened), 'opened image')} {words}"
 
 
 def _size(item: Item) -> int:
@@ -185,11 +181,11 @@ def _ignored(items: Iterable[Item]) -> str:
     order = sorted(kinds, key=lambda kind: (kind not in IGNORED.values(), -sizes[kind]))
     shown, rest = order[: 2 * NAMED], order[2 * NAMED :]
     told = [
-        f"{_some(len(kinds[kind]), kind)} of {_bytes(sizes[kind])}"
+        f"{some(len(kinds[kind]), kind)} of {_bytes(sizes[kind])}"
         + _such_as(kinds[kind][0].name, "include") * (kind in IGNORED.values())
         for kind in shown
     ]  # fmt: skip
-    others = f"{_some(sum(len(kinds[kind]) for kind in rest), 'more file')} of {_bytes(sum(sizes[kind] for kind in rest))}"
+    others = f"{some(sum(len(kinds[kind]) for kind in rest), 'more file')} of {_bytes(sum(sizes[kind] for kind in rest))}"
     return "; ".join([*told, *[others] * bool(rest)])
 
 

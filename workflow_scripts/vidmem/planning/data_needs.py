@@ -19,7 +19,7 @@ from ..corpus.published_layouts import root_of
 from ..errors import VidmemError, fetch_command
 from ..prompts.negatives import prompts_of_grammar
 from ..prompts.prompt_lists import load_prompt_list
-from ..scoring.labels import listed_labels
+from ..scoring.labels import _rows_of
 from .needs import Need, correction, in_words
 
 LOOKED_FOR = 200  # listed files of a source that are looked for
@@ -73,7 +73,7 @@ def _lists(config: Config) -> dict[str, tuple[str, Callable[[str], str]]]:
     negatives = config["detection"]["negatives"]["file"]
     grammar = negatives and Path(negatives).suffix in (".yaml", ".yml")
     named["detection.negatives.file"] = (negatives, sentences if grammar else prompts({}))
-    named["labels.file"] = (config["labels"]["file"], lambda path: f"{len(listed_labels(path)):,} labels")
+    named["labels.file"] = (config["labels"]["file"], lambda path: f"{len(_rows_of(path)):,} labels")
     for entry in config["curation"]["lists"]:
         named[f"curation.lists.{entry['name']}"] = (entry["path"], prompts(entry["columns"]))
     found: dict[str, tuple[str, Callable[[str], str]]] = {}

@@ -24,8 +24,8 @@ from ..errors import VidmemError
 
 FEW_FILES = 200
 """Training clips up to which one job of each kind reads and describes them all: more would cost more than they save."""
-PAIRS = 20
-"""Pairs that the page plays. Those of whole videos are decoded again, which takes up to a second each."""
+PAIRS = 40
+"""Pairs of which the page has previews. Each takes a tenth of a second, or a second if its frames are not in the cache."""
 
 _MISSING = ("nan", "null", "none", "na")
 """Names that a table would read as a missing value."""
@@ -81,8 +81,10 @@ def _write(given: argparse.Namespace, others: Sequence[str]) -> Path:
     models = {label: _reading_keys(folder, given, known.get(_name_of(label), {})) for label, folder in zip(labels, generated)}
     settings = _settings(file.parent.name, sources, models)
     for label in loaded:
+        from ..base._installed import require
         from ._saved_model import model_entry
 
+        require("--model")
         settings["models"][_name_of(label)] = {"label": _shown(label)} | model_entry(given, file.parent)
     asked = [word.partition("coverage=")[2] for word in others if word.removeprefix("--config=").startswith("coverage=")]
     settings = _follow_folders(settings, stored, asked[-1] if asked else "")
@@ -95,10 +97,20 @@ def _write(given: argparse.Namespace, others: Sequence[str]) -> Path:
     _check_same(file, stored, settings)
     if kept := sorted({key for keys in own for key in keys.keys() & READING if getattr(given, key) is None}):
         print(f"These keys of {file} still hold: {', '.join(kept)}. Delete them there to have them guessed.", file=sys.stderr)
+    settings |= _labels(given, stored, file)
     settings |= {"gpus": "all"} if not stored or "gpus" in stored else {}
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
     return file
+
+
+def _labels(given: argparse.Namespace, stored: _Keys, file: Path) -> _Keys:
+    """The section `labels` of a configuration file. Decisions hold until others are named."""
+    if named := getattr(given, "labels", None):
+        return {} if named == "none" else {"labels": {"file": _seen_from(file.parent, named)}}
+    if kept := stored.get("labels", {}).get("file"):
+        print(f"The labels in {os.path.normpath(file.parent / kept)} still hold; --labels none drops them.", file=sys.stderr)
+    return {"labels": stored["labels"]} if kept else {}
 
 
 def _seen_from(results: Path, folder: str) -> str:

@@ -16,6 +16,7 @@ from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 from packaging.version import InvalidVersion, Version
 
+from ..base._installed import FOR_MODELS, full_install
 from ..base.code_digest import imported_packages
 from ..base.devices import ask_driver
 from ..config import Config, model_places, named_models
@@ -71,9 +72,10 @@ def package_needs(config: Config, scripts: Path, cache: Path) -> list[Need]:
         scripts: folder of the rules' scripts, with the library in it; cache: cache folder of the hub.
     """
     asked = {DISTRIBUTIONS.get(module, module): module for module in _imported(config, scripts, cache)}
-    absent = [name for name, module in asked.items() if importlib.util.find_spec(module) is None]
+    absent = {name: f"pip install {name}" for name, module in asked.items() if importlib.util.find_spec(module) is None}
+    absent = dict.fromkeys(absent, full_install()) if "torch" in absent else absent
     versions = ", ".join(f"{name} {version}" for name in asked if (version := _version(name)))
-    rows = [Need("Packages", name, "missing", "not installed", f"pip install {name}") for name in absent]
+    rows = [Need("Packages", name, "missing", "not installed", remedy) for name, remedy in absent.items()]
     rows += _unfit(asked, stated_versions(scripts.parent / "pyproject.toml"))
     if config["device"] == "cuda" and "+cpu" in _version("torch"):
         remedy = "pip install torch --index-url https://download.pytorch.org/whl/cu128"
@@ -129,6 +131,8 @@ def _imported(config: Config, scripts: Path, cache: Path) -> list[str]:
         "accelerate": bool(moved),
         "sentencepiece": any(map(sentencepiece_files, folders)),
     }
+    if not named_models(config) and all(PRESETS[preset].backend == "onnx" for preset in presets_of(config)):
+        asked |= dict.fromkeys((*FOR_MODELS, "ftfy", "peft", "safetensors", "tokenizers"), asked["torchvision"])
     found = {name for name in imported_packages(scripts) if asked.get(name, True)}
     return sorted(found | {name for name in ("accelerate", "sentencepiece") if asked[name]})
 

@@ -16,6 +16,7 @@ from typing import Any, NamedTuple, Protocol, TextIO, cast
 
 import psutil
 
+from ._activities import with_count
 from .run_times import Job, RunTimes, last_rate
 
 SHOWN = 8
@@ -88,6 +89,7 @@ class RunDisplay(logging.Handler):
         stages: rule -> stage, of the rules that do some work.
         screen_of: makes the screen.
         clock: seconds that never go back.
+        _words: gives what a rule does for the user. With it, no job is named.
 
     Attributes:
         interrupted: whether the user stopped the run. Whatever fails from then on fails because of that, and is not shown.
@@ -97,11 +99,12 @@ class RunDisplay(logging.Handler):
 
     def __init__(
         self, before: logging.Handler, times: RunTimes, stages: Mapping[str, str], screen_of: ScreenMaker,
-        clock: Callable[[], float] = time.monotonic,
+        clock: Callable[[], float] = time.monotonic, _words: Callable[[str], str] | None = None,
     ):  # fmt: skip
         super().__init__()
         self.interrupted, self.failed, self.held = False, set[str](), cast("list[str] | None", None)
         self._before, self._times, self._stages, self._clock = before, times, stages, clock
+        self._words, self._begun = _words, {""}
         self._screen = screen_of(self.view)
 
     def emit(self, record: logging.LogRecord) -> None:
@@ -110,7 +113,10 @@ class RunDisplay(logging.Handler):
         if self.interrupted:
             return
         if event == "job_info":
-            self._times.running[about["jobid"]] = self._job(about)
+            self._times.running[about["jobid"]] = (job := self._job(about))
+            if self._words and (words := self._words(job.rule)) not in self._begun:
+                self._begun.add(words)
+                self._screen.finished(f"{self.head()}: {words}")
         elif event == "job_finished":
             self._finish(about["job_id"])
         elif event == "job_error":
@@ -132,7 +138,7 @@ class RunDisplay(logging.Handler):
 
     def _finish(self, number: int) -> None:
         job = self._times.finish(number)
-        if job and job.rule in self._stages:
+        if job and job.rule in self._stages and not self._words:
             self._screen.finished(f"{self.head()}  done: {self._named(job)} ({self._clock() - job.began:.0f} s)")
 
     def _named(self, job: Job) -> str:
@@ -142,13 +148,16 @@ class RunDisplay(logging.Handler):
         """How many jobs are done, and how long the rest will take."""
         done, every = self._times.done.total(), sum(self._times.to_do.values())
         left = self._times.left(self._clock())
-        return f"{done} of {every} jobs" + ("" if left is None or done == every else f", {rough_time(left)} left")
+        count = f"{100 * done // max(1, every)} %" if self._words else f"{done} of {every} jobs"
+        return count + ("" if left is None or done == every else f", {rough_time(left)} left")
 
     def view(self) -> View:
         """The run as it is now, with the first SHOWN running jobs."""
         named = [job for job in tuple(self._times.running.values()) if job.rule in self._stages]
         now, jobs = self._clock(), sorted(named, key=lambda job: job.began)
         told = [f"{self._named(job)}  {now - job.began:.0f} s  {last_rate(job.log)}".rstrip() for job in jobs[:SHOWN]]
+        if words := self._words:
+            told = [with_count(words(job.rule), last_rate(job.log)) for job in jobs[:SHOWN] if words(job.rule)]
         told = ["".join(letter if letter.isprintable() else " " for letter in line) for line in told]  # names are hostile
         more = [f"and {len(jobs) - SHOWN} more"] if len(jobs) > SHOWN else []
         return View(self._times.done.total() / max(1, sum(self._times.to_do.values())), self.head(), told + more)

@@ -1,9 +1,7 @@
-"use strict";
-(() => {
+withData((data) => {
   const PRINTED = 1000;  // rows and clips that a print shows at most
   const KINDS = ["content", "motion"];
   const SPLITS = {member: "a training video", image: "a training image", heldout: "a held-out item", "": "no known item"};
-  const data = JSON.parse(document.getElementById("data").textContent);
   const byId = (id) => document.getElementById(id);
   const label = (model) => (data.models[model] || {label: model}).label;
   const make = (tag, text, kind) => {
@@ -24,120 +22,34 @@
   const score = (match) => (match ? match.score.toFixed(3) : "n/a");
   const placeOf = (clip) => (clip.file && clip.start_s ? `${clip.file}, from second ${clip.start_s}` : clip.file);
   const fileOf = (id) => (clipOf.has(id) ? placeOf(clipOf.get(id)) : "");
-  const named = (id, file) => (file ? `${id} (${file})` : id);
+  const named = (id, file) => file || id;
 
-  const calm = matchMedia("(prefers-reduced-motion: reduce)").matches;
-  // A pair that plays in step by its content or its motion, with buttons below it that hold and step it.
-  const player = (row, training, kind) => {
-    const about = data.videos[[row.model, row.id, training, kind].join("/")], pair = `${row.id} beside ${training}, by ${kind}`;
-    if (!about) return make("p", "This pair has no video: the page includes only the strongest pairs. report.pairs sets their number, and report.videos: beside removes the size limit.", "quiet");
-    const box = make("div", undefined, "player"), video = make("video"), buttons = make("p", undefined, "buttons");
-    Object.assign(video, {src: about.address, loop: true, muted: true, playsInline: true, preload: "auto"});
-    video.setAttribute("aria-label", `training item ${training} beside sample ${row.id}`);
-    video.dataset.flickers = about.flickers;
-    const named = (text, does, then) => {
-      const button = act(text, "", then);
-      button.setAttribute("aria-label", `${does} ${pair}`);
-      return button;
+  const findingOf = (match, kind) => (match.verified || (kind === "motion" && match.verdict) ? "copy"
+    : !match.dismissed && (match.scene || match.verdict) ? "same scene" : "unrelated");
+  const trainingSide = (id, role) => {
+    const clip = clipOf.get(id) || {};
+    return {name: clip.file || id, role, caption: clip.caption, note: clip.copies > 1 ? `${clip.copies} times in training` : "", ...clip.file_is};
+  };
+  const pairOf = (row, kind, match) => {
+    const finding = findingOf(match, kind), limit = data.counts[row.model].limits[kind];
+    const why = match.dismissed ? "A person dismissed it." : match.verified ? "" : match.shared ? `It shows a template that ${match.shared} training items or more share.`
+      : match.scene ? "The pixels show one scene, but no copy." : match.verdict && kind === "content" ? "It is flagged by its score, but the pixels verify no copy." : "";
+    const wofs = kind === "motion" && row.wofs ? `Score by wofs_k (not used for the verdict): ${score(row.wofs)} against ${named(row.wofs.match, fileOf(row.wofs.match))}.` : "";
+    const other = match.other ? [{...trainingSide(match.other[0], "nearest other"), note: `score ${match.other[1].toFixed(2)}`}] : [];
+    return {
+      key: [row.model, row.id, match.match, kind].join("/"), rank: match.rank ?? 1e6 - match.score - 2 * Boolean(match.verdict), kind, finding, score: match.score,
+      title: kind === "motion" ? (match.verdict ? "copied motion" : "other motion") : finding, span: match.span || [0, 0, 0, 1],
+      model: Object.keys(data.models).length > 1 ? label(row.model) : "",
+      words: [row.file && match.where ? `${match.where}${match.view ? `, ${match.view}` : ""}.` : "", why, `The threshold of ${kind} is ${limit === null ? "not set" : +limit.toFixed(3)}.`, wofs].filter(Boolean).join(" "),
+      sides: [trainingSide(match.match, "training"), {name: row.file || row.id, role: "sample", caption: row.prompt, ...row.file_is}, ...other],
     };
-    const play = named("Play", "Play", () => (video.paused ? video.play() : video.pause()));
-    const says = (word) => () => { play.textContent = word; play.setAttribute("aria-label", `${word} ${pair}`); };
-    video.addEventListener("play", says("Pause"));
-    video.addEventListener("pause", says("Play"));
-    const step = (frames) => () => { video.pause(); video.currentTime = Math.max(0, Math.min(video.duration, video.currentTime + frames / about.fps)); };
-    const hold = () => { video.pause(); video.currentTime = (about.first + 0.5) / about.fps; };
-    // A pair opens on its matching frame. A seek while the page loads would hold the loading up.
-    const begin = () => { if (about.first) video.currentTime = (about.first + 0.5) / about.fps; };
-    video.addEventListener("loadeddata", () => (document.readyState === "complete" ? begin() : addEventListener("load", begin)), {once: true});
-    buttons.append(play, named("Pause at match", "Pause at match of", hold), named("\u25C0", "Previous frame of", step(-1)), named("\u25B6", "Next frame of", step(1)));
-    box.append(video, buttons);
-    if (about.flickers) box.append(make("p", "This video flickers, so it does not play automatically.", "quiet"));
-    return box;
   };
-  const playsItself = (video) => !calm && video.dataset.flickers !== "true";
-  // A video plays while it is seen, unless the reader wants no movement.
-  const seen = new IntersectionObserver((entries) => {
-    for (const entry of entries) {
-      if (entry.isIntersecting && playsItself(entry.target)) entry.target.play().catch(() => {});
-      else entry.target.pause();
-    }
-  });
-
-  const words = (row, kind, training) => {
-    const match = row[kind], limit = data.counts[row.model].limits[kind];
-    if (!match) return `No ${kind} score.`;
-    const against = match.match === training ? "" : ` against ${named(match.match, fileOf(match.match))}`;
-    const place = row.file && match.where ? match.where : `training frame ${match.frames[0]}, generated frame ${match.frames[1]}`;
-    const frames = `${place}${match.view ? `, seen ${match.view}` : ""}`;
-    const reached = match.dismissed ? "dismissed on review" : match.verified ? "memorized, a verified copy"
-      : match.shared ? `a template shared by ${match.shared} training items or more`
-      : match.scene ? "the same scene, but no copy" : !match.verdict ? "not flagged"
-      : kind === "content" ? "flagged by its score, but no verified copy" : "flagged";
-    return `Score by ${kind}: ${score(match)}${against} (threshold ${limit === null ? "none" : limit}): ${reached}; ${frames}.`;
-  };
-  // A match that a person has looked at can be dismissed: the line goes into the file of labels.
-  const dismiss = (row, training, kind) => {
-    const line = `corpus-${data.models[row.model].corpus}/${training},generated-${row.model}/${row.id},0,${kind}`;
-    const button = act("Not a copy?", "quiet", async () => {
-      const shown = make("input", undefined, "line");
-      Object.assign(shown, {value: line, readOnly: true});
-      shown.setAttribute("aria-label", "Line for the labels file");
-      const told = make("span", "Add this line to your labels CSV and run the audit again. A new file needs the header first,second,label,kind and this entry in the configuration: labels: {file: labels.csv}", "quiet");
-      button.replaceWith(shown, told);
-      shown.select();
-      await navigator.clipboard?.writeText(line).catch(() => {});
-    });
-    button.setAttribute("aria-label", `Dismiss ${row.id} beside ${training}, by ${kind}`);
-    return button;
-  };
-  // A pair: its video by one kind, the scores of some kinds, and what is known of both clips.
-  const describe = (row, training, kinds, kind, style) => {
-    const box = make(style ? "article" : "div", undefined, style), clip = clipOf.get(training) || {file: "", caption: "", copies: "unknown"};
-    box.append(player(row, training, kind), ...kinds.map((name) => make("p", words(row, name, training))));
-    if (row.wofs && kinds.includes("motion")) box.append(make("p", `Score by wofs_k (not used for the verdict): ${score(row.wofs)} against ${named(row.wofs.match, fileOf(row.wofs.match))}.`, "quiet"));
-    box.append(make("p", `Training item: ${named(training, placeOf(clip))}, copies in training: ${clip.copies}. ${clip.caption ? `Caption: ${clip.caption}` : "No caption."}`));
-    box.append(make("p", `Sample: ${named(row.id, row.file)}, ${label(row.model)}. ${row.prompt ? `Prompt: ${row.prompt}` : "No prompt is known."}`));
-    if (row[kind] && row[kind].verdict && row[kind].match === training) box.append(dismiss(row, training, kind));
-    return box;
-  };
-
-  const open = (title, body) => {
-    byId("dialog-title").textContent = title;
-    byId("dialog-body").replaceChildren(body);
-    byId("dialog").showModal();
-    const video = byId("dialog-body").querySelector("video");
-    if (video && playsItself(video)) video.play().catch(() => {});
-  };
-  byId("dialog").addEventListener("close", () => byId("dialog-body").replaceChildren());
+  const pairs = data.rows.flatMap((row) => [...KINDS.filter((kind) => row[kind]).map((kind) => pairOf(row, kind, row[kind])), ...(row.more || []).map((match) => pairOf(row, match.kind, match))]);
+  const byKey = new Map(pairs.map((pair) => [pair.key, pair])), view = startViewer(pairs, data.videos, data.labels);
   const openRow = (row, kind) => {
     const by = row[kind] ? kind : KINDS.find((name) => row[name]);
-    open(`${row.id}, ${label(row.model)}`, by ? describe(row, row[by].match, KINDS, by) : make("p", row.reason || "No match."));
+    if (by) view(byKey.get([row.model, row.id, row[by].match, by].join("/")));
   };
-
-  const counts = (row, kind) => row[kind] && !row[kind].dismissed;
-  const standing = (match) => (match.verified ? 4 : match.shared ? -4 : 0) + match.score;
-  const best = KINDS.map((kind) => [data.rows.filter((row) => counts(row, kind)).sort((a, b) => standing(b[kind]) - standing(a[kind]))[0], kind]).find(([row]) => row);
-  if (best) {
-    const [row, kind] = best, box = make("figure");
-    box.append(player(row, row[kind].match, kind), make("figcaption", `Strongest match, ${row[kind].score.toFixed(2)} of 1. ${row.file && row[kind].where ? `${row[kind].where}. ` : ""}Left: training item ${named(row[kind].match, fileOf(row[kind].match))}. Right: sample ${named(row.id, row.file)} of ${label(row.model)}.`));
-    byId("best").append(box);
-    box.querySelectorAll("video").forEach((video) => seen.observe(video));
-  }
-
-  // Worst matches: the strongest by content, then by motion, one for each training clip of a model.
-  for (const model of Object.keys(data.models)) {
-    for (const kind of KINDS) {
-      const shown = new Set();
-      const best = data.rows.filter((row) => row.model === model && counts(row, kind)).sort((a, b) => standing(b[kind]) - standing(a[kind]))
-        .filter((row) => !shown.has(row[kind].match) && shown.add(row[kind].match)).slice(0, kind === "content" ? 4 : 2);
-      for (const row of best) {
-        const card = describe(row, row[kind].match, [kind], kind, "pair");
-        byId("worst").append(card);
-        const video = card.querySelector("video");
-        if (video) seen.observe(video);
-      }
-    }
-  }
 
   // All prompts.
   const matched = (row) => row.content || row.motion;
@@ -145,9 +57,9 @@
   const sourcesOf = (row) => KINDS.map((kind) => row[kind] && clipOf.has(row[kind].match) && clipOf.get(row[kind].match).source).filter(Boolean);
   const copiesOf = (row) => (matched(row) && clipOf.has(matched(row).match) ? clipOf.get(matched(row).match).copies : 0);
   const columns = [
-    ["Model", (row) => label(row.model)], ["Sample", (row) => row.id], ["Prompt", (row) => row.prompt || "none"],
+    ["Model", (row) => label(row.model)], ["Sample", (row) => named(row.id, row.file)], ["Prompt", (row) => row.prompt || "none"],
     ["Content", (row) => (row.content ? row.content.score : -2)], ["Motion", (row) => (row.motion ? row.motion.score : -2)],
-    ["Nearest training item", (row) => (matched(row) ? matched(row).match : "")], ["Copies", copiesOf], ["Prompt describes", splitOf],
+    ["Nearest training item", (row) => (matched(row) ? named(matched(row).match, fileOf(matched(row).match)) : "")], ["Copies", copiesOf], ["Prompt describes", splitOf],
   ];
   const [ID, CONTENT, MOTION, CLOSEST, COPIES] = [1, 3, 4, 5, 6];
   const state = {by: CONTENT, down: true, page: 0, size: 50, rows: data.rows, printing: false};
@@ -206,14 +118,11 @@
     const cell = make("td", undefined, kind || place === COPIES ? "number" : "");
     cell.dataset.label = name;
     if (kind) cell.append(act(score(row[kind]), row[kind] && row[kind].verdict ? "hit" : "", () => openRow(row, kind)));
-    else if (place === ID) cell.append(act(row.id, "", () => openRow(row, "content")));
-    else cell.textContent = value(row);
-    const file = place === ID ? row.file : place === CLOSEST && matched(row) ? fileOf(matched(row).match) : "";
-    if (file) {
-      const shown = make("span", undefined, "file");
-      for (const part of file.split(/(?<=[/_])/)) shown.append(part, make("wbr"));  // a path breaks between its folders
-      cell.append(shown);
-    }
+    else if (place === ID || place === CLOSEST) {
+      const name = place === ID && matched(row) ? act("", "", () => openRow(row, "content")) : make("span");
+      for (const part of value(row).split(/(?<=[/_])/)) name.append(part, make("wbr"));  // a path breaks between its folders
+      cell.append(name, place === ID && !matched(row) ? make("span", row.reason, "file") : "");
+    } else cell.textContent = value(row);
     return cell;
   };
   const show = () => {
@@ -244,7 +153,8 @@
     const row = rowOf.get(`${clip[`${kind}_model`]}/${clip[`${kind}_generated`]}`);
     if (!row) return [];
     const text = `${kind}: ${clip[`${kind}_score`].toFixed(3)} (threshold ${clip[`${kind}_threshold`] || "none"}), ${named(row.id, row.file)}, ${label(row.model)} `;
-    return [make("br"), text, act("Show the pair", "", () => open(`${clip.clip_id} and ${row.id}`, describe(row, clip.clip_id, KINDS, kind)))];
+    const pair = () => byKey.get([row.model, row.id, clip.clip_id, kind].join("/")) || pairOf(row, kind, {match: clip.clip_id, score: clip[`${kind}_score`]});
+    return [make("br"), text, act("Show the pair", "", () => view(pair()))];
   };
   const search = () => {
     const fits = finds(byId("clip-text").value), shown = state.printing ? PRINTED : most;
@@ -286,4 +196,4 @@
   };
   addEventListener("beforeprint", () => print(true));
   addEventListener("afterprint", () => print(false));
-})();
+});

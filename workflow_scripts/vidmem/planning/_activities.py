@@ -1,0 +1,50 @@
+"""What the jobs of a run do, in the words of somebody who has never seen its rules."""
+
+from __future__ import annotations
+
+import re
+
+_RULES = {
+    "fetching what is needed": "fetch_* convert_model",
+    "reading training {things}": "read_videos read_corpus read_features read_training_frames",
+    "reading samples": "read_samples read_generated",
+    "generating samples": "generate_clips trial",
+    "describing frames": "describe_*",
+    "measuring motion": "flow_videos compute_flow measure_flow fit_background",
+    "building the search index": "*_index certify_duplicates",
+    "comparing real {things} with each other": "search_negatives cluster_corpus",
+    "searching for copied motion": "search_motion",
+    "searching for duplicates": "search_duplicates",
+    "searching for copies": "search_* sharpen_regions find",
+    "verifying matches": "verify_matches",
+    "testing the search on edited copies": "make_controls calibrate* validate_metrics",
+    "testing prompts": "probe_guidance fit_detectors collection",
+    "mitigating": "mitigate_clips hidden",
+    "inverting images": "invert_images probe_model",
+    "training a model": "train_*",
+    "making tables and figures": "show_* save_clips explain_figure",
+    "writing the page": "write_report write_duplicates",
+    "writing the split": "split",
+}
+"""Activity -> its rules; a star stands for any letters. The first that fits counts. Other rules take no time to speak of."""
+COUNTED = re.compile(r"(?:read|generate|invert|compare|pairs)[^:]*: (\d+ of \d+)")
+"""Lines of a job's log that count what the user knows."""
+
+
+def activity(rule: str, has_videos: bool = True) -> str:
+    """What a rule does; '' for mere bookkeeping.
+
+    >>> activity("read_videos"), activity("search_content"), activity("list_shards")
+    ('reading training videos', 'searching for copies', '')
+    """
+    found = (words for words, rules in _RULES.items() if re.fullmatch(rules.replace("*", ".*").replace(" ", "|"), rule))
+    return next(found, "").format(things="videos" if has_videos else "images")
+
+
+def with_count(words: str, logged: str) -> str:
+    """An activity with how far it is, by the last line of progress in its log.
+
+    >>> with_count("reading samples", "read samples: 12 of 20, 0.50 video/s, 16 s left")
+    'reading samples, 12 of 20'
+    """
+    return f"{words}, {found[1]}" if (found := COUNTED.match(logged)) else words
