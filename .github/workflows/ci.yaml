@@ -41,3 +41,22 @@ jobs:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: .ci/run ${{ matrix.stage }}
+  light:
+    name: light install on ${{ matrix.system }}
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-2022, macos-14]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.11"
+      - run: pip install ./light
+      - run: python "$GITHUB_WORKSPACE/.ci/audits.py" light
+        shell: bash
+        working-directory: ${{ runner.temp }}
+        env:
+          PYTHONIOENCODING: utf-8

@@ -1,13 +1,10 @@
 """Make the pictures of the documentation from the finished default audit.
 
-    python docs/pictures/make.py [results/default]
-
-It needs Chromium for the screenshot of the report page.
+python docs/pictures/make.py [results/default]
 """
 
 from __future__ import annotations
 
-import shutil
 import sys
 from pathlib import Path
 
@@ -33,16 +30,6 @@ THRESHOLD = 0.5
 """Threshold of the default audit, for every metric."""
 WIDTH = 1100
 """Pixels of the figures that are copied."""
-
-# Where the numbers of the screenshot stand: a selector and the words of the tutorial that it belongs to.
-NUMBERED = {".answer tbody tr": "the result", "#best": "the strongest match", "#worst > *": "strongest matches"}
-MARK = """([selector, number]) => {
-  const place = document.querySelector(selector).getBoundingClientRect(), mark = document.createElement("div");
-  mark.textContent = number;
-  mark.style.cssText = `position:absolute;left:${place.left - 16}px;top:${place.top + scrollY - 12}px;width:30px;height:30px;` +
-    "border-radius:15px;background:#d55e00;color:white;font:bold 18px/30px sans-serif;text-align:center";
-  document.body.append(mark);
-}"""
 
 
 def copy_figures(results: Path, folder: Path) -> None:
@@ -91,29 +78,7 @@ def draw_metrics(results: Path, folder: Path) -> None:
         plt.close(figure)
 
 
-def photograph_page(results: Path, folder: Path) -> None:
-    """The head of the report page with its parts numbered."""
-    from playwright.sync_api import sync_playwright
-
-    with sync_playwright() as running:
-        browser = running.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"])
-        page = browser.new_page(viewport={"width": 960, "height": 1100})
-        page.goto((results / "report.html").resolve().as_uri())
-        page.wait_for_selector("#worst > *")
-        page.wait_for_timeout(1500)  # the first frames of the videos
-        for number, selector in enumerate(NUMBERED, start=1):
-            page.evaluate(MARK, [selector, str(number)])
-        end = page.evaluate("document.querySelector('#worst > *').getBoundingClientRect().bottom + scrollY")
-        page.screenshot(
-            path=folder / "report-page.png", full_page=True, clip={"x": 0, "y": 0, "width": 960, "height": end + 12}
-        )
-        browser.close()
-    picture = Image.open(folder / "report-page.png").convert("RGB")
-    picture.quantize(128).save(folder / "report-page.png", optimize=True)
-
-
 if __name__ == "__main__":
     audit, here = Path(sys.argv[1] if len(sys.argv) > 1 else ROOT / "results/default"), Path(__file__).parent
     copy_figures(audit, here)
     draw_metrics(audit, here)
-    photograph_page(audit, here)

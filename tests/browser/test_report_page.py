@@ -1,6 +1,7 @@
 """The report page in a real browser: it opens from disk, plays, sorts, filters, searches and prints."""
 
 import io
+import re
 
 import numpy as np
 import pandas as pd
@@ -99,28 +100,6 @@ def page_file(tmp_path_factory):
 
 
 @pytest.fixture
-def opened(browser):
-    """Opens a page; it may neither complain nor ask the network for anything."""
-    pages, said = [], []
-
-    def open_page(path, **options):
-        page = browser.new_page(**options)
-        page.set_default_timeout(5000)
-        page.set_default_navigation_timeout(60000)  # a busy machine loads the videos slowly, and a timing is no test
-        page.on("console", lambda message: said.append(message.text))
-        page.on("pageerror", lambda error: said.append(str(error)))
-        page.on("request", lambda asked: said.append(asked.url) if not asked.url.startswith(("file:", "data:")) else None)
-        pages.append(page)
-        page.goto(path.as_uri())
-        return page
-
-    yield open_page
-    for page in pages:  # also after a failure: its videos would slow all later tests
-        page.close()
-    assert said == []
-
-
-@pytest.fixture
 def page(opened, page_file):
     """The page with all that is folded opened."""
     page = opened(page_file)
@@ -137,11 +116,11 @@ def unfold(page):
     page.locator("details").evaluate_all("parts => parts.forEach((part) => { part.open = true; })")
 
 
-def plays(page, selector):
-    """Whether a video plays. The page forbids scripts in texts, so Playwright's own waiting does not run."""
-    video = page.locator(selector).first
+def plays(page):
+    """Whether the viewer plays. The page forbids scripts in texts, so Playwright's own waiting does not run."""
+    first = page.input_value("#scrubber")
     for _ in range(100):
-        if video.evaluate("video => video.currentTime") > 0:
+        if page.input_value("#scrubber") != first and page.locator("canvas").first.evaluate("canvas => canvas.height") >= 512:
             return True
         page.wait_for_timeout(100)
     return False
@@ -164,7 +143,7 @@ def test_the_head_has_a_row_a_model_and_one_for_chance(opened, page_file):
     rows = [row.inner_text().split("\t") for row in page.locator(".answer tbody tr").all()]
     assert rows[0] == ["Model <b>M</b>", "memorized 38 % 28 to 47 %", "no evidence 38 % 28 to 47 %"]
     assert rows[2] == ["Held-out baseline", "0 % 0 to 10 %", "5.6 % 0 to 10 %"]
-    assert "Strongest match, 1.00 of 1. Left: training item t0 (films/0.mp4). Right: sample g0" in page.inner_text("#best")
+    assert page.inner_text("#pair-head") == "1 of 228: same scene, score 1.00, Model n"
     assert not page.is_visible("#notes li")
     replays, nothing = (page.locator(f".answer .{name}").first for name in ("replays", "no-evidence"))
     colours = [part.evaluate("part => getComputedStyle(part).color") for part in (replays, nothing)]
@@ -173,9 +152,9 @@ def test_the_head_has_a_row_a_model_and_one_for_chance(opened, page_file):
 
 def test_on_a_phone_the_answer_and_the_strongest_pair_are_on_the_first_screen(opened, page_file):
     page = opened(page_file, viewport={"width": 390, "height": 844})
-    box = page.locator("#best video").bounding_box()
+    box = page.locator("#stage").bounding_box()
     assert box["y"] + box["height"] < 844
-    assert page.locator(".answer").bounding_box()["y"] < box["y"]
+    assert page.locator(".rates").bounding_box()["y"] < box["y"]
 
 
 def test_without_javascript_the_page_says_what_is_missing(browser, page_file):
@@ -222,10 +201,10 @@ def test_scores_sources_and_what_a_prompt_describes_filter(page):
     page.fill("#by-motion", "0.1")
     assert page.inner_text("#found") == "9 of 120 samples"  # 0 and 10 have no motion score
     page.select_option("#by-source", "game")
-    assert set(cells(page, 6)) == {"t4\nfilms/4.mp4", "t5\nfilms/5.mp4", "t6\nfilms/6.mp4, from second 1.92"}
+    assert set(cells(page, 6)) == {"films/4.mp4", "films/5.mp4", "films/6.mp4, from second 1.92"}
     page.select_option("#by-source", "")
     page.select_option("#by-split", "a held-out item")
-    assert cells(page, 2) == ["g8\nout/8.mp4"]
+    assert cells(page, 2) == ["out/8.mp4"]
 
 
 def test_a_clip_is_found_by_id_file_and_caption(page):
@@ -233,11 +212,9 @@ def test_a_clip_is_found_by_id_file_and_caption(page):
         page.fill("#clip-text", text)
         assert page.locator("#clips li").count() == 1
         assert "Answer on t6." in page.inner_text("#clips li")
-        assert "content: 0.900 (threshold 0.5), g6 (out/6.mp4), Model n" in page.inner_text("#clips li")
+        assert "content: 0.900 (threshold 0.5), out/6.mp4, Model n" in page.inner_text("#clips li")
     page.click("#clips li button")
-    assert page.inner_text("#dialog-title") == "t6 and g6"
-    page.keyboard.press("Escape")
-    assert not page.is_visible("#dialog")
+    assert page.locator("#stage figcaption strong").all_inner_texts()[:2] == ["films/6.mp4", "out/6.mp4"]
     page.fill("#clip-text", "nothing like it")
     assert "None of the 8 training items has this name. To search with a video or an image" in page.inner_text("#clips-found")
 
@@ -265,18 +242,37 @@ def test_parts_of_words_find_nothing(page):
 def test_a_pair_opens_by_keyboard_plays_and_names_thresholds_and_files(page):
     page.locator("#table tbody tr:first-child button").first.focus()
     page.keyboard.press("Enter")
-    assert plays(page, "#dialog video")
-    assert page.locator("#dialog video").evaluate("video => video.videoWidth") == 256
-    said = page.inner_text("#dialog-body")
-    assert "Score by content: 1.000 (threshold 0.5): flagged by its score, but no verified copy;" in said
-    assert "training frame 1, generated frame 2." in said
-    assert "No motion score." in said
-    assert "Training item: t0 (films/0.mp4), copies in training: 0. Caption: caption 0" in said
-    assert "Sample: g0 (out/0.mp4), Model n. Prompt: prompt 0" in said
-    page.keyboard.press("Escape")
+    assert plays(page)
+    said = page.inner_text("#viewer")
+    assert "It is flagged by its score, but the pixels verify no copy. The threshold of content is 0.5." in said
+    assert re.search(r"Training: films/0.mp4 .*\s+caption 0", said)
+    assert re.search(r"Sample: out/0.mp4 .*\s+prompt 0", said)
+    page.keyboard.press("ArrowRight")
+    assert page.inner_text("#play") == "Play"  # that pair flickers
     page.fill("#by-text", "out/119.mp4")
     page.click("#table tbody button >> nth=0")
-    assert "This pair has no video" in page.inner_text("#dialog-body")
+    assert "Only the strongest pairs have previews" in page.inner_text("#pair-words")
+
+
+def test_nothing_moves_for_a_reader_who_wants_no_movement(opened, page_file):
+    assert opened(page_file, reduced_motion="reduce").inner_text("#play") == "Play"
+
+
+def test_ten_thousand_samples_fit_and_can_be_filtered(opened, tmp_path):
+    file = write_page(tmp_path / "report.html", 10_000, data_address)
+    assert file.stat().st_size < 10e6
+    page = opened(file)
+    page.select_option("#pairs-model", "Model m")
+    page.select_option("#pairs-title", "same scene")
+    assert page.inner_text("#pair-head").startswith("1 of 15: same scene")
+    assert "10000 of 10000" in page.text_content("#found")
+
+
+def test_checkpoints_show_their_rates_over_training(opened, tmp_path, monkeypatch):
+    models = {name: MODEL | {"label": label} for name, label in (("m", "step-1000"), ("n", "step-200"))}
+    monkeypatch.setitem(VERDICT, "models", models | {"n": models["n"] | {"content": KIND | {"share": 0.0}}})
+    page = opened(write_page(tmp_path / "report.html", 2, data_address))
+    assert page.locator("#curves .series-1 polyline").get_attribute("points").split() == ["50.0,90.0", "364.0,10.0"]
 
 
 def test_videos_and_pictures_beside_the_page_show_from_disk(opened, tmp_path):
@@ -288,40 +284,7 @@ def test_videos_and_pictures_beside_the_page_show_from_disk(opened, tmp_path):
     page = opened(write_page(tmp_path / "report.html", 12, beside, beside=True))
     assert "data:" not in page.content().split("</head>")[1]
     assert page.locator("figure img").first.evaluate("image => image.naturalWidth") == 1
-    assert plays(page, "#best video")
-
-
-def test_a_pair_can_be_held_and_stepped_and_what_flickers_does_not_play_by_itself(page):
-    video = page.locator("#best video")
-    assert plays(page, "#best video")
-    names = page.locator("#worst .buttons button").evaluate_all("all => all.map((one) => one.getAttribute('aria-label'))")
-    assert len(set(names)) == len(names) > 20
-    page.locator("#best button", has_text="Pause at match").click()
-    assert video.evaluate("video => [video.paused, Math.floor(video.currentTime * 8)]") == [True, 5]
-    page.locator("#best button").last.click()
-    assert video.evaluate("video => Math.floor(video.currentTime * 8)") == 6
-    flickering = page.locator("#worst video[data-flickers=true]").first
-    flickering.scroll_into_view_if_needed()
-    page.wait_for_timeout(300)
-    assert flickering.evaluate("video => video.paused")
-    boxes = [page.locator(f"#best {part}").first.bounding_box() for part in ("video", "button")]
-    assert boxes[1]["y"] >= boxes[0]["y"] + boxes[0]["height"]  # a button covers no picture
-
-
-def test_a_match_that_is_no_copy_gives_its_line_for_the_labels(page):
-    page.locator("#worst button", has_text="Not a copy?").first.click()
-    line = page.locator("#worst input").input_value()
-    assert line == "corpus-x/t1,generated-m/g1,0,content"
-
-
-def test_a_video_that_does_not_play_shows_its_first_frame(opened, page_file):
-    page = opened(page_file, reduced_motion="reduce")
-    for _ in range(100):
-        if page.locator("#worst video").first.evaluate("video => video.readyState") >= 2:  # a frame is there
-            break
-        page.wait_for_timeout(100)
-    states = page.locator("#worst video").evaluate_all("videos => videos.map((video) => [video.paused, video.readyState >= 2])")
-    assert states[0] == [True, True]
+    assert plays(page)
 
 
 def test_words_of_a_cell_stay_whole_and_no_table_is_too_wide(opened, page_file):
@@ -329,7 +292,7 @@ def test_words_of_a_cell_stay_whole_and_no_table_is_too_wide(opened, page_file):
     unfold(page)
     cells = "[...document.querySelectorAll('#table td:not(.number)')].map((cell) => cell.getBoundingClientRect().width)"
     assert min(page.evaluate(cells)) >= 8.5 * 16  # 'unconditional' takes 13 letters
-    assert page.locator("#table td .file wbr").count() > 50  # a path breaks after its slashes
+    assert page.locator("#table td wbr").count() > 50  # a path breaks after its slashes
     for width in (760, 900, 1100, 1240):
         page.set_viewport_size({"width": width, "height": 900})
         assert page.evaluate("document.documentElement.scrollWidth") <= width

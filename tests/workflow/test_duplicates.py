@@ -5,6 +5,7 @@ import os
 import subprocess
 import sys
 import zipfile
+from unittest import mock
 
 import numpy as np
 import pandas as pd
@@ -15,6 +16,7 @@ import vidmem
 from long_videos import seconds, write
 from vidmem.base.seeding import seed_of
 from vidmem.command import snakemake_call
+from vidmem.features._keyframes import keyframes
 from workflow_helpers import ROOT
 
 FAST = {"descriptors": "sscd-distilled-160", "progress": False, "cache": False}
@@ -67,7 +69,7 @@ def test_the_command_groups_an_excerpt_places_an_overlap_and_splits_without_a_le
     page = (results / "duplicates.html").read_text()
     assert page.count("data:video/mp4") >= 2
     assert "<img src=x" not in page
-    assert "&lt;img src=x" in page
+    assert "\\u003cimg src=x" in page
 
     sides = pd.read_csv(folder / "data/split.csv").set_index("file")["side"]
     assert sides["early.mp4"] == sides["late.mp4"]
@@ -169,3 +171,26 @@ def test_an_idle_video_is_a_duplicate_only_from_end_to_end(tmp_path):
     for name, frames in {"whole": still, "mirrored": still[:, :, ::-1], "shorter": still[:24]}.items():
         write(tmp_path / f"{name}.mp4", frames)
     assert {*vidmem.duplicates(tmp_path, **FAST).groups["file"]} == {"whole.mp4", "mirrored.mp4"}
+
+
+def test_two_people_who_take_one_path_through_one_room_are_no_duplicates(tmp_path):
+    room, paths = seconds("one", 1, 2)[0], np.clip(np.arange(96) * 6 - 260, -60, 90)
+    for name in ("two", "other"):
+        frames, person = np.repeat(np.pad(room, ((0, 0), (60, 0), (0, 0)))[None], 96, axis=0), seconds(name, 0, 1)[0]
+        for frame, left in zip(frames, paths + 60):
+            frame[20:80, left : left + 30] = person[20:80, 100:130] // 3
+        write(tmp_path / f"{name}.mp4", frames[:, :, 60:])
+    write(tmp_path / "mirrored.mp4", frames[:, :, :59:-1])
+    assert {*vidmem.duplicates(tmp_path, **FAST).groups["file"]} == {"other.mp4", "mirrored.mp4"}
+
+
+def test_a_split_is_not_read_again_and_an_audit_names_the_groups(folder, split, tmp_path):
+    write(tmp_path / "samples/copy.mp4", seconds("two", 0.5, 2.5))
+    cache = {"descriptors": FAST["descriptors"], "progress": False, "cache": tmp_path / "cache"}
+    vidmem.split(folder / "clips", tmp_path / "data", 0.4, **cache)
+    with mock.patch("vidmem.search._indexing.keyframes", wraps=keyframes) as indexed:
+        vidmem.duplicates(tmp_path / "data/training", tmp_path / "data/held-out", **cache)
+    assert indexed.call_count == 0
+    assert command(folder, "audit", "--training", "clips", "--generated", tmp_path / "samples", *QUICK).returncode == 0
+    to_fix = pd.read_csv(folder / "results/samples/tables/training_to_fix.csv")
+    assert {*to_fix["group"]} == {"10_whole/two.mp4"}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gc
+import io
 import json
 import os
 import re
@@ -19,7 +20,7 @@ from platformdirs import user_cache_dir
 
 from ._api.arguments import BEFORE_TRAINING, COPIES_FOUND, parse
 from ._api.arguments import CONFIGURATIONS as CONFIGURATIONS
-from .base._system import as_typed, relative
+from .base._system import WINDOWS, as_typed, relative
 from .base.code_digest import workflow_folder
 from .base.first_look import _BRIEF
 from .base.strict_yaml import read_strictly
@@ -43,6 +44,9 @@ cli.main()"""
 
 def main() -> int:
     """Run the command of this process; return its exit status."""
+    for stream in (sys.stdout, sys.stderr):  # a pipe on Windows knows few letters, and names may have any
+        if isinstance(stream, io.TextIOWrapper) and stream.errors == "strict":
+            stream.reconfigure(errors="backslashreplace")
     try:
         given = parse(sys.argv[1:])
         if given.command == "init":
@@ -66,7 +70,8 @@ def _run(given: Namespace) -> int:
     if shown:
         print("$", as_typed(["snakemake", *call]), file=stream, flush=True)
     command = [sys.executable, *(("-m", "snakemake") if shown else ("-c", _WITHOUT_PROFILE_LINE)), *call]
-    environment = os.environ | {_BRIEF: "" if shown else "1"}
+    environment = {"PYTHONUTF8": "1"} if WINDOWS else {}  # Snakemake reads rules and writes logs in the system's encoding
+    environment |= os.environ | {_BRIEF: "" if shown else "1"}
     status = subprocess.call(command, env=environment, **({"stdout": 2} if as_json else {}))  # type: ignore[arg-type]
     if status or dry or not (as_json or any(value for name, value in vars(given).items() if name.startswith("fail_on"))):
         return status

@@ -92,7 +92,7 @@ class SplitFolder:
                 self._add_lists(names, folder)
             failed += self._leftovers([*placed])
         except OSError as error:
-            raise VidmemError("a folder that takes the files", error, str(self.out), "--copy needs no links") from error
+            raise VidmemError("a folder that takes the files", error, str(self.out), "make room, or name another") from error
         finally:
             self._save()
         return failed
@@ -114,7 +114,7 @@ class SplitFolder:
         key, is_there = goal.relative_to(self.out).as_posix(), os.path.lexists(goal)
         if not copy and not is_there:
             goal.parent.mkdir(parents=True, exist_ok=True)
-            goal.symlink_to(Path(relative(file.resolve(), goal.parent.resolve())))  # it holds when both folders move
+            _link(goal, file)
         elif not is_there or (not goal.is_symlink() and _state(file) != _state(goal) == self._written.get(key)):
             with file.open("rb") as opened:
                 write_atomic(goal, lambda written: shutil.copyfileobj(opened, written))
@@ -197,6 +197,18 @@ class SplitFolder:
         if present in (None, self._written.get(key)) and present != digest:
             write_atomic(path, lambda file: file.write(content))
         self._written |= {key: digest} if present in (None, digest, self._written.get(key)) else {}
+
+
+def _link(goal: Path, file: Path) -> None:
+    """Make a relative link, which holds when both folders move. Raises VidmemError where links are not allowed."""
+    why = "none was made"
+    try:
+        goal.symlink_to(Path(relative(file.resolve(), goal.parent.resolve())))
+    except OSError as error:
+        why = str(error.strerror)
+    if not goal.is_symlink():
+        hint = "add --copy (in Python copy=True); Windows allows links only in its developer mode"
+        raise VidmemError("a folder in which links are allowed", why, str(goal.parent), hint)
 
 
 def _unnumbered(frame: Path) -> str:

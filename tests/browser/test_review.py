@@ -1,0 +1,144 @@
+"""A whole review by keyboard: decide on the page, save, run again, and read the changed answer."""
+
+import io
+import json
+import os
+import shutil
+import subprocess
+import sys
+
+import numpy as np
+import pytest
+from PIL import Image
+
+import vidmem
+from long_videos import seconds, write
+from workflow_helpers import ROOT
+
+QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]
+AUDIT = ["audit", "--training", "clips", "--generated", "samples", *QUICK]
+HOSTILE = "=<img src=x onerror=alert(1)> #1.mp4"
+
+
+def command(folder, *words):
+    environment = os.environ | {"PYTHONPATH": str(ROOT / "workflow_scripts")}
+    return subprocess.run([sys.executable, "-m", "vidmem", *words], cwd=folder, env=environment, capture_output=True, text=True)
+
+
+@pytest.fixture(scope="module")
+def folder(weights, tmp_path_factory):
+    folder = tmp_path_factory.mktemp("review")
+    (folder / "results").mkdir()
+    (folder / "results/weights").symlink_to(weights)
+    for name in ("one", "two"):
+        write(folder / f"clips/{name}.mp4", seconds(name, 0, 4))
+    write(folder / "samples" / HOSTILE, seconds("one", 1, 3.5)[:, :, ::-1])
+    write(folder / "samples/b.mp4", seconds("two", 0.5, 3))
+    write(folder / "samples/c.mp4", seconds("other", 0, 2))
+    return folder
+
+
+@pytest.fixture(scope="module")
+def first(folder):
+    ended = command(folder, *AUDIT, "--json")
+    assert ended.returncode == 0, ended.stderr
+    shutil.copy(folder / "results/samples/report.html", folder / "results/samples/first.html")
+    return ended
+
+
+def names(page):
+    return page.locator("#stage figure:not([hidden]) strong").all_inner_texts()
+
+
+def go_to(page, sample):
+    while names(page)[1] != sample:
+        page.keyboard.press("ArrowRight")
+
+
+def saved(page, path):
+    with page.expect_download() as download:
+        page.keyboard.press("w")
+    download.value.save_as(path)
+
+
+def test_the_terminal_names_no_job_and_json_lists_the_copies(first):
+    assert {one["generated_file"] for one in json.loads(first.stdout)["copies"]} == {HOSTILE, "b.mp4"}
+    assert ": reading training videos" in first.stderr
+    assert not [word for word in ("snakemake", "read_videos", "jobs", "profile") if word in first.stderr]
+    assert len(first.stderr[first.stderr.rindex("\nsamples: 2 of 3 samples are") :].strip().splitlines()) <= 24
+
+
+@pytest.mark.parametrize("moved", [False, True])
+def test_a_mirrored_copy_cancels_out_after_registration_from_sources_and_from_previews(opened, folder, first, tmp_path, moved):
+    file = folder / "results/samples/first.html"
+    page = opened(shutil.copy(file, tmp_path / "mailed.html") if moved else file, reduced_motion="reduce")
+    assert "copies training data. 2 of 3 samples are verified copies" in page.inner_text(".copies")
+    assert not [
+        word
+        for word in ("Table 2", "Self-test", "Held-out", "nversion")
+        if word in page.inner_text("#answer") + page.inner_text("nav")
+    ]
+    go_to(page, HOSTILE)
+
+    def brightness(key):
+        page.keyboard.press(key)
+        page.wait_for_timeout(1500)
+        image = np.asarray(Image.open(io.BytesIO(page.locator("canvas").nth(1).screenshot())).convert("L"))
+        return image[:, image.shape[1] * 2 // 5 : image.shape[1] * 3 // 5].mean()
+
+    assert brightness("3") < brightness("1") / 3
+    assert ("(preview)" in page.inner_text("#stage")) == moved
+    page.keyboard.press("o")
+    assert names(page) == ["one.mp4", HOSTILE, "two.mp4"]
+
+
+def test_a_review_changes_the_answer_and_the_gate_but_hides_no_other_sample_of_that_name(opened, folder, first):
+    page = opened(folder / "results/samples/first.html")
+    go_to(page, HOSTILE)
+    for key in "czu":
+        page.keyboard.press(key)
+    page.reload()
+    go_to(page, HOSTILE)
+    assert page.inner_text("#pair-head").endswith("Your decision: unrelated")
+    page.reload()
+    go_to(page, "b.mp4")
+    page.keyboard.press("s")
+    saved(page, folder / "decisions.csv")
+    assert "'=<img" in (folder / "decisions.csv").read_text()
+
+    again = command(folder, *AUDIT, "--labels", "decisions.csv", "--fail-on-copies")
+    assert again.returncode == 0, again.stderr
+    assert "searching" not in again.stderr
+    assert "A person decided on 2 pairs, and changed 2." in " ".join(again.stdout.split())
+    (model,) = vidmem.load_results(folder / "results/samples").verdict["models"].values()
+    assert (model["content"]["verified"]["n"], len(model["replayed"]["content"])) == (0, 1)
+    page = opened(folder / "results/samples/report.html")
+    assert "0 verified copies" in page.inner_text(".copies")
+    assert "b.mp4 and two.mp4: same scene, not copy." in page.inner_text(".reviewed")
+    assert page.inner_text("#progress") == "2 decided. The answer on this page includes them."
+
+    shutil.copy(folder / "results/samples/verdict.json", folder / "released.json")
+    (folder / "samples" / HOSTILE).rename(folder / "samples/renamed.mp4")
+    write(folder / "samples/b.mp4", seconds("two", 1, 3.5))
+    fast = {"descriptors": "sscd-distilled-160", "progress": False}
+    found = vidmem.scan(folder / "clips", folder / "samples", labels=folder / "decisions.csv", **fast)
+    assert {*found.copies["generated_file"]} == {"b.mp4"}
+    (folder / "samples/renamed.mp4").rename(folder / "samples" / HOSTILE)
+    gate = command(folder, "gate", "released.json", *QUICK)
+    assert gate.returncode == 1
+    assert [line.split()[1] for line in gate.stdout.splitlines() if " new: " in line] == ["two.mp4"]
+
+
+def test_the_list_to_keep_follows_a_decision(opened, folder):
+    write(folder / "twice/whole.mp4", seconds("one", 0, 3))
+    write(folder / "twice/part.mp4", seconds("one", 0.5, 2.5))
+    results = folder / "results/twice-duplicates"
+    assert command(folder, "duplicates", "twice", *QUICK).returncode == 0
+    assert (results / "keep.txt").read_text().split() == ["whole.mp4"]
+    page = opened(results / "duplicates.html")
+    assert names(page) == ["whole.mp4", "part.mp4"]
+    page.keyboard.press("s")
+    saved(page, folder / "apart.csv")
+    for labels in (["--labels", "apart.csv"], []):
+        assert "and changed 1." in command(folder, "duplicates", "twice", *labels, *QUICK, "--json").stdout
+        assert (results / "keep.txt").read_text().split() == ["part.mp4", "whole.mp4"]
