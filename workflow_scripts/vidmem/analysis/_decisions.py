@@ -18,7 +18,7 @@ Decided = Mapping[tuple[str, str, str], str]
 
 def contents_of(clips: pd.DataFrame) -> dict[str, str]:
     """Clip id -> the name of its content in a file of labels. A clip that could not be read has none."""
-    found = {}
+    found = dict[str, str]()
     for name, provenance, pixels in zip(clips["clip_id"], clips["provenance"], clips["pixels"]):
         video = Recording.of_provenance(provenance or "{}")
         # The tiles of a grid, and the rows of a list, may be parts of one file.

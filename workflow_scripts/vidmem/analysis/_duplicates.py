@@ -67,7 +67,7 @@ def duplicate_tables(clips: pd.DataFrame, found: pd.DataFrame, footage: Recordin
 
 
 def _as_decided(found: pd.DataFrame, decided: Decided, seconds: pd.Series) -> pd.DataFrame:
-    """Pairs as a person decided on them. Of two files that are copies by a decision, the shorter lies within the other."""
+    """Pairs as a person decided on them. Where they call two files copies, the shorter lies within the other."""
     found = found.copy()
     for place, pair in found.iterrows() if decided else ():
         if not (word := decided.get(("content", pair["query"], pair["other"]))):

@@ -124,7 +124,12 @@ def shown_pairs(run: Run, pairs: Sequence[tuple[Row, str, Row]]) -> Iterator[Sho
                 match["other"] = [other.reference, round(other.score, 3)]
                 video = side(sets[0], other.reference, 0, 0).video
                 sides.append(Side(video, video.start_s + other.reference_frame / (video.fps or 1), 0.0))
-            yield Shown("/".join([row["model"], row["id"], match["match"], kind]), sides, length_s)
+            yield Shown(
+                "/".join([row["model"], row["id"], match["match"], kind]),
+                sides,
+                length_s,
+                not (match["verdict"] or "scene" in match),
+            )
 
 
 def timelines(run: Run, matches: pd.DataFrame) -> list[dict[str, Any]]:

@@ -29,7 +29,8 @@ LEAST_PAIRS = 40
 """Pairs whose previews are made as small as it takes for them to fit."""
 SIDES = (256, 160, 96, 48)
 """Pixels along the shorter side of a preview: the usual number, and those that are tried if room is short."""
-SHOWN_S, MARGIN_S = 4.0, 0.5
+QUICK = {"crf": "27", "preset": "superfast"}
+SHOWN_S, MARGIN_S = 3.0, 0.5
 """Longest preview of a sample, and what it shows before and after a shorter match."""
 PLAYED = {".mp4", ".m4v", ".mov", ".webm", ".mkv", ".ogv"}, {".png", ".jpg", ".jpeg", ".webp", ".avif", ".bmp"}
 """Endings of the videos and of the images that a browser may show. It takes the preview if it cannot."""
@@ -59,11 +60,15 @@ class Side(NamedTuple):
 
 
 class Shown(NamedTuple):
-    """A pair for the viewer. `sides` are the left one, the right one onto which it is registered, and perhaps a third."""
+    """A pair for the viewer. `sides` are the left one, the right one onto which it is registered, and perhaps a third.
+
+    A pair that is no finding gets a `glimpse`: a short and small preview, at a fifth of the cost.
+    """
 
     key: str
     sides: Sequence[Side]
     length_s: float
+    glimpse: bool = False
 
 
 def source_of(video: Recording | None, page: Path) -> dict[str, Any]:
@@ -83,7 +88,7 @@ def previews(pairs: Iterable[Shown], count: int, address: Address, room: int, th
 
     def made(pair: Shown) -> tuple[Shown, Any]:
         try:
-            key = [(side.video.key, *side[1:]) for side in pair.sides], pair.length_s, share // 10_000
+            key = [(side.video.key, *side[1:]) for side in pair.sides], pair[2:], share // 10_000
             return pair, Entry(*key, "preview", are_frames=True).get(lambda: _media(pair, share))
         except (ClipError, VidmemError) as error:
             return pair, getattr(error, "reason", str(error))
@@ -105,7 +110,7 @@ def _files(media: dict[str, Any]) -> list[dict[str, Any]]:
 
 def _media(pair: Shown, most: int) -> dict[str, Any]:
     """The previews of a pair in about so many bytes of base64, around the middle of the match."""
-    middle, half = pair.length_s / 2, min(SHOWN_S / 2, max(1.0, pair.length_s / 2 + MARGIN_S))
+    middle, half = pair.length_s / 2, MARGIN_S if pair.glimpse else min(SHOWN_S / 2, max(1.0, pair.length_s / 2 + MARGIN_S))
     spans = [
         range(min(ends), max(ends) + 1)
         for side in pair.sides
@@ -114,7 +119,7 @@ def _media(pair: Shown, most: int) -> dict[str, Any]:
     frames = [_frames(side.video, span) for side, span in zip(pair.sides, spans)]
     matched = [own[side.frame_at(middle) - span.start] for side, span, own in zip(pair.sides, spans, frames)]
     media: dict[str, Any] = {"warp": _warp(matched[1], matched[0])}
-    for pixels in SIDES:
+    for pixels in SIDES[pair.glimpse :]:
         media["sides"] = [_preview(*own, pixels) for own in zip(pair.sides, spans, frames)]
         if sum(len(file["bytes"]) * 4 / 3 + 200 for file in _files(media)) <= most:
             break
@@ -149,7 +154,7 @@ def _encoded(frames: np.ndarray, fps: float) -> dict[str, Any]:
             "ending": ending,
             "bytes": cv2.imencode(ending, frames[0, ..., ::-1], [cv2.IMWRITE_JPEG_QUALITY, 88] * (ending == ".jpg"))[1].ravel(),
         }
-    write_mp4(file := io.BytesIO(), frames, fps, 64, 1)
+    write_mp4(file := io.BytesIO(), frames, fps, 64, 1, _quick=QUICK)
     return {"ending": ".mp4", "bytes": np.frombuffer(file.getvalue(), np.uint8), "flickers": bool(flickers(frames, fps))}
 
 

@@ -25,7 +25,15 @@ def save_mp4(path: Path | str, frames: np.ndarray, fps: float, height: int = 256
     write_atomic(path, lambda file: write_mp4(file, frames, fps, height, loops, title))
 
 
-def write_mp4(file: BinaryIO, frames: np.ndarray, fps: float, height: int = 256, loops: int = 3, title: str = "") -> None:
+def write_mp4(
+    file: BinaryIO,
+    frames: np.ndarray,
+    fps: float,
+    height: int = 256,
+    loops: int = 3,
+    title: str = "",
+    _quick: dict[str, str] | None = None,
+) -> None:
     """Write a clip as H.264, yuv420p. It is enlarged by a whole factor, so that small clips stay sharp.
 
     Args:
@@ -42,7 +50,7 @@ def write_mp4(file: BinaryIO, frames: np.ndarray, fps: float, height: int = 256,
         if title:
             container.metadata["title"] = short_name(title, 200)
         # One thread and fixed metadata, so that small clips have equal bytes on every run.
-        options = {"crf": "20", "threads": "1"} | (_QUICK if frames.shape[1] >= 128 else {})
+        options = {"crf": "20", "threads": "1"} | (_quick or _QUICK if frames.shape[1] >= 128 else {})
         stream = container.add_stream("libx264", rate=max(1, round(fps)), options=options)
         stream.width, stream.height, stream.pix_fmt = *size, "yuv420p"
         for frame in large * loops:
