@@ -146,6 +146,7 @@ rule write_verdict:
 rule write_report:
     input:
         page_files(),
+        listed=ancient(_user_inputs(audit.label_files)),
     output:
         f"{audit.root}/report.html",
         # Without this the videos and pictures are in the page itself.
@@ -159,6 +160,7 @@ rule write_report:
         mem_mb=growing(2000),
     params:
         settings={key: value for key, value in config.items() if key not in ("estimate", "obtain")},
+        listed=digest_files(*audit.label_files),
         code=digest_of("write_report"),
     script:
         "../workflow_scripts/write_report.py"

@@ -177,21 +177,32 @@ def _call(given: Namespace) -> list[str]:
 
         own = str(_write(given, rest))
         configurations = [own, *(path for path in configurations if path != own)]
-    has_folders = getattr(given, "training", None) or (
-        command in BEFORE_TRAINING and not given.subject.endswith((".yaml", ".yml"))
-    )
-    if labels == "none" and not has_folders:
-        raise VidmemError("a file of labels", "none", "--labels", "with a configuration, delete its key labels")
-    asked += [f"labels={json.dumps({'file': labels}, ensure_ascii=False)}"] * bool(labels and not has_folders)
     for path in configurations:
         if not Path(path).is_file():
             raise VidmemError("a configuration", path, os.getcwd(), "vidmem init writes one")
     cores = [] if any(word.split("=")[0] in CORES or re.fullmatch(r"-[cj]\w+", word) for word in rest) else ["--cores", "all"]
     files = configurations or [_only_audit(folder) if command in ASKED else _seen(folder / "config.yaml")]
+    if labels:
+        asked += _with_labels(given, Path(files[0]))
     rest = [_shipped(word, "profiles/") for word in rest]
     targets = [*[command] * (command in TARGETS), *given.targets]
     call = ["--snakefile", _seen(folder / "Snakefile"), "--configfile", *files, *_with_setting(asked, rest, cores)]
     return [*call, "--", *targets] if targets else call
+
+
+def _with_labels(given: Namespace, file: Path) -> list[str]:
+    """The setting that --labels stands for. A configuration that the command has written keeps it in place of that."""
+    if file.name in ("audit.yaml", "duplicates.yaml") and file.parent.parent.name == "results":
+        import yaml
+
+        from .planning.folder_audit import _labels
+
+        stored = {key: value for key, value in read_strictly(file).items() if key != "labels"}
+        file.write_text(yaml.safe_dump(stored | _labels(given, {}, file), sort_keys=False), encoding="utf-8")
+        return []
+    if given.labels == "none":
+        raise VidmemError("a file of labels", "none", "--labels", f"delete the key labels of {file}")
+    return [f"labels={json.dumps({'file': given.labels}, ensure_ascii=False)}"]
 
 
 def _duplicates_configuration(given: Namespace) -> str:

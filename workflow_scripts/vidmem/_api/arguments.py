@@ -94,7 +94,7 @@ def parser() -> Parser:
             own.add_argument("--fail-on-copies", action="store_true", help=f"exit with {COPIES_FOUND} if a copy is verified")
         if name in ("audit", "content", "gate", *BEFORE_TRAINING):
             own.add_argument(
-                "--labels", metavar="FILE", help="decisions that the page saved; later runs keep them, until: none"
+                "--labels", metavar="FILE", help="decisions that the page saved; later runs on these folders keep them; or none"
             )
         if name in BEFORE_TRAINING:
             own.add_argument("--fail-on-leaks", action="store_true", help=f"exit with {COPIES_FOUND} if two sets share footage")

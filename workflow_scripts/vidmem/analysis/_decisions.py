@@ -12,6 +12,8 @@ from ..base.identity import hash_text
 from ..corpus._recording import Recording
 from ._grades import COPY, UNRELATED
 
+DECIDED = "a person decided: "
+"""How the reason of such a pair begins in a table."""
 Decided = Mapping[tuple[str, str, str], str]
 """Kind and the ids of two clips -> 'copy', 'same scene' or 'unrelated'."""
 
@@ -53,19 +55,29 @@ def decided_pairs(path: Path | str | None, clips: pd.DataFrame, others: pd.DataF
     return {(kind, *pair): word for kind, *contents, word in listed for pair in pairs(*contents)}
 
 
-def with_decisions(scores: pd.DataFrame, decided: Decided, metrics: Mapping[str, str]) -> pd.DataFrame:
-    """Scores whose `verdict` follows the decisions. By content, the same scene stays flagged, as when the verifier finds it.
+def with_decisions(scores: pd.DataFrame, decided: Decided, kind: str, metric: str, matches: pd.DataFrame) -> pd.DataFrame:
+    """Scores in which a sample stands by a match that a person called a copy, or else by its best one that is not dismissed.
+
+    By content, the same scene stays flagged, as when the verifier finds it.
 
     Args:
-        metrics: kind -> metric of the verdict.
+        metric: that of the verdict on `kind`.
+        matches: all that the search has kept by that kind.
     """
-    if not decided:
-        return scores
-    kinds, verdicts = {metric: kind for kind, metric in metrics.items()}, []
-    for metric, clip, match, verdict in scores[["metric", "clip_id", "match", "verdict"]].itertuples(index=False):
-        word = decided.get((kind := kinds.get(metric, ""), clip, match))
-        verdicts.append(word == COPY or bool(verdict and not dismisses(kind, word)))
-    return scores.assign(verdict=verdicts)
+    scores, asked = scores.copy(), {clip for own, clip, _ in decided if own == kind}
+    known = matches[(matches["metric"] == metric) & matches["query"].isin(asked) & matches["score"].notna()]
+    for place, row in scores[(scores["metric"] == metric) & scores["clip_id"].isin(asked)].iterrows():
+        own = known[known["query"] == row["clip_id"]].sort_values("score", ascending=False, kind="stable").to_dict("records")
+        words = {name: decided.get((kind, row["clip_id"], name)) for name in (row["match"], *(one["reference"] for one in own))}
+        left = [name for name, word in words.items() if not dismisses(kind, word)]
+        best = max(left, key=lambda name: words[name] == COPY, default=None)
+        if best not in (None, row["match"]):
+            other = next(one for one in own if one["reference"] == best)
+            cells = {"match": best, "value": other["score"], "verdict": bool(other["score"] >= row["threshold"])}
+            for column, cell in (cells | {name: other[name] for name in ("query_frame", "reference_frame", "view")}).items():
+                scores.at[place, column] = cell
+        scores.at[place, "verdict"] = best is not None and bool(words[best] == COPY or scores.at[place, "verdict"])
+    return scores
 
 
 def dismisses(kind: str, word: str | None) -> bool:

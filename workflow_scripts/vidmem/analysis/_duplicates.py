@@ -14,9 +14,9 @@ from ..base.clip_table import is_usable
 from ..corpus._folders import SIDE_FILES
 from ..corpus._recording import Recordings
 from ..search._shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
-from ._decisions import Decided
+from ._decisions import DECIDED, Decided
 from ._grades import COPY, UNRELATED
-from ._groups import DECIDED, MAX_LOST_S, NOT_COMPARED, Groups, components
+from ._groups import MAX_LOST_S, NOT_COMPARED, Groups, components
 from ._text import clock, on_one_line, short_name, some
 
 TRAINING, AGAINST = "training", "against"
@@ -74,8 +74,11 @@ def _as_decided(found: pd.DataFrame, decided: Decided, seconds: pd.Series) -> pd
             continue
         was = COPY if pair["relation"] in (DUPLICATE, OVERLAP) else pair["relation"]
         cells: dict[str, Any] = {"reason": f"{DECIDED}{word}" + f", not {pair['relation']}" * (word != was)}
-        if word != was:
-            longer = seconds[pair["query"]] - seconds[pair["other"]] if word == COPY else np.nan
+        lengths = seconds[[pair["query"], pair["other"]]]
+        if word == COPY != was and (was == INTRO or lengths.isna().sum() == 1):  # only a part of one is the other
+            cells["relation"] = OVERLAP
+        elif word != was:
+            longer = lengths.iloc[0] - lengths.iloc[1]
             own = [np.inf if word != COPY or sign * longer > MAX_LOST_S else 0.0 for sign in (1, -1)]
             cells |= {"relation": DUPLICATE if word == COPY else word, "own_s": own[0], "other_own_s": own[1]}
         found.loc[place, [*cells]] = [*cells.values()]

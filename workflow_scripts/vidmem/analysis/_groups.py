@@ -18,9 +18,10 @@ from ..corpus._recording import Recording, Recordings
 from ..errors import ClipError, VidmemError
 from ..features._keyframes import without_bars
 from ..features.regions import FRAME, cut_region
+from ._decisions import DECIDED
 from ._grades import SCENE, UNRELATED
 
-NOT_COMPARED, DECIDED = "not compared", "a person decided: "
+NOT_COMPARED = "not compared"
 PAIR_TYPES = {"query": "str", "other": "str", "relation": "str", "reason": "str"} | dict.fromkeys(
     ("score", "start_s", "end_s", "other_start_s", "other_end_s", "own_s", "other_own_s", "view"), "float64"
 )
@@ -117,7 +118,8 @@ class Groups:
             kept[best] = best
             for member, lost_s in (found := [(best, 0.0)]):
                 for name, own_s in self._inside.get(member, {}).items():
-                    is_free = name not in kept and name not in without and name not in self._apart.get(best, ())
+                    is_free = name not in kept and name not in without
+                    is_free = is_free and all(kept.get(other) != best for other in self._apart.get(name, ()))
                     if is_free and lost_s + own_s <= MAX_LOST_S:
                         kept[name] = best
                         found.append((name, lost_s + own_s))

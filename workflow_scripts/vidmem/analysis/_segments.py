@@ -12,6 +12,7 @@ import pandas as pd
 from ..base.clip_table import is_usable
 from ..corpus._samples import file_of
 from ..features.metrics import KINDS, _aligning_metrics
+from ._decisions import DECIDED, dismisses
 from ._grades import COPY, LOOK, SCENE, finding_of, grade, template_words
 from .dismissed import _dismissed_in, _findings_of, is_dismissed
 from .results import Results
@@ -90,12 +91,17 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
                 NO_SCORE.get(why.get(clip.clip_id, ""), "nothing to compare") if is_read else f"{clip.status}: {clip.reason}"
             )
             yield about | {"reason": reason}
-        for segment in _distinct(found.get(clip.clip_id, []), threshold, clip.fps * (0.0 if aligned or has_ends else APART_S)):
+        own, margin = found.get(clip.clip_id, []), clip.fps * (0.0 if aligned or has_ends else APART_S)
+        words = {one["reference"]: decided.get((kind, clip.clip_id, one["reference"])) for one in own}
+        # A match that a person has dismissed hides no other one, and every decided pair has a row.
+        listed = [*_distinct([one for one in own if not dismisses(kind, words[one["reference"]])], threshold, margin)]
+        unlisted = {name for name, word in words.items() if word} - {one["reference"] for one in listed}
+        for segment in [*listed, *(next(one for one in own if one["reference"] == name) for name in sorted(unlisted))]:
             source = training.loc[segment["reference"]]
             file, start = training_file(source["provenance"])
             dismissed = is_dismissed((clip.clip_id, segment["reference"]), sets, kind, gone)
             verified, shared = segment.get("verified", False), segment.get("shared", 0)
-            word = decided.get((kind, clip.clip_id, segment["reference"]))
+            word = words[segment["reference"]]
             rank = grade(segment["score"], threshold, verified, shared, segment.get("scene", False)) if not dismissed else ""
             rank = "" if kind != "content" and rank == LOOK else rank
             note = template_words(shared) if shared else segment["note"]
@@ -111,7 +117,7 @@ def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:
                 "training_s": start + max(source_s, -duration_s * segment["speed"]), "duration_s": duration_s,
                 "flagged": not dismissed and bool(verified or word == COPY or (not shared and segment["score"] >= threshold)),
                 "verified": verified, "grade": rank, "finding": finding_of(rank) if kind == "content" else "",
-                "reason": f"a person decided: {word}" if word else "dismissed by a person" if dismissed else note,
+                "reason": DECIDED + word if word else "dismissed by a person" if dismissed else note,
             }  # fmt: skip
 
 

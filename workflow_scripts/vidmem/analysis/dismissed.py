@@ -28,12 +28,13 @@ def dismissed_pairs(path: Path | str | None) -> Dismissed:
 
 def _dismissed_in(run: Results) -> Dismissed:
     """The matches of a run that its labels or a person's decisions dismiss."""
-    return dismissed_pairs(run.settings["labels"]["file"]) | {
-        (kind, frozenset((f"generated-{model}/{clip}", f"corpus-{about['corpus']}/{match}")))
-        for model, about in run.models.items()
-        for (kind, clip, match), word in run._decided(model).items()
-        if dismisses(kind, word)
-    }
+    gone = {*dismissed_pairs(run.settings["labels"]["file"])}
+    for model, about in run.models.items():
+        for (kind, *pair), word in run._decided(model).items():
+            names = [(kind, frozenset(own)) for own in _names((f"generated-{model}", f"corpus-{about['corpus']}"), *pair)]
+            gone -= {*names}  # a decision replaces a label
+            gone |= {names[-1]} if dismisses(kind, word) else set()
+    return frozenset(gone)
 
 
 def without_dismissed(scores: pd.DataFrame, sets: tuple[str, str], kind: str, pairs: Dismissed) -> pd.DataFrame:

@@ -205,7 +205,7 @@ def shares(run: Results, thresholds: Mapping[str, Mapping[str, Calibrated]] = Ma
     rules, rows = {kind: VerdictRule.of(run.settings[kind]) for kind in run.kinds}, []
     for model, about in run.models.items():
         corpus = about["corpus"]
-        scores = judged_at(run.scores(f"generated-{model}"), thresholds.get(corpus, {}))
+        scores = run._reviewed(f"generated-{model}", judged_at(run.scores(f"generated-{model}"), thresholds.get(corpus, {})))
         own = run.clips(f"generated-{model}"), scores, run.clips(f"corpus-{corpus}")
         rows += memorization_rows(model, corpus, *own, rules, run.interval)
     for corpus in run.corpora:

@@ -97,7 +97,10 @@ class Results:
     def _reviewed(self, clips: str, scores: pd.DataFrame) -> pd.DataFrame:
         role, _, model = clips.partition("-")
         decided = self._decided(model) if role == "generated" else {}
-        return with_decisions(scores, decided, {kind: self.settings[kind]["metric"] for kind in KINDS}) if decided else scores
+        for kind in {kind for kind, *_ in decided}:
+            if self.files(pattern := f"matches/{clips}/*.{kind}.parquet"):  # the early answer has none by motion
+                scores = with_decisions(scores, decided, kind, self.settings[kind]["metric"], self._once(self.parts, pattern))
+        return scores
 
     def _decided(self, model: str) -> Decided:
         """A person's decisions on the samples of a model and their training clips, if the job declares the labels."""

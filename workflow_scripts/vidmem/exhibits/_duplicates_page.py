@@ -8,6 +8,7 @@ from typing import Any
 
 import numpy as np
 
+from ..analysis._decisions import DECIDED
 from ..analysis._duplicates import Tables, span_words
 from ..analysis._grades import COPY, UNRELATED
 from ..corpus._recording import Recordings
@@ -24,9 +25,7 @@ def duplicates_page(
 ) -> str:
     """The page, within ROOM bytes. `contents` are those of contents_of, and `labels` is the user's file of decisions."""
     items, every = tables.items.set_index("id"), tables.pairs.drop_duplicates(["id", "other_id"])
-    every = every.assign(
-        shares=every["relation"].isin([DUPLICATE, OVERLAP]), decided=every["reason"].str.startswith("a person")
-    )
+    every = every.assign(shares=every["relation"].isin([DUPLICATE, OVERLAP]), decided=every["reason"].str.startswith(DECIDED))
     rows = every.sort_values(["leak", "shares", "decided", "score"], ascending=False, kind="stable").head(MAX_PAIRS)
     videos, pairs, shown = footage({*rows["id"], *rows["other_id"]}), list[dict[str, Any]](), list[Shown]()
     for rank, row in enumerate(rows.to_dict("records")):

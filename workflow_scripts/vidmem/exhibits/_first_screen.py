@@ -11,6 +11,7 @@ from ..analysis.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
 from ..analysis.summary import Model
 from ..features.metrics import KINDS
 
+STEP = r"(|.*(?:steps?|checkpoint|ckpt|epoch|iter|iteration)[-_ =]?)(\d+)(\D*)"
 NAMED = 4
 """Copied training files that the advice names."""
 
@@ -84,9 +85,9 @@ def advice(models: Sequence[Model]) -> list[str]:
 def over_training(models: Mapping[str, Model], about: Mapping[str, Mapping[str, Any]]) -> dict[str, Any] | None:
     """The `steps` of the checkpoints of one training, and a series of `rates` for each column; None without several.
 
-    Folders of samples count as checkpoints if their names differ only in a number.
+    Folders of samples count as checkpoints if their names differ only in the number of a step.
     """
-    parts = {name: re.fullmatch(r"(.*?)(\d+)(\D*)", model["label"]) for name, model in models.items()}
+    parts = {name: re.fullmatch(STEP, model["label"], re.I) for name, model in models.items()}
     steps = {name: own["trained_steps"] for name, own in about.items() if "trained_steps" in own}
     if not steps and len({found and (found[1], found[3]) for found in parts.values()}) == 1:
         steps = {name: int(found[2]) for name, found in parts.items() if found}

@@ -12,7 +12,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..analysis._decisions import contents_of
+from ..analysis._decisions import DECIDED, contents_of
 from ..analysis._text import match_sentence
 from ..base.clip_table import usable
 from ..base.identity import video_of
@@ -44,9 +44,17 @@ def add_places(rows: Sequence[Row], matches: pd.DataFrame) -> None:
         place = {"where": match_sentence(one), "span": np.nan_to_num(span).round(3).tolist()}
         if (own := row[one["kind"]]) and own["match"] == one["training_id"]:
             own |= place
-        elif one["flagged"] or one["reason"].startswith("a person"):
+        elif one["flagged"] or one["reason"].startswith(DECIDED):
             about = {"kind": one["kind"], "match": one["training_id"], "score": round(one["score"], 3), "view": one["view"]}
-            row.setdefault("more", []).append(about | place | {"verdict": one["flagged"], "verified": int(one["verified"])})
+            row.setdefault("more", []).append(
+                about
+                | place
+                | {
+                    "verdict": one["flagged"],
+                    "verified": int(one["verified"]),
+                    "dismissed": not one["grade"] and not one["flagged"],
+                }
+            )
 
 
 def add_wofs(run: Run, rows: Sequence[Row]) -> None:

@@ -31,11 +31,13 @@ const startViewer = (pairs, videos, labels) => {
   try { changes = JSON.parse(localStorage.getItem(STORE)) || {}; } catch { kept = false; }
   // A change counts while the file says what it said then. Once the file has it, or another word, the file holds.
   changes = Object.fromEntries(Object.entries(changes).filter(([name, [was]]) => was === (given[name] || "")));
+  const store = () => { try { localStorage.setItem(STORE, JSON.stringify(changes)); } catch { kept = false; } };
+  store();
   const decisionOf = (name) => (name in changes ? changes[name][1] : given[name] || "");
   const record = (name, word) => {
     changes[name] = [given[name] || "", word];
     if (changes[name][0] === word) delete changes[name];
-    try { localStorage.setItem(STORE, JSON.stringify(changes)); } catch { kept = false; }
+    store();
   };
   const decided = () => [...new Set([...Object.keys(given), ...Object.keys(changes)])].filter(decisionOf);
   const save = () => {
@@ -211,6 +213,11 @@ const startViewer = (pairs, videos, labels) => {
     if (!state.list.length) byId("pair-head").prepend("No pair fits these filters. Still shown: ");
   };
   root.querySelector("form").addEventListener("change", arrange);
+  // After a choice by mouse, the keys belong to the viewer again. A choice by keyboard keeps its menu.
+  let byMouse = false;
+  root.addEventListener("pointerdown", () => { byMouse = true; });
+  root.addEventListener("keydown", () => { byMouse = false; });
+  root.querySelector("form").addEventListener("change", (event) => byMouse && event.target.blur());
 
   const move = (by) => {
     const next = state.list[state.list.indexOf(state.pair) + by];
@@ -249,7 +256,7 @@ const startViewer = (pairs, videos, labels) => {
   scrubber.addEventListener("input", () => { state.time = scrubber.valueAsNumber; play(false); });
   addEventListener("keydown", (event) => {
     const key = event.key.length > 1 ? event.key : event.key.toLowerCase(), at = event.target;
-    const isTaken = at === scrubber ? key.startsWith("Arrow") : at.matches("input, select, textarea") || (key === " " && at.matches("button, summary"));
+    const isTaken = at === scrubber ? key.startsWith("Arrow") : at.matches("#viewer select") ? !"csuzw".includes(key) : at.matches("input, select, textarea") || (key === " " && at.matches("button, summary"));
     if (event.repeat && key in DECISIONS) return;  // a key that is held would decide on pairs unseen
     if (state.seen && !isTaken && !event.ctrlKey && !event.metaKey && !event.altKey && press(key)) event.preventDefault();
   });
@@ -264,6 +271,6 @@ const startViewer = (pairs, videos, labels) => {
   return (pair) => {
     show(pair);
     root.scrollIntoView();
-    byId("play").closest("#viewer").querySelector("[data-key=ArrowRight]").focus({preventScroll: true});
+    root.querySelector("[data-key=ArrowRight]").focus({preventScroll: true});
   };
 };

@@ -1,0 +1,64 @@
+"""A person's decisions, applied to the scores of samples and to the pairs of a corpus."""
+
+import numpy as np
+import pandas as pd
+import pytest
+
+from refusals import refused
+from vidmem.analysis._decisions import listed_decisions, with_decisions
+from vidmem.analysis._duplicates import _as_decided
+from vidmem.analysis._groups import PAIR_TYPES, Groups
+from vidmem.scoring.labels import listed_labels
+
+PLACE = {"metric": "m", "query_frame": 0, "reference_frame": 0, "view": ""}
+MATCHES = pd.DataFrame(
+    [PLACE | {"query": "s", "reference": name, "score": score} for name, score in zip("abc", (0.9, 0.6, 0.2))]
+)
+SCORES = pd.DataFrame([PLACE | {"clip_id": "s", "match": "a", "value": 0.9, "threshold": 0.5, "verdict": True}])
+
+
+@pytest.mark.parametrize(
+    ("kind", "words", "wanted"),
+    [
+        ("content", {"a": "same scene"}, ("a", 0.9, True)),
+        ("motion", {"a": "same scene"}, ("b", 0.6, True)),
+        ("content", {"a": "unrelated", "b": "unrelated"}, ("c", 0.2, False)),
+        ("content", dict.fromkeys("abc", "unrelated"), ("a", 0.9, False)),
+        ("motion", {"c": "copy"}, ("c", 0.2, True)),
+    ],
+)
+def test_a_sample_stands_by_a_decided_copy_or_by_its_best_match_that_is_not_dismissed(kind, words, wanted):
+    found = with_decisions(SCORES, {(kind, "s", name): word for name, word in words.items()}, kind, "m", MATCHES)
+    assert tuple(found.loc[0, ["match", "value", "verdict"]]) == wanted
+
+
+def test_one_file_holds_labels_and_decisions(tmp_path):
+    (file := tmp_path / "labels.csv").write_text("first,second,label,kind\na,b,0,\ncontent:1,content:1,same scene,content\n")
+    assert [row[1:] for row in listed_labels(file)] == [("a", "b", "0", "")]
+    assert listed_decisions(file) == [("content", "content:1", "content:1", "same scene")]
+    file.write_text("first,second,label\ncontent:1,content:2,maybe\n")
+    refused(lambda: listed_decisions(file), "copy, same scene, unrelated", "line 2")
+
+
+def kept(relations, decided, seconds):
+    rows = [
+        {"query": one, "other": other, "relation": relation, "reason": "", "view": 1.0}
+        | dict.fromkeys(("own_s", "other_own_s"), 0.0 if relation == "duplicate" else np.inf)
+        for (one, other), relation in relations.items()
+    ]
+    pairs = pd.DataFrame(rows, columns=[*PAIR_TYPES]).astype(PAIR_TYPES)
+    pairs = _as_decided(pairs, {("content", *pair): word for pair, word in decided.items()}, pd.Series(seconds))
+    return Groups(pairs, lambda _: {}, str).keepers()
+
+
+@pytest.mark.parametrize(
+    ("relation", "seconds", "wanted"),
+    [("same scene", (6, 9), {"a": "b", "b": "b"}), ("shared intro", (6, 9), {}), ("same scene", (np.nan, 9), {})],
+)
+def test_a_decided_copy_drops_the_shorter_video_but_none_for_an_intro_or_a_frame(relation, seconds, wanted):
+    assert kept({"ab": relation}, {"ab": "copy"}, dict(zip("ab", seconds))) == wanted
+
+
+def test_a_chain_of_duplicates_does_not_join_what_a_person_told_apart():
+    groups = kept(dict.fromkeys(("ab", "ac", "bc"), "duplicate"), {"bc": "unrelated"}, dict.fromkeys("abc", 5))
+    assert groups == {"a": "a", "b": "a"}
