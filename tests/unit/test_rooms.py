@@ -27,11 +27,12 @@ FLOORS = (
 """Rooms from the ground up; '' is the top of the package. Rooms of one floor do not import each other."""
 TOP = {"__init__", "__main__", "audit", "command", "config", "errors"}
 FACE = {
-    *(("command", f"base/{name}") for name in ("code_digest", "first_look", "strict_yaml")),
+    *(("command", f"base/{name}") for name in ("_system", "code_digest", "first_look", "strict_yaml")),
     *((face, f"_api/{name}") for face in ("command", "__init__") for name in ("arguments", "calls", "duplicates", "results")),
     ("command", "planning/_folder_options"),
     ("command", "planning/_duplicate_settings"),
     ("command", "planning/folder_audit"),
+    ("__init__", "base/_installed"),
     ("__init__", "detection/guard"),
     ("__init__", "detection/watch"),
     ("__init__", "models/loading"),

@@ -175,10 +175,10 @@ def test_an_idle_video_is_a_duplicate_only_from_end_to_end(tmp_path):
 
 def test_two_people_who_take_one_path_through_one_room_are_no_duplicates(tmp_path):
     room, paths = seconds("one", 1, 2)[0], np.clip(np.arange(96) * 6 - 260, -60, 90)
-    for name in ("two", "other"):
+    for name, top in (("two", 10), ("other", 34)):
         frames, person = np.repeat(np.pad(room, ((0, 0), (60, 0), (0, 0)))[None], 96, axis=0), seconds(name, 0, 1)[0]
         for frame, left in zip(frames, paths + 60):
-            frame[20:80, left : left + 30] = person[20:80, 100:130] // 3
+            frame[top:84, left : left + 30] = person[top:84, 100:130] // 2
         write(tmp_path / f"{name}.mp4", frames[:, :, 60:])
     write(tmp_path / "mirrored.mp4", frames[:, :, :59:-1])
     assert {*vidmem.duplicates(tmp_path, **FAST).groups["file"]} == {"other.mp4", "mirrored.mp4"}

@@ -29,7 +29,7 @@ def test_every_internal_that_the_rules_name_is_checked():
 def test_the_allowed_versions_are_those_that_the_error_names():
     allowed = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]["dependencies"]
     for package, major, minor in (found := re.findall(r'"(snakemake[\w-]*)": "(\d+)\.(\d+)"', TABLE)):
-        assert f"{package}>={major}.{minor},<{major}.{int(minor) + 1}" in allowed
+        assert f"{package}>={major}.{minor},<{major}.{int(minor) + 1}" in [one.partition(";")[0] for one in allowed]
     assert len(found) == 2
 
 

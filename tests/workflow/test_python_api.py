@@ -73,14 +73,16 @@ def test_the_command_shows_the_finding_the_rates_and_the_report(audited):
     )
     assert "copy.mp4 0:00.0-0:02.0 matches film.mp4 0:03.5-0:05.5" in ended.stdout
     assert not re.search("Job stats|Building DAG|The threshold|Calibrating", ended.stdout + ended.stderr)
-    assert not re.search("calibrat(ed|ion)", ended.stdout)  # the progress on stderr names the job show_calibration
+    assert not re.search("calibrat(ed|ion)", ended.stdout)
     assert "Training-set baseline" in ended.stdout
     assert len(ended.stdout.splitlines()) < 30
 
 
 def test_json_is_all_that_is_printed_and_copies_give_a_status(folder, audited):
     ended = command(folder, *audited[0], "--json", "--fail-on-copies")
-    assert (ended.returncode, json.loads(ended.stdout)) == (3, vidmem.load_results(folder / "results/samples").verdict)
+    printed, stored = json.loads(ended.stdout), vidmem.load_results(folder / "results/samples")
+    assert [one["generated_file"] for one in printed.pop("copies")] == [*stored.copies["generated_file"]]
+    assert (ended.returncode, printed) == (3, stored.verdict)
 
 
 def test_the_short_output_leaves_the_estimate_its_jobs(folder):

@@ -129,7 +129,7 @@ def test_one_more_sample_decodes_only_itself(again, work):
 def test_without_its_frames_only_the_seconds_that_a_sample_matches_are_decoded(again, work):
     for file in again.glob("cache/*.sqlite"):
         with closing(sqlite3.connect(file)) as database, database:
-            database.execute("DELETE FROM entries WHERE age > ? AND length(value) > 100000", [_cache.FRAMES_AGE_S])
+            database.execute("DELETE FROM entries WHERE age > ? AND length(value) > 50000", [_cache.FRAMES_AGE_S])
     write(again / "samples/late.mp4", seconds("one", 9.5, 11.5))
     result = scan(again)
     assert 9.5 in work.decoded["one.mp4"]

@@ -79,7 +79,7 @@ def _run(given: Namespace) -> int:
         answer = json.loads((_results_of(call) / f"{given.command}.json").read_text(encoding="utf-8"))
         has_copies = answer["leaks"] or answer.get("duplicates", answer)["n_duplicates"]
         return _end(given, answer, has_copies) or COPIES_FOUND * bool(given.fail_on_leaks and answer["leaks"])
-    return _end(given, *_answer(_results_of(call), given.command))
+    return _end(given, *_answer(_results_of(call), given.command, as_json))
 
 
 def _results_of(call: Sequence[str]) -> Path:
@@ -91,19 +91,19 @@ def _results_of(call: Sequence[str]) -> Path:
     return Path(*starts[-1:], "results", str(next(filter(None, reversed(names)), "default")))
 
 
-def _answer(root: Path, command: str) -> tuple[Any, bool]:
+def _answer(root: Path, command: str, as_json: bool) -> tuple[Any, bool]:
     """The result of a run as JSON holds it, and whether it has a verified copy."""
     file = root / ("content.csv" if command == "content" else "verdict.json")
     if not file.is_file():
         raise VidmemError("a run that ends in an answer", "no such file", str(file), "leave out targets and --until")
+    verdict = {} if command == "content" else json.loads(file.read_text(encoding="utf-8"))
+    if verdict and not as_json:
+        return verdict, any(model["content"]["verified"]["n"] for model in verdict["models"].values())
     from ._api.results import _strongest_first, load_results, read_matches, records_of
 
-    matches = read_matches(file) if command == "content" else load_results(root).matches
+    matches = load_results(root).matches if verdict else read_matches(file)
     copies = records_of(_strongest_first(matches[matches["verified"]]))
-    if command == "content":
-        return {"copies": copies, "matches": records_of(matches)}, bool(copies)
-    verdict = json.loads(file.read_text(encoding="utf-8"))
-    return {"copies": copies} | verdict, any(model["content"]["verified"]["n"] for model in verdict["models"].values())
+    return {"copies": copies} | (verdict or {"matches": records_of(matches)}), bool(copies)
 
 
 def _end(given: Namespace, result: Any, has_copies: bool) -> int:
@@ -160,12 +160,6 @@ def _call(given: Namespace) -> list[str]:
         if not (Path(given.subject).is_file() or (command == "collection" and Path(given.subject).is_dir())):
             raise VidmemError(f"a file after vidmem {command}", given.subject, os.getcwd())
         asked.append(f"{ASKED[command]}={given.subject}")
-    if (labels := getattr(given, "labels", None)) not in (None, "none"):
-        from .scoring.labels import _rows_of
-
-        if not os.path.isfile(labels):
-            raise VidmemError("a file of labels", f"{labels}, which does not exist", "--labels", "the page saves decisions.csv")
-        _rows_of(labels)  # before a configuration names it
     configurations = [_shipped(path, "configs/") for path in given.configurations]
     if command in BEFORE_TRAINING:
         configurations.insert(0, _duplicates_configuration(given))
@@ -182,7 +176,7 @@ def _call(given: Namespace) -> list[str]:
             raise VidmemError("a configuration", path, os.getcwd(), "vidmem init writes one")
     cores = [] if any(word.split("=")[0] in CORES or re.fullmatch(r"-[cj]\w+", word) for word in rest) else ["--cores", "all"]
     files = configurations or [_only_audit(folder) if command in ASKED else _seen(folder / "config.yaml")]
-    if labels:
+    if getattr(given, "labels", None):
         asked += _with_labels(given, Path(files[0]))
     rest = [_shipped(word, "profiles/") for word in rest]
     targets = [*[command] * (command in TARGETS), *given.targets]
@@ -192,17 +186,17 @@ def _call(given: Namespace) -> list[str]:
 
 def _with_labels(given: Namespace, file: Path) -> list[str]:
     """The setting that --labels stands for. A configuration that the command has written keeps it in place of that."""
+    import yaml
+
+    from .planning.folder_audit import _checked_labels, _labels
+
     if file.name in ("audit.yaml", "duplicates.yaml") and file.parent.parent.name == "results":
-        import yaml
-
-        from .planning.folder_audit import _labels
-
         stored = {key: value for key, value in read_strictly(file).items() if key != "labels"}
         file.write_text(yaml.safe_dump(stored | _labels(given, {}, file), sort_keys=False), encoding="utf-8")
         return []
     if given.labels == "none":
         raise VidmemError("a file of labels", "none", "--labels", f"delete the key labels of {file}")
-    return [f"labels={json.dumps({'file': given.labels}, ensure_ascii=False)}"]
+    return [f"labels={json.dumps({'file': _checked_labels(given.labels)}, ensure_ascii=False)}"]
 
 
 def _duplicates_configuration(given: Namespace) -> str:

@@ -45,10 +45,10 @@ def test_the_clips_copied_most_closely_and_most_often_are_named():
             ("c", "", 0.0, "", 0.2, False, 0, "g3", "")]  # fmt: skip
     table = pd.DataFrame(rows, columns=columns)
     assert copied_most(table) == [
-        "Copied most closely: training item a (a.mp4, from second 1.92; a cat); sample g1 scores 0.95 of 1.",
+        "Copied most closely: training item a.mp4, from second 1.92 (a cat); sample g1 scores 0.95 of 1.",
         "Copied most often: training item b; 3 samples match its content.",
     ]
-    assert copied_most(table.iloc[1:])[0] == "Copied most closely: training item b; sample g2 (g.mp4) scores 0.70 of 1."
+    assert copied_most(table.iloc[1:])[0] == "Copied most closely: training item b; sample g.mp4 scores 0.70 of 1."
     assert copied_most(table.iloc[2:])[0].startswith("No training item was flagged")
 
 
@@ -67,9 +67,8 @@ def test_the_calibration_counts_real_clips_as_the_answer_does():
     assert calibrated(table, shares, metrics) == [
         "x, motion: the threshold is 0.5. 1 of 18 real items are false positives (1 % to 26 %). "
         "Recall is 88 % on 59 edited copies.",
-        "Real motion copies are harder to find than edited ones. "
-        "At the threshold 0.5, wofs_k found 8 of 42 real motion transfers "
-        "in our benchmark, which this audit does not repeat. motion: {metric: cofs} found 28.",
+        "Real motion copies are harder to find than edited ones; docs/reference/methods/motion.md says how many wofs_k finds. "
+        "motion: {metric: cofs} finds more of them.",
     ]
     alone, _ = calibrated(table, shares[:0], metrics)
     assert alone == "x, motion: the threshold is 0.5. Recall is 88 % on 59 edited copies."

@@ -21,7 +21,6 @@ from tqdm import tqdm
 from .._pipeline import steps
 from .._pipeline.files import sample_videos, settings_of, training_videos
 from .._pipeline.folder import RunFolder
-from ..analysis._decisions import listed_decisions
 from ..analysis._segments import matches_table
 from ..analysis._statement import save_verdict
 from ..audit import Audit
@@ -39,7 +38,7 @@ from ..errors import VidmemError
 from ..features._compensated import THRESHOLD
 from ..planning import _sides
 from ..planning._inventory import inventory
-from ..planning.folder_audit import _audit_of, _completed, _footage
+from ..planning.folder_audit import _audit_of, _checked_labels, _completed, _footage
 from ..scoring.thresholds import choose_in_force
 from .inputs import many_items, one_item
 from .results import Comparison, Result, load_results
@@ -133,11 +132,7 @@ def scan(
 
 
 def _labels(path: Path | str | None) -> dict[str, str]:
-    """The section `labels`. Raises VidmemError now, and not after the search, if the file is no list of labels."""
-    if path is not None and not os.path.isfile(path):
-        raise VidmemError("a file of labels", f"{path}, which does not exist", "the argument labels")
-    listed_decisions(path)
-    return {} if path is None else {"file": os.path.abspath(path)}
+    return {} if path is None else {"file": os.path.abspath(_checked_labels(path))}
 
 
 def _has_gpu(device: str) -> bool:

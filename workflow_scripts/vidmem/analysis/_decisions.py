@@ -10,10 +10,8 @@ import pandas as pd
 
 from ..base.identity import hash_text
 from ..corpus._recording import Recording
-from ._grades import COPY, UNRELATED
+from ._grades import COPY, dismisses
 
-DECIDED = "a person decided: "
-"""How the reason of such a pair begins in a table."""
 Decided = Mapping[tuple[str, str, str], str]
 """Kind and the ids of two clips -> 'copy', 'same scene' or 'unrelated'."""
 
@@ -78,8 +76,3 @@ def with_decisions(scores: pd.DataFrame, decided: Decided, kind: str, metric: st
                 scores.at[place, column] = cell
         scores.at[place, "verdict"] = best is not None and bool(words[best] == COPY or scores.at[place, "verdict"])
     return scores
-
-
-def dismisses(kind: str, word: str | None) -> bool:
-    """Whether a decision takes a match out of the rates. None stands for no decision."""
-    return word == UNRELATED or (kind == "motion" and word not in (None, COPY))

@@ -14,8 +14,8 @@ from ..base.clip_table import is_usable
 from ..corpus._folders import SIDE_FILES
 from ..corpus._recording import Recordings
 from ..search._shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
-from ._decisions import DECIDED, Decided
-from ._grades import COPY, UNRELATED
+from ._decisions import Decided
+from ._grades import COPY, DECIDED, UNRELATED
 from ._groups import MAX_LOST_S, NOT_COMPARED, Groups, components
 from ._text import clock, on_one_line, short_name, some
 

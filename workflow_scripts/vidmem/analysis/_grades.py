@@ -11,6 +11,8 @@ from ..features.metrics import GSSCD
 
 VERIFIED, FLAGGED, TEMPLATE, LOOK, SCENE = "verified", "flagged", "template", "worth a look", "same scene"
 COPY, UNRELATED = "copy", "unrelated"
+DECIDED = "a person decided: "
+"""How the reason of a pair that a person decided on begins in a table."""
 WORTH_A_LOOK = 0.35
 """GSSCD from which a pair below the threshold is listed so. Copies by Stable Diffusion have scored as little as 0.36."""
 SAMPLE, HELD_OUT, LEFT_OUT, OTHER_MOMENT = "sample", "held-out", "leave-one-out", "other moment"
@@ -48,6 +50,11 @@ def finding_of(rank: str) -> str:
     ['copy', 'same scene', 'same scene', 'unrelated', 'unrelated']
     """
     return COPY if rank == VERIFIED else SCENE if rank in (SCENE, FLAGGED) else UNRELATED
+
+
+def dismisses(kind: str, word: str | None) -> bool:
+    """Whether a decision takes a match out of the rates. None stands for no decision."""
+    return word == UNRELATED or (kind == "motion" and word not in (None, COPY))
 
 
 def template_words(shared: int) -> str:

@@ -18,8 +18,7 @@ from ..corpus._recording import Recording, Recordings
 from ..errors import ClipError, VidmemError
 from ..features._keyframes import without_bars
 from ..features.regions import FRAME, cut_region
-from ._decisions import DECIDED
-from ._grades import SCENE, UNRELATED
+from ._grades import DECIDED, SCENE, UNRELATED
 
 NOT_COMPARED = "not compared"
 PAIR_TYPES = {"query": "str", "other": "str", "relation": "str", "reason": "str"} | dict.fromkeys(

@@ -1,17 +1,15 @@
-"""The parts of a verdict that speak of people's files: what their decisions changed, and the names of flagged clips."""
+"""What a person's decisions changed in a verdict."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from copy import copy
 from typing import Any
 
 import pandas as pd
 
-from ..corpus._samples import file_of
 from ._decisions import listed_decisions
 from ._grades import COPY, SCENE, UNRELATED
-from ._segments import matches_table, training_file
+from ._segments import matches_table
 from .results import Results
 
 
@@ -31,13 +29,3 @@ def review_part(run: Results, model: str, matches: pd.DataFrame) -> dict[str, An
             found[key] = named | {"was": findings.get(key) or by_score, "now": now}
     changed = [one for _, one in sorted(found.items()) if one["was"] != one["now"]]
     return {"reviewed": {"n": len(found), "of": len(listed), "changed": changed}}
-
-
-def names_part(run: Results, name: str, model: Mapping[str, Any]) -> dict[str, Any]:
-    """The key `names`: the file or the prompt behind each id that a gate may name; {} if there is none."""
-    made, training = run.clips(f"generated-{name}"), run.clips(f"corpus-{model['corpus']}")
-    made = made[made["prompt_id"].isin({one for own in model["replayed"].values() for one in own})]
-    copied = {one for group in model["content"].get("verified", {}).get("training", ()) for one in group}
-    names = {one.prompt_id: one.caption * model["prompted"] or file_of(one.provenance) for one in made[::-1].itertuples()}
-    names |= {one.clip_id: training_file(one.provenance)[0] for one in training[training["clip_id"].isin(copied)].itertuples()}
-    return {"names": known} if (known := {key: text for key, text in names.items() if text}) else {}

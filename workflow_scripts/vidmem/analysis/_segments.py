@@ -12,8 +12,7 @@ import pandas as pd
 from ..base.clip_table import is_usable
 from ..corpus._samples import file_of
 from ..features.metrics import KINDS, _aligning_metrics
-from ._decisions import DECIDED, dismisses
-from ._grades import COPY, LOOK, SCENE, finding_of, grade, template_words
+from ._grades import COPY, DECIDED, LOOK, SCENE, dismisses, finding_of, grade, template_words
 from .dismissed import _dismissed_in, _findings_of, is_dismissed
 from .results import Results
 
@@ -55,6 +54,16 @@ def matches_table(run: Results, kinds: Sequence[str] = KINDS) -> pd.DataFrame:
     table = table.fillna(dict.fromkeys(("training_file", "view", "training_id", "reason", "grade", "finding"), ""))
     order = ["model", "kind", "generated_file", "generated_id", "flagged", "score"]
     return table.sort_values(order, ascending=[True] * 4 + [False] * 2, kind="stable", ignore_index=True)
+
+
+def names_part(run: Results, name: str, model: Mapping[str, Any]) -> dict[str, Any]:
+    """The key `names`: the file or the prompt behind each id that a gate may name; {} if there is none."""
+    made, training = run.clips(f"generated-{name}"), run.clips(f"corpus-{model['corpus']}")
+    made = made[made["prompt_id"].isin({one for own in model["replayed"].values() for one in own})]
+    copied = {one for group in model["content"].get("verified", {}).get("training", ()) for one in group}
+    names = {one.prompt_id: one.caption * model["prompted"] or file_of(one.provenance) for one in made[::-1].itertuples()}
+    names |= {one.clip_id: training_file(one.provenance)[0] for one in training[training["clip_id"].isin(copied)].itertuples()}
+    return {"names": known} if (known := {key: text for key, text in names.items() if text}) else {}
 
 
 def _rows(run: Results, model: str, kind: str) -> Iterator[dict[str, Any]]:

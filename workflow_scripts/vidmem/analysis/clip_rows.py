@@ -56,6 +56,9 @@ def _clips_of(run: Results, corpus: str) -> pd.DataFrame:
     if run.files("verified/*"):  # programs for releases declare none
         copies = pairs["content"].loc[pairs["content"]["verified"], "clip_id"].value_counts()
         rows["content_verified"] = rows["clip_id"].map(copies).fillna(0).astype(int)
+        rows["answer"] = [
+            clip_answer(row | {"motionless": motionless.get(row["clip_id"], "")}) for row in rows.to_dict("records")
+        ]
     return with_parts(rows, scores, metrics[REGIONS]) if REGIONS in metrics else rows
 
 
@@ -224,7 +227,7 @@ def clip_answer(row: Mapping) -> str:
         return f"Unknown: this item could not be compared ({row['status']})."
     said = []
     for kind in KINDS:
-        score = row[f"{kind}_score"]
+        score, sample = row[f"{kind}_score"], row.get(f"{kind}_generated_file") or row[f"{kind}_generated"]
         if pd.isna(score):
             lacks = row["motionless"] if kind == "motion" else ""
             said.append(f"Its {kind}: {lacks or 'no score, because it is not among the nearest neighbours of any sample'}.")
@@ -232,7 +235,7 @@ def clip_answer(row: Mapping) -> str:
             is_copy = kind != "content" or row.get("content_verified", 1)
             verb, found = ("copy", "is memorized") if is_copy else ("match", "is flagged, but no copy is verified")
             often = f", and {row[f'{kind}_times']} samples {verb} it in total" if row[f"{kind}_times"] > 1 else ""
-            said.append(f"Its {kind} {found}: {row[f'{kind}_generated']} reaches {score:.2f}{often}.")
+            said.append(f"Its {kind} {found}: {sample} reaches {score:.2f}{often}.")
         else:
-            said.append(f"Its {kind}: not found, the closest is {row[f'{kind}_generated']} at {score:.2f}.")
+            said.append(f"Its {kind}: not found, the closest is {sample} at {score:.2f}.")
     return " ".join(said)

@@ -7,8 +7,7 @@ from pathlib import Path
 
 import pandas as pd
 
-from ._decisions import dismisses
-from ._grades import COPY, SAMPLE, SCENE, UNRELATED, findings_table
+from ._grades import COPY, SAMPLE, SCENE, UNRELATED, dismisses, findings_table
 from .results import Results
 
 Dismissed = frozenset[tuple[str, frozenset[str]]]

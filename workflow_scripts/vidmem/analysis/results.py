@@ -23,7 +23,6 @@ from ..features.motion_comparison import MotionComparison
 from ..features.statistics import IntervalRule
 from ..past.formats import check_format, current_verdict
 from ..scoring.thresholds import Threshold, load_in_force
-from ._decisions import Decided, decided_pairs, with_decisions
 from ._grades import findings_table
 from ._text import on_one_line
 
@@ -46,7 +45,7 @@ class Results:
         self.root, self.settings = Path(root), settings
         self._files = {relative(path, root): str(path) for path in files}
         self._read: dict[tuple, pd.DataFrame] = {}
-        self._decisions: dict[tuple[str, str], Decided] = {}
+        self._decisions: dict[tuple[str, str], Mapping[tuple[str, str, str], str]] = {}
 
     # What the configuration says.
 
@@ -98,13 +97,17 @@ class Results:
         role, _, model = clips.partition("-")
         decided = self._decided(model) if role == "generated" else {}
         for kind in {kind for kind, *_ in decided}:
+            from ._decisions import with_decisions
+
             if self.files(pattern := f"matches/{clips}/*.{kind}.parquet"):  # the early answer has none by motion
                 scores = with_decisions(scores, decided, kind, self.settings[kind]["metric"], self._once(self.parts, pattern))
         return scores
 
-    def _decided(self, model: str) -> Decided:
+    def _decided(self, model: str) -> Mapping[tuple[str, str, str], str]:
         """A person's decisions on the samples of a model and their training clips, if the job declares the labels."""
         if (path := self.settings.get("labels", {}).get("file")) and (path, model) not in self._decisions:
+            from ._decisions import decided_pairs
+
             sets = f"generated-{model}", f"corpus-{self.models[model]['corpus']}"
             self._decisions[path, model] = decided_pairs(path, *map(self.clips, sets))
         return self._decisions.get((path, model), {})

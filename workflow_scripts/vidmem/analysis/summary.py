@@ -472,10 +472,14 @@ def _brief_summary(verdict: Mapping[str, Any]) -> list[str]:
     notes = [own for own in _paragraphs(_explained(models)) if not any(reason in " ".join(own) for reason in reasons)]
     shown = [own for own in _paragraphs(verdict["summary"]) if own not in notes]
     shown = [[*takewhile(lambda line: not line.startswith("Self-test:"), own)] for own in shown]
-    for most in range(_PLACES, 0, -1):
-        if len(lines := [line for own in shown for line in ("", *_with_first_pairs(own, most))][1:]) <= _SCREEN:
+    for most in range(_PLACES, 1, -1):
+        cut = [_with_first_pairs(own, most) for own in shown]
+        if sum(len(own) + 1 for own in cut) <= _SCREEN + 1:
             break
-    return lines
+    else:  # the answer and its table then come last, so that they stay on the screen
+        end = next((place for place, own in enumerate(cut, 2) if own[0].startswith("Memorization rate of")), 0)
+        cut = cut[end:] + cut[:end]
+    return [line for own in cut for line in ("", *own)][1:]
 
 
 def _with_first_pairs(paragraph: Sequence[str], most: int) -> list[str]:

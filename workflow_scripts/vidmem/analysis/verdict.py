@@ -28,7 +28,6 @@ from ..past.formats import KNOWN
 from ..scoring.scores import VerdictRule, prompt_verdicts
 from ..scoring.thresholds import Threshold
 from ._coverage import add_reading, clips_to_compare, count_unusable, coverage_of, is_clip
-from ._review import names_part, review_part
 from ._samples import (
     NO_REGIONS,
     Continuations,
@@ -42,7 +41,7 @@ from ._samples import (
     with_copies,
     with_scenes,
 )
-from ._segments import matches_table, training_file
+from ._segments import matches_table, names_part, training_file
 from ._text import lost_seconds, unread
 from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, Answer, AnswerRule, Floor, answer_of, lacking_parts
 from .dismissed import Dismissed, _dismissed_in, dismissed_rows, without_dismissed
@@ -103,11 +102,18 @@ def _verdict(run: Results, not_done: pd.DataFrame, matches: pd.DataFrame) -> dic
         add_reading(model, run, name)
         _apply_coverage(model, run.settings["answer"]["missing"])
         _add_places(model, matches[matches["model"] == name])
-        model |= review_part(run, name, matches) | names_part(run, name, model)
+        model |= names_part(run, name, model)
+        if run.settings["labels"]["file"]:
+            from ._review import review_part
+
+            model |= review_part(run, name, matches)
         if why := _why_wrong(run, name):
             model["wrong_samples"] = f"Its samples are of an earlier version, and must be generated again: {why}."
             model["notes"].insert(0, model["wrong_samples"])
     models, level = list(verdict["models"].values()), run.interval.level
+    if any(model.get("reviewed", {}).get("n") for model in models):  # else each one says that the file is of other clips
+        for model in (model for model in models if not model["reviewed"]["n"]):
+            del model["reviewed"]
     return verdict | {"summary": summary_lines(models, level), "compared": comparison_of(models, level)}
 
 

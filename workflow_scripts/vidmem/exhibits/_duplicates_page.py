@@ -8,9 +8,8 @@ from typing import Any
 
 import numpy as np
 
-from ..analysis._decisions import DECIDED
 from ..analysis._duplicates import Tables, span_words
-from ..analysis._grades import COPY, UNRELATED
+from ..analysis._grades import COPY, DECIDED, UNRELATED
 from ..corpus._recording import Recordings
 from ..search._shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
 from ._previews import ROOM, Shown, Side, previews, source_of

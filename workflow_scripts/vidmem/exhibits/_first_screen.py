@@ -34,7 +34,7 @@ def answer_of(model: Model) -> tuple[str, str]:
             else f"The audit of {name} is inconclusive."
         )
     word = REPLAYS if REPLAYS in (content, motion) else content
-    return word, f"{lead} {headline(model)}".strip()
+    return word, f"{lead} {headline(model)}".strip().replace(" samples: under", " samples, so their rate is under")
 
 
 def rates_of(models: Sequence[Model]) -> tuple[list[str], list[tuple[str, bool, list[Any]]]]:

@@ -12,7 +12,8 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..analysis._decisions import DECIDED, contents_of
+from ..analysis._decisions import contents_of
+from ..analysis._grades import DECIDED
 from ..analysis._text import match_sentence
 from ..base.clip_table import usable
 from ..base.identity import video_of
@@ -84,6 +85,11 @@ def add_files(run: Run, rows: Sequence[Row], clips: Sequence[Row], page: Path) -
             records[clip_id]["file_is"] = {"content": content} | source_of(videos[clip_id], page)
 
 
+def _repeats(row: Row, kind: str, match: Row) -> bool:
+    """Whether a pair by motion is a verified copy by content, too."""
+    return kind == "motion" and bool((row["content"] or {}).get("verified")) and row["content"]["match"] == match["match"]
+
+
 def in_review_order(rows: Sequence[Row]) -> list[tuple[Row, str, Row]]:
     """Row, kind and match of all pairs, as the viewer sorts them first. Each match gets its `rank` among them.
 
@@ -92,9 +98,8 @@ def in_review_order(rows: Sequence[Row]) -> list[tuple[Row, str, Row]]:
 
     def order(pair: tuple[Row, str, Row]) -> tuple:
         row, kind, match = pair
-        is_repeated = kind == "motion" and (row["content"] or {}).get("verified") and row["content"]["match"] == match["match"]
         is_listed = match["verdict"] or match.get("scene")
-        level = 0 if match.get("verified") else 3 if not is_listed else 2 if is_repeated or kind == "content" else 1
+        level = 0 if match.get("verified") else 3 if not is_listed else 2 if kind == "content" or _repeats(*pair) else 1
         return level, kind, "shared" in match, -match["score"], row["model"], row["id"]
 
     pairs = sorted(((row, kind, match) for row in rows for kind, match in matches_of(row)), key=order)
@@ -132,12 +137,8 @@ def shown_pairs(run: Run, pairs: Sequence[tuple[Row, str, Row]]) -> Iterator[Sho
                 match["other"] = [other.reference, round(other.score, 3)]
                 video = side(sets[0], other.reference, 0, 0).video
                 sides.append(Side(video, video.start_s + other.reference_frame / (video.fps or 1), 0.0))
-            yield Shown(
-                "/".join([row["model"], row["id"], match["match"], kind]),
-                sides,
-                length_s,
-                not (match["verdict"] or "scene" in match),
-            )
+            glimpse = _repeats(row, kind, match) or not (match["verdict"] or "scene" in match)
+            yield Shown("/".join([row["model"], row["id"], match["match"], kind]), sides, length_s, glimpse)
 
 
 def timelines(run: Run, matches: pd.DataFrame) -> list[dict[str, Any]]:

@@ -104,10 +104,20 @@ def _write(given: argparse.Namespace, others: Sequence[str]) -> Path:
     return file
 
 
+def _checked_labels(path: Path | str) -> str:
+    """The path of a file of labels. Raises VidmemError now, and not after the search, if it is none."""
+    from ..scoring.labels import _rows_of
+
+    if not os.path.isfile(path):
+        raise VidmemError("a file of labels", f"{path}, which does not exist", "labels", "the page saves decisions.csv")
+    _rows_of(path)
+    return os.fspath(path)
+
+
 def _labels(given: argparse.Namespace, stored: _Keys, file: Path) -> _Keys:
     """The section `labels` of a configuration file. Decisions hold until others are named."""
     if named := getattr(given, "labels", None):
-        return {} if named == "none" else {"labels": {"file": _seen_from(file.parent, named)}}
+        return {} if named == "none" else {"labels": {"file": _seen_from(file.parent, _checked_labels(named))}}
     if kept := stored.get("labels", {}).get("file"):
         print(f"The labels in {os.path.normpath(file.parent / kept)} still hold; --labels none drops them.", file=sys.stderr)
     return {"labels": stored["labels"]} if kept else {}
@@ -252,7 +262,8 @@ def _follow_folders(settings: _Keys, stored: _Keys, asked: str) -> _Keys:
     )
     settings["motion"] = ({"metric": metric} if metric else {}) | settings["motion"]
     if coverage in ("whole", "windows"):
-        return {"run": settings["run"], "coverage": coverage} | settings | ({"report": {"pairs": PAIRS}} if any_moves else {})
+        report = stored.get("report", {"pairs": PAIRS})
+        return {"run": settings["run"], "coverage": coverage} | settings | ({"report": report} if any_moves else {})
     return settings
 
 

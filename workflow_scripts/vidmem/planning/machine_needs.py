@@ -73,7 +73,7 @@ def package_needs(config: Config, scripts: Path, cache: Path) -> list[Need]:
     """
     asked = {DISTRIBUTIONS.get(module, module): module for module in _imported(config, scripts, cache)}
     absent = {name: f"pip install {name}" for name, module in asked.items() if importlib.util.find_spec(module) is None}
-    absent = dict.fromkeys(absent, full_install()) if "torch" in absent else absent
+    absent = dict.fromkeys(absent, full_install()) if absent.keys() >= {*FOR_MODELS} else absent
     versions = ", ".join(f"{name} {version}" for name in asked if (version := _version(name)))
     rows = [Need("Packages", name, "missing", "not installed", remedy) for name, remedy in absent.items()]
     rows += _unfit(asked, stated_versions(scripts.parent / "pyproject.toml"))

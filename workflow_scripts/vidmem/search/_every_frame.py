@@ -19,6 +19,8 @@ MAX_CONTRADICTING = 0.005
 """Share of a frame that may stand still in one video and differ in the other."""
 LASTING = 0.8
 """Share of the frames from which a difference belongs to an edit, as a logo does, and not to a moment."""
+FIXED_CAMERA = 0.7
+"""Correlation of frames half a second apart from which the camera stands. Registration takes a pan for a shift in time."""
 BAR_LEVEL = 24
 OTHER_STATE = 0.9
 """Correlation below which two frames of a video show different moments."""
@@ -48,6 +50,7 @@ def agreement(pair: Pair, frames: range, shown_at: Callable[[int], int]) -> Agre
         closest = max(theirs, key=lambda other: correlation(frame, other))
         apart = np.stack([distances(frame, other, 5) for other in theirs])
         contradicting[number] = (apart.min(axis=0) > MIN_DIFFERING_DISTANCE) & (_is_still(own) | _is_still(theirs))
+        contradicting[number] &= correlation(own[0], own[-1]) >= FIXED_CAMERA
         if correlation(frame, closest) >= EQUAL_CORRELATION and all(correlation(frame, one) < OTHER_STATE for one in states):
             states.append(frame)
     masks = np.stack([*contradicting.values()])

@@ -11,7 +11,7 @@ const withData = (then) => {
 // Plays one pair at a time, and records a person's decisions. It returns a function that opens a pair.
 // A pair has: key, rank, kind, score, finding, title, words, model, span (both starts, length, speed) and two or three sides.
 // A side has: name, role, caption, note, content, url, seconds. `videos` has the previews by key; see _previews.py.
-const startViewer = (pairs, videos, labels) => {
+const startViewer = (pairs, videos, labels, saved = "decisions.csv") => {
   const DECISIONS = {c: "copy", s: "same scene", u: "unrelated"}, MODES = {1: "side", 2: "flicker", 3: "difference", 4: "flow"};
   const FLICKER_MS = 400;  // under three flashes a second (WCAG 2.3.1)
   const byId = (id) => document.getElementById(id), root = byId("viewer"), scrubber = byId("scrubber");
@@ -49,7 +49,7 @@ const startViewer = (pairs, videos, labels) => {
     });
     const lines = [["first", "second", "label", "kind", "first_file", "second_file"], ...labels.filter((row) => !isDecision(row)).map((row) => [...row, "", ""]), ...rows];
     const text = lines.map((row) => `${row.map((cell) => `"${cell.replace(/[\x00-\x1f]/g, " ").replaceAll('"', '""')}"`).join(",")}\n`).join("");
-    Object.assign(document.createElement("a"), {href: URL.createObjectURL(new Blob([text], {type: "text/csv"})), download: "decisions.csv"}).click();
+    Object.assign(document.createElement("a"), {href: URL.createObjectURL(new Blob([text], {type: "text/csv"})), download: saved}).click();
   };
 
   // A player shows one side: its source file, or else its preview. Both have their own time, so it knows its first second.
@@ -173,9 +173,9 @@ const startViewer = (pairs, videos, labels) => {
       if (!"zwf".includes(key)) button.setAttribute("aria-pressed", Boolean(pressed[key] || DECISIONS[key] === word));
     }
     const count = decided().length, fresh = Object.keys(changes).length;
-    byId("progress").textContent = !count && !fresh ? "Decide with C, S or U. Space plays, and the keys , and . step through frames."
+    byId("progress").textContent = !count && !fresh ? "Decide with C, S or U; content and motion are separate pairs. Space plays, and the keys , and . step through frames."
       : `${count} decided. ${!fresh ? "The answer on this page includes them." : !count ? "Run the command again with --labels none."
-        : `The answer on this page does not include ${fresh} of them: save, and run the command again with --labels decisions.csv.`}${kept ? "" : " This browser forgets them on a reload."}`;
+        : `To update the answer, save, and run the command again with --labels ${saved}.`}${kept ? "" : " This browser forgets them on a reload."}`;
   };
   const play = (on) => {
     state.playing = on;
@@ -217,7 +217,7 @@ const startViewer = (pairs, videos, labels) => {
   let byMouse = false;
   root.addEventListener("pointerdown", () => { byMouse = true; });
   root.addEventListener("keydown", () => { byMouse = false; });
-  root.querySelector("form").addEventListener("change", (event) => byMouse && event.target.blur());
+  root.addEventListener("change", (event) => byMouse && event.target.blur());
 
   const move = (by) => {
     const next = state.list[state.list.indexOf(state.pair) + by];
