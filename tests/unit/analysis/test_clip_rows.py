@@ -71,10 +71,10 @@ def test_the_answer_on_a_clip_says_what_is_known():
         "Its content is memorized: out/g.mp4 reaches 0.95, and 3 samples copy it in total. "
         "Its motion: it has no motion other than camera motion."
     )
-    assert rows["b"] == "Its content is memorized: g3 reaches 0.55. Its motion is memorized: g1 reaches 0.60."
+    assert rows["b"] == "Its content is memorized: out/g.mp4 reaches 0.55. Its motion is memorized: out/g.mp4 reaches 0.60."
     assert rows["d"] == "Unknown: this item could not be compared (missing)."
     assert rows["c"] == (
-        "Its content: not found, the closest is g3 at 0.20. "
+        "Its content: not found, the closest is out/g.mp4 at 0.20. "
         "Its motion: no score, because it is not among the nearest neighbours of any sample."
     )
     unknown = {"status": "ok", "content_score": np.nan, "motion_score": np.nan, "motionless": ""}

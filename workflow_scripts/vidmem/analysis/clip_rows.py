@@ -227,7 +227,7 @@ def clip_answer(row: Mapping) -> str:
         return f"Unknown: this item could not be compared ({row['status']})."
     said = []
     for kind in KINDS:
-        score, sample = row[f"{kind}_score"], row.get(f"{kind}_generated_file") or row[f"{kind}_generated"]
+        score, sample = row[f"{kind}_score"], row.get(f"{kind}_generated_file") or row.get(f"{kind}_generated")
         if pd.isna(score):
             lacks = row["motionless"] if kind == "motion" else ""
             said.append(f"Its {kind}: {lacks or 'no score, because it is not among the nearest neighbours of any sample'}.")

@@ -169,7 +169,8 @@ def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, 
     tested, step = list[Pair](), _step(segment, sample, source)
     for pair in _tests(segment, sample, source):
         tested.append(pair)
-        if _changes_alike(pair, segment.speed) and pair.evidence >= CLEAR_CHANGE:  # also under new subtitles
+        # The first test is where they agree least. Clear changes there hold under new subtitles, too.
+        if len(tested) == 1 and _changes_alike(pair, segment.speed) and pair.evidence >= CLEAR_CHANGE:
             return MOVING, pair
     if not (scenes := [pair for pair in tested if pair.overlay.shows_one_scene]):
         return "", None
