@@ -141,10 +141,18 @@ def _preview(side: Side, span: range, frames: Sequence[np.ndarray], pixels: int)
     size = tuple(max(2, round(length * scale / 2) * 2) for length in frames[0].shape[1::-1])
     found = _encoded(np.stack([cv2.resize(frame, size, interpolation=cv2.INTER_AREA) for frame in frames]), video.fps)
     if side.flows is not None and len(side.flows):
-        flows = side.flows.take(span, 0, mode="clip").astype(np.float32)
-        largest = float(np.percentile(np.hypot(flows[:, 0], flows[:, 1]), 99))
-        found["flow"] = _encoded(np.stack([cv2.resize(colour_flow(flow, largest), (32, 32)) for flow in flows]), video.fps)
+        found["flow"] = _encoded(_tinted([*map(video.fitted, frames)], side.flows, span, pixels // 2), video.fps)
     return found | {"first_s": video.start_s + span.start / (video.fps or 1), "frames": len(span), "fps": video.fps}
+
+
+def _tinted(frames: Sequence[np.ndarray], flows: np.ndarray, span: range, height: int) -> np.ndarray:
+    """Pale frames in the colours of their flow, uint8 [n, h, w, 3]. A mean of three fields is not blank at a repeated frame."""
+    size = round(frames[0].shape[1] * height / frames[0].shape[0] / 2) * 2 or 2, height
+    flows = np.mean([flows.take(np.add(span, shift), 0, mode="clip") for shift in (-1, 0, 1)], axis=0, dtype=np.float32)
+    largest = float(np.percentile(np.hypot(flows[:, 0], flows[:, 1]), 99))
+    greys = np.stack([cv2.resize(cv2.cvtColor(one, cv2.COLOR_RGB2GRAY), size, interpolation=cv2.INTER_AREA) for one in frames])
+    colours = np.stack([cv2.resize(colour_flow(flow, largest), size) for flow in flows])
+    return (colours * (0.5 + greys[..., None] / np.float32(510))).astype(np.uint8)
 
 
 def _encoded(frames: np.ndarray, fps: float) -> dict[str, Any]:

@@ -18,6 +18,7 @@ const startViewer = (pairs, videos, labels, saved = "decisions.csv") => {
   const figures = [...byId("stage").children], calm = matchMedia("(prefers-reduced-motion: reduce)").matches;
   const clamp = (value, low, high) => Math.max(low, Math.min(high, value));
   const clock = (seconds) => `${Math.floor(seconds / 60)}:${(seconds % 60).toFixed(1).padStart(4, "0")}`;
+  const moves = pairs.some((pair) => pair.kind === "motion");
   const state = {list: pairs, pair: pairs[0], mode: "side", other: false, previews: false, playing: false, time: 0, range: [0, 0], players: [], seen: true, dirty: true};
 
   // Decisions are kept by the contents of both files. Those of the labels file are the start, and the browser keeps changes.
@@ -91,7 +92,7 @@ const startViewer = (pairs, videos, labels, saved = "decisions.csv") => {
     const [width, height] = sizeOf(own);
     context.setTransform(context.canvas.width, 0, 0, context.canvas.height, 0, 0);
     if (warp) context.transform(...warp);
-    context.imageSmoothingEnabled = height > 64 || state.mode === "flow";  // small clips keep their pixels
+    context.imageSmoothingEnabled = height > 64;  // small clips keep their pixels
     context.drawImage(own.element, own.part === 2 ? width : 0, 0, width, height, 0, 0, 1, 1);
   };
   const draw = (now) => state.players.forEach((own, place) => {
@@ -104,8 +105,8 @@ const startViewer = (pairs, videos, labels, saved = "decisions.csv") => {
     figure.querySelector("time").textContent = total ? clock(secondOf(own)) : "";
     const isLaid = place === 1 && ["flicker", "difference"].includes(state.mode) && isReady(left);
     if (figure.hidden || !isReady(own)) return;
-    const [width, height] = sizeOf(own), shape = state.mode === "flow" ? canvas.width / canvas.height : width / height;
-    const size = [Math.round(clamp(height, 512, 1080) * shape), clamp(height, 512, 1080)];
+    const [width, height] = sizeOf(own);
+    const size = [Math.round(clamp(height, 512, 1080) * width / height), clamp(height, 512, 1080)];
     if (canvas.width !== size[0] || canvas.height !== size[1]) [canvas.width, canvas.height] = size;
     context.globalCompositeOperation = "source-over";
     paint(context, own);
@@ -173,7 +174,7 @@ const startViewer = (pairs, videos, labels, saved = "decisions.csv") => {
       if (!"zwf".includes(key)) button.setAttribute("aria-pressed", Boolean(pressed[key] || DECISIONS[key] === word));
     }
     const count = decided().length, fresh = Object.keys(changes).length;
-    byId("progress").textContent = !count && !fresh ? "Decide with C, S or U; content and motion are separate pairs. Space plays, and the keys , and . step through frames."
+    byId("progress").textContent = !count && !fresh ? `Decide with C, S or U${moves ? "; content and motion are separate pairs" : ""}. ${ranges.length ? "Space plays, and the keys , and . step through frames." : ""}`
       : `${count} decided. ${!fresh ? "The answer on this page includes them." : !count ? "Run the command again with --labels none."
         : `To update the answer, save, and run the command again with --labels ${saved}.`}${kept ? "" : " This browser forgets them on a reload."}`;
   };
