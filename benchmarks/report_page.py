@@ -92,7 +92,7 @@ def make_page(prompts: int, count: int, clips: int) -> tuple[str, float]:
     page = render_page({
         "verdict": verdict, "models": labels, "rows": shown, "videos": {}, "corpora": {}, "beside": False, "status": [],
         "counts": clips_of_models(shown, verdict), "training": clip_records(rows), "level": 0.95, "configuration": "",
-        "findings": findings(empty, rows, labels, METRICS, {}), "pictures": {},
+        "chance": [], "to_fix": [], "sheets": {}, "findings": findings(empty, rows, labels, METRICS, {}), "pictures": {},
     })  # fmt: skip
     return page, time.perf_counter() - start
 

@@ -92,7 +92,7 @@ def pairs_of_list(path: Path, content: File) -> Pairs:
             told = ((name, value) for name, value in stated.items() if isinstance(value, dict) or OF_CAPTIONS.search(path.stem))
             yield from ((name, text) for name, value in told for text in stated_caption(value))
             return
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:
         if isinstance(content, bytes):  # the readers of lists take files
             (file := Path(folder, f"list{path.suffix}")).write_bytes(content)
         else:

@@ -156,7 +156,7 @@ def _by_opencv(file: File, look: Look, deep: bool) -> tuple[np.ndarray, list[str
 
 def _decoded(file: File, flags: int) -> np.ndarray | None:
     """Only this form of imread writes into an array of NumPy. All others hold the image twice, and imdecode the file, too."""
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:
         path = Path(folder, "image")  # OpenCV does not take every name
         path.write_bytes(file) if isinstance(file, bytes) else stand_in(file, path)
         return cv2.imread(str(path), None, flags)

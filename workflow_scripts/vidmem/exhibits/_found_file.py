@@ -57,7 +57,7 @@ def find_in_corpus(
         video = queries.footage([window])[window]
         return np.stack([video.fitted(frame) for _, frame, _ in video.pictures(range(video.frames))]), video.fps
 
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:
         found = extract((Video(*one) for one in progress(read, f"read {path.name}", unit="window")), settings)
         queries = as_queries(found, settings, Path(folder, FILE_SET), None if settings.whole else settings.size)
         for about in searched_sets(run, name):

@@ -203,7 +203,7 @@ def features_of(
     threads: int,
 ) -> tuple[pd.DataFrame, dict[str, ClipFeatures]]:  # fmt: skip
     """Clip table, and features by kind, of a few clips as write_clips takes them. Nothing of them is kept on disk."""
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:
         table, array, rows, fields, pooled, pairs = (
             Path(folder, name) for name in ("clips", "array", "rows", "fields", "pooled", "pairs")
         )
