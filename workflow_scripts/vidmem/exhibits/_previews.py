@@ -148,7 +148,7 @@ def _preview(side: Side, span: range, frames: Sequence[np.ndarray], pixels: int)
 def _tinted(frames: Sequence[np.ndarray], flows: np.ndarray, span: range, height: int) -> np.ndarray:
     """Pale frames in the colours of their flow, uint8 [n, h, w, 3]. A mean of three fields is not blank at a repeated frame."""
     size = round(frames[0].shape[1] * height / frames[0].shape[0] / 2) * 2 or 2, height
-    flows = np.mean([flows.take(np.add(span, shift), 0, mode="clip") for shift in (-1, 0, 1)], axis=0, dtype=np.float32)
+    flows = np.stack([flows.take(np.add(span, by), 0, mode="clip") for by in (-1, 0, 1)]).astype(np.float32).mean(axis=0)
     largest = float(np.percentile(np.hypot(flows[:, 0], flows[:, 1]), 99))
     greys = np.stack([cv2.resize(cv2.cvtColor(one, cv2.COLOR_RGB2GRAY), size, interpolation=cv2.INTER_AREA) for one in frames])
     colours = np.stack([cv2.resize(colour_flow(flow, largest), size) for flow in flows])
