@@ -119,7 +119,7 @@ def test_evicted_frames_are_decoded_in_one_visit(listed, settings, decoded, tmp_
 
 def test_the_frames_of_a_long_video_spread_over_the_files_of_the_cache(tmp_path):
     with using(Cache(tmp_path)):
-        assert len({Entry("video").piece(number).key[0] % 16 for number in range(1000)}) == 16
+        assert len({Entry("video").piece(number).key[0] % 16 for number in range(8000)}) == 16
 
 
 def test_threads_unpack_an_archive_once(listed, tmp_path, monkeypatch):
