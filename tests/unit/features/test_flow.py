@@ -35,6 +35,12 @@ def test_dis_measures_shifts_in_grid_pixels(stream, dx, dy):
     assert middle == pytest.approx([dx * 64 / 160, dy * 64 / 160], abs=0.15)
 
 
+def test_a_repeated_frame_gets_the_flow_that_dis_would_compute(stream):
+    grey = cv2.cvtColor(frame := texture(stream)[:128], cv2.COLOR_RGB2GRAY)
+    computed = cv2.DISOpticalFlow.create(cv2.DISOPTICAL_FLOW_PRESET_MEDIUM).calc(grey, grey, None)
+    np.testing.assert_array_equal(load_estimator("dis")(frame, frame.copy()), computed.transpose(2, 0, 1), strict=True)
+
+
 def test_small_frames_are_enlarged_first(stream):
     large = cv2.resize(texture(stream, 200), (100, 100))
     frames = np.stack([large[10:74, 10:74], large[10:74, 8:72]])

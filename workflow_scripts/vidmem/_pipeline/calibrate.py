@@ -113,6 +113,16 @@ def score_calibration(negatives: Matches, excerpts: pd.DataFrame, controls: Quer
         return calibration_scores(corpus.clips("clip_id", "set", "source", "split", "status"), references, made, *how)
     (origins, copies), real, background = apart(controls.features["content"]), negatives.table("content"), _background(excerpts)
     plan, known = usable(copies.clips), references.features_of({*excerpts["clip_id"], *origins.spans})
+    moving = {}  # first, so that the network for the controls reuses its memory
+    asked = (narrowed(known.flows, excerpts), list(excerpts["clip_id"])), (controls.features["motion"], sorted(plan["clip_id"]))
+    for metric in comparison.metrics:
+        real_motion, copied_motion, *levels = (
+            calibration._nearest_motion(metric, *queries, among, comparison, MATCHES_PER_EXCERPT)
+            for among in (references.flows, OpenReferences(known.flows, background))
+            for queries in asked
+        )
+        level = pd.concat([background_level(table, section.top) for table in levels])
+        moving[metric.name] = real_motion, copied_motion, level, comparison.preset(metric, references.flows.provenance)
     edited = list(copies.clips.loc[~copies.clips["control"].isin(STAGED), "clip_id"])
     batches = (copies.only(edited[first : first + CONTROLS_AT_ONCE]) for first in range(0, len(edited) or 1, CONTROLS_AT_ONCE))
     found = stacked([search(Queries({"content": own}, controls.footage), corpus, settings).table("content") for own in batches])
@@ -124,17 +134,8 @@ def score_calibration(negatives: Matches, excerpts: pd.DataFrame, controls: Quer
             targets[shown] |= close[control]
     level = _content_level(copies, corpus, excerpts, settings)
     searched = {GSSCD: (real, found, pd.concat([real.groupby("query")["level"].first().dropna(), level]), copies.provenance)}
-    asked = (narrowed(known.flows, excerpts), list(excerpts["clip_id"])), (controls.features["motion"], sorted(plan["clip_id"]))
-    for metric in comparison.metrics:
-        real_motion, copied_motion, *levels = (
-            calibration._nearest_motion(metric, *queries, among, comparison, MATCHES_PER_EXCERPT)
-            for among in (references.flows, OpenReferences(known.flows, background))
-            for queries in asked
-        )
-        level = pd.concat([background_level(table, section.top) for table in levels])
-        searched[metric.name] = real_motion, copied_motion, level, comparison.preset(metric, references.flows.provenance)
     scenes = items_of(excerpts, negatives.table("findings"))
-    table = calibration._score_table(searched, excerpts, scenes, plan, targets, negatives.findings, section.beta)
+    table = calibration._score_table(searched | moving, excerpts, scenes, plan, targets, negatives.findings, section.beta)
     sources = known.descriptors.clips.set_index("clip_id")["source"]
     table = table.assign(source=table["target"].map(sources), cluster=table["target"])
     dense = table[(table["kind"] == "positive") & (table["metric"] == GSSCD)]

@@ -73,6 +73,7 @@ class Cache:
         self.folder, self._file_bytes = folder, int(limit_gb * 1e9 / N_FILES)
         self._paused_until: dict[int, float] = {}
         self.claims: list[int] = []  # see claim_room
+        self.complete: set[bytes] = set()  # see Entry.is_complete
 
     def load(self, keys: Sequence[bytes]) -> dict[bytes, bytes]:
         """The values of those keys that have one."""
@@ -240,9 +241,17 @@ class Entry:
         return None
 
     def piece(self, number: int) -> Entry:
-        """A further entry that is named by this one, without a look at the files. It counts only while this one has a value."""
+        """A further entry that is named by this one, without a look at the files. It counts only once this one has a value."""
         # Neighbours share a file, but a long video would not fit into one.
         return Entry((self.key and self.key.hex(), number // PIECES_TOGETHER), number, are_frames=True, raw=self.raw)
+
+    def is_complete(self) -> bool:
+        """Whether its pieces count. A process remembers that they do, because it asks before every frame."""
+        if (active := _ACTIVE.get()) is None or self.key is None:
+            return False
+        if self.key not in active.complete and self.load():
+            active.complete.add(self.key)
+        return self.key in active.complete
 
     def load(self) -> Any:
         """Its value; None if it has none."""

@@ -32,7 +32,7 @@ LIBRARIES = (
     "faiss", "threadpoolctl",
 )  # fmt: skip
 """What the scripts of an audit load, without onnxruntime: that starts a thread at once."""
-_OF_FOLDERS = (*LIBRARIES[:6], "av", "cv2", "threadpoolctl", "vidmem._pipeline.files", "vidmem._pipeline.calibrate")
+_OF_FOLDERS = (*LIBRARIES[:6], "av", "cv2", "filelock", "threadpoolctl", "vidmem._pipeline.files", "vidmem._pipeline.calibrate")
 """What a run without a model loads. Few of its jobs need any of the others, and the answer on content needs none."""
 EXHIBITS = "vidmem.exhibits.run"
 """Module of this library behind most short scripts. It takes as long as theirs to load, for it looks for fonts."""

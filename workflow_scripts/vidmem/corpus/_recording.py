@@ -169,10 +169,9 @@ class Recording:
 
     def kept_picture(self, number: int) -> np.ndarray | None:
         """One of its `pictures`; None if that would have to be decoded."""
-        if self.held is not None or self.offset % 1:
+        if self.held is not None or self.offset % 1 or not (entry := self._frames_entry()).is_complete():
             return None
-        is_whole, kept = load_all([entry := self._frames_entry(), entry.piece(int(self.offset) + number)])
-        return kept[0] if is_whole and kept else None
+        return kept[0] if (kept := entry.piece(int(self.offset) + number).load()) else None
 
     def first_pictures(self, count: int, has_room: Callable[[int], bool]) -> Iterator[tuple[int, np.ndarray, bool]]:
         """The first `pictures` of a whole video. The cache keeps them for later steps, unless it is a small image.
@@ -198,7 +197,7 @@ class Recording:
     @property
     def is_kept(self) -> bool:
         """Whether its frames were left in the cache. Some may have been evicted since."""
-        return self.held is None and not self.offset % 1 and bool(self._frames_entry().load())
+        return self.held is None and not self.offset % 1 and self._frames_entry().is_complete()
 
     def _decoded(self, numbers: Iterable[int]) -> Iterator[tuple[int, np.ndarray, bool, int]]:
         """What `pictures` gives, from the source, and the pixels of each frame there."""
@@ -214,9 +213,11 @@ class Recording:
                     asked.append(number)
                     yield self.start_s + (self.offset + number) / self.fps
 
+            before, picture = None, np.zeros(0)
             for shown, _ in source.shown_at(times(), (self.start_s + self.offset / self.fps, self.fps) if self.fps else None):
-                pixels = shown.frame.height * shown.frame.width
-                yield asked.pop(), self._painted(source, shown, reformatter), shown.damaged, pixels
+                if shown is not before:  # a video with a low frame rate repeats its frames
+                    before, picture = shown, self._painted(source, shown, reformatter)
+                yield asked.pop(), picture, shown.damaged, shown.frame.height * shown.frame.width
 
     def kept_frames(self, numbers: Sequence[int], shape: Callable[[np.ndarray], np.ndarray]) -> dict[int, np.ndarray]:
         """Some frames by their ascending numbers, through the cache. Frames past the end are left out. Errors: see pictures.

@@ -19,7 +19,6 @@ from ..base.clip_table import usable
 from ..base.identity import video_of
 from ..corpus._recording import Recording
 from ..errors import ClipError, VidmemError
-from ..features._compensated import without_camera
 from ..features.metrics import _WOFS, KINDS, _aligning_metrics, metric_of
 from ._previews import Shown, Side, source_of
 from .report_page import _matches
@@ -76,6 +75,7 @@ def matches_of(row: Mapping[str, Any]) -> Iterator[tuple[str, Row]]:
 def add_files(run: Run, rows: Sequence[Row], clips: Sequence[Row], page: Path) -> None:
     """Give samples and their training clips the key `file_is`: their `content`, and what source_of says."""
     matched = {match["match"] for row in rows for _, match in matches_of(row)}
+    matched |= {one["clip_id"] for one in clips if any(one[f"{kind}_times"] for kind in KINDS)}
     sets = {f"generated-{model}": {row["id"]: row for row in rows if row["model"] == model} for model in run.models}
     sets |= {f"corpus-{name}": {one["clip_id"]: one for one in clips if one["clip_id"] in matched} for name in run.corpora}
     for name, records in sets.items():
@@ -120,8 +120,8 @@ def shown_pairs(run: Run, pairs: Sequence[tuple[Row, str, Row]]) -> Iterator[Sho
     def side(name: str, clip_id: str, start_s: float, speed: float, with_flow: bool = False) -> Side:
         video, flows = run.frames._recordings(name, [clip_id])[clip_id], None
         if with_flow and clip_id in (features := run.features(name, "motion", [clip_id])).spans:
-            flows = without_camera(features.of(clip_id)) if aligns else np.asarray(features.of(clip_id))
-        return Side(video, start_s, speed, flows)
+            flows = np.asarray(features.of(clip_id))
+        return Side(video, start_s, speed, flows, aligns)
 
     starts = {row.clip_id: row.start_s for row in run.table("clips", usecols=["clip_id", "start_s"]).itertuples()}
     for row, kind, match in (pair for pair in pairs if "span" in pair[2]):

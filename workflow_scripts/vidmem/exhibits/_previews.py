@@ -19,6 +19,7 @@ from ..base.devices import _in_order
 from ..base.logs import progress
 from ..corpus._recording import Recording
 from ..errors import ClipError, VidmemError
+from ..features._compensated import without_camera
 from ..features.flow import colour_flow
 from ..search._overlay import MIN_INLIERS, Image, overlay
 from .playable_clips import flickers, write_mp4
@@ -29,7 +30,8 @@ LEAST_PAIRS = 40
 """Pairs whose previews are made as small as it takes for them to fit."""
 SIDES = (256, 160, 96, 48)
 """Pixels along the shorter side of a preview: the usual number, and those that are tried if room is short."""
-QUICK = {"crf": "27", "preset": "superfast"}
+QUICK = {"crf": "27", "preset": "ultrafast", "x264-params": "cabac=1:deblock=0,0:8x8dct=1"}
+"""Options of the encoder. With these three tools, the fastest preset makes files as small as the next one does."""
 SHOWN_S, MARGIN_S = 3.0, 0.5
 """Longest preview of a sample, and what it shows before and after a shorter match."""
 PLAYED = {".mp4", ".m4v", ".mov", ".webm", ".mkv", ".ogv"}, {".png", ".jpg", ".jpeg", ".webp", ".avif", ".bmp"}
@@ -46,12 +48,14 @@ class Side(NamedTuple):
         start_s: second of its file at which the match begins; 0 for an image.
         speed: its seconds in one second of the pair; negative where it runs backwards, 0 for a single frame.
         flows: its optical flow, float [P, 2, g, g]; None where that is not shown.
+        compensated: whether the flow is shown without the camera's motion.
     """
 
     video: Recording
     start_s: float
     speed: float = 1.0
     flows: np.ndarray | None = None
+    compensated: bool = False
 
     def frame_at(self, passed_s: float) -> int:
         """Number of the frame that it shows so long after the match began."""
@@ -137,18 +141,21 @@ def _frames(video: Recording, span: range) -> list[np.ndarray]:
 
 
 def _preview(side: Side, span: range, frames: Sequence[np.ndarray], pixels: int) -> dict[str, Any]:
-    video, scale = side.video, min(1.0, pixels / min(frames[0].shape[:2]), 3 * pixels / max(frames[0].shape[:2]))
+    video, scale = side.video, min(1.0, pixels / min(frames[0].shape[:2]), 1.8 * pixels / max(frames[0].shape[:2]))
     size = tuple(max(2, round(length * scale / 2) * 2) for length in frames[0].shape[1::-1])
-    found = _encoded(np.stack([cv2.resize(frame, size, interpolation=cv2.INTER_AREA) for frame in frames]), video.fps)
+    method = cv2.INTER_LINEAR if scale > 0.5 else cv2.INTER_AREA  # the first is far faster, and skips no pixel down to a half
+    found = _encoded(np.stack([cv2.resize(frame, size, interpolation=method) for frame in frames]), video.fps)
     if side.flows is not None and len(side.flows):
-        found["flow"] = _encoded(_tinted([*map(video.fitted, frames)], side.flows, span, pixels // 2), video.fps)
+        flows = side.flows.take(range(span.start - 1, span.stop + 1), 0, mode="clip").astype(np.float32)
+        flows = without_camera(flows) if side.compensated else flows
+        flows = (flows[:-2] + flows[1:-1] + flows[2:]) / 3  # a single field is blank at a repeated frame
+        found["flow"] = _encoded(_tinted([*map(video.fitted, frames)], flows, pixels // 2), video.fps)
     return found | {"first_s": video.start_s + span.start / (video.fps or 1), "frames": len(span), "fps": video.fps}
 
 
-def _tinted(frames: Sequence[np.ndarray], flows: np.ndarray, span: range, height: int) -> np.ndarray:
-    """Pale frames in the colours of their flow, uint8 [n, h, w, 3]. A mean of three fields is not blank at a repeated frame."""
+def _tinted(frames: Sequence[np.ndarray], flows: np.ndarray, height: int) -> np.ndarray:
+    """Pale frames in the colours of their flow, uint8 [n, h, w, 3]."""
     size = round(frames[0].shape[1] * height / frames[0].shape[0] / 2) * 2 or 2, height
-    flows = np.stack([flows.take(np.add(span, by), 0, mode="clip") for by in (-1, 0, 1)]).astype(np.float32).mean(axis=0)
     largest = float(np.percentile(np.hypot(flows[:, 0], flows[:, 1]), 99))
     greys = np.stack([cv2.resize(cv2.cvtColor(one, cv2.COLOR_RGB2GRAY), size, interpolation=cv2.INTER_AREA) for one in frames])
     colours = np.stack([cv2.resize(colour_flow(flow, largest), size) for flow in flows])

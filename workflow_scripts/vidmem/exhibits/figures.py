@@ -57,7 +57,10 @@ def save_figure(figure: plt.Figure, path: Path | str, about: str = "") -> None:
             ("svg", {"Date": None}),
         ):
             drawn = io.BytesIO()
-            figure.savefig(drawn, format=suffix, metadata=metadata, bbox_inches=box)
+            # Photographs hardly shrink at the usual level, which takes three times as long.
+            is_photo = suffix == "png" and any(axis.images for axis in figure.axes)
+            quick: dict[str, Any] = {"pil_kwargs": {"compress_level": 2}} if is_photo else {}
+            figure.savefig(drawn, format=suffix, metadata=metadata, bbox_inches=box, **quick)
             content = io.BytesIO(stable_ids(drawn.getvalue()) if suffix == "svg" else drawn.getvalue())
             write_atomic(f"{stem}.{suffix}", partial(copyfileobj, content))
     plt.close(figure)

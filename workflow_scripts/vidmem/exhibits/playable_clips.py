@@ -46,6 +46,8 @@ def write_mp4(
     factor = max(1, -(-height // frames.shape[1]))
     size = (frames.shape[2] * factor // 2 * 2, frames.shape[1] * factor // 2 * 2)
     large = [cv2.resize(frame, size, interpolation=cv2.INTER_NEAREST) for frame in frames]
+    # OpenCV converts three times as fast as FFmpeg, but takes the colour of one pixel in four.
+    large, form = ([cv2.cvtColor(one, cv2.COLOR_RGB2YUV_I420) for one in large], "yuv420p") if _quick else (large, "rgb24")
     with av.open(file, "w", format="mp4") as container:
         if title:
             container.metadata["title"] = short_name(title, 200)
@@ -54,7 +56,7 @@ def write_mp4(
         stream = container.add_stream("libx264", rate=max(1, round(fps)), options=options)
         stream.width, stream.height, stream.pix_fmt = *size, "yuv420p"
         for frame in large * loops:
-            container.mux(stream.encode(av.VideoFrame.from_ndarray(frame, format="rgb24")))
+            container.mux(stream.encode(av.VideoFrame.from_ndarray(frame, format=form)))
         container.mux(stream.encode())
 
 
@@ -67,7 +69,7 @@ def flickers(frames: np.ndarray, fps: float) -> bool:
         frames: uint8 [T, H, W, 3].
         fps: frame rate, Hz.
     """
-    step = max(1, frames.shape[1] // 64)  # a quarter of the picture is seen in a part of its pixels
+    step = max(1, frames.shape[1] // 32)  # a quarter of the picture is seen in a part of its pixels
     once = ((np.arange(256) / 255.0) ** 2.2)[frames[:, ::step, ::step]] @ np.array([0.2126, 0.7152, 0.0722])
     light = np.concatenate([once, once])
     changes = np.diff(light, axis=0)

@@ -67,6 +67,8 @@ def _load_dis() -> Estimator:
         if not hasattr(of_thread, "engine"):
             of_thread.engine = cv2.DISOpticalFlow.create(cv2.DISOPTICAL_FLOW_PRESET_MEDIUM)
         grey, following = (cv2.cvtColor(frame, cv2.COLOR_RGB2GRAY) for frame in (first, second))
+        if np.array_equal(grey, following):  # a video with a low frame rate repeats its frames
+            return np.zeros((2, *grey.shape), np.float32)
         return np.ascontiguousarray(of_thread.engine.calc(grey, following, None).transpose(2, 0, 1))
 
     return estimate

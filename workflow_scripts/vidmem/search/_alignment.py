@@ -191,7 +191,7 @@ def best_paths(correlations: np.ndarray, step: float = 1.0) -> list[Path]:
     closeness = -np.log(1 - np.minimum(correlations, 1) + NOISE_DISTANCE)  # this tells the frames of one shot apart
     gains = closeness - np.maximum(closeness.max(axis=1, keepdims=True) - LOG_MARGIN, -np.log(1 - MIN_CORRELATION))
     found = list[Path]()
-    while (path := _best_path(gains, correlations, step, 1)).gain > 0:
+    while gains.max(initial=0) > 0 and (path := _best_path(gains, correlations, step, 1)).gain > 0:
         if step and BACKWARDS_WEIGHT * np.maximum(gains.max(axis=1), 0).sum() > path.gain:  # else no path can win
             backwards = _best_path(gains, correlations, step, -1)
             is_aligned = backwards.fit(correlations) >= SURE_CORRELATION
@@ -298,12 +298,14 @@ def _best_stretch(gains: np.ndarray, speed: float, step: float) -> Path:
     """The stretch of a line with the largest sum. A point between two frames takes the better one."""
     rows, width = np.arange(len(gains)), gains.shape[1]
     rise = np.ceil(len(rows) * abs(speed) * step)
-    lines = _lines(-rise * (speed > 0), width + rise * (speed < 0), rows, speed, step)
-    padded = np.pad(gains.astype(float), ((0, 0), (1, 1)), constant_values=BARRED_GAIN)
-    low, high = (np.clip(end(lines), -1, width).astype(int) for end in (np.floor, np.ceil))
-    columns = np.where(padded[rows, high + 1] > padded[rows, low + 1], high, low)
-    sums = np.pad(np.cumsum(padded[rows, columns + 1], axis=1), ((0, 0), (1, 0)))
+    lines = _lines(-rise * (speed > 0), width + rise * (speed < 0), rows, speed, step).clip(-1, width)
+    padded, sums = np.full((len(rows), width + 2), BARRED_GAIN), np.zeros((len(lines), len(rows) + 1))
+    padded[:, 1:-1] = gains
+    low, high = (end(lines).astype(int) for end in (np.floor, np.ceil))
+    lower, upper = (padded.take(columns + (rows * (width + 2) + 1)) for columns in (low, high))
+    np.cumsum(np.maximum(lower, upper), axis=1, out=sums[:, 1:])
     rises = sums - np.minimum.accumulate(sums, axis=1)
     line, last = np.unravel_index(int(rises.argmax()), rises.shape)
     first = int(sums[line, : last + 1].argmin())
-    return Path(rows[first:last], columns[line, first:last], speed, float(rises[line, last]))
+    columns = np.where(upper[line] > lower[line], high[line], low[line])
+    return Path(rows[first:last], columns[first:last], speed, float(rises[line, last]))

@@ -10,7 +10,7 @@ import math
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from copy import copy
-from functools import cached_property
+from functools import cached_property, lru_cache
 from itertools import chain, islice, takewhile
 from typing import NamedTuple
 
@@ -221,12 +221,13 @@ def _on_grid(moment: Moment, sample: Image, warp: np.ndarray) -> np.ndarray:
 
 def _band(frames: np.ndarray, sigmas: tuple[float, float]) -> np.ndarray:
     """Band-passed frames at every other pixel, float32 [n, h, w]. As matrices the filters take all frames at once."""
-
-    def blur(length: int, sigma: float) -> np.ndarray:
-        return cv2.GaussianBlur(np.eye(length, dtype=np.float32), (1, 0), 0, sigmaY=sigma)[::2]
-
-    narrow, wide = (blur(frames.shape[1], sigma) @ frames @ blur(frames.shape[2], sigma).T for sigma in sigmas)
+    narrow, wide = (_blur(frames.shape[1], sigma) @ frames @ _blur(frames.shape[2], sigma).T for sigma in sigmas)
     return narrow - wide
+
+
+@lru_cache(64)
+def _blur(length: int, sigma: float) -> np.ndarray:
+    return cv2.GaussianBlur(np.eye(length, dtype=np.float32), (1, 0), 0, sigmaY=sigma)[::2].copy()
 
 
 class Finding(NamedTuple):

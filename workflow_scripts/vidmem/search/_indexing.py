@@ -190,7 +190,8 @@ def _keeping(recording: Recording, count: int, has_room: Callable[[int], bool]) 
 
 def kept_thumbnails(recording: Recording, frames: range) -> list[Thumbnail] | None:
     """The thumbnails of some frames from the cache; None unless it has them all."""
-    if recording.held is not None or recording.offset % 1 or not (entry := Entry(recording.source_key, "thumbnails")).load():
+    is_listed = recording.held is None and not recording.offset % 1
+    if not is_listed or not (entry := Entry(recording.source_key, "thumbnails")).is_complete():
         return None
     first, skipped = divmod(int(recording.offset) + frames.start, THUMBNAILS_AT_ONCE)
     chunks = load_all([entry.piece(first + more) for more in range(math.ceil((skipped + len(frames)) / THUMBNAILS_AT_ONCE))])

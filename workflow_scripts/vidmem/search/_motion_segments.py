@@ -19,8 +19,8 @@ from .references import Candidates, ReferenceShards
 
 CANDIDATES = 32
 """References that are aligned with a query clip in each of its views."""
-AT_ONCE = 4096
-"""Query fields that are prepared at once. At all speeds they take up to 100 MB."""
+AT_ONCE = 2048
+"""Query fields that are prepared at once. At all speeds they take up to 50 MB."""
 NEIGHBOURS, AMONG = 8, 32
 """Next best training videos whose mean evidence is that of chance, and the matches among which they are sought."""
 USUAL_CHANCE = 0.5

@@ -78,11 +78,14 @@ def register(first: Keypoints, second: Keypoints, ratio: float, tolerance: float
     if len(first.positions) < 4 or len(second.positions) < 2:
         return None, second.positions[:0]
     squares = [np.square(side.descriptors).sum(axis=1) for side in (first, second)]
-    apart = np.sqrt(np.maximum(0, squares[0][:, None] + squares[1] - 2 * first.descriptors @ second.descriptors.T))
-    nearest, (best, runner_up) = apart.argmin(axis=1), np.partition(apart, 1, axis=1)[:, :2].T
-    kept = np.flatnonzero(best < ratio * runner_up)
+    apart = -2 * first.descriptors @ second.descriptors.T
+    apart += squares[0][:, None] + squares[1]  # squared distances; only two of each row need their root
+    rows, nearest = np.arange(len(apart)), apart.argmin(axis=1)
+    best, apart[rows, nearest] = apart[rows, nearest], np.inf
+    kept = np.flatnonzero(np.sqrt(best.clip(0)) < ratio * np.sqrt(apart.min(axis=1).clip(0)))
     if mutual:
-        kept = kept[apart.argmin(axis=0)[nearest[kept]] == kept]
+        apart[rows, nearest] = best
+        kept = kept[apart[:, nearest[kept]].clip(0).argmin(axis=0) == kept]
         kept = kept[np.unique(first.positions[kept].round(), axis=0, return_index=True)[1]]
     if len(goals := second.positions[nearest[kept]]) < 4:
         return None, goals[:0]
@@ -95,10 +98,10 @@ class Image:
 
     def __init__(self, pixels: np.ndarray):
         self.pixels, side = pixels, float(np.sqrt(pixels.shape[0] * pixels.shape[1]))
-        self.is_coarse = _is_coarse(pixels)
+        levels = cv2.cvtColor(np.ascontiguousarray(pixels), cv2.COLOR_RGB2GRAY)
+        self.is_coarse = _is_coarse(levels)
         work = KEYPOINT_SIDES[0] if self.is_coarse else float(np.clip(side, *KEYPOINT_SIDES))
         self.size, self.grid = (_scaled(pixels, wanted / side) for wanted in (work, GRID_SIDE))
-        levels = cv2.cvtColor(np.ascontiguousarray(pixels), cv2.COLOR_RGB2GRAY)
         method = cv2.INTER_AREA if self.size[0] < levels.shape[1] else cv2.INTER_CUBIC
         self.grey = cv2.resize(levels, self.size, interpolation=method)
 
@@ -125,9 +128,9 @@ class Image:
         return Keypoints(positions, np.sqrt(descriptors / np.maximum(descriptors.sum(axis=1, keepdims=True), 1)))
 
 
-def _is_coarse(pixels: np.ndarray) -> bool:
-    """Whether a frame has no more detail than one of some 40 pixels a side, at whatever size it is stored."""
-    grey = cv2.cvtColor(np.ascontiguousarray(pixels), cv2.COLOR_RGB2GRAY).astype(np.float32)
+def _is_coarse(levels: np.ndarray) -> bool:
+    """Whether a grey frame has no more detail than one of some 40 pixels a side, at whatever size it is stored."""
+    grey = levels.astype(np.float32)
     grey = cv2.resize(grey, (128, 128), interpolation=cv2.INTER_AREA if min(grey.shape) > 128 else cv2.INTER_CUBIC)
     finest, fine, broad = (cv2.GaussianBlur(grey, (0, 0), sigma) for sigma in (0.6, 1.2, 4.0))
     return bool((grey - finest).std() < 0.1 * (fine - broad).std())
