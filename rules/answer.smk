@@ -58,7 +58,8 @@ def page_of(targets):
     if name not in PAGES or stale or not page.exists():
         return ""
     beside = PAGES[name]
-    more = f"\nFiles to keep: {audit.root}/keep.txt\nThe page: {audit.root}/duplicates.html" * (name in ("duplicates", "split"))
+    more = f"\nFiles to keep: {audit.root}/keep.txt" * (name == "duplicates")  # it has the held-out files of a split, too
+    more += f"\nThe page: {audit.root}/duplicates.html" * (name in ("duplicates", "split"))
     return f"\n{page.read_text(encoding='utf-8')}\nThe same as {beside[0]}: {page.with_suffix(beside[1])}{more}"
 
 

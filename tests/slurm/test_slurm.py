@@ -9,6 +9,7 @@ from pathlib import Path
 import pandas as pd
 import pytest
 
+from long_videos import seconds, write
 from slurm_cluster import wait_for
 from workflow_helpers import SMOKE, at_once, changed, exhibits, gpu_jobs
 
@@ -144,6 +145,21 @@ def test_the_shards_of_a_corpus_are_read_as_one_array(cluster, project, run):
     statuses = {status for target in targets for status in pd.read_parquet(folder / target)["status"]}
     assert statuses == {"ok", "missing", "skipped"}  # the lists of the smoke audit have such rows on purpose
     assert "Nothing to be done" in run(folder, "-n", "--cores", "1", *arguments, "--", *targets).text
+
+
+def test_duplicates_are_found_across_shards_as_on_one_machine(cluster, project):
+    folder, quick = project(), ["--config", "shards=2", "descriptors={preset: sscd-distilled-160}"]
+    for name, span in {"early": ("one", 0, 4), "late": ("one", 2, 6), "whole": ("two", 0, 3), "cut": ("two", 0.5, 2.5)}.items():
+        write(folder / f"clips/{name}.mp4", seconds(*span))
+    environment = os.environ | cluster.environment | {"PYTHONPATH": str(folder / "workflow_scripts")}
+    for name, how in (("local", ["--cores", "2"]), ("slurm", PROFILE)):
+        command = [sys.executable, "-m", "vidmem", "split", "clips", "--out", name, "--name", name, *how, *quick]
+        ended = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True)
+        assert ended.returncode == 0, ended.stderr[-6000:]
+    assert any(job["what"].startswith("rule_search_duplicates") for job in cluster.jobs())
+    assert (folder / "results/slurm/keep.txt").read_text().split() == ["early.mp4", "late.mp4", "whole.mp4"]
+    for name in ("pairs.csv", "split.csv"):
+        assert (folder / "results/slurm" / name).read_text() == (folder / "results/local" / name).read_text()
 
 
 def test_models_run_side_by_side_and_no_gpu_is_used_twice(cluster, project):

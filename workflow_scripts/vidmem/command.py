@@ -214,7 +214,7 @@ def _duplicates_configuration(given: Namespace) -> str:
         if vars(given).get(key) != usual.get(key)
     ]:
         got = f"--{stated[0].replace('share', 'held-out').replace('_', '-')}"
-        raise VidmemError("a folder with this option", got, given.subject, "a configuration has keys for it")
+        raise VidmemError("a folder with this option", got, given.subject, "name the folder in place of the file")
     return _shipped(given.subject, "configs/")
 
 

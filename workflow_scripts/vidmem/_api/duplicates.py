@@ -79,14 +79,13 @@ def duplicates(
     Raises:
         VidmemError: a set has no image or video, a key is unknown, or 'cuda' finds no GPU.
     """
-    given = {"training": training} | ({} if against is None else {"held-out": against})
-    return _search(given, {"labels": _labels(labels)}, fps, descriptors, progress, cache, device, reading)
+    return _search(training, against, {"labels": _labels(labels)}, fps, descriptors, progress, cache, device, reading)
 
 
 def split(
     folder: Path | str, out: Path | str, held_out: float = 0.1, *, seed: int = 0, scenes: bool = False, copy: bool = False,
     fps: float | None = None, descriptors: str | None = None, progress: bool = True, cache: Path | str | bool | None = None,
-    device: str = "auto", labels: Path | str | None = None, **reading: Any,
+    device: str = "auto", labels: Path | str | None = None, against: Any = None, **reading: Any,
 ) -> Duplicates:  # fmt: skip
     """Make out/training and out/held-out without duplicates or leaks, as `vidmem split` does.
 
@@ -96,6 +95,7 @@ def split(
         held_out: share of the items that is held out, 0 to 1.
         scenes: whether the items of one scene stay on one side, too.
         copy: whether files are copied, and not linked.
+        against: another set, such as the test data. Files that share footage with it are left out.
         fps, descriptors, progress, cache, device, labels, reading: see `scan`.
 
     Raises:
@@ -107,13 +107,14 @@ def split(
         )
     asked = {"seed": seed, "split": {"out": os.fspath(out), "held_out": held_out, "scenes": scenes, "copy": copy}}
     asked["labels"] = _labels(labels)
-    return _search({"training": folder}, asked, fps, descriptors, progress, cache, device, reading)
+    return _search(folder, against, asked, fps, descriptors, progress, cache, device, reading)
 
 
 def _search(
-    given: dict[str, Any], asked: dict[str, Any], fps: float | None, preset: str | None, progress: bool,
+    first: Any, against: Any, asked: dict[str, Any], fps: float | None, preset: str | None, progress: bool,
     cache: Path | str | bool | None, device: str, reading: dict[str, Any],
 ) -> Duplicates:  # fmt: skip
+    given = {"training": first} | ({} if against is None else {"held-out": against})
     on_gpu, reading = _has_gpu(device), reading | ({} if fps is None else {"frame_rate": fps})
     asked |= {"descriptors": {"preset": preset or "sscd-288-gpu"}} if preset or on_gpu else {}
     with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch:
@@ -140,7 +141,7 @@ def _search(
             corpus = Corpus({"content": references}, stated_footage(references))
             items, pairs, captions = save_duplicates(root, config, corpus, pairs_of_part(corpus, settings), "exact")
             if "split" in config:
-                table = save_split(root, config, corpus).set_index("id").loc[items["id"]]
+                table = save_split(root, config, corpus).set_index("id")[["side", "reason"]].reindex(items["id"]).fillna("")
                 items = items.assign(
                     side=table["side"].to_numpy(),
                     reason=table["reason"].where(table["reason"] != "", items["reason"].to_numpy()).to_numpy(),

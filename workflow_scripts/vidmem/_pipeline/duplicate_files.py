@@ -69,12 +69,16 @@ def _listed(config: Mapping[str, Any]) -> dict[str, tuple[dict, Item]]:
     return {item.clip_id: (source, item) for source, item in reversed(list_corpus(sources))}
 
 
+def _training_sources(config: Mapping[str, Any]) -> list[dict[str, Any]]:
+    return [source for source in config["corpora"][corpus_name(config)]["sources"] if source["split"] != "heldout"]
+
+
 def split_folder(config: Mapping[str, Any]) -> SplitFolder:
     """The folder that the section `split` names. Raises VidmemError if it may not be filled, or if nothing can be split."""
-    sources = config["corpora"][corpus_name(config)]["sources"]
+    sources = _training_sources(config)
     if "split" not in config:
         raise VidmemError("a folder for the split", "none", "config key split.out", "vidmem split FOLDER --out FOLDER")
-    if len(sources) > 1 or sources[0]["kind"] not in ("folder", "images", "list") or sources[0]["repository"]:
+    if len(sources) != 1 or sources[0]["kind"] not in ("folder", "images", "list") or sources[0]["repository"]:
         got = ", ".join(source["kind"] for source in sources)
         raise VidmemError(
             "one folder or list to split", got, f"corpus {corpus_name(config)}", "vidmem split FOLDER --out FOLDER"
@@ -85,12 +89,13 @@ def split_folder(config: Mapping[str, Any]) -> SplitFolder:
 def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.DataFrame:
     """Fill the folder of the split from the files of save_duplicates, and save its table and its answer beside these."""
     tables, folder, listed, asked = load_duplicates(root), split_folder(config), _listed(config), config["split"]
+    items = tables.items[tables.items["set"] == TRAINING]
     # An item keeps its side under another name. Its name counts only if its content is new.
-    keys = {name: f"name {file}" for name, file in zip(tables.items["id"], tables.items["file"])}
+    keys = {name: f"name {file}" for name, file in zip(items["id"], items["file"])}
     known = folder.sides
     contents = {name: f"content {video.fingerprint} {video.part}" for name, video in corpus.footage(keys.keys()).items()}
     earlier, unclaimed = dict[str, str](), {*known}
-    for name in sorted(tables.items.sort_values("keep", ascending=False)["id"], key=lambda name: keys[name] not in known):
+    for name in sorted(items.sort_values("keep", ascending=False)["id"], key=lambda name: keys[name] not in known):
         key = contents[name] if contents.get(name) in known else keys[name]
         earlier |= {name: known[key]} if key in unclaimed else {}
         unclaimed.discard(key)  # a further file with that content is a new duplicate
@@ -99,10 +104,8 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
     for name, side in zip(placed["id"], placed["side"]):
         known |= dict.fromkeys(filter(None, (keys[name], contents.get(name))), side)
     sides = {side: [listed[name][1] for name in placed.loc[placed["side"] == side, "id"]] for side in SIDES}
-    failed = folder.fill(sides, [listed[name][1] for name in keys], asked["copy"])
-    answer = split_answer(
-        table, _audit_command(config, folder.out, tables.items["seconds"].notna().any(), bool(sides[HELD_OUT]))
-    )
+    failed = folder.fill(sides, [listed[name][1] for name in tables.items["id"]], asked["copy"])
+    answer = split_answer(table, _audit_command(config, folder.out, items["seconds"].notna().any(), bool(sides[HELD_OUT])))
     answer["not_placed"] = failed
     answer["summary"][1:1] = ["NOT PLACED, or no longer compared:", *examples([*map(on_one_line, failed)])] if failed else []
     duplicates = json.loads((root / "duplicates.json").read_text(encoding="utf-8"))
@@ -116,7 +119,7 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
 
 def _audit_command(config: Mapping[str, Any], out: Path, has_videos: bool, holds_out: bool) -> str:
     """The audit that reads a split as it was read here, and so finds its features in the cache."""
-    (source,) = config["corpora"][corpus_name(config)]["sources"]
+    (source,) = _training_sources(config)
     out = out.relative_to(Path.cwd()) if out.is_relative_to(Path.cwd()) else out
     held_out = ["--held-out", str(out / HELD_OUT)] * holds_out
     words = ["vidmem", "audit", "--training", str(out / TRAINING), *held_out, "--generated", "SAMPLES"]

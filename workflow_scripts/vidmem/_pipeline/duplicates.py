@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache, partial
 from typing import Any
@@ -10,7 +9,9 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..analysis._groups import MAX_VIEW_RATIO, NOT_COMPARED, PAIR_TYPES, Groups
+from ..analysis._decisions import decided_pairs
+from ..analysis._duplicates import duplicate_tables
+from ..analysis._groups import MAX_VIEW_RATIO, NOT_COMPARED, PAIR_TYPES
 from ..analysis.results import Results
 from ..base._cache import Entry
 from ..base.clip_table import usable
@@ -80,10 +81,11 @@ def groups_of(run: Results, clips: pd.DataFrame) -> list[str]:
             references = ReferenceShards.listed(run.lists("content")[real], "content")
             corpus = Corpus({"content": references}, partial(run.frames._recordings, real))
             pairs = _pairs_around(corpus, own, Settings(size=tuple(run.settings["corpora"][name]["size"])))
-            about = run.clips(real).drop_duplicates("clip_id").set_index("clip_id")["provenance"]
-            files = {one: json.loads(about[one]).get("file", one) for one in {*pairs["query"], *pairs["other"]}}
-            kept = Groups(pairs, corpus.footage, files.__getitem__).keepers()
-            found |= {(name, one): files[best] for one, best in kept.items()}
+            paired = run.clips(real)[run.clips(real)["clip_id"].isin({*pairs["query"], *pairs["other"]})]
+            if len(paired):
+                decided = decided_pairs(run.settings.get("labels", {}).get("file"), paired, paired)
+                items = duplicate_tables(paired, pairs, corpus.footage, decided).items
+                found |= {(name, one): group for one, group in zip(items["id"], items["group"])}
     return [found.get(key, "") for key in zip(clips["corpus"], clips["clip_id"])]
 
 

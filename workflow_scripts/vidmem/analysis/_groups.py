@@ -71,7 +71,7 @@ class Rank(NamedTuple):
     smallness: float = 0.0
 
 
-REASONS = "an excerpt of", "a crop of", "less sharp than", "as sharp as, but with bars:", "as sharp as, but a smaller file than"
+REASONS = "an excerpt of", "a crop of", "less sharp than", "a letterboxed version of", "as sharp as, but a smaller file than"
 """How a file compares with the kept one, by the first field of Rank in which it is worse."""
 
 

@@ -59,6 +59,7 @@ def split_table(tables: Tables, earlier: Mapping[str, str], share: float, seed: 
             sides[name], reasons[name] = (LEFT_OUT, BRIDGE) if len(near) > 1 else (min(near, default=default), "")
             held += sides[name] == HELD_OUT
     crossing = {name for name in earlier if {earlier.get(other) for other in (name, *links.get(name, ()))} >= {*SIDES}}
+    crossing |= {*items.index[items["leak"]]} & earlier.keys()
     table = items.assign(side=pd.Series(sides), reason=pd.Series(reasons, dtype=str), leak=items.index.isin(crossing))
     return table.fillna({"reason": ""}).reset_index()[["file", "side", "reason", "leak", "group", "status", "id"]]
 
@@ -84,12 +85,13 @@ def split_answer(table: pd.DataFrame, command: str) -> dict[str, Any]:
     counts = {
         f"n_{side.replace('-', '_').replace(' ', '_')}": int((table["side"] == side).sum()) for side in (*SIDES, LEFT_OUT)
     }
-    held = counts["n_held_out"]
+    held, placed = counts["n_held_out"], table[(table["side"] != LEFT_OUT) & (table["group"] != "")]
     answer = counts | {
         "smallest_rate": 1 - (1 - LEVEL) ** (1 / held) if held else None,
         "n_earlier": int((table["reason"] == EARLIER).sum()),
         "left_out": table.loc[table["side"] == LEFT_OUT, ["file", "reason"]].to_dict("records"),
         "leaks": table.loc[table["leak"], "file"].tolist(),
+        "still_duplicates": placed.loc[placed["group"].duplicated(keep=False), "file"].tolist(),
         "audit": command,
     }
     return {"summary": [*_sentences(answer)]} | answer
@@ -103,8 +105,11 @@ def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
     if earlier := answer["n_earlier"]:
         yield f"{some(earlier, 'earlier file')} stayed in place. Split into a new folder to choose all anew."
     if leaks := answer["leaks"]:
-        yield f"LEAKS: {some(len(leaks), 'earlier file')} on both sides belong together. Split into a new folder."
+        yield f"LEAKS: {some(len(leaks), 'earlier file')} with footage of the other side or set. Split into a new folder."
         yield from examples([short_name(file, 80) for file in leaks])
+    if twice := answer["still_duplicates"]:
+        yield "The split holds some footage twice, because earlier files stay:"
+        yield from examples([short_name(file, 80) for file in twice])
     if held:
         bound = percent(answer["smallest_rate"])
         yield f"{some(held, 'held-out item')} can show that a baseline rate is below {bound}, with 95 % confidence."

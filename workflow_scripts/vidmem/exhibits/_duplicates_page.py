@@ -12,7 +12,7 @@ from ..analysis._duplicates import Tables, span_words
 from ..analysis._grades import COPY, DECIDED, UNRELATED
 from ..corpus._recording import Recordings
 from ..search._shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
-from ._previews import ROOM, Shown, Side, previews, source_of
+from ._previews import LEAST_PAIRS, ROOM, Shown, Side, previews, source_of
 from .report_page import _labels_for_viewer, data_address, render_page
 
 MAX_PAIRS, MAX_PREVIEWS, MAX_OTHERS = 5000, 200, 4
@@ -45,9 +45,9 @@ def duplicates_page(
         if rank < min(MAX_PREVIEWS, int(rows["shares"].sum() + rows["decided"].sum()) + MAX_OTHERS) and videos.keys() >= {
             *names
         }:
-            shown.append(
-                Shown(str(rank), [Side(videos[names[0]], starts[0], speed), Side(videos[names[1]], starts[1])], length)
-            )
+            played = [Side(videos[names[0]], starts[0], speed), Side(videos[names[1]], starts[1])]
+            shown.append(Shown(str(rank), played, length, glimpse=rank >= LEAST_PAIRS or not row["shares"]))
     parts = {"summary": summary, "pairs": pairs, "n_pairs": len(every), "labels": _labels_for_viewer(labels), "videos": {}}
+    parts["has_other_set"] = bool((items["set"] != "training").any())
     room = ROOM - len(render_page(parts, "duplicates.html.j2").encode())
     return render_page(parts | {"videos": dict(previews(shown, len(shown), data_address, room))}, "duplicates.html.j2")

@@ -56,9 +56,7 @@ def write_settings(given: argparse.Namespace) -> Path:
     Raises:
         VidmemError: no such folder, or the results of this name are of other folders.
     """
-    folders = {
-        name: Path(one) for name, one in (("training", given.subject), ("held-out", getattr(given, "against", None))) if one
-    }
+    folders = {name: Path(one) for name, one in (("training", given.subject), ("held-out", given.against)) if one}
     for folder in folders.values():
         if not (folder.is_dir() or is_list(folder) or (is_packed(folder) and folder.is_file())):
             got = f"{folder}, which {'is another file' if folder.exists() else 'does not exist'}"

@@ -106,10 +106,7 @@ def _add_duplicate_options(parser: argparse.ArgumentParser, splits: bool) -> Non
         )
         parser.add_argument("--scenes", action="store_true", help="keep the items of one scene on one side, too")
         parser.add_argument("--copy", action="store_true", help="copy the files in place of linking them")
-    else:
-        parser.add_argument(
-            "--against", type=Path, action=_Last, metavar="FOLDER", help="another set: what both have is a leak"
-        )
+    parser.add_argument("--against", type=Path, action=_Last, metavar="FOLDER", help="another set: what both have is a leak")
     parser.add_argument("--name", help="results go to results/NAME; default: FOLDER-duplicates")
     group = parser.add_argument_group("overriding what the inventory says was guessed")
     for key in (key for key in READING if key != "grid"):
