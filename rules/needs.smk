@@ -90,7 +90,8 @@ def _check_installed(dag):
         if due & {*READING, *_SAMPLE_READING, "find"}:
             require("config key descriptors.preset", ("torch",) * bool(audit.descriptor_gpus))
             require("config key flow.estimator", ("torch",) * bool(audit.flow_weights))
-            require("a source of the kind gameplay", ("ale_py",) * ("gameplay" in kinds))
+        if due & {*READING, *_SAMPLE_READING, "find", "estimate"}:
+            require("a source of the kind gameplay, as in the built-in example", ("ale_py",) * ("gameplay" in kinds))
         require("config key search.gpu", ("torch",) * config["search"]["gpu"])
     except VidmemError as error:
         raise WorkflowError(f"What the run needs is not there.\n{error}") from None

@@ -95,8 +95,12 @@ def test_a_mirrored_copy_cancels_out_after_registration_from_sources_and_from_pr
 def test_a_review_changes_the_answer_and_the_gate_but_hides_no_other_sample_of_that_name(opened, folder, first):
     page = opened(folder / "results/samples/first.html")
     go_to(page, HOSTILE)
-    for key in "czu":
-        page.keyboard.press(key)
+    page.keyboard.press("c")
+    page.reload()
+    page.keyboard.press("z")
+    assert HOSTILE in names(page)
+    assert "Your decision" not in page.inner_text("#pair-head")
+    page.keyboard.press("u")
     page.reload()
     go_to(page, HOSTILE)
     assert page.inner_text("#pair-head").endswith("Your decision: unrelated")

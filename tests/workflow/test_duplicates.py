@@ -14,6 +14,7 @@ from PIL import Image
 
 import vidmem
 from long_videos import seconds, write
+from vidmem.analysis._decisions import contents_of
 from vidmem.base.seeding import seed_of
 from vidmem.command import snakemake_call
 from vidmem.features._keyframes import keyframes
@@ -166,6 +167,20 @@ def test_swapped_names_move_no_footage_and_an_archive_is_no_side_file(tmp_path):
     assert footage() == before
 
 
+def test_a_split_leaves_out_what_another_set_has_and_names_what_it_placed_earlier(tmp_path):
+    for name in ("one", "two", "other"):
+        write(tmp_path / f"clips/{name}.mp4", seconds(name, 0, 2))
+    write(tmp_path / "test/other.mp4", seconds("two", 0, 2)[:, :, ::-1])
+    found = vidmem.split(tmp_path / "clips", tmp_path / "clean", 0.5, against=tmp_path / "test", **FAST)
+    assert sorted(path.name for path in tmp_path.glob("clean/*/*")) == ["one.mp4", "other.mp4"]
+    assert (found.answer["leaks"], found.answer["still_duplicates"]) == ([], [])
+
+    vidmem.split(tmp_path / "clips", tmp_path / "data", 0.5, **FAST)
+    write(tmp_path / "clips/longer.mp4", seconds("one", 0, 4))
+    found = vidmem.split(tmp_path / "clips", tmp_path / "data", 0.5, against=tmp_path / "test", **FAST)
+    assert (found.answer["leaks"], found.answer["still_duplicates"]) == (["two.mp4"], ["longer.mp4", "one.mp4"])
+
+
 def test_an_idle_video_is_a_duplicate_only_from_end_to_end(tmp_path):
     still = np.repeat(seconds("one", 1, 2)[:1], 64, axis=0)
     for name, frames in {"whole": still, "mirrored": still[:, :, ::-1], "shorter": still[:24]}.items():
@@ -191,6 +206,15 @@ def test_a_split_is_not_read_again_and_an_audit_names_the_groups(folder, split, 
     with mock.patch("vidmem.search._indexing.keyframes", wraps=keyframes) as indexed:
         vidmem.duplicates(tmp_path / "data/training", tmp_path / "data/held-out", **cache)
     assert indexed.call_count == 0
-    assert command(folder, "audit", "--training", "clips", "--generated", tmp_path / "samples", *QUICK).returncode == 0
+    audit = "audit", "--training", "clips", "--generated", tmp_path / "samples"
+    assert command(folder, *audit, *QUICK).returncode == 0
     to_fix = pd.read_csv(folder / "results/samples/tables/training_to_fix.csv")
     assert {*to_fix["group"]} == {"10_whole/two.mp4"}
+    copied = pd.read_csv(folder / "results/samples/tables/clips.csv").query("content_verified > 0")
+    assert {*copied["file"]} == {"10_whole/two.mp4", HOSTILE}
+
+    clips = pd.read_parquet(folder / "results/samples/data/corpus-training/0.clips.parquet")
+    first, second = contents_of(clips[clips["provenance"].str.contains(r"two\.mp4|onerror")]).values()
+    (tmp_path / "decisions.csv").write_text(f"first,second,label,kind\n{first},{second},same scene,content\n")
+    assert command(folder, *audit, "--labels", tmp_path / "decisions.csv", *QUICK).returncode == 0
+    assert {*pd.read_csv(folder / "results/samples/tables/training_to_fix.csv", keep_default_na=False)["group"]} == {""}

@@ -42,7 +42,10 @@ def asked_with(run: Results, shares: pd.DataFrame) -> dict[str, list[str]]:
     """Model -> what its prompts describe, and how often training saw its clips, in sentences. `shares` is table 2."""
     training = {name: run.clips(f"corpus-{name}") for name in run.corpora}
     seen = {name: repeated(clips[clips["split"].isin(REFERENCE_SPLITS)]) for name, clips in training.items()}
-    return {name: [*(prompts_asked(shares, name) if about["prompted"] else []), *seen[about["corpus"]]]
+    # The captions of supplied samples are not looked up in the corpus, so without targets nothing is known of them.
+    unknown = {name for name, own in run.settings.get("models", {}).items()
+               if own.get("kind") == "files" and run.clips(f"generated-{name}")["target"].eq("").all()}  # fmt: skip
+    return {name: [*(prompts_asked(shares, name) if about["prompted"] and name not in unknown else []), *seen[about["corpus"]]]
             for name, about in run.models.items()}  # fmt: skip
 
 
@@ -127,9 +130,10 @@ def _results(model: Model, verdict: Mapping[str, Any], level: float) -> Iterator
         share = (
             f"{percent(found['share'])} of its {things(model)} match a training item ({percent(level)} interval {_ends(found)})"
         )
-        known = floor is not None and floor["share"] is not None
-        by_chance = f". Held-out baseline: {percent(floor['share'])} of {floor['n']} real items" if floor and known else ""
-        yield f"**{told}** {share}{by_chance}."
+        if floor and floor["share"] is not None:
+            whose = "Training-set" if floor.get("source") == "training" else "Held-out"
+            share += f". {whose} baseline: {percent(floor['share'])} of {floor['n']} real items"
+        yield f"**{told}** {share}."
 
 
 def _strongest(model: Model) -> Iterator[str]:

@@ -101,7 +101,8 @@ def findings_sentences(model: Mapping[str, Any]) -> list[str]:
     if not found["same_scene"]["rate"]:
         return said
     if found["scenes_memorized"]:
-        return [*said, "Real items share scenes less often, so these are memorized scenes, but no copies."]
+        beside = "beside the copies" if found["copies"]["rate"] else "but no copies"
+        return [*said, f"Real items share scenes less often, so these are memorized scenes, {beside}."]
     if content.get("answer") == "replays" and not found["copies"]["rate"]:
         return [*said, "Samples match training items more closely than real items do, but these are scenes, and no copies."]
     if not found["same_scene"]["baseline"]:

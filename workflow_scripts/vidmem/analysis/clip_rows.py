@@ -99,6 +99,7 @@ def _with_findings(run: Results, models: Sequence[str], pairs: pd.DataFrame, thr
     """Pairs of pair_scores by content with `verified` and `flagged`, those that count first.
 
     A sample that shows a template counts only by the pair that verification found beside it.
+    A copy also counts for the training clips that verification found to show the same footage as its source.
     """
     keys, names = ["clip_id", "model", "generated"], {"reference": "clip_id", "query": "generated"}
     findings = stacked([_findings_of(run, name).assign(model=name) for name in models]).rename(columns=names)
@@ -108,7 +109,9 @@ def _with_findings(run: Results, models: Sequence[str], pairs: pd.DataFrame, thr
         own = own.drop(columns="score").merge(pairs[[*keys, "score"]], on=keys, how="left").fillna({"score": 0.0})
     own = own.assign(view="", flagged=own["verified"] | (own["score"] >= threshold))[[*pairs, "verified", "flagged"]]
     gone = pd.MultiIndex.from_frame(pairs[keys[1:]]).isin(pd.MultiIndex.from_frame(findings.loc[templated, keys[1:]]))
-    both = stacked([own, pairs.assign(verified=False, flagged=(pairs["score"] >= threshold) & ~gone)])
+    twins = findings[findings["verified"]].assign(clip_id=lambda rows: rows["duplicates"].str.split()).explode("clip_id")
+    is_twin = pd.MultiIndex.from_frame(pairs[keys]).isin([*twins[keys].dropna().itertuples(index=False, name=None)])
+    both = stacked([own, pairs.assign(verified=is_twin, flagged=is_twin | ((pairs["score"] >= threshold) & ~gone))])
     order = ["verified", "flagged", "score", "model", "generated"]
     return both.sort_values(order, ascending=[False] * 3 + [True] * 2).drop_duplicates(keys)
 

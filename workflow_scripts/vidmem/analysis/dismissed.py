@@ -80,6 +80,8 @@ def _findings_of(run: Results, model: str) -> pd.DataFrame:
         blank = {"role": SAMPLE, "duplicates": "", "counted": False, "shared": 0}
         rows += [row | blank for row in own if (row["query"], row["reference"]) in untested]
     for row in rows:
+        twins = (one for one in row["duplicates"].split() if decided.get((row["query"], one), COPY) == COPY)
+        row["duplicates"] = " ".join(twins)
         if word := decided.get((row["query"], row["reference"])):
             row |= {"verified": word == COPY, "scene": word == SCENE, "reason": ""}
             row |= {"score": 0.0} if word == UNRELATED else {"shared": 0}  # beside a template, its score would flag it

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from itertools import chain, zip_longest
 from typing import Any
 
 from ..analysis._text import as_shown, headline, short_name
@@ -62,8 +63,9 @@ def advice(models: Sequence[Model]) -> list[str]:
     """What to do next, in sentences."""
     files = {key: name for model in models for key, name in model.get("names", {}).items()}
     groups = [group for model in models for group in model["content"].get("verified", {}).get("training", ())]
+    in_turn = chain.from_iterable(zip_longest(*groups))  # one large group must not take every place
     answers = {model[kind]["answer"] for model in models for kind in KINDS}
-    if copied := [*dict.fromkeys(short_name(files.get(group[0]) or group[0], 40) for group in groups)]:
+    if copied := [*dict.fromkeys(short_name(files.get(one) or one, 40) for one in in_turn if one)]:
         more = f" and {len(copied) - NAMED:,} more" * (len(copied) > NAMED)
         return [
             "Check the pairs below, and hold the model back.",
@@ -78,7 +80,9 @@ def advice(models: Sequence[Model]) -> list[str]:
             if has_own
             else "more samples, and real data that the model never saw (--held-out)"
         )
-        return ["Look at the closest pairs below.", f"For a firm answer, audit again with {more}."]
+        is_partial = any(model["training"]["n_compared"] < model["training"]["n_clips"] for model in models)
+        unread = ["Repair the training files that could not be compared, or leave them out (--exclude)."] * is_partial
+        return ["Look at the closest pairs below.", *unread, f"For a firm answer, audit again with {more}."]
     return ["Nothing needs fixing.", "Keep verdict.json: vidmem gate compares the next model with it."]
 
 

@@ -178,7 +178,12 @@ def clip_records(training: pd.DataFrame) -> list[dict[str, Any]]:
     """
     about = [f"{kind}_{name}" for kind in KINDS for name in ("score", "threshold", "model", "generated", "times")]
     shown = training[["clip_id", "source", "file", "start_s", "caption", "copies", "answer", *about]].round({"start_s": 3})
-    return shown.astype(object).where(shown.notna(), None).to_dict("records")
+    records = shown.astype(object).where(shown.notna(), None).to_dict("records")
+    # Only a matched clip needs what the viewer shows of its pair. A large corpus would fill the page.
+    of_pair = training.filter(regex="_(training_s|generated_s|verified)$").apply(pd.to_numeric, errors="coerce").fillna(0)
+    pairs = (dict(zip(of_pair.columns, values)) for values in of_pair.to_numpy().tolist())
+    is_matched = training[[f"{kind}_times" for kind in KINDS]].any(axis=1)
+    return [one | more if matched else one for one, more, matched in zip(records, pairs, is_matched)]
 
 
 def clips_of_models(rows: Iterable[Mapping[str, Any]], verdict: Mapping[str, Any]) -> dict[str, dict[str, Any]]:

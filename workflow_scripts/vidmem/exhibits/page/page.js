@@ -153,7 +153,11 @@ withData((data) => {
     const row = rowOf.get(`${clip[`${kind}_model`]}/${clip[`${kind}_generated`]}`);
     if (!row) return [];
     const text = `${kind}: ${clip[`${kind}_score`].toFixed(3)} (threshold ${clip[`${kind}_threshold`] || "none"}), ${named(row.id, row.file)}, ${label(row.model)} `;
-    const pair = () => byKey.get([row.model, row.id, clip.clip_id, kind].join("/")) || pairOf(row, kind, {match: clip.clip_id, score: clip[`${kind}_score`]});
+    const match = {
+      match: clip.clip_id, score: clip[`${kind}_score`], verdict: clip[`${kind}_times`] > 0, verified: kind === "content" && clip.content_verified > 0,
+      span: [clip[`${kind}_training_s`] || 0, clip[`${kind}_generated_s`] || 0, 0, 1],
+    };
+    const pair = () => byKey.get([row.model, row.id, clip.clip_id, kind].join("/")) || pairOf(row, kind, match);
     return [make("br"), text, act("Show the pair", "", () => view(pair()))];
   };
   const search = () => {

@@ -27,12 +27,22 @@ const startViewer = (pairs, videos, labels, saved = "decisions.csv") => {
   const isDecision = (row) => Object.values(DECISIONS).includes(row[2]);
   const given = Object.fromEntries(labels.filter(isDecision).flatMap(([first, second, word, kind]) =>
     (kind ? [kind] : ["content", "motion"]).map((one) => [nameOf(one, first, second), word])));
-  const STORE = `vidmem decisions ${location.pathname}`, history = [];
-  let changes = {}, kept = true;
-  try { changes = JSON.parse(localStorage.getItem(STORE)) || {}; } catch { kept = false; }
+  const STORE = `vidmem decisions ${location.pathname}`;
+  let changes = {}, history = [], kept = true;
+  try {
+    changes = JSON.parse(localStorage.getItem(STORE)) || {};
+    history = JSON.parse(localStorage.getItem(`undo of ${STORE}`)) || [];
+  } catch { kept = false; }
   // A change counts while the file says what it said then. Once the file has it, or another word, the file holds.
   changes = Object.fromEntries(Object.entries(changes).filter(([name, [was]]) => was === (given[name] || "")));
-  const store = () => { try { localStorage.setItem(STORE, JSON.stringify(changes)); } catch { kept = false; } };
+  const byKey = new Map(pairs.map((pair) => [pair.key, pair]));
+  history = history.filter(([key, name]) => name in changes && byKey.has(key) && pairName(byKey.get(key)) === name);
+  const store = () => {
+    try {
+      localStorage.setItem(STORE, JSON.stringify(changes));
+      localStorage.setItem(`undo of ${STORE}`, JSON.stringify(history.slice(-100)));
+    } catch { kept = false; }
+  };
   store();
   const decisionOf = (name) => (name in changes ? changes[name][1] : given[name] || "");
   const record = (name, word) => {
@@ -231,13 +241,14 @@ const startViewer = (pairs, videos, labels, saved = "decisions.csv") => {
   const press = (key) => {
     const name = pairName(state.pair), again = () => show(state.pair, state.time);
     if (key in DECISIONS && name) {
-      history.push([state.pair, decisionOf(name)]);
+      byKey.set(state.pair.key, state.pair);  // the search of the training data opens further pairs
+      history.push([state.pair.key, name, decisionOf(name)]);
       record(name, DECISIONS[key]);
       move(1);
     } else if (key === "z" && history.length) {
-      const [pair, word] = history.pop();
-      record(pairName(pair), word);
-      show(pair);
+      const [pair, ...former] = history.pop();
+      record(...former);
+      show(byKey.get(pair));
     } else if (key in MODES) {
       const reloads = [state.mode, MODES[key]].includes("flow");
       state.mode = MODES[key];
