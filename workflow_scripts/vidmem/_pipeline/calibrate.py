@@ -84,6 +84,7 @@ def search_negatives(corpus: Corpus, excerpts: pd.DataFrame, settings: Settings,
             LOGGER.warning("%s is no negative: %s", name, error.reason)
     queries = Queries.of(cut, settings, roles)
     matches = search(queries, corpus, replace(settings, search=settings.search._replace(top_k=MATCHES_PER_EXCERPT)))
+    settings.describe.unload()
     content, level = matches.table("content"), _content_level(queries.features["content"], corpus, excerpts, settings)
     return verify(replace(matches, content=content.assign(level=content["query"].map(level).astype(float))))
 

@@ -61,6 +61,7 @@ def verify(matches: Matches) -> Matches:
     for first in progress(range(0, len(names), QUERIES_AT_ONCE), "verify", unit=f"x {QUERIES_AT_ONCE} samples"):
         batch = _Batch({name: ranked[name] for name in names[first : first + QUERIES_AT_ONCE]}, matches, plain)
         rows += [row for name in batch.ranked for row in (*batch.findings(name), *batch.halves(name))]
+        batch.release()
     # A sample that shows nothing else is counted by its template.
     alone = ~templates["query"].isin(ranked.keys()) & ~templates["query"].duplicated()
     rows += templates.assign(counted=alone).to_dict("records")
@@ -85,6 +86,11 @@ class _Batch:
         for known, read, column in zip(self._recordings, self._footage, ("query", "reference")):
             with suppress(VidmemError, ClipError):  # each clip is then asked for alone, and gets its own reason
                 known.update(read({pair[column] for pair in due}))
+
+    def release(self) -> None:
+        """Drop its frames. It refers to itself, so they would stay until the garbage collector comes by."""
+        self._moment.cache_clear()
+        self._decoded.clear()
 
     def _is_due(self, pair: Row) -> bool:
         return pair["query"] in self._plain or pair["score"] >= LOOK

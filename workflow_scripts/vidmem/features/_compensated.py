@@ -114,7 +114,9 @@ def _overlaid(fields: np.ndarray) -> np.ndarray:
 
 def compensated_fields(flows: np.ndarray) -> np.ndarray:
     """Flows float [P, 2, h, w] as vectors of unit norm, float32 [P, NUMBERS]; zero where nothing moves by itself."""
-    if len(flows := np.asarray(flows)) > REACH or flows.shape[2:] != (GRID, GRID):
+    if len(flows := np.asarray(flows)) > REACH:  # the fit takes twenty times the memory of its fields
+        return np.concatenate([_compensated(flows[first : first + REACH]) for first in range(0, len(flows), REACH)])
+    if flows.shape[2:] != (GRID, GRID):
         return _compensated(flows)
     return _of_short_clip(flows.tobytes(), flows.dtype.str, flows.shape).copy()
 

@@ -7,6 +7,7 @@ import os
 import re
 import sys
 from collections.abc import Iterable, Mapping, Sequence
+from math import isqrt
 from pathlib import Path
 from typing import Any
 
@@ -271,9 +272,9 @@ def _few_controls(files: int) -> _Keys:
     """The section `controls` for so many training files. With it, the controls take less than a tenth of the audit.
 
     >>> _few_controls(60)
-    {'clips': 3, 'twins': 3, 'candidates': 40, 'camera': 1, 'scenes': 1}
+    {'clips': 2, 'twins': 2, 'candidates': 40, 'camera': 1, 'scenes': 1}
     """
-    videos, staged = min(40, max(2, files // 20)), min(45, files // 60)
+    videos, staged = min(40, max(2, isqrt(files // 9))), min(45, isqrt(files // 60))
     return {"clips": videos, "twins": videos, "candidates": 40, "camera": staged, "scenes": staged}
 
 

@@ -76,6 +76,10 @@ class Describer:
         unshrunk = replace(self._preset, shrink=None)  # `resized` has shrunk them
         return lambda frames: without_plain(np.concatenate(list(describe(frames, preset=unshrunk))), plain)
 
+    def unload(self) -> None:
+        """Free the network's 130 MB, until it is needed again."""
+        vars(self).pop("_embed", None)
+
     def __call__(self, frames: Sequence[np.ndarray], size: tuple[int, int] | None = None) -> np.ndarray:
         """Descriptors float16 [n, d] of frames uint8 [h, w, 3], which are first stretched to `size` if it is given."""
         if not frames:

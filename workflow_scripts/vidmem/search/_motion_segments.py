@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from functools import cache
+from functools import cache, partial
 from itertools import dropwhile, islice
 
 import numpy as np
@@ -56,8 +56,10 @@ class Aligner:
 
     def __init__(self, queries: MotionBlock, rule: MotionRule, sides: str | None) -> None:
         self._queries, self._rule, self._sides = queries, rule, sides
-        self._query = cache(lambda index: Query(self._fields(index), queries.views[index]))
-        self._query_hash = cache(lambda index: array_hash(self._fields(index)))
+        # These do not refer to self, so their memory is free as soon as the aligner is dropped.
+        fields = partial(counted_fields, queries, k=rule.k, filtered=sides in ("either", "both", "query"))
+        self._query = cache(lambda index: Query(fields(index), queries.views[index]))
+        self._query_hash = cache(lambda index: array_hash(fields(index)))
 
     def matches(self, asked: list[int], block: MotionBlock, place: int = 0) -> list[MotionMatch]:
         """The match of each of some query clips with one clip of a block, both given by their places."""
@@ -70,9 +72,6 @@ class Aligner:
 
         found = get_all(entries, compute)
         return [self._match(index, one, block.clip_ids[place], len(fields)) for index, one in zip(asked, found)]
-
-    def _fields(self, index: int) -> np.ndarray:
-        return counted_fields(self._queries, index, self._rule.k, self._sides in ("either", "both", "query"))
 
     def _match(self, index: int, alignment: Sequence, name: str, length: int) -> MotionMatch:
         queries, k = self._queries, self._rule.k

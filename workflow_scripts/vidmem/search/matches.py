@@ -126,7 +126,7 @@ def block_of(
     return motion_block(clip_ids, counts, flows, measured, rule, query)
 
 
-_PIECE = 1024
+_PIECE = 4096
 """Frame pairs of one clip in memory at once. Only a whole video has more."""
 
 
