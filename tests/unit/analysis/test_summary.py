@@ -2,9 +2,11 @@
 
 import copy
 
+import pytest
+
 from vidmem.analysis._statement import statement_of
 from vidmem.analysis.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED
-from vidmem.analysis.summary import comparison_of, notes_of, summary_lines
+from vidmem.analysis.summary import _brief_summary, comparison_of, notes_of, summary_lines
 
 FLOOR = {"n": 60, "n_scored": 60, "share": 0.0667, "low": 0.026, "high": 0.16}
 MODEL = {
@@ -26,6 +28,16 @@ def changed(**parts):
     for key, value in parts.items():
         model[key] = model[key] | value if isinstance(value, dict) and key in model else value
     return model
+
+
+@pytest.mark.parametrize("count", [1, 2, 4, 6])
+def test_the_answers_on_several_models_fit_one_screen_and_name_prompts_and_files(count):
+    pair = MODEL["content"]["worst"][0] | {"verified": True, "prompt": "a red car", "training_file": "car.mp4"}
+    content = {"worst": [pair] * 5, "verified": {"n": 9, "of": 96, "training": [["t-2"]], "stills": False}}
+    models = {step: changed(label=f"step-{step}", content=content) for step in range(count)}
+    screen = _brief_summary({"models": models, "summary": summary_lines([*models.values()], 0.95)})[-19:]
+    assert sum("9 of 96 samples are verified copies" in line for line in screen) == count
+    assert ("  0.96  “a red car” matches car.mp4" in screen) == (count < 6)
 
 
 def test_the_table_has_a_row_a_model_and_one_for_chance():

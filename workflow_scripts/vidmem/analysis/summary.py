@@ -97,19 +97,16 @@ def _verified_pairs(models: Sequence[Model]) -> list[Mapping[str, Any]]:
     return [match for model in models for match in model["content"]["worst"] if match.get("verified")]
 
 
-def _headlines(models: Sequence[Model]) -> list[str]:
-    """The verified copies of each model, with its strongest pairs, in wrapped lines."""
+def _headlines(models: Sequence[Model], only: int | None = None) -> list[str]:
+    """The verified copies of each model, with its strongest pairs and its rates, or with `only` so many pairs."""
     told = []
     for model in (model for model in models if headline(model)):
-        pairs = _verified_pairs([model])[: max(2, _PLACES // len(models))]
-        if model.get("coverage", {}).get("mode") != "whole":  # windows of models that ran here are known by their ids
-            pairs = [
-                one if "generated_file" in one else {key: one[key] for key in ("generated", "training", "score")}
-                for one in pairs
-            ]
+        pairs = _verified_pairs([model])[: max(2, _PLACES // len(models)) if only is None else only]
+        if model.get("coverage", {}).get("mode") != "whole":  # a window that was generated here has no seconds to look up
+            pairs = [one if "generated_file" in one else {**one, "generated_s": None, "training_s": None} for one in pairs]
         told += _wrapped(f"{on_one_line(model['label'])}: {headline(model)}")
-        told += _pair_lines(pairs, model["content"]["verified"]["n"] > len(pairs))
-        told += _wrapped(" ".join(findings_sentences(model)))
+        told += _pair_lines(pairs, only is None and model["content"]["verified"]["n"] > len(pairs))
+        told += _wrapped(" ".join(findings_sentences(model))) if only is None else []
     return [*told, ""] if told else []
 
 
@@ -119,6 +116,8 @@ def _score(match: Mapping[str, Any]) -> str:
 
 
 def _pair_lines(matches: Sequence[Mapping[str, Any]], more: bool) -> list[str]:
+    # A sample that was generated here has no file, and its prompt says more than its id.
+    matches = [{**one, "generated": f"“{on_one_line(one['prompt'], 40)}”"} if one.get("prompt") else one for one in matches]
     lines = [textwrap.wrap(f"{_score(one)}  {match_sentence(one)}", WIDTH - 8, break_on_hyphens=False) for one in matches]
     lines += [[_MORE.strip()]] * more
     return [f"{'  ' if not place else '        '}{line}" for own in lines for place, line in enumerate(own)]
@@ -478,6 +477,9 @@ def _brief_summary(verdict: Mapping[str, Any]) -> list[str]:
             break
     else:  # the answer and its table then come last, so that they stay on the screen
         end = next((place for place, own in enumerate(cut, 2) if own[0].startswith("Memorization rate of")), 0)
+        for only in (2, 1, 0) if _headlines(models) else ():
+            if sum(len(own) + 1 for own in cut[:end]) > _SCREEN + 1:
+                cut[0] = _headlines(models, only)[:-1]
         cut = cut[end:] + cut[:end]
     return [line for own in cut for line in ("", *own)][1:]
 

@@ -46,7 +46,7 @@ def duplicates_page(
             *names
         }:
             played = [Side(videos[names[0]], starts[0], speed), Side(videos[names[1]], starts[1])]
-            shown.append(Shown(str(rank), played, length, glimpse=rank >= LEAST_PAIRS or not row["shares"]))
+            shown.append(Shown(str(rank), played, length, glimpse=rank >= LEAST_PAIRS))
     parts = {"summary": summary, "pairs": pairs, "n_pairs": len(every), "labels": _labels_for_viewer(labels), "videos": {}}
     parts["has_other_set"] = bool((items["set"] != "training").any())
     room = ROOM - len(render_page(parts, "duplicates.html.j2").encode())

@@ -80,7 +80,7 @@ def advice(models: Sequence[Model]) -> list[str]:
             if has_own
             else "more samples, and real data that the model never saw (--held-out)"
         )
-        is_partial = any(model["training"]["n_compared"] < model["training"]["n_clips"] for model in models)
+        is_partial = any(own["n_compared"] < own["n_clips"] for model in models if (own := model.get("training")))
         unread = ["Repair the training files that could not be compared, or leave them out (--exclude)."] * is_partial
         return ["Look at the closest pairs below.", *unread, f"For a firm answer, audit again with {more}."]
     return ["Nothing needs fixing.", "Keep verdict.json: vidmem gate compares the next model with it."]

@@ -52,7 +52,7 @@ const startViewer = (pairs, videos, labels, saved = "decisions.csv") => {
   };
   const decided = () => [...new Set([...Object.keys(given), ...Object.keys(changes)])].filter(decisionOf);
   const save = () => {
-    const files = new Map(pairs.flatMap((pair) => pair.sides.map((side) => [side.content, side.name])));
+    const files = new Map([...byKey.values()].flatMap((pair) => pair.sides.map((side) => [side.content, side.name])));
     const rows = decided().map((name) => {
       const [kind, ...contents] = name.split(" ");
       // A spreadsheet would compute a name that begins with a sign.
@@ -274,6 +274,7 @@ const startViewer = (pairs, videos, labels, saved = "decisions.csv") => {
   });
   if (!pairs.length) return () => {};
   root.hidden = false;
+  root.style.setProperty("--above", `${root.offsetTop}px`);  // the buttons then fit the first screen
   new IntersectionObserver((entries) => {
     state.seen = entries.at(-1).isIntersecting;
     for (const {element} of state.seen ? [] : state.players) element?.pause?.();
