@@ -11,12 +11,14 @@ import numpy as np
 import pandas as pd
 import pytest
 from PIL import Image
+from skimage import data
 
 import vidmem
 from long_videos import seconds, write
 from vidmem.analysis._decisions import contents_of
 from vidmem.base.seeding import seed_of
 from vidmem.command import snakemake_call
+from vidmem.errors import VidmemError
 from vidmem.features._keyframes import keyframes
 from workflow_helpers import ROOT
 
@@ -174,6 +176,8 @@ def test_a_split_leaves_out_what_another_set_has_and_names_what_it_placed_earlie
     found = vidmem.split(tmp_path / "clips", tmp_path / "clean", 0.5, against=tmp_path / "test", **FAST)
     assert sorted(path.name for path in tmp_path.glob("clean/*/*")) == ["one.mp4", "other.mp4"]
     assert (found.answer["leaks"], found.answer["still_duplicates"]) == ([], [])
+    with pytest.raises(VidmemError, match="add --against"):
+        vidmem.split(tmp_path / "clips", tmp_path / "clean", 0.5, **FAST)
 
     vidmem.split(tmp_path / "clips", tmp_path / "data", 0.5, **FAST)
     write(tmp_path / "clips/longer.mp4", seconds("one", 0, 4))
@@ -206,15 +210,25 @@ def test_a_split_is_not_read_again_and_an_audit_names_the_groups(folder, split, 
     with mock.patch("vidmem.search._indexing.keyframes", wraps=keyframes) as indexed:
         vidmem.duplicates(tmp_path / "data/training", tmp_path / "data/held-out", **cache)
     assert indexed.call_count == 0
-    audit = "audit", "--training", "clips", "--generated", tmp_path / "samples"
-    assert command(folder, *audit, *QUICK).returncode == 0
+    assert command(folder, "audit", "--training", "clips", "--generated", tmp_path / "samples", *QUICK).returncode == 0
     to_fix = pd.read_csv(folder / "results/samples/tables/training_to_fix.csv")
     assert {*to_fix["group"]} == {"10_whole/two.mp4"}
     copied = pd.read_csv(folder / "results/samples/tables/clips.csv").query("content_verified > 0")
     assert {*copied["file"]} == {"10_whole/two.mp4", HOSTILE}
 
-    clips = pd.read_parquet(folder / "results/samples/data/corpus-training/0.clips.parquet")
-    first, second = contents_of(clips[clips["provenance"].str.contains(r"two\.mp4|onerror")]).values()
-    (tmp_path / "decisions.csv").write_text(f"first,second,label,kind\n{first},{second},same scene,content\n")
-    assert command(folder, *audit, "--labels", tmp_path / "decisions.csv", *QUICK).returncode == 0
-    assert {*pd.read_csv(folder / "results/samples/tables/training_to_fix.csv", keep_default_na=False)["group"]} == {""}
+
+def test_an_audit_of_images_has_the_groups_and_follows_the_decisions_of_duplicates(folder):
+    images = {"coffee.png": data.coffee(), "a.jpg": data.coffee()[::2, ::2], "cat.png": data.chelsea()}
+    for name, own in (("images", images), ("drawn", {"copy.jpg": data.coffee()})):
+        (folder / name).mkdir()
+        for file, pixels in own.items():
+            Image.fromarray(pixels).save(folder / name / file)
+    assert command(folder, "duplicates", "images", *QUICK).returncode == 0
+    assert (folder / "results/images-duplicates/keep.txt").read_text().split() == ["cat.png", "coffee.png"]
+    clips = pd.read_parquet(folder / "results/images-duplicates/data/corpus-training/0.clips.parquet")
+    first, second = contents_of(clips[~clips["provenance"].str.contains("cat.png")]).values()
+    (folder / "apart.csv").write_text(f"first,second,label,kind\n{first},{second},same scene,content\n")
+    for labels, group in (("none", "coffee.png"), ("apart.csv", "")):
+        ended = command(folder, "audit", "--training", "images", "--generated", "drawn", "--labels", labels, *QUICK)
+        assert ended.returncode == 0, ended.stderr
+        assert {*pd.read_csv(folder / "results/drawn/tables/training_to_fix.csv", keep_default_na=False)["group"]} == {group}

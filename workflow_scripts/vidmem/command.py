@@ -77,7 +77,7 @@ def _run(given: Namespace) -> int:
         return status
     if given.command in BEFORE_TRAINING:
         answer = json.loads((_results_of(call) / f"{given.command}.json").read_text(encoding="utf-8"))
-        has_copies = answer["leaks"] or answer.get("duplicates", answer)["n_duplicates"]
+        has_copies = answer["leaks"] or any(answer.get("duplicates", answer)[key] for key in ("n_duplicates", "n_leaks"))
         return _end(given, answer, has_copies) or COPIES_FOUND * bool(given.fail_on_leaks and answer["leaks"])
     return _end(given, *_answer(_results_of(call), given.command, as_json))
 

@@ -83,7 +83,8 @@ def split_folder(config: Mapping[str, Any]) -> SplitFolder:
         raise VidmemError(
             "one folder or list to split", got, f"corpus {corpus_name(config)}", "vidmem split FOLDER --out FOLDER"
         )
-    return SplitFolder(Path(config["split"]["out"]), Path(sources[0]["path"]))
+    against = [Path(one["path"]) for one in config["corpora"][corpus_name(config)]["sources"] if one not in sources]
+    return SplitFolder(Path(config["split"]["out"]), Path(sources[0]["path"]), against)
 
 
 def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.DataFrame:

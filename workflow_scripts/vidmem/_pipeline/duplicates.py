@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from functools import lru_cache, partial
 from typing import Any
 
@@ -17,6 +19,9 @@ from ..base._cache import Entry
 from ..base.clip_table import usable
 from ..base.identity import video_of
 from ..base.logs import progress
+from ..corpus._recording import Recording, Recordings
+from ..corpus.listing import each_item
+from ..corpus.reading import wanted_of
 from ..errors import ClipError, VidmemError
 from ..search._indexing import Features, as_set
 from ..search._shared_footage import DUPLICATE, INTRO, SCENE, Shared, Span, shared_footage
@@ -83,10 +88,26 @@ def groups_of(run: Results, clips: pd.DataFrame) -> list[str]:
             pairs = _pairs_around(corpus, own, Settings(size=tuple(run.settings["corpora"][name]["size"])))
             paired = run.clips(real)[run.clips(real)["clip_id"].isin({*pairs["query"], *pairs["other"]})]
             if len(paired):
+                paired, footage = _with_image_files(paired, run.settings["corpora"][name], corpus.footage)
                 decided = decided_pairs(run.settings.get("labels", {}).get("file"), paired, paired)
-                items = duplicate_tables(paired, pairs, corpus.footage, decided).items
+                items = duplicate_tables(paired, pairs, footage, decided).items
                 found |= {(name, one): group for one, group in zip(items["id"], items["group"])}
     return [found.get(key, "") for key in zip(clips["corpus"], clips["clip_id"])]
+
+
+def _with_image_files(clips: pd.DataFrame, section: dict, footage: Recordings) -> tuple[pd.DataFrame, Recordings]:
+    """Some clips and their footage, with the files of images in place of the small crops that an audit of windows stores.
+
+    Sharpness and a person's decisions belong to the files. `section` is the configuration of their corpus.
+    """
+    about, files = dict(zip(clips["clip_id"], map(json.loads, clips["provenance"]))), dict[str, Recording]()
+    stored = {name for name in clips.loc[clips["fps"] == 0, "clip_id"] if "recording" not in about[name]}
+    with suppress(VidmemError, ClipError):  # the crops stand in for files that are gone
+        for source, item in (one for one in (each_item(section["sources"]) if stored else ()) if one[1].clip_id in stored):
+            files[item.clip_id] = Recording.of_item(item, wanted_of(section, source))
+            about[item.clip_id]["recording"] = files[item.clip_id].stated()
+    clips = clips.assign(provenance=[json.dumps(about[name]) for name in clips["clip_id"]])
+    return clips, lambda names: {name: files.get(name, video) for name, video in footage(names).items()}
 
 
 def _pairs_around(corpus: Corpus, names: Iterable[str], settings: Settings) -> pd.DataFrame:

@@ -43,7 +43,9 @@ def decided_pairs(path: Path | str | None, clips: pd.DataFrame, others: pd.DataF
         return {}
     sides: tuple[dict[str, list[str]], ...] = {}, {}
     for side, table in zip(sides, (clips, others)):
-        for name, content in contents_of(table).items():
+        # An audit of windows has no fingerprints. What was decided there on an image holds in a search of whole files, too.
+        as_windows = contents_of(table[table["count"] == 1].assign(provenance=""))
+        for name, content in sorted({*contents_of(table).items(), *as_windows.items()}):
             side.setdefault(content, []).append(name)
 
     def pairs(first: str, second: str) -> Iterator[tuple[str, str]]:

@@ -71,6 +71,10 @@ def _findings_of(run: Results, model: str) -> pd.DataFrame:
     if gone := dismissed_pairs(run.settings.get("labels", {}).get("file")):
         pairs = findings.rename(columns={"query": "clip_id", "reference": "match"})
         findings = findings.assign(verified=findings["verified"] & ~dismissed_rows(pairs, sets, "content", gone))
+        findings["duplicates"] = pd.array([
+            " ".join(one for one in twins.split() if not is_dismissed((query, one), sets, "content", gone))
+            for query, twins in zip(findings["query"], findings["duplicates"])
+        ], findings["duplicates"].dtype)  # fmt: skip
     if not (decided := {key[1:]: word for key, word in run._decided(model).items() if key[0] == "content"}):
         return findings
     rows = findings.to_dict("records")

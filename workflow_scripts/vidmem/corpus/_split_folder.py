@@ -47,10 +47,11 @@ class SplitFolder:
         sides: name of an item, or the fingerprint of its content -> the side on which it was placed.
 
     Raises:
-        VidmemError: it is any other folder, or lies inside the source.
+        VidmemError: it is any other folder, or lies inside the source; or an earlier split had another set, and
+            `against` names none.
     """
 
-    def __init__(self, out: Path, source: Path) -> None:
+    def __init__(self, out: Path, source: Path, against: Sequence[Path] = ()) -> None:
         self.out, self._root = out, source if source.is_dir() else source.parent
         self._source, record = relative(source.resolve(), out.resolve()), {}
         if source.is_dir() and out.resolve().is_relative_to(source.resolve()):
@@ -62,6 +63,10 @@ class SplitFolder:
         if record and record["source"] != self._source:
             got = f"a split of {os.path.normpath(out / record['source'])}"
             raise VidmemError(f"a new folder, or a split of {source}", got, str(out), "name another one with --out")
+        self._against = [relative(one.resolve(), out.resolve()) for one in against]
+        if record.get("against") and not against:  # the leaks that it left out would count as new files
+            hint = f"add --against {os.path.normpath(out / record['against'][0])}, or split into a new folder"
+            raise VidmemError("the other set, as in the earlier split", "none", str(out), hint)
         if (
             not os.access(above := next(one for one in (out, *out.absolute().parents) if one.exists()), os.W_OK)
             or above.is_file()
@@ -122,7 +127,8 @@ class SplitFolder:
             self._written[key] = _state(goal)
 
     def _save(self) -> None:
-        save_json(self.out / RECORD, {"source": self._source, "sides": self.sides, "written": self._written})
+        record = {"source": self._source, "against": self._against, "sides": self.sides, "written": self._written}
+        save_json(self.out / RECORD, record)
 
     def _name_of(self, file: Path) -> Path:
         """Place of a file below a side. A list may name files anywhere."""

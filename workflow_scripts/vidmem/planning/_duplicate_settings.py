@@ -78,7 +78,7 @@ def write_settings(given: argparse.Namespace) -> Path:
     settings |= _labels(given, stored, file)
     if given.command == "split":
         out = os.path.abspath(given.out)
-        SplitFolder(given.out, folders["training"])  # refuses a folder that is not ours
+        SplitFolder(given.out, folders["training"], [*folders.values()][1:])  # refuses a folder that is not ours
         settings |= {
             "seed": given.seed,
             "split": {"out": out, "held_out": given.share, "scenes": given.scenes, "copy": given.copy},
