@@ -148,8 +148,8 @@ def _preview(side: Side, span: range, frames: Sequence[np.ndarray], pixels: int)
     if side.flows is not None and len(side.flows):
         flows = side.flows.take(range(span.start - 1, span.stop + 1), 0, mode="clip").astype(np.float32)
         flows = without_camera(flows) if side.compensated else flows
-        flows = (flows[:-2] + flows[1:-1] + flows[2:]) / 3  # a single field is blank at a repeated frame
-        found["flow"] = _encoded(_tinted([*map(video.fitted, frames)], flows, pixels // 2), video.fps)
+        means = (flows[:-2] + flows[1:-1] + flows[2:]) / 3  # a single field is blank at a repeated frame
+        found["flow"] = _encoded(_tinted([*map(video.fitted, frames)], means, pixels // 2), video.fps)
     return found | {"first_s": video.start_s + span.start / (video.fps or 1), "frames": len(span), "fps": video.fps}
 
 

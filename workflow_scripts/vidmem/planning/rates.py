@@ -302,7 +302,8 @@ def rates_by_class(results: Path, config: Config, device: str) -> dict[str, list
         device: 'cuda' or 'cpu', on which rules that can hold a GPU compute.
     """
     known = {"cpu": load_rates("cpu"), "gpu": load_rates(device)}
-    known["cpu"][:0] = _whole_rates() if _is_whole(config) else []
+    of_folders = {model["kind"] for model in config["models"].values()} == {"files"}
+    known["cpu"][:0] = _whole_rates() if _is_whole(config) or of_folders else []
     torch = find_rate(known["gpu"], "torch", "", "job") or known_rate(known["cpu"], "torch")
     starts = {rate.unit: rate.start for rate in reversed(load_rates("cpu")) if rate.unit in FEATURE_UNITS}
     own = own_rates(results, config["run"], config, starts | {"evaluation": torch.seconds})

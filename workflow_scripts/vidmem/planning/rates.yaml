@@ -56,30 +56,31 @@ devices:
       - {of: validate_metrics, unit: job, seconds: 5.0}
       # What the measured jobs leave of the wall time of both cores, over the other 38 jobs: at most so much each.
       - {of: other, unit: job, seconds: 3.8}
-  # Audits with coverage: whole take these before those of cpu, scaled by how long this machine takes for the probe.
+  # Audits of folders or of whole videos take these before those of cpu, scaled by how long this machine takes for the probe.
   whole videos:
-    source: "rates.yaml, whole videos: four sets of real footage on one core of a Xeon of 2.0 GHz, 2026-12-27"
+    source: "rates.yaml, whole videos: real footage on one core of a Xeon and of an EPYC, 2026-12-28"
     rates:
       - {of: probe, unit: pair, seconds: 0.018}
       - {of: read_videos, unit: megapixel, seconds: 0.0095, start: 1.0}
-      - {of: read_videos, unit: pair, seconds: 0.006}
-      - {of: describe_frames, variant: sscd-288, unit: frame, seconds: 0.15, start: 1.0}
+      - {of: read_videos, unit: pair, seconds: 0.008}
+      - {of: describe_frames, variant: sscd-288, unit: frame, seconds: 0.2, start: 1.0}
       # Other presets in the ratios of cpu, and 0.01 s to prepare a frame.
-      - {of: describe_frames, variant: sscd-160, unit: frame, seconds: 0.063, start: 1.0}
-      - {of: describe_frames, variant: sscd-320, unit: frame, seconds: 0.184, start: 1.0}
-      - {of: describe_frames, variant: sscd-distilled-288, unit: frame, seconds: 0.046, start: 1.0}
-      - {of: describe_frames, variant: sscd-distilled-160, unit: frame, seconds: 0.024, start: 1.0}
+      - {of: describe_frames, variant: sscd-160, unit: frame, seconds: 0.082, start: 1.0}
+      - {of: describe_frames, variant: sscd-320, unit: frame, seconds: 0.246, start: 1.0}
+      - {of: describe_frames, variant: sscd-distilled-288, unit: frame, seconds: 0.059, start: 1.0}
+      - {of: describe_frames, variant: sscd-distilled-160, unit: frame, seconds: 0.029, start: 1.0}
       - {of: compute_flow, variant: dis, unit: pair, seconds: 0.024}
       # The next five are up to twice as high where all videos show one scene, and a third where none is alike.
-      - {of: search_videos, unit: clip, seconds: 0.12}
+      - {of: search_videos, unit: clip, seconds: 0.2}
       - {of: verify_matches, unit: clip, seconds: 0.33}
-      - {of: search_negatives, unit: clip, seconds: 0.35}
+      - {of: search_negatives, unit: clip, seconds: 0.7}
       - {of: search_motion, unit: clip, seconds: 0.25}
       - {of: calibrate_videos, unit: clip, seconds: 0.3, start: 3.0}
       - {of: make_controls, unit: clip, seconds: 0.3, start: 1.0}
       - {of: show_matches, unit: job, seconds: 10.0}
-      - {of: write_report, unit: job, seconds: 6.0}
-      - {of: show_calibration, unit: job, seconds: 4.0}
+      - {of: write_report, unit: job, seconds: 16.0}
+      - {of: show_memorization, unit: job, seconds: 6.0}
+      - {of: show_calibration, unit: job, seconds: 6.0}
       - {of: write_content, unit: job, seconds: 3.0}
       - {of: write_verdict, unit: job, seconds: 3.0}
       - {of: show_validation, unit: job, seconds: 3.0}
