@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from .base._telemetry import turn_off_telemetry
 from .errors import VidmemError
 from .past import old_names  # noqa: F401 (installs its import hook)
 
@@ -21,11 +22,13 @@ if TYPE_CHECKING:
     from .detection.guard import Detector, Guard
     from .detection.watch import Watch
 
-__version__ = "0.3.0"
+__version__ = "0.4.0"
 __all__ = [
     "Comparison", "Duplicates", "Result", "VidmemError", "compare", "duplicates", "guard", "load_pipeline", "load_results",
     "scan", "split", "watch",
 ]  # fmt: skip
+
+turn_off_telemetry()
 
 
 def __getattr__(name: str) -> Any:
