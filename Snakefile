@@ -130,6 +130,7 @@ onstart:
 
 onsuccess:
     _note_read()
+    _note_downloaded_network()
     end_display()
     print(closing_message(set(workflow.dag_settings.targets)))
     check_compared(set(workflow.dag_settings.targets))
@@ -139,4 +140,5 @@ onsuccess:
 
 onerror:
     _note_read()
+    _note_downloaded_network()
     print(end_display() or page_of(set(workflow.dag_settings.targets)) or _unread_files())

@@ -12,6 +12,7 @@ dependencies:
       - jsonschema==4.26.0
       - matplotlib==3.11.2
       - numpy==2.4.6
+      - onnx==1.23.2
       - onnxruntime==1.31.1
       - opencv-python-headless==5.0.0.93
       - openpyxl==3.1.5

@@ -9,9 +9,6 @@ import functools
 import math
 import time
 
-# Path of an input -> `content`, a digest of it, and `since`, the time from which it has had that content. The file lies among the
-# results, so that a copy of them has it.
-_CONTENTS = Path(audit.root, "inputs.json")
 _new_contents = {}
 _CAPTIONED = ("list_prompts", "list_negatives", *_SAMPLE_READING)  # they take of a corpus only what its lists say
 
@@ -49,25 +46,25 @@ def _stated_hashes(name):
 
 def _weights_since(path, expected, stated):
     """From when a run that has not noted its weights has had these; `stated` are the hashes in its tables."""
-    from vidmem.base.store import hash_file
+    from vidmem.base._fetching.pinned import weights_hash
 
     if stated and all(_same_hash(one, expected) for one in stated):
         return 0.0
     if not os.path.exists(path):
         return time.time() if stated else 0.0
-    if not hash_file(path).startswith(expected):
+    if not weights_hash(Path(path)).startswith(expected):
         return time.time()
     return os.path.getmtime(path) if stated else 0.0
 
 
 def _same_weights(dag, known):
     """Yield the edges from weights to the jobs that were finished with them. Jobs that had other weights are forced."""
-    from vidmem.base._weights import WEIGHTS
-
-    for fetch in [job for job in dag.jobs if job.rule.name == "fetch_weights" and job.wildcards.name in WEIGHTS]:
-        name, path = fetch.wildcards.name, str(fetch.output[0])
-        if not (expected := given_weights(fetch.wildcards).get("sha256") or WEIGHTS[name].sha256):
-            continue  # check_needs asks for a hash
+    names = {weights_of(name): name for name in audit.all_weights}
+    for fetch in [job for job in dag.jobs if job.rule.name == "fetch_weights" and str(job.output[0]) in names]:
+        path = str(fetch.output[0])
+        name = names[path]
+        if not (expected := _chosen_weights(name).sha256):
+            continue  # the download will decide, or check_needs asks for a hash
         noted = known.get(path)
         stated = {} if noted and not noted["since"] else _stated_hashes(name)  # a run that never had others needs no look
         if not noted or not _same_hash(noted["content"], expected):
@@ -147,4 +144,17 @@ def _note_contents():
     if _new_contents:
         from vidmem.base.store import save_json
 
-        save_json(_CONTENTS, _known_contents() | _new_contents)
+        # A run has one file for the weights of each name, so the note on another origin's file goes.
+        replaced = {path.partition("-")[0] for path in _new_contents if path.startswith("results/weights/")}
+        kept = {path: noted for path, noted in _known_contents().items() if path.partition("-")[0] not in replaced}
+        save_json(_CONTENTS, kept | _new_contents)
+
+
+def _note_downloaded_network():
+    """Note the origin of the default network at the end of the run whose download has decided it."""
+    from vidmem.base._fetching.pinned import DEFAULT, default_network_hash
+
+    if DEFAULT in audit.all_weights and not _chosen_weights(DEFAULT).sha256 and Path(audit.root, "data").is_dir():
+        if found := default_network_hash(_chosen_weights(DEFAULT).file):
+            _new_contents[weights_of(DEFAULT)] = {"content": found, "since": os.path.getmtime(weights_of(DEFAULT))}
+            _note_contents()

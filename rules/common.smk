@@ -118,6 +118,8 @@ except VidmemError as error:
 audit = Audit(config)
 # Hints, the cache, and what find and gate are asked for, are not part of what was audited.
 AUDITED = {key: value for key, value in config.items() if key not in ("estimate", "obtain", "clip", "against", "cache")}
+# Nor is the place of the file that --weights names: results state the hash of their weights.
+AUDITED["weights"] = {name: given for name, given in config["weights"].items() if name != "descriptors"}
 # Every job finds the feature cache by these variables. They are no parameters, because the cache changes no result.
 _cache = config.get("cache", {})
 _cache_variables = {
@@ -125,6 +127,9 @@ _cache_variables = {
     "VIDMEM_CACHE_GB": _cache.get("limit_gb"),
 }
 os.environ.update({name: str(value) for name, value in _cache_variables.items() if value})
+# Path of an input -> `content`, a digest of it, and `since`, the time from which it has had that content. The file lies among the
+# results, so that a copy of them has it.
+_CONTENTS = Path(audit.root, "inputs.json")
 CLIP_RANKS = range(1, PLAYED + 1)
 # Where no job can get a GPU, `--sdm conda` installs torch without CUDA. The nodes of a cluster may have GPUs.
 ON_THIS_MACHINE = workflow.local_exec and not workflow.remote_exec
@@ -242,9 +247,20 @@ def _digest_prompt_files(paths, columns=None):
     return digest_files(*paths) + "-options" * any(n_changed(path, columns) for path in paths)
 
 
+@functools.cache
+def _chosen_weights(name):
+    """The weights of a name that this run takes; see vidmem/base/_fetching/of_run.py."""
+    from vidmem.base._fetching.of_run import weights_of_run
+
+    return weights_of_run(config, name)
+
+
 def weights_of(name):
-    """Path of fetched weights."""
-    return f"results/weights/{name}"
+    """Path of fetched weights. The jobs of a run take the file that its start chose and noted."""
+    if workflow.is_main_process:
+        return _chosen_weights(name).file.as_posix()
+    usual = f"results/weights/{name}"
+    return next((path for path in read_object(_CONTENTS) if path.startswith(f"{usual}-")), usual)
 
 
 def corpus_records(wildcards):

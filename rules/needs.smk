@@ -221,7 +221,12 @@ def unfit_weights(due):
     from vidmem.planning.model_needs import weight_needs
 
     needs = [need for need in weight_needs(config, Path("results"), called_as()) if need.name not in made]
-    return errors_of((need for need in needs if weights_of(Path(need.name).name) in used), "weights as configured")
+    return errors_of((need for need in needs if _file_of_need(need) in used), "weights as configured")
+
+
+def _file_of_need(need):
+    """Path of the weights of a need, which has their name, or that path itself."""
+    return weights_of(need.name) if need.name in audit.all_weights else Path(need.name).as_posix()
 
 
 def too_little(due):

@@ -157,15 +157,23 @@ def common(tmp_path_factory) -> Callable[[str, Callable[[Path], object]], Path]:
 
 @pytest.fixture(scope="session")
 def weights(root, common) -> Path:
-    """Fetched once, by the library itself."""
-    from vidmem.base._weights import fetch_weights
+    """Fetched once, by the library itself. The default network is that of the wheel, on which the tests' numbers rest."""
+    from vidmem.base._weights import WEIGHTS, fetch_weights
 
     def fetch(folder: Path) -> None:
         for name in ("sscd_distilled", "sscd_int8"):
-            fetched = root / "results/weights" / name
-            fetch_weights(name, folder / name, str(fetched) if fetched.is_file() else "")
+            fetch_weights(name, folder / name, sha256=WEIGHTS[name].sha256)
 
     return common("weights", fetch)
+
+
+@pytest.fixture(scope="session")
+def meta_file(weights, common) -> Path:
+    """A TorchScript file with the layout of Meta's sscd_disc_mixup, and the weights of the wheel's network."""
+    from sscd_layout import save_torchscript, stand_in
+
+    name = "sscd_disc_mixup.torchscript.pt"
+    return common("meta", lambda folder: save_torchscript(stand_in(weights / "sscd_int8"), folder / name)) / name
 
 
 @pytest.fixture(scope="session")

@@ -2,6 +2,7 @@
 
 from pathlib import Path
 
+from vidmem.base._fetching.of_run import weights_of_run
 from vidmem.base._weights import fetch_weights
 from vidmem.base.logs import LOGGER, Progress, start_logging
 
@@ -20,4 +21,5 @@ def fetch(name: str, destination: Path, given: dict) -> None:
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
-    fetch(snakemake.wildcards.name, Path(snakemake.output[0]), snakemake.params.given)
+    weights = weights_of_run(snakemake.config, snakemake.wildcards.name.partition("-")[0])
+    fetch(weights.name, Path(snakemake.output[0]), weights.source)

@@ -46,11 +46,13 @@ properties:
     default: null
   weights:
     expert: true
-    description: Local files that replace downloaded weights (docs/reference/files.md).
+    description: >-
+      Local files that replace downloaded weights (docs/reference/weights.md). The name descriptors stands for the weights of
+      descriptors.preset, and the option --weights sets it.
     type: object
     default: {}
     propertyNames:
-      enum: [sscd_int8, sscd_distilled, sscd_disc_mixup, sscd_disc_large, raft_small, raft_large]
+      enum: [descriptors, sscd_int8, sscd_distilled, sscd_disc_mixup, sscd_disc_large, raft_small, raft_large]
     additionalProperties:
       type: object
       additionalProperties: false

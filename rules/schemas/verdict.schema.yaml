@@ -170,6 +170,7 @@ properties:
         type: array
         items: {type: string}
         description: Descriptor preset and flow estimator of the scores, each with the start of its weights' SHA-256.
+      weights: {type: string, description: Where the weights of SSCD come from. Verdicts up to 0.3.0 lack it.}
 $defs:
   covered:
     type: object

@@ -33,6 +33,7 @@ FACE = {
     ("command", "planning/_duplicate_settings"),
     ("command", "planning/folder_audit"),
     ("__init__", "base/_installed"),
+    ("__init__", "base/_telemetry"),
     ("__init__", "detection/guard"),
     ("__init__", "detection/watch"),
     ("__init__", "models/loading"),

@@ -120,7 +120,8 @@ def _compare(given: Namespace) -> int:
 
     gc.freeze()
     gc.enable()
-    found = compare(given.sample, given.source, fps=given.frame_rate, progress=sys.stderr.isatty(), **_thresholds(given))
+    options = {"fps": given.frame_rate, "weights": given.weights, "progress": sys.stderr.isatty()}
+    found = compare(given.sample, given.source, **options, **_thresholds(given))
     if not given.json:
         print(found)
     return _end(given, vars(found) | {"matches": records_of(found.matches)}, found.verified)
@@ -160,6 +161,10 @@ def _call(given: Namespace) -> list[str]:
         if not (Path(given.subject).is_file() or (command == "collection" and Path(given.subject).is_dir())):
             raise VidmemError(f"a file after vidmem {command}", given.subject, os.getcwd())
         asked.append(f"{ASKED[command]}={given.subject}")
+    if given.weights is not None:
+        if not Path(given.weights).is_file():
+            raise VidmemError("a file after --weights", given.weights, os.getcwd())
+        asked.append(f"weights={json.dumps({'descriptors': {'path': given.weights}}, ensure_ascii=False)}")
     configurations = [_shipped(path, "configs/") for path in given.configurations]
     if command in BEFORE_TRAINING:
         configurations.insert(0, _duplicates_configuration(given))

@@ -2,8 +2,8 @@
 
 import hashlib
 import http.server
-import subprocess
 import threading
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -85,9 +85,18 @@ def test_the_official_weights_are_pinned(tmp_path):
         fetch_weights("sscd_disc_mixup", tmp_path / "w", str(tmp_path / "other.pt"))
 
 
-def test_a_failed_fetch_of_the_default_names_the_official_weights(tmp_path, monkeypatch):
-    monkeypatch.setattr(subprocess, "run", lambda *_, **__: subprocess.CompletedProcess([], 1, "", "No matching distribution"))
-    refused(lambda: fetch_weights("sscd_int8", tmp_path / "w"), "No matching", "{sscd_int8: {path: FILE}}", "sscd-mixup-288")
+def test_a_download_with_a_wrong_hash_is_not_continued(tmp_path, url):
+    (tmp_path / "w.part").write_bytes(b"the page of a hotel's network")
+    refused(lambda: fetch_weights("toy", tmp_path / "w"), DIGEST, "run again")
+    assert fetch_weights("toy", tmp_path / "w") == DIGEST
+
+
+def test_several_first_calls_download_once(tmp_path, url):
+    with ThreadPoolExecutor(6) as pool:
+        found = list(pool.map(lambda _: fetch_weights("toy", tmp_path / "w"), range(6)))
+    assert found == [DIGEST] * 6
+    assert Server.ranges == [None]
+    assert [path.name for path in tmp_path.iterdir()] == ["w"]
 
 
 def test_another_folder_needs_no_download(tmp_path, url, user_cache):

@@ -62,6 +62,7 @@ def test_the_hub_drops_a_connection(address, root, tmp_path):
 
 
 def test_the_server_of_weights_drops_a_connection(address, tmp_path, monkeypatch):
+    monkeypatch.setattr("vidmem.base._fetching.download.PAUSE_S", 0)
     monkeypatch.setitem(WEIGHTS, "toy", Weights("0" * 64, url=f"{address}/weights.pt"))
     refused(lambda: fetch_weights("toy", tmp_path / "w"), f"download of {address}", "Hint: offline?")
     assert (tmp_path / "w.part").exists()  # the next fetch goes on from it

@@ -154,7 +154,7 @@ def test_bytes_of_an_unknown_index_have_bounds():
 
 def test_downloads_are_told_with_what_is_here(tiny, tmp_path):
     rows = {row["what"]: row for row in download_rows(tiny, tmp_path)}
-    assert rows["sscd_int8"]["from"].startswith("PyPI ")
+    assert rows["sscd_int8"]["from"].endswith("/sscd_disc_mixup.torchscript.pt")
     assert rows["sscd_int8"]["bytes"] > 0
     assert rows["./net"] == {"what": "./net", "from": "no such folder", "bytes": None}
     (tmp_path / "weights").mkdir()

@@ -87,6 +87,10 @@ def parser() -> Parser:
             own.add_argument(
                 "--verbose", action="store_true", help="also show Snakemake's call, plan and jobs, all files and all notes"
             )
+        if name != "init":
+            own.add_argument(
+                "--weights", metavar="FILE", help="SSCD's weights in place of a download: Meta's sscd_disc_mixup.torchscript.pt"
+            )
         if name in SUBJECTS:
             own.add_argument("subject", metavar=SUBJECTS[name], help="without FILE.yaml, the only audit in ./results is asked")
         if name in ("audit", "content", "compare", *BEFORE_TRAINING):

@@ -15,7 +15,6 @@ from pathlib import Path
 from typing import Any
 
 import cv2
-from platformdirs import user_cache_path
 from tqdm import tqdm
 
 from .._pipeline import steps
@@ -25,7 +24,7 @@ from ..analysis._segments import matches_table
 from ..analysis._statement import save_verdict
 from ..audit import Audit
 from ..base._cache import chosen_cache, using
-from ..base._weights import fetch_weights
+from ..base._weights import user_weights
 from ..base.devices import Device, torch_device, visible_gpus
 from ..base.logs import _BAR
 from ..base.store import save_csv, save_table
@@ -50,6 +49,7 @@ CONTENT_THRESHOLD = 0.5
 def compare(
     generated: Any, training: Any, *, content_threshold: float = CONTENT_THRESHOLD, motion_threshold: float = THRESHOLD,
     fps: float | None = None, descriptors: str | None = None, progress: bool = True, cache: Path | str | bool | None = None,
+    weights: Path | str | None = None,
 ) -> Comparison:  # fmt: skip
     """Compare one sample with one training video or image, by content and by motion. All seconds of both are searched.
 
@@ -63,6 +63,7 @@ def compare(
         progress: whether progress bars are shown.
         cache: folder of the feature cache, which keeps descriptors and small frames of both; False to keep nothing.
             By default VIDMEM_CACHE, or vidmem/features in the user's cache folder.
+        weights: a file with SSCD's weights in place of a download, such as Meta's sscd_disc_mixup.torchscript.pt.
 
     Raises:
         VidmemError: an argument is no image or video, or cannot be read.
@@ -79,20 +80,21 @@ def compare(
                 rate = parse_part(items[0].place.part)[1]
                 print(f"{name} states no frame rate, so {rate:g} Hz is assumed: set fps, or --frame-rate.", file=sys.stderr)
         audit = _audit(Path(root), sides, fps, descriptors, content_threshold, motion_threshold)
-        with _prepared(audit, progress, cache) as (training, generated, settings, folder):
+        with _prepared(audit, progress, cache, weights) as (training, generated, settings, folder):
             folder.save_matches(steps.match(training, generated, settings, folder), choose_in_force(settings.thresholds, {}))
         run = folder.results()
         for name, clips in zip(sides, ("corpus-training", "generated-generated")):
             table = run.clips(clips)
             if not (table["status"] == "ok").any():
                 raise VidmemError("an image or a video", f"{table['status'].iloc[0]}: {table['reason'].iloc[0]}", name)
-        return Comparison._of(matches_table(run))
+        return Comparison._of(matches_table(run), settings.describe.computed_by)
 
 
 def scan(
     training: Any, generated: Any, held_out: Any = None, *, content_threshold: float | None = None,
     motion_threshold: float | None = None, fps: float | None = None, descriptors: str | None = None, progress: bool = True,
-    cache: Path | str | bool | None = None, device: str = "auto", labels: Path | str | None = None, **reading: Any,
+    cache: Path | str | bool | None = None, device: str = "auto", labels: Path | str | None = None,
+    weights: Path | str | None = None, **reading: Any,
 ) -> Result:  # fmt: skip
     """Audit samples against training data, as `vidmem audit --training --generated` does, without figures.
 
@@ -102,7 +104,7 @@ def scan(
             The keys of a dictionary name its items. A list of PIL images is so many images.
         held_out: real videos or images that the model never saw, in the same forms. They give the baseline.
         content_threshold, motion_threshold: None to calibrate them on real clips.
-        fps, descriptors, cache: see `compare`.
+        fps, descriptors, cache, weights: see `compare`.
         device: 'cuda' computes descriptors on a GPU, by default with the preset sscd-288-gpu. 'auto' does if torch can use
             one, and 'cpu' never does. Decoding and flow run on all cores.
         labels: file with the decisions that a report page saved. The answer follows them.
@@ -123,7 +125,7 @@ def scan(
     _sides.add_keys(audit.config, added)
     for line in (*notices, *(inventory(audit.config) if progress else ())):
         print(line, file=sys.stderr)
-    with _prepared(audit, progress, cache, on_gpu) as (training, generated, settings, folder):
+    with _prepared(audit, progress, cache, weights, on_gpu) as (training, generated, settings, folder):
         folder.save_audit(*steps.audit(training, generated, settings, folder))
         save_table(folder.root / "detection/tables/not_done.parquet", not_done_for_files(audit.config["models"]))
         save_verdict(folder.results(), folder.root / "verdict.json", folder.root / "statement.md")
@@ -150,16 +152,20 @@ def _has_gpu(device: str) -> bool:
 
 
 @contextmanager
-def _prepared(audit: Audit, progress: bool, cache: Path | str | bool | None, on_gpu: bool = False) -> Iterator[tuple]:
+def _prepared(
+    audit: Audit, progress: bool, cache: Path | str | bool | None, weights: Path | str | None, on_gpu: bool = False
+) -> Iterator[tuple]:
     """Training videos, samples, settings and folder of an audit; see _in_this_process."""
     ((name, model),) = audit.config["models"].items()
     samples = [(made, "", 0) for made in list_made(name, model)]  # no sample of a folder has a target
-    with _in_this_process(audit, progress, cache, on_gpu) as (training, settings):
+    with _in_this_process(audit, progress, cache, weights, on_gpu) as (training, settings):
         yield training, sample_videos(name, model, samples, settings.whole), settings, RunFolder(audit, settings)
 
 
 @contextmanager
-def _in_this_process(audit: Audit, progress: bool, cache: Path | str | bool | None, on_gpu: bool) -> Iterator[tuple]:
+def _in_this_process(
+    audit: Audit, progress: bool, cache: Path | str | bool | None, weights: Path | str | None, on_gpu: bool
+) -> Iterator[tuple]:
     """Training videos and settings of an audit; for the block, also its cache and its progress bars."""
     (corpus,), active = audit.audited, chosen_cache(cache)
     if audit.descriptor_gpus:
@@ -174,20 +180,12 @@ def _in_this_process(audit: Audit, progress: bool, cache: Path | str | bool | No
         # Threads that read images may restore each other's filters of warnings.
         with using(active), warnings.catch_warnings():
             device = torch_device(Device("cuda" if on_gpu else "cpu"))
-            settings = settings_of(audit, f"corpus-{corpus}", _weights(audit), threads=os.cpu_count() or 1, device=device)
+            network = user_weights(audit.descriptor_weights, weights, Path(audit.root))
+            settings = settings_of(audit, f"corpus-{corpus}", network, threads=os.cpu_count() or 1, device=device)
             yield training_videos(footage, corpus, listed, settings.whole), settings
     finally:
         cv2.setNumThreads(threads)
         _BAR.reset(bar)
-
-
-def _weights(audit: Audit) -> Path:
-    """File of the descriptor's network. In the user's cache folder it finds its descriptors of plain images again."""
-    shared = user_cache_path("vidmem") / audit.descriptor_weights
-    is_writable = os.access(next(folder for folder in shared.parents if folder.exists()), os.W_OK)
-    path = shared if is_writable else Path(audit.root, shared.name)
-    fetch_weights(shared.name, path)
-    return path
 
 
 def _audit(

@@ -67,25 +67,27 @@ class Duplicates:
 
 def duplicates(
     training: Any, against: Any = None, *, fps: float | None = None, descriptors: str | None = None, progress: bool = True,
-    cache: Path | str | bool | None = None, device: str = "auto", labels: Path | str | None = None, **reading: Any,
+    cache: Path | str | bool | None = None, device: str = "auto", labels: Path | str | None = None,
+    weights: Path | str | None = None, **reading: Any,
 ) -> Duplicates:  # fmt: skip
     """Find the duplicates and overlaps in a set of videos or images, as `vidmem duplicates` does. No file is changed.
 
     Args:
         training: a folder, an archive, a table of files, or anything else that `scan` takes.
         against: another set, such as the test data. Footage that both have is a leak.
-        fps, descriptors, progress, cache, device, labels, reading: see `scan`.
+        fps, descriptors, progress, cache, device, labels, weights, reading: see `scan`.
 
     Raises:
         VidmemError: a set has no image or video, a key is unknown, or 'cuda' finds no GPU.
     """
-    return _search(training, against, {"labels": _labels(labels)}, fps, descriptors, progress, cache, device, reading)
+    return _search(training, against, {"labels": _labels(labels)}, fps, descriptors, progress, cache, weights, device, reading)
 
 
 def split(
     folder: Path | str, out: Path | str, held_out: float = 0.1, *, seed: int = 0, scenes: bool = False, copy: bool = False,
     fps: float | None = None, descriptors: str | None = None, progress: bool = True, cache: Path | str | bool | None = None,
-    device: str = "auto", labels: Path | str | None = None, against: Any = None, **reading: Any,
+    device: str = "auto", labels: Path | str | None = None, against: Any = None, weights: Path | str | None = None,
+    **reading: Any,
 ) -> Duplicates:  # fmt: skip
     """Make out/training and out/held-out without duplicates or leaks, as `vidmem split` does.
 
@@ -96,7 +98,7 @@ def split(
         scenes: whether the items of one scene stay on one side, too.
         copy: whether files are copied, and not linked.
         against: another set, such as the test data. Files that share footage with it are left out.
-        fps, descriptors, progress, cache, device, labels, reading: see `scan`.
+        fps, descriptors, progress, cache, device, labels, weights, reading: see `scan`.
 
     Raises:
         VidmemError: see `duplicates`; or `out` is another folder.
@@ -107,12 +109,12 @@ def split(
         )
     asked = {"seed": seed, "split": {"out": os.fspath(out), "held_out": held_out, "scenes": scenes, "copy": copy}}
     asked["labels"] = _labels(labels)
-    return _search(folder, against, asked, fps, descriptors, progress, cache, device, reading)
+    return _search(folder, against, asked, fps, descriptors, progress, cache, weights, device, reading)
 
 
 def _search(
     first: Any, against: Any, asked: dict[str, Any], fps: float | None, preset: str | None, progress: bool,
-    cache: Path | str | bool | None, device: str, reading: dict[str, Any],
+    cache: Path | str | bool | None, weights: Path | str | None, device: str, reading: dict[str, Any],
 ) -> Duplicates:  # fmt: skip
     given = {"training": first} | ({} if against is None else {"held-out": against})
     on_gpu, reading = _has_gpu(device), reading | ({} if fps is None else {"frame_rate": fps})
@@ -131,7 +133,7 @@ def _search(
         added, notices = _sides.settle(config)
         _sides.add_keys(config, added)
         print(*(f"{line}\n" for line in (*notices, *(inventory(config) if progress else ()))), sep="", end="", file=sys.stderr)
-        with _in_this_process(audit, progress, cache, on_gpu) as (training, settings):
+        with _in_this_process(audit, progress, cache, weights, on_gpu) as (training, settings):
             extract_shard(
                 training,
                 settings,

@@ -18,6 +18,7 @@ from ..analysis._grades import SCENE
 from ..analysis._segments import COLUMNS, NUMBERS, TEXTS
 from ..analysis._text import match_sentence
 from ..analysis.results import read_verdict
+from ..base._fetching.pinned import weights_in
 from ..base.store import CheckedArray, load_csv, load_tables
 from ..corpus._recording import Recording
 from ..errors import ClipError, VidmemError
@@ -38,6 +39,7 @@ class Comparison:
             Both are equal if the frames could not be aligned: then this one moment matches.
             These are copied seconds only if `verified`, or if `content` reaches the threshold.
         matches: the matching segments by content and by motion, with the columns of tables/matches.csv.
+        weights: where the weights of SSCD that computed the scores come from.
     """
 
     content: float | None
@@ -46,9 +48,10 @@ class Comparison:
     generated_s: tuple[float, float] | None
     training_s: tuple[float, float] | None
     matches: pd.DataFrame = field(repr=False)
+    weights: str = field(default="", repr=False)
 
     @classmethod
-    def _of(cls, matches: pd.DataFrame) -> Comparison:
+    def _of(cls, matches: pd.DataFrame, computed_by: str = "") -> Comparison:
         scored = _strongest_first(matches.dropna(subset="score"))
         scores = scored.groupby("kind")["score"].max()
         spans: list[Any] = [None, None]
@@ -56,7 +59,7 @@ class Comparison:
             ends = (best.generated_s, best.duration_s), (best.training_s, best.duration_s * best.speed)
             spans = [None if np.isnan(start) else (round(start, 3), round(start + length, 3)) for start, length in ends]
         content, motion = (round(float(scores[kind]), 6) if kind in scores else None for kind in ("content", "motion"))
-        return cls(content, motion, bool(matches["verified"].any()), spans[0], spans[1], matches)
+        return cls(content, motion, bool(matches["verified"].any()), spans[0], spans[1], matches, weights_in([computed_by]))
 
     def __str__(self) -> str:
         scene = self.matches["finding"].eq(SCENE).any()

@@ -14,6 +14,7 @@ from ..analysis._decisions import decided_pairs
 from ..analysis._duplicates import TRAINING, Tables, answer_of, duplicate_tables, examples
 from ..analysis._split import HELD_OUT, LEFT_OUT, SIDES, split_answer, split_table
 from ..analysis._text import on_one_line
+from ..base._fetching.pinned import weights_in
 from ..base._system import as_typed, relative
 from ..base.store import load_csv, load_tables, save_csv, save_json, save_text, write_atomic
 from ..corpus._split_folder import SplitFolder, loose_files
@@ -47,7 +48,8 @@ def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found
     # A line break in a name would let the list name another file.
     text = "".join(f"{json.dumps(line) if {*line} & {chr(10), chr(13)} else line}\n" for line in dict.fromkeys(lines))
     write_atomic(root / "keep.txt", lambda file: file.write(os.fsencode(text)))
-    save_json(root / "duplicates.json", answer := answer_of(tables, search))
+    answer = answer_of(tables, search) | {"weights": weights_in([corpus.references["content"].provenance])}
+    save_json(root / "duplicates.json", answer)
     save_text(root / "duplicates.txt", "\n".join(answer["summary"]) + "\n")
     return tables
 

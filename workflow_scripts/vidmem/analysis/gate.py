@@ -22,6 +22,7 @@ from ..past._older_audits import (
     with_other_motion,
     with_other_reading,
     with_other_version,
+    with_other_weights,
 )
 from ..past.formats import KNOWN
 from ._samples import Counts
@@ -152,7 +153,9 @@ def _as_compared(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Map
     before, read = with_other_reading(now, before)
     before, lost = with_lost_clips(now, before)
     before, covered = with_other_coverage(now, before)
-    return with_other_motion(now, with_other_version(now, before)), [read, lost, covered, version_note(now, before)]
+    before, weights = with_other_weights(now, before)
+    notes = [read, lost, covered, weights, version_note(now, before)]
+    return with_other_motion(now, with_other_version(now, before)), notes
 
 
 def _digest_of_videos(verdict: Mapping[str, Any], other: Mapping[str, Any]) -> str | None:

@@ -17,6 +17,7 @@ import yaml
 
 from .. import __version__
 from ..audit import CALIBRATED, is_prompted
+from ..base._fetching.pinned import weights_in
 from ..base.clip_table import REFERENCE_SPLITS
 from ..base.code_digest import code_commit
 from ..base.store import hash_text, stacked
@@ -207,6 +208,7 @@ def assemble_verdict(
             # Releases stored an internal error as 'undecodable', and the gate compares this hash with theirs.
             "corpus_sha256": _digest(_as_windows(training).replace({"status": {"failed": "undecodable"}})),
             "computed_by": sorted(computed_by - {""}),
+            "weights": weights_in(computed_by),
         },
     }
 

@@ -88,6 +88,30 @@ def hold_locks(hints: Mapping[Path, str]) -> Iterator[None]:
             file.close()
 
 
+@contextlib.contextmanager
+def _waiting_for(path: Path) -> Iterator[None]:
+    """Hold a lock until the block ends, and wait while another process or thread has it. Then its file is removed.
+
+    Raises:
+        VidmemError: the lock file cannot be written.
+    """
+    while True:
+        try:
+            path.parent.mkdir(parents=True, exist_ok=True)
+            file, _ = lock_file(path)
+            break
+        except BlockingIOError:
+            time.sleep(0.1)
+        except OSError as error:
+            raise VidmemError("a folder that can be written", error.strerror, str(path.parent)) from error
+    with file:
+        try:
+            yield
+        finally:
+            with contextlib.suppress(OSError):  # on Windows, the next process has opened it
+                _released(file, path).unlink()
+
+
 def _released(file: BinaryIO, path: Path) -> Path:
     """The path of a locked file, ready to be renamed or removed.
 

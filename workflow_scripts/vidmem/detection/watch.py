@@ -6,6 +6,7 @@ import copy
 import math
 import time
 import warnings
+import zipfile
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass
@@ -16,7 +17,6 @@ from typing import TYPE_CHECKING, Any
 import numpy as np
 import pandas as pd
 import torch
-from platformdirs import user_cache_path
 
 from .._pipeline.calibrate import search_negatives
 from .._pipeline.decide import decide
@@ -28,7 +28,7 @@ from .._pipeline.verify import verify
 from ..analysis._grades import LEFT_OUT, graded
 from ..audit import CALIBRATED
 from ..base._cache import chosen_cache, using
-from ..base._weights import fetch_weights
+from ..base._weights import fetch_weights, user_weights
 from ..base.clip_table import choose_negatives
 from ..base.seeding import seed_of, torch_stream
 from ..base.store import load_csv, save_csv
@@ -99,7 +99,7 @@ class Watch:
         stop_at: share of replays from which `stop` is true; None for never.
         log: CSV file with a row for every look, to which a training that goes on adds its own; None for none.
         cost: largest share of the training's time that all looks take together, if `every` is None.
-        weights: file of the SSCD weights; None fetches them once.
+        weights: file of the SSCD weights, such as Meta's sscd_disc_mixup.torchscript.pt; None fetches them once.
         call: further arguments of the pipeline's call, such as num_inference_steps.
         cache: folder of the feature cache, or False; see vidmem.compare.
 
@@ -119,13 +119,19 @@ class Watch:
         self.last: Look | None = None
         self._path, self._every, self._cost, self._stop_at, self._log = Path(corpus), every, cost, stop_at, log
         self._call = {"num_inference_steps": 10, **(call or {})}
-        self._weights = Path(weights) if weights else user_cache_path("vidmem") / WEIGHTS
+        self._weights = Path(weights) if weights else None
         items = sorted(listed_clips(self._path), key=lambda item: seed_of("watch", item.clip_id))
         self._captions = [item.caption for item in items][:samples]
         self._samples, self._batch, self._cache = samples, samples, chosen_cache(cache)
         self._known: TrainingClips | None = None
         self._began, self._steps, self._spent = time.monotonic(), 0, 0.0
         self._looks = load_csv(log).to_dict("records") if log and Path(log).is_file() else []  # a training that goes on
+
+    def _network(self) -> Path:
+        """The ONNX file of SSCD. The user's file is converted if it is one of torch."""
+        if self._weights and not zipfile.is_zipfile(self._weights):
+            return self._weights
+        return user_weights(WEIGHTS, self._weights, Path("results/weights"))
 
     def __call__(self, step: int) -> dict[str, float]:
         """Look for replays, if it is time.
@@ -173,7 +179,7 @@ class Watch:
             return Look(step, math.nan, math.nan, "", "", time.monotonic() - began, reason=reason)
         clips = np.round(clips.clip(0, 1) * 255).astype(np.uint8)
         if self._known is None:
-            self._known = TrainingClips(self._path, clips.shape[1:4], self._weights)
+            self._known = TrainingClips(self._path, clips.shape[1:4], self._network())
         found = self._known._graded(clips, self._known.chance if self.threshold is None else self.threshold)
         best = found.sort_values(["verified", "verdict", "value"], ascending=False, kind="stable").iloc[0]
         caption, share = self._captions[int(best["clip_id"])] if self._prompted else "", float(found["verdict"].mean())

@@ -19,6 +19,7 @@ import numpy as np
 from PIL import Image
 
 from ..audit import sscd_weights
+from ..base._telemetry import import_onnxruntime
 from ..errors import VidmemError
 
 DIMENSION = 512
@@ -102,10 +103,10 @@ def load_encoder(preset: Preset, weights: Path | str, threads: int = 1, device: 
 
 
 def _load_onnx(weights: Path | str, threads: int) -> Encoder:
-    import onnxruntime
+    onnxruntime = import_onnxruntime()
 
     @cache
-    def session(own_threads: int) -> onnxruntime.InferenceSession:
+    def session(own_threads: int) -> Any:
         options = onnxruntime.SessionOptions()
         options.intra_op_num_threads, options.inter_op_num_threads = own_threads, 1
         options.add_session_config_entry("session.intra_op.allow_spinning", "0")  # decoders need the cores meanwhile

@@ -16,6 +16,7 @@ from typing import ClassVar
 import numpy as np
 import pandas as pd
 
+from ..base._fetching.pinned import weights_hash
 from ..base.clip_table import clip_table
 from ..base.logs import progress
 from ..base.store import ArrayWriter, hash_file, save_table
@@ -53,7 +54,7 @@ class DescriptorFiles:
             describe_frames, encode=memoised(encode) if reusable else encode, preset=self._preset, batch=batch
         )
         self._plain = plain_descriptors(self._frames, Path(weights).parent if reusable else None)
-        self._computed_by = f"{preset} {hash_file(weights)[:16]}"
+        self._computed_by = f"{preset} {weights_hash(Path(weights))[:16]}"
         self._waiting: list[np.ndarray] = []
         self._tables = [pd.DataFrame(columns=list(self.COLUMNS))]
 

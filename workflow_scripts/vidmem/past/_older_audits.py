@@ -19,6 +19,7 @@ MATROSKA = (".webm", ".mkv")
 """Endings of videos that may have an alpha track, which releases up to 0.2.0 ignored."""
 AFTER_0_2 = ("alpha_tracks", "joined_tars", "photographs", "size_limits", "unread_archives")
 """Conventions that 0.2.0 did not know."""
+UNCHANGED = "the samples begin alike and last as long, so they pass as unchanged"
 PAPER: dict[str, dict[str, tuple[Any, Any]]] = {
     "content": {"threshold": (0.5, 0.4)},
     "motion": {
@@ -177,15 +178,11 @@ def _knows_scenes(model: Mapping[str, Any]) -> bool:
 
 
 def why_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
-    """A note for the gate if only one of two models was judged by today's verifier and motion score; else ''."""
+    """A note for the gate if only one of two models was judged by today's verifier, or by today's weights; else ''."""
     if _knows_scenes(now) == _knows_scenes(before):
-        return ""
+        return UNCHANGED if is_only_judged_otherwise(now, before) else ""
     told = "only one verdict tells a copy from the same scene, so the same samples may count otherwise"
-    return (
-        f"{told}; the samples begin alike and last as long, so they pass as unchanged"
-        if is_only_judged_otherwise(now, before)
-        else told
-    )
+    return f"{told}; {UNCHANGED}" if is_only_judged_otherwise(now, before) else told
 
 
 def is_only_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) -> bool:
@@ -193,7 +190,7 @@ def is_only_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) 
     # The hash has the first window of each sample. A released verdict knows no more of the rest than its length.
     seconds = {round(own["generated"]["present_s"] or 0) for model in (now, before) if (own := model.get("coverage"))}
     is_unchanged = now.get("generated_sha256", "") == before.get("generated_sha256") and len(seconds) < 2
-    return is_unchanged and _knows_scenes(now) != _knows_scenes(before)
+    return is_unchanged and (_knows_scenes(now) != _knows_scenes(before) or "other_weights" in before)
 
 
 def why_unverified(one: Mapping[str, Any], other: Mapping[str, Any]) -> str:
@@ -208,6 +205,26 @@ def with_other_version(now: Mapping[str, Any], before: Mapping[str, Any]) -> Map
     models = ((verdict, model) for verdict in (now, before) for model in verdict["models"].values())
     versions = {(verdict["provenance"].get("vidmem"), _is_verified(model), _knows_scenes(model)) for verdict, model in models}
     return before if len(versions) == 1 else _all_open(before)
+
+
+def _networks(verdict: Mapping[str, Any]) -> dict[str, str]:
+    """Preset of SSCD -> first digits of the hash of its weights."""
+    marks = (mark.rpartition(" ") for mark in verdict["provenance"].get("computed_by", ()) if mark.startswith("sscd-"))
+    return {preset: digest for preset, _, digest in marks}
+
+
+def with_other_weights(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
+    """The older of two verdicts as the gate compares it, and a note; '' unless one preset had different weights in them.
+
+    Releases took the default network from a wheel, and now it comes from Meta. Calibrated thresholds follow its scores.
+    """
+    mine, theirs = _networks(now), _networks(before)
+    changed = sorted(preset for preset in mine.keys() & theirs.keys() if mine[preset] != theirs[preset])
+    if not changed:
+        return before, ""
+    models = {name: model | {"other_weights": True} for name, model in _all_open(before)["models"].items()}
+    hashes = f"{theirs[changed[0]][:8]} before, {mine[changed[0]][:8]} now"
+    return {**before, "models": models}, f"the weights of SSCD differ ({hashes}), and so do the scores, a little"
 
 
 def version_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:

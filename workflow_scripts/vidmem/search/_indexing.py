@@ -14,7 +14,8 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 
-from ..base._cache import Entry, array_hash, claim_room, get_all, load_all, remembered_hash
+from ..base._cache import Entry, array_hash, claim_room, get_all, load_all
+from ..base._fetching.pinned import weights_hash
 from ..base.clip_table import DEFAULTS, clip_table
 from ..base.devices import _in_order
 from ..base.information import frame_information, why_empty
@@ -58,7 +59,7 @@ class Describer:
     @cached_property
     def computed_by(self) -> str:
         """The preset and the hash of the weights, as tables of features state them."""
-        return f"{self._name} {remembered_hash(self._network[0])[:16]}"
+        return f"{self._name} {weights_hash(self._network[0])[:16]}"
 
     def key(self) -> tuple[str, str]:
         """What determines its descriptors, for an Entry of the cache."""
