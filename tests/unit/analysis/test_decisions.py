@@ -40,6 +40,26 @@ def test_one_file_holds_labels_and_decisions(tmp_path):
     refused(lambda: listed_decisions(file), "copy, same scene, unrelated", "line 2")
 
 
+SAVED = [
+    ["first", "second", "label", "kind", "first_file", "second_file", "geprüft"],
+    ["content:1a", "content:2b", "same scene", "motion", "café.mp4", "Straße – 1.mp4", "Zoë"],
+]
+
+
+@pytest.mark.parametrize("separator", ",;\t")
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252", "mac-roman", "gb18030"])
+def test_decisions_are_read_however_a_spreadsheet_encodes_the_names_of_files(tmp_path, encoding, separator):
+    file = tmp_path / "decisions.csv"
+    file.write_bytes("".join(separator.join(row) + "\r\n" for row in SAVED).encode(encoding))
+    assert listed_decisions(file) == [("motion", "content:1a", "content:2b", "same scene")]
+
+
+def test_another_encoding_in_a_column_that_is_used_is_refused_with_its_line(tmp_path):
+    file = tmp_path / "labels.csv"
+    file.write_bytes("first,second,label,note\na,b,1,é\ncafé,b,1,\n".encode("cp1252"))
+    refused(lambda: listed_labels(file), "UTF-8", "column 'first'", "line 3")
+
+
 def kept(relations, decided, seconds):
     rows = [
         {"query": one, "other": other, "relation": relation, "reason": "", "view": 1.0}

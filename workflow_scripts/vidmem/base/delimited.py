@@ -26,6 +26,9 @@ ABOVE = 20
 SUM = re.compile(r"(grand )?total|sum|subtotal|summe|gesamt|somme", re.I)
 AMOUNT = re.compile(r"[\d.,\s%]*")
 FENCE = "`" * 3
+SAVE_AS_UTF8 = "save the list as UTF-8; Excel calls that `CSV UTF-8`"
+UNDECODED = re.compile("[\udc80-\udcff]")
+"""What bytes that are no UTF-8 become while a table is read. They are refused only in the columns that are used."""
 
 Rows = Iterator[tuple[int, Mapping[str, object]]]
 Fits = Callable[[Sequence[str]], int]
@@ -46,12 +49,13 @@ def read_table(
 ) -> tuple[list[str], Callable[[Sequence[str]], Rows]]:
     """Open a table; see open_list, and find_header for the separators.
 
-    In an `own` list of a user, blanks before a cell do not count, nor does the apostrophe of guard_text.
+    In an `own` list of a user, blanks before a cell do not count, nor does the apostrophe of guard_text. Its columns that
+    are not used may be in any encoding that extends ASCII, such as the Windows-1252 in which Excel saves a plain `CSV`.
 
     Raises:
         VidmemError: no such file, or another encoding.
     """
-    header = find_header(path, fits, separators)
+    header = _own_header(path, fits, separators) if own else find_header(path, fits, separators)
     return header.names, lambda columns: _rows(path, header, columns, own)
 
 
@@ -63,10 +67,25 @@ def find_header(path: Path, fits: Fits | None = None, separators: str = "") -> H
         fits: how well names fit; None if nobody knows.
         separators: characters that may part the cells; '' for all SEPARATORS, tabs first in a .tsv file.
     """
+    return _find_header(path, fits, separators, "strict")
+
+
+def _own_header(path: Path, fits: Fits | None, separators: str) -> Header:
+    """The header of a user's list. If no line fits, another encoding is the likely reason, and find_header says so."""
+    header = _find_header(path, fits, separators, _on_errors(encoding_of(path)))
+    return header if fits and fits(header.names) else find_header(path, fits, separators)
+
+
+def _on_errors(encoding: str) -> str:
+    """How to read a user's list. In UTF-16 or UTF-32, bytes that are no text mean damage, which may shift all that follows."""
+    return "surrogateescape" if encoding == "utf-8-sig" else "strict"
+
+
+def _find_header(path: Path, fits: Fits | None, separators: str, errors: str) -> Header:
     csv.field_size_limit(CELL)
     separators = separators or ("\t,;|" if path.suffix.lower() == ".tsv" else SEPARATORS)
     encoding = encoding_of(path)
-    with named_errors(path, [1]), open(path, newline="", encoding=encoding) as file:
+    with named_errors(path, [1]), open(path, newline="", encoding=encoding, errors=errors) as file:
         lines = [(line, text) for line, text in enumerate(islice(file, ABOVE), 1) if text.strip()]
         found = [Header(line, _cells(text, mark), mark, encoding) for line, text in lines for mark in separators]
     best = max(found, key=lambda header: fits(header.names), default=None) if fits else None
@@ -94,7 +113,8 @@ def _rows(path: Path, header: Header, columns: Sequence[str], own: bool) -> Rows
     places = [(name, header.names.index(name)) for name in columns]
     text_of = unguarded_text if own else str
     width, line, faults, total = len(header.names), [header.line], Faults(), None
-    with named_errors(path, line), open(path, newline="", encoding=header.encoding) as file:
+    errors = _on_errors(header.encoding) if own else "strict"
+    with named_errors(path, line), open(path, newline="", encoding=header.encoding, errors=errors) as file:
         next(islice(file, header.line - 1, None), None)
         reader = csv.reader(file, delimiter=header.separator, strict=True, skipinitialspace=own)
         for cells in reader:
@@ -105,6 +125,9 @@ def _rows(path: Path, header: Header, columns: Sequence[str], own: bool) -> Rows
                 got = f"more: {header.separator.join(cells[width:])[:80]!r}"
                 faults.add(VidmemError(f"{width} cells", got, f"{path}, line {line[0]}", "quote commas"))
                 continue
+            if undecoded := [name for name, place in places if place < len(cells) and UNDECODED.search(cells[place])]:
+                got = f"another encoding in the column {undecoded[0]!a}"
+                raise VidmemError("text in UTF-8", got, f"{path}, line {line[0]}", SAVE_AS_UTF8)
             row = line[0], {name: text_of(cells[place]) if place < len(cells) else "" for name, place in places}
             if total:
                 yield total
@@ -130,8 +153,7 @@ def named_errors(path: Path, line: list[int]) -> Iterator[None]:
     try:
         yield
     except UnicodeError as error:
-        hint = "save the list as UTF-8; Excel calls that `CSV UTF-8`"
-        raise VidmemError("text in UTF-8", str(error), f"{path}, line {_undecodable(path)}", hint) from error
+        raise VidmemError("text in UTF-8", str(error), f"{path}, line {_undecodable(path)}", SAVE_AS_UTF8) from error
     except csv.Error as error:
         where = f"{path}, after line {line[0]}"
         raise VidmemError("a CSV file", str(error), where, "a quote that is not closed, or text behind it?") from error
