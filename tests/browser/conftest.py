@@ -1,8 +1,9 @@
-"""A real browser: Chromium as the system has it. Without one these tests are skipped, and CI fails where one is installed."""
+"""Real browsers: Chromium and Firefox as the system has them. Without one its tests are skipped, which CI does not accept."""
 
 import shutil
 
 import pytest
+from firefox import running_firefox
 from playwright.sync_api import sync_playwright
 
 
@@ -15,6 +16,49 @@ def browser():
         started = running.chromium.launch(executable_path=path, args=["--no-sandbox"])
         yield started
         started.close()
+
+
+@pytest.fixture(scope="session")
+def firefox(tmp_path_factory):
+    path = shutil.which("firefox-esr") or shutil.which("firefox")
+    if path is None:
+        pytest.skip("no Firefox: install the package firefox-esr")
+    with running_firefox(path, tmp_path_factory.mktemp("firefox")) as running:
+        yield running
+
+
+@pytest.fixture(params=["chromium", "firefox"])
+def browser_name(request):
+    return request.param
+
+
+@pytest.fixture
+def new_tab(browser_name, request):
+    """Opens a page in each browser in turn. The tabs of one test share their storage, and the viewer starts paused."""
+    if browser_name == "firefox":
+        running = request.getfixturevalue("firefox")
+        tabs = []
+
+        def open_in_firefox(path):
+            tabs.append(running.new_tab(path.as_uri()))
+            return tabs[-1]
+
+        yield open_in_firefox
+        for tab in tabs:
+            tab.close()
+        return
+    context = request.getfixturevalue("browser").new_context(reduced_motion="reduce")
+    errors = []
+    context.on("weberror", lambda error: errors.append(str(error.error)))
+
+    def open_in_chromium(path):
+        page = context.new_page()
+        page.goto(path.as_uri(), timeout=60000)
+        return page
+
+    yield open_in_chromium
+    context.close()
+    assert errors == []
 
 
 @pytest.fixture

@@ -12,11 +12,20 @@ from ..analysis._duplicates import Tables, span_words
 from ..analysis._grades import COPY, DECIDED, UNRELATED
 from ..corpus._recording import Recordings
 from ..search._shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
-from ._previews import LEAST_PAIRS, ROOM, Shown, Side, previews, source_of
+from ._previews import LEAST_PAIRS, ROOM, Shown, Side, previews
+from ._source_files import SourceFiles
 from .report_page import _labels_for_viewer, data_address, render_page
 
 MAX_PAIRS, MAX_PREVIEWS, MAX_OTHERS = 5000, 200, 4
 """Pairs on the page, those with previews, and previews of pairs that share no footage. The tables have all pairs."""
+
+
+def _span_of(pair: Mapping[str, Any]) -> list[float]:
+    """A row of pairs.csv as the viewer takes it: the starts in the other file and in this one, the length and the speed."""
+    seconds = [pair[key] for key in ("start_s", "end_s", "other_start_s", "other_end_s")]
+    start, end, other_start, other_end = np.nan_to_num(seconds).tolist()
+    length = end - start
+    return [other_start, start, length, (other_end - other_start) / length if length else 1.0]
 
 
 def duplicates_page(
@@ -27,21 +36,27 @@ def duplicates_page(
     every = every.assign(shares=every["relation"].isin([DUPLICATE, OVERLAP]), decided=every["reason"].str.startswith(DECIDED))
     rows = every.sort_values(["leak", "shares", "decided", "score"], ascending=False, kind="stable").head(MAX_PAIRS)
     videos, pairs, shown = footage({*rows["id"], *rows["other_id"]}), list[dict[str, Any]](), list[Shown]()
+    sources = SourceFiles(page)
+    spans: dict[tuple[str, str], list[list[float]]] = {}
+    for row in tables.pairs[tables.pairs["id"].isin(rows["id"])].to_dict("records"):
+        spans.setdefault((row["other_id"], row["id"]), []).append(_span_of(row))
     for rank, row in enumerate(rows.to_dict("records")):
-        starts, ends = np.nan_to_num([[row["other_start_s"], row["start_s"]], [row["other_end_s"], row["end_s"]]]).tolist()
-        length, names = ends[1] - starts[1], (row["other_id"], row["id"])
-        speed = (ends[0] - starts[0]) / length if length else 1.0
+        names = row["other_id"], row["id"]
+        span, *further_spans = spans[names]
+        *starts, length, speed = span
         sides = [
             {"name": (item := items.loc[name])["file"], "caption": item["caption"], "content": contents.get(name),
              "role": "other set" if item["set"] != "training" else "keep" if item["keep"] else "drop", "note": item["reason"]}
-            | source_of(videos.get(name), page) for name in names
+            | sources.describe(videos.get(name)) for name in names
         ]  # fmt: skip
         pairs.append({
             "key": str(rank), "rank": rank, "kind": "content", "score": row["score"], "sides": sides,
-            "span": [*starts, length, speed], "title": "leak" if row["leak"] else row["relation"],
+            "span": span, "title": "leak" if row["leak"] else row["relation"],
             "finding": COPY if row["shares"] else row["relation"] if row["relation"] in (SCENE, UNRELATED) else "",
             "words": span_words(row, "is" if row["shares"] or row["relation"] == INTRO else "beside"),
         })  # fmt: skip
+        if further_spans:
+            pairs[-1]["further_spans"] = further_spans
         if rank < min(MAX_PREVIEWS, int(rows["shares"].sum() + rows["decided"].sum()) + MAX_OTHERS) and videos.keys() >= {
             *names
         }:

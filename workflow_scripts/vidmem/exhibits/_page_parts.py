@@ -20,7 +20,8 @@ from ..base.identity import video_of
 from ..corpus._recording import Recording
 from ..errors import ClipError, VidmemError
 from ..features.metrics import _WOFS, KINDS, _aligning_metrics, metric_of
-from ._previews import Shown, Side, source_of
+from ._previews import Shown, Side
+from ._source_files import SourceFiles
 from .report_page import _matches
 from .run import Run
 
@@ -32,16 +33,19 @@ Row = dict[str, Any]
 def add_places(rows: Sequence[Row], matches: pd.DataFrame) -> None:
     """Give the matches of sample_rows the keys `where`, a sentence, and `span`: both starts, the length and the speed.
 
+    A match of which other parts are flagged, too, gets their spans as `further_spans`. A ping-pong is one.
     A row gets `more`, with its flagged or decided matches of further training clips. `matches` is tables/matches.csv.
     """
     known = {(row["model"], row["id"]): row for row in rows}
     best = matches[matches["training_id"] != ""].sort_values("verified", ascending=False, kind="stable")
-    for one in best.drop_duplicates(["model", "kind", "generated_id", "training_id"]).to_dict("records"):
-        row, span = (
-            known[one["model"], one["generated_id"]],
-            [one[key] for key in ("training_s", "generated_s", "duration_s", "speed")],
-        )
-        place = {"where": match_sentence(one), "span": np.nan_to_num(span).round(3).tolist()}
+    segments: dict[tuple, list[Row]] = {}
+    for one in best.to_dict("records"):
+        segments.setdefault((one["model"], one["kind"], one["generated_id"], one["training_id"]), []).append(one)
+    for one, *others in segments.values():
+        row = known[one["model"], one["generated_id"]]
+        place = {"where": match_sentence(one), "span": _span_of(one)}
+        if further := [other for other in others if other["flagged"] and other["duration_s"] > 0]:
+            place["further_spans"] = [*map(_span_of, further)]
         if (own := row[one["kind"]]) and own["match"] == one["training_id"]:
             own |= place
         elif one["flagged"] or one["reason"].startswith(DECIDED):
@@ -55,6 +59,12 @@ def add_places(rows: Sequence[Row], matches: pd.DataFrame) -> None:
                     "dismissed": not one["grade"] and not one["flagged"],
                 }
             )
+
+
+def _span_of(match: Row) -> list[float]:
+    """A row of tables/matches.csv as the viewer takes it: both starts, the length and the speed."""
+    span = [match[key] for key in ("training_s", "generated_s", "duration_s", "speed")]
+    return np.nan_to_num(span).round(3).tolist()
 
 
 def add_wofs(run: Run, rows: Sequence[Row]) -> None:
@@ -73,16 +83,17 @@ def matches_of(row: Mapping[str, Any]) -> Iterator[tuple[str, Row]]:
 
 
 def add_files(run: Run, rows: Sequence[Row], clips: Sequence[Row], page: Path) -> None:
-    """Give samples and their training clips the key `file_is`: their `content`, and what source_of says."""
+    """Give samples and their training clips the key `file_is`: their `content`, and what SourceFiles says."""
     matched = {match["match"] for row in rows for _, match in matches_of(row)}
     matched |= {one["clip_id"] for one in clips if any(one[f"{kind}_times"] for kind in KINDS)}
     sets = {f"generated-{model}": {row["id"]: row for row in rows if row["model"] == model} for model in run.models}
     sets |= {f"corpus-{name}": {one["clip_id"]: one for one in clips if one["clip_id"] in matched} for name in run.corpora}
+    sources = SourceFiles(page)
     for name, records in sets.items():
         table = (table := usable(run.clips(name)))[table["clip_id"].isin(records.keys())]
         videos = dict(zip(table["clip_id"], map(Recording.of_provenance, table["provenance"])))
         for clip_id, content in contents_of(table).items():
-            records[clip_id]["file_is"] = {"content": content} | source_of(videos[clip_id], page)
+            records[clip_id]["file_is"] = {"content": content} | sources.describe(videos[clip_id])
 
 
 def _repeats(row: Row, kind: str, match: Row) -> bool:

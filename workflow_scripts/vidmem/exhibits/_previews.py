@@ -1,4 +1,4 @@
-"""What the viewer plays of a pair: a small preview of each clip, their registration, and where the source files are."""
+"""What the viewer plays of a pair: a small preview of each clip, and their registration."""
 
 from __future__ import annotations
 
@@ -6,15 +6,12 @@ import io
 import math
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from pathlib import Path
 from typing import Any, NamedTuple
-from urllib.parse import quote
 
 import cv2
 import numpy as np
 
 from ..base._cache import Entry
-from ..base._system import relative
 from ..base.devices import _in_order
 from ..base.logs import progress
 from ..corpus._recording import Recording
@@ -34,8 +31,8 @@ QUICK = {"crf": "27", "preset": "ultrafast", "x264-params": "cabac=1:deblock=0,0
 """Options of the encoder. With these three tools, the fastest preset makes files as small as the next one does."""
 SHOWN_S, MARGIN_S = 3.0, 0.5
 """Longest preview of a sample, and what it shows before and after a shorter match."""
-PLAYED = {".mp4", ".m4v", ".mov", ".webm", ".mkv", ".ogv"}, {".png", ".jpg", ".jpeg", ".webp", ".avif", ".bmp"}
-"""Endings of the videos and of the images that a browser may show. It takes the preview if it cannot."""
+INTO_FRAME_S = 0.012
+"""A frame is taken so long after its time, here as in viewer.js."""
 
 Address = Callable[[str, bytes], str]
 """Takes the name and the content of a file, and gives the address under which the page finds it."""
@@ -60,7 +57,9 @@ class Side(NamedTuple):
     def frame_at(self, passed_s: float) -> int:
         """Number of the frame that it shows so long after the match began."""
         second = self.start_s + passed_s * self.speed - self.video.start_s
-        return int(np.clip(math.floor(second * self.video.fps + 1e-3), 0, self.video.frames - 1))
+        # On the border of two frames, it shows the one that it is about to play. Stored seconds are rounded to hundredths.
+        second += math.copysign(INTO_FRAME_S, self.speed)
+        return int(np.clip(math.floor(second * self.video.fps), 0, self.video.frames - 1))
 
 
 class Shown(NamedTuple):
@@ -73,17 +72,6 @@ class Shown(NamedTuple):
     sides: Sequence[Side]
     length_s: float
     glimpse: bool = False
-
-
-def source_of(video: Recording | None, page: Path) -> dict[str, Any]:
-    """The `seconds` of a clip's file, and its `url` as seen from a page if it is a whole file that a browser may show."""
-    if video is None or video.held is not None:
-        return {}
-    found: dict[str, Any] = {"seconds": round(video.start_s + video.frames / video.fps, 2)} if video.fps else {}
-    if not video.part and not video.crop and Path(video.file).suffix.lower() in PLAYED[not video.fps]:
-        path = relative(Path(video.file).resolve(), page.resolve().parent)
-        found["url"] = Path(path).as_uri() if Path(path).is_absolute() else quote(path, errors="surrogateescape")
-    return found
 
 
 def previews(pairs: Iterable[Shown], count: int, address: Address, room: int, threads: int = 1) -> Iterator[tuple[str, Any]]:

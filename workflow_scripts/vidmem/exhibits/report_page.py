@@ -32,6 +32,7 @@ from ..corpus._samples import file_of
 from ..corpus.clip_frames import Frames
 from ..features.metrics import KINDS
 from ..scoring.labels import _rows_of
+from ._browser_trials import browser_trials
 from ._first_screen import advice, answer_of, over_training, rates_of
 from .best_matches import Match, _shown, playing_frames
 from .playable_clips import flickers, write_mp4
@@ -210,6 +211,14 @@ def _labels_for_viewer(path: str | None) -> list[tuple[str, ...]]:
     return [row[1:] for row in _rows_of(path)] if path else []
 
 
+def _trials_for_viewer() -> dict[str, dict[str, Any]]:
+    """The browser_trials, each with its video as base64."""
+    return {
+        name: {"video": base64.b64encode(trial.video).decode(), "second": trial.second}
+        for name, trial in browser_trials().items()
+    }
+
+
 def _packed(value: Any) -> str:
     """A value as the text of a script element: JSON, or base64 of its gzip where that is long."""
     text = htmlsafe_json_dumps(value, separators=(",", ":"))
@@ -229,4 +238,5 @@ def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> s
     environment.filters |= {"reviewed": review_sentences, "packed": _packed}
     environment.filters["counted"] = lambda prompted: "prompts" if prompted else "samples"
     environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))
+    environment.globals["browser_trials"] = _trials_for_viewer
     return environment.get_template(template).render(parts) + "\n"

@@ -110,7 +110,7 @@ def _checked_labels(path: Path | str) -> str:
     from ..scoring.labels import _rows_of
 
     if not os.path.isfile(path):
-        raise VidmemError("a file of labels", f"{path}, which does not exist", "labels", "the page saves decisions.csv")
+        raise VidmemError("a file of labels", f"{path}, which does not exist", "labels", "press W on the page to save one")
     _rows_of(path)
     return os.fspath(path)
 

@@ -1,4 +1,3 @@
-"use strict";
 // The data of a page: JSON, or base64 of its gzip.
 const withData = (then) => {
   const [text, videos] = ["data", "videos"].map((id) => document.getElementById(id).textContent);
@@ -8,151 +7,139 @@ const withData = (then) => {
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"))).json().then(ready);
 };
 
-// Plays one pair at a time, and records a person's decisions. It returns a function that opens a pair.
-// A pair has: key, rank, kind, score, finding, title, words, model, span (both starts, length, speed) and two or three sides.
-// A side has: name, role, caption, note, content, url, seconds. `videos` has the previews by key; see _previews.py.
-const startViewer = (pairs, videos, labels, saved = "decisions.csv") => {
-  const DECISIONS = {c: "copy", s: "same scene", u: "unrelated"}, MODES = {1: "side", 2: "flicker", 3: "difference", 4: "flow"};
+// Plays one pair at a time, and takes a person's decisions. It returns a function that opens a pair.
+// A pair has: key, rank, kind, score, finding, title, words, model, span, perhaps further_spans, and two or three sides.
+// A span has the seconds at which a match begins on the left and on the right, its length on the right, and the speed of the left.
+// A side has: name, role, caption, note, content, perhaps the file that a saved decision names, and what _source_files.py says.
+// `videos` has the previews by key; see _previews.py. `stem` begins the name of a file of saved decisions.
+const startViewer = (pairs, videos, labels, stem = "decisions") => {
+  const MODES = {1: "side", 2: "flicker", 3: "difference", 4: "flow"};
   const FLICKER_MS = 400;  // under three flashes a second (WCAG 2.3.1)
   const byId = (id) => document.getElementById(id), root = byId("viewer"), scrubber = byId("scrubber");
   const figures = [...byId("stage").children], calm = matchMedia("(prefers-reduced-motion: reduce)").matches;
-  const clamp = (value, low, high) => Math.max(low, Math.min(high, value));
   const clock = (seconds) => `${Math.floor(seconds / 60)}:${(seconds % 60).toFixed(1).padStart(4, "0")}`;
   const moves = pairs.some((pair) => pair.kind === "motion");
   const state = {list: pairs, pair: pairs[0], mode: "side", other: false, previews: false, playing: false, time: 0, range: [0, 0], players: [], seen: true, dirty: true};
 
-  // Decisions are kept by the contents of both files. Those of the labels file are the start, and the browser keeps changes.
-  const nameOf = (kind, ...contents) => (contents.every(Boolean) ? [kind, ...contents.sort()].join(" ") : "");
-  const pairName = (pair) => nameOf(pair.kind, pair.sides[0].content, pair.sides[1].content);
-  const isDecision = (row) => Object.values(DECISIONS).includes(row[2]);
-  const given = Object.fromEntries(labels.filter(isDecision).flatMap(([first, second, word, kind]) =>
-    (kind ? [kind] : ["content", "motion"]).map((one) => [nameOf(one, first, second), word])));
-  const STORE = `vidmem decisions ${location.pathname}`;
-  let changes = {}, history = [], kept = true;
-  try {
-    changes = JSON.parse(localStorage.getItem(STORE)) || {};
-    history = JSON.parse(localStorage.getItem(`undo of ${STORE}`)) || [];
-  } catch { kept = false; }
-  // A change counts while the file says what it said then. Once the file has it, or another word, the file holds.
-  changes = Object.fromEntries(Object.entries(changes).filter(([name, [was]]) => was === (given[name] || "")));
   const byKey = new Map(pairs.map((pair) => [pair.key, pair]));
-  history = history.filter(([key, name]) => name in changes && byKey.has(key) && pairName(byKey.get(key)) === name);
-  const store = () => {
-    try {
-      localStorage.setItem(STORE, JSON.stringify(changes));
-      localStorage.setItem(`undo of ${STORE}`, JSON.stringify(history.slice(-100)));
-    } catch { kept = false; }
-  };
-  store();
-  const decisionOf = (name) => (name in changes ? changes[name][1] : given[name] || "");
-  const record = (name, word) => {
-    changes[name] = [given[name] || "", word];
-    if (changes[name][0] === word) delete changes[name];
-    store();
-  };
-  const decided = () => [...new Set([...Object.keys(given), ...Object.keys(changes)])].filter(decisionOf);
+  const decisions = openDecisions(labels, stem, () => state.pair && describe());
+  const isOnPage = (step) => byKey.has(step.pair) && pairName(byKey.get(step.pair)) === step.name;
   const save = () => {
-    const files = new Map([...byKey.values()].flatMap((pair) => pair.sides.map((side) => [side.content, side.name])));
-    const rows = decided().map((name) => {
-      const [kind, ...contents] = name.split(" ");
-      // A spreadsheet would compute a name that begins with a sign.
-      return [...contents, decisionOf(name), kind, ...contents.map((one) => (files.get(one) || "").replace(/^\s*[=+\-@]/, "'$&"))];
-    });
-    const lines = [["first", "second", "label", "kind", "first_file", "second_file"], ...labels.filter((row) => !isDecision(row)).map((row) => [...row, "", ""]), ...rows];
-    const text = lines.map((row) => `${row.map((cell) => `"${cell.replace(/[\x00-\x1f]/g, " ").replaceAll('"', '""')}"`).join(",")}\n`).join("");
-    Object.assign(document.createElement("a"), {href: URL.createObjectURL(new Blob([text], {type: "text/csv"})), download: saved}).click();
+    const sides = [...byKey.values()].flatMap((pair) => pair.sides);
+    decisions.save(new Map(sides.map((side) => [side.content, side.file || side.name])));
+    describe();
   };
 
-  // A player shows one side: its source file, or else its preview. Both have their own time, so it knows its first second.
-  const player = (side, preview, place) => {
-    const [start, speed] = place === 2 ? [preview ? preview.first_s : 0, 0] : [state.pair.span[place], place ? 1 : state.pair.span[3]];
-    const own = {side, start, speed, preview, element: null, part: preview && preview.part};
-    const flow = state.mode === "flow" && preview && preview.flow;
-    const load = (isSource) => {
-      const address = isSource ? side.url : (flow || preview || {}).address, moves = isSource ? side.seconds > 0 : preview && preview.frames > 1;
-      Object.assign(own, {isSource, first: isSource || !preview ? 0 : preview.first_s, element: address ? document.createElement(moves ? "video" : "img") : null});
-      own.last = !moves ? own.first : isSource ? side.seconds : own.first + preview.frames / preview.fps;
-      // A preview is encoded at a whole number of frames a second.
-      own.pace = !isSource && moves ? preview.fps / Math.max(1, Math.round(preview.fps)) : 1;
-      if (own.element) {
-        const element = own.element, fall = () => { if (isSource && own.element === element) { load(false); describe(); } };
-        // A file of another length is no longer the one that was searched.
-        element.addEventListener("loadedmetadata", () => (isSource && (!element.videoWidth || element.duration < side.seconds - 0.5) ? fall() : 0));
-        element.addEventListener("error", fall);
-        for (const event of ["load", "loadeddata", "seeked"]) element.addEventListener(event, () => { state.dirty = true; });
-        Object.assign(element, {muted: true, playsInline: true, preload: "auto", src: address});
-      }
-    };
-    load(Boolean(side.url) && !flow && !(preview && (state.previews || place === 2)));
-    return own;
+  // The viewer's time counts the seconds of the right side from the beginning of the pair's span.
+  // Times that are stepped to lie on the border of two frames, and spans are rounded. So frames are taken a little later.
+  const INTO_FRAME_S = 0.012;
+  // The span that is nearest to a second of the right side. A ping-pong has one for each direction.
+  const spanAt = (second) => {
+    const distance = ([, start, length]) => Math.max(0, start - second, second - start - length);
+    return (state.pair.further_spans || []).reduce((best, span) => (distance(span) < distance(best) ? span : best), state.pair.span);
   };
-  const secondOf = (own) => clamp(own.start + state.time * own.speed, own.first, Math.max(own.first, own.last - 0.02));
-  const sync = (own) => {
-    const video = own.element;
-    if (!video || !video.play || video.readyState < 1 || video.seeking) return;
-    const second = secondOf(own), wanted = (second - own.first) * own.pace + 0.005, late = wanted - video.currentTime;
-    const runs = state.playing && own.speed >= 0.125 && own.speed <= 8 && second > own.first && second < own.last - 0.05;
-    if (runs) video.playbackRate = own.speed * own.pace * clamp(1 + 3 * late, 0.5, 1.5);
-    if (runs === video.paused) runs ? video.play().catch(() => {}) : video.pause();
-    if (Math.abs(late) > (runs ? 0.3 : 0.015)) video.currentTime = wanted;
+  // For each player now: the second that it shows, its speed, and the first and last second of its match.
+  const positions = () => {
+    const second = state.pair.span[1] + state.time + INTO_FRAME_S;
+    const [leftStart, rightStart, length, speed] = spanAt(second);
+    const lead = speed < 0 ? state.players[0].backwardLead : 0;
+    const otherSecond = state.players[2]?.first;
+    return [
+      {second: leftStart + (second - rightStart) * speed - lead, speed, ends: [leftStart, leftStart + length * speed]},
+      {second, speed: 1, ends: [rightStart, rightStart + length]},
+      {second: otherSecond, speed: 0, ends: [otherSecond, otherSecond]},
+    ];
   };
-  const sizeOf = ({element, part}) => element && [(element.videoWidth || element.naturalWidth || 0) * (part ? 0.5 : 1), element.videoHeight || element.naturalHeight];
-  const isReady = (own) => Boolean(own.element && sizeOf(own)[0] && !(own.element.readyState < 2));
-  const paint = (context, own, warp) => {
-    const [width, height] = sizeOf(own);
-    context.setTransform(context.canvas.width, 0, 0, context.canvas.height, 0, 0);
-    if (warp) context.transform(...warp);
-    context.imageSmoothingEnabled = height > 64;  // small clips keep their pixels
-    context.drawImage(own.element, own.part === 2 ? width : 0, 0, width, height, 0, 0, 1, 1);
+  // The times that can be played: all that there is of the right side, or else of the left one.
+  const timeRange = () => {
+    const [left, right] = state.players;
+    const [leftStart, rightStart, , speed] = state.pair.span;
+    const leftRange = [left.first, left.last].map((second) => (second - leftStart) / speed).sort((a, b) => a - b);
+    if (!right.moves) return left.moves && speed ? leftRange : null;
+    const range = [right.first - rightStart, right.last - rightStart];
+    // Where the browser cannot reach the last frames of the left side, a copy of them would look different.
+    if (left.isCutShort && speed > 0 && !state.pair.further_spans) range[1] = clamp(leftRange[1] - 2 * INTO_FRAME_S, ...range);
+    if (left.isCutShort && speed < 0 && !state.pair.further_spans) range[0] = clamp(leftRange[0], ...range);
+    if (right.isCutShort) range[1] -= 2 * INTO_FRAME_S;
+    return range;
   };
-  const draw = (now) => state.players.forEach((own, place) => {
-    const figure = figures[place], canvas = figure.firstElementChild, context = canvas.getContext("2d"), left = state.players[0];
-    const total = Math.max(own.side.seconds || 0, own.last), [bar, head] = figure.querySelector(".track").children;
-    const ends = [own.start, own.start + state.pair.span[2] * own.speed];
-    bar.parentElement.style.visibility = own.last > own.first ? "" : "hidden";
+
+  const drawTrack = (figure, player, {second, ends}) => {
+    const total = Math.max(player.side.seconds || 0, player.last);
+    const [bar, head] = figure.querySelector(".track").children;
+    bar.parentElement.style.visibility = player.moves ? "" : "hidden";
     bar.style.cssText = `left: ${100 * Math.min(...ends) / total}%; width: ${100 * Math.abs(ends[1] - ends[0]) / total}%`;
-    head.style.left = `${100 * secondOf(own) / total}%`;
-    figure.querySelector("time").textContent = total ? clock(secondOf(own)) : "";
-    const isLaid = place === 1 && ["flicker", "difference"].includes(state.mode) && isReady(left);
-    if (figure.hidden || !isReady(own)) return;
-    const [width, height] = sizeOf(own);
+    head.style.left = `${100 * player.nearestSecond(second) / total}%`;
+    figure.querySelector("time").textContent = total ? clock(player.nearestSecond(second)) : "";
+  };
+  const drawFrame = (canvas, player, overlay, now) => {
+    const context = canvas.getContext("2d");
+    const [width, height] = player.size;
     const size = [Math.round(clamp(height, 512, 1080) * width / height), clamp(height, 512, 1080)];
     if (canvas.width !== size[0] || canvas.height !== size[1]) [canvas.width, canvas.height] = size;
     context.globalCompositeOperation = "source-over";
-    paint(context, own);
+    player.paint(context);
     const warp = (videos[state.pair.key] || {}).warp;
-    if (isLaid && state.mode === "flicker" && Math.floor(now / FLICKER_MS) % 2) paint(context, left, warp);
-    if (isLaid && state.mode === "difference") {
+    if (overlay && state.mode === "flicker" && Math.floor(now / FLICKER_MS) % 2) overlay.paint(context, warp);
+    if (overlay && state.mode === "difference") {
       context.globalCompositeOperation = "difference";
-      paint(context, left, warp);
+      overlay.paint(context, warp);
       context.resetTransform();
       context.globalCompositeOperation = "lighter";  // twice as bright
       context.drawImage(canvas, 0, 0);
     }
-  });
-  let before = 0;
+  };
+  // The sides are drawn only when all have their frames, so that what is on the screen is in step.
+  const draw = (now, isBusy) => {
+    const [left] = state.players;
+    const places = positions();
+    state.players.forEach((player, place) => {
+      const figure = figures[place];
+      drawTrack(figure, player, places[place]);
+      if (!isBusy && !figure.hidden && player.isReady) drawFrame(figure.firstElementChild, player, place === 1 && left.isReady && left, now);
+    });
+  };
+  // No browser plays a video backwards, or at an extreme speed. Both sides then seek from frame to frame, and wait for each other.
+  const playsBySeeking = () => {
+    const {speed} = positions()[0];
+    return state.players[0].moves && speed !== 0 && (speed < 0.125 || speed > 8);
+  };
+  let advancedAt = 0;
+  const advance = (now) => {
+    const longestStep = playsBySeeking() ? 0.25 : 0.1;
+    state.time += Math.min(longestStep, (now - advancedAt) / 1000);
+    if (state.time > state.range[1]) state.time = state.range[0];
+  };
+  const follow = () => {
+    const runs = state.playing && !playsBySeeking();
+    const places = positions();
+    state.players.forEach((player, place) => player.follow(places[place].second, runs ? places[place].speed : 0));
+  };
   const tick = (now) => {
-    const waits = state.players.some(({element}) => element && element.play && !element.error && (element.seeking || element.readyState < 2));
-    if (state.seen && state.playing && !waits) state.time += Math.min(0.1, (now - before) / 1000);
-    if (state.time > state.range[1]) state.time = state.playing ? state.range[0] : state.range[1];
+    const isBusy = () => state.players.some((player) => player.isBusy);
     if (state.seen && (state.playing || state.dirty || state.mode === "flicker")) {
-      [state.dirty, scrubber.value] = [waits, state.time];
-      state.players.forEach(sync);
-      draw(now);
+      follow();
+      state.dirty = isBusy();
+      scrubber.value = state.time;
+      draw(now, state.dirty);
+      if (state.playing && !state.dirty) {
+        advance(now);
+        follow();
+      }
     }
-    before = now;
+    // The time that a seek takes is part of playing backwards. Otherwise the clock stops while a video loads.
+    if (!state.playing || !state.dirty || !playsBySeeking()) advancedAt = now;
     requestAnimationFrame(tick);
   };
 
   const describe = () => {
-    const {pair, players, mode} = state, media = videos[pair.key], name = pairName(pair), word = decisionOf(name);
-    const moving = players.slice(0, 2).filter((own) => own.last > own.first && own.speed);
-    const ranges = moving.map((own) => [own.first, own.last].map((end) => (end - own.start) / own.speed).sort((a, b) => a - b));
-    state.range = ranges.length ? ranges.at(-1) : [0, 0];  // all that there is of the right side, or else of the left one
+    const {pair, players, mode} = state, media = videos[pair.key], name = pairName(pair), word = decisions.wordOf(name);
+    const range = timeRange();
+    state.range = range || [0, 0];
     Object.assign(scrubber, {min: state.range[0], max: state.range[1]});
     state.time = clamp(state.time, ...state.range);
     state.dirty = true;
-    byId("transport").hidden = !ranges.length;
+    byId("transport").hidden = !range;
     byId("play").textContent = state.playing ? "Pause" : "Play";
     const place = state.list.indexOf(pair), finding = Object.assign(document.createElement("strong"), {textContent: pair.title});
     finding.className = pair.finding === "copy" ? "hit" : "";
@@ -173,41 +160,50 @@ const startViewer = (pairs, videos, labels, saved = "decisions.csv") => {
       flicker: "The right picture alternates between both: a copy stands still.", difference: "The right picture is their difference: black where they agree.",
       flow: "Colour shows the direction of motion.",
     }[mode];
-    const lost = typeof media === "string" ? `No preview: ${media}.` : players.some((own) => !own.element) && "Only the strongest pairs have previews; report.pairs sets their number.";
-    byId("pair-words").textContent = [pair.words, told, isLaid && !(media || {}).warp && "They could not be registered, so they lie frame on frame.", lost].filter(Boolean).join(" ");
+    const blank = players.filter((own) => !own.element);
+    const lost = typeof media === "string" ? `No preview: ${media}.` : blank.length > 0 && "Only the strongest pairs have previews; report.pairs sets their number.";
+    const doubt = players.some((own) => own.isInDoubt) && "A source file is not played, because this browser may show other seconds of it than were compared.";
+    byId("pair-words").textContent = [pair.words, told, isLaid && !(media || {}).warp && "They could not be registered, so they lie frame on frame.", doubt, lost].filter(Boolean).join(" ");
     const pressed = {[Object.keys(MODES).find((key) => MODES[key] === mode)]: true, o: state.other, p: state.previews};
     const absent = {4: !players.some((own) => own.preview && own.preview.flow), o: players.length < 3, p: !players.some((own) => own.preview && own.side.url)};
     for (const button of root.querySelectorAll("#decisions button, #modes button")) {
       const key = button.dataset.key;
       button.hidden = Boolean(absent[key]);
-      button.disabled = key in DECISIONS ? !name : key === "z" ? !history.length : key === "w" && !decided().length;
+      button.disabled = key in DECISIONS ? !name : key === "z" ? !decisions.canUndo(isOnPage) : key === "w" && !decisions.count();
       if (!"zwf".includes(key)) button.setAttribute("aria-pressed", Boolean(pressed[key] || DECISIONS[key] === word));
     }
-    const count = decided().length, fresh = Object.keys(changes).length;
-    byId("progress").textContent = !count && !fresh ? `Decide with C, S or U${moves ? "; content and motion are separate pairs" : ""}. ${ranges.length ? "Space plays, and the keys , and . step through frames." : ""}`
-      : `${count} decided. ${!fresh ? "The answer on this page includes them." : !count ? "Run the command again with --labels none."
-        : `To update the answer, save, and run the command again with --labels ${saved}.`}${kept ? "" : " This browser forgets them on a reload."}`;
+    const firstSteps = `Decide with C, S or U${moves ? "; content and motion are separate pairs" : ""}. ${range ? "Space plays, and the keys , and . step through frames." : ""}`;
+    byId("progress").textContent = decisions.progress() || firstSteps;
   };
   const play = (on) => {
     state.playing = on;
     describe();
   };
+  const newPlayer = (side, preview, place) => {
+    const prefersPreview = preview && (state.previews || place === 2);
+    let shows = side.url && !prefersPreview ? "source" : "preview";
+    if (state.mode === "flow" && preview?.flow) shows = "flow";
+    return new Player(side, preview, shows, (hasNews) => {
+      state.dirty = true;
+      if (hasNews) describe();
+    });
+  };
   const show = (pair, time) => {
-    for (const {element} of state.players) if (element && element.load) { element.removeAttribute("src"); element.load(); }
+    for (const player of state.players) player.close();
     const isNew = time === undefined, media = videos[pair.key] || {};
     // Programs for releases give one video with both sides.
     const previews = media.sides || (media.address ? [1, 2].map((part) => ({...media, part, frames: 16, first_s: pair.span[part - 1] - media.first / media.fps})) : []);
     if (state.mode === "flow" && !previews.some((one) => one.flow)) state.mode = "side";
     Object.assign(state, {pair, players: [], time: isNew ? pair.span[2] / 2 : time});
     for (const canvas of isNew ? root.querySelectorAll("canvas") : []) canvas.width += 0;  // which clears it
-    state.players = pair.sides.slice(0, previews.length > 2 ? 3 : 2).map((side, place) => player(side, previews[place], place));
+    state.players = pair.sides.slice(0, previews.length > 2 ? 3 : 2).map((side, place) => newPlayer(side, previews[place], place));
     // Without a preview nobody has tested whether a video flashes.
     play(isNew ? !calm && previews.length > 0 && !previews.some((one) => one.flickers) : state.playing);
   };
 
   const FILTERS = {
     title: (pair) => pair.title, model: (pair) => pair.model || "", source: (pair) => pair.sides[0].name,
-    state: (pair) => decisionOf(pairName(pair)) || "not yet",
+    state: (pair) => decisions.wordOf(pairName(pair)) || "not yet",
   };
   const ORDERS = {"strongest first": () => 0, score: (pair) => -pair.score, finding: FILTERS.title, model: FILTERS.model, "training file": FILTERS.source};
   for (const [id, value] of Object.entries(FILTERS)) {
@@ -242,13 +238,11 @@ const startViewer = (pairs, videos, labels, saved = "decisions.csv") => {
     const name = pairName(state.pair), again = () => show(state.pair, state.time);
     if (key in DECISIONS && name) {
       byKey.set(state.pair.key, state.pair);  // the search of the training data opens further pairs
-      history.push([state.pair.key, name, decisionOf(name)]);
-      record(name, DECISIONS[key]);
+      decisions.decide(state.pair, DECISIONS[key]);
       move(1);
-    } else if (key === "z" && history.length) {
-      const [pair, ...former] = history.pop();
-      record(...former);
-      show(byKey.get(pair));
+    } else if (key === "z") {
+      const undone = decisions.undo(isOnPage);
+      undone === undefined ? describe() : show(byKey.get(undone));
     } else if (key in MODES) {
       const reloads = [state.mode, MODES[key]].includes("flow");
       state.mode = MODES[key];
@@ -257,7 +251,7 @@ const startViewer = (pairs, videos, labels, saved = "decisions.csv") => {
       const act = {
         ArrowRight: () => move(1), ArrowLeft: () => move(-1), " ": () => play(!state.playing), ",": () => step(-1), ".": () => step(1),
         o: () => { state.other = !state.other; describe(); }, p: () => { state.previews = !state.previews; again(); },
-        w: () => decided().length && save(), f: () => (document.fullscreenElement ? document.exitFullscreen() : root.requestFullscreen?.()),
+        w: () => decisions.count() && save(), f: () => (document.fullscreenElement ? document.exitFullscreen() : root.requestFullscreen?.()),
       }[key];
       if (!act) return false;
       act();
@@ -277,7 +271,7 @@ const startViewer = (pairs, videos, labels, saved = "decisions.csv") => {
   root.style.setProperty("--above", `${root.offsetTop}px`);  // the buttons then fit the first screen
   new IntersectionObserver((entries) => {
     state.seen = entries.at(-1).isIntersecting;
-    for (const {element} of state.seen ? [] : state.players) element?.pause?.();
+    for (const {video} of state.seen ? [] : state.players) video?.pause();
   }).observe(root);
   arrange();
   requestAnimationFrame(tick);

@@ -1,0 +1,180 @@
+// A player shows one side of a pair at a wanted second: from its source file, or else from its preview.
+// Seconds count from the first frame of the source file, as everywhere in vidmem. Browsers count otherwise; see findOrigin.
+const clamp = (value, low, high) => Math.max(low, Math.min(high, value));
+
+const newVideo = () => Object.assign(document.createElement("video"), {muted: true, playsInline: true, preload: "auto"});
+
+// The browser's time of the first frame that a video presents; null if it does not tell. Call it before the video loads.
+const firstPresentedTime = (video) => new Promise((resolve) => {
+  const PATIENCE = 120;  // frames of the screen, and not seconds, because a tab in the background presents nothing
+  const giveUpAfter = (frames) => (frames ? requestAnimationFrame(() => giveUpAfter(frames - 1)) : resolve(null));
+  video.addEventListener("error", () => resolve(null));
+  video.addEventListener("loadeddata", () => giveUpAfter(video.requestVideoFrameCallback ? PATIENCE : 0), {once: true});
+  video.requestVideoFrameCallback?.((_, frame) => resolve(frame.mediaTime));
+});
+
+// Whether this browser shows a white frame at the right second of a tiny video; see _browser_trials.py.
+const runTrial = async (name) => {
+  const trial = JSON.parse(document.getElementById("browser-trials").textContent)[name];
+  const video = newVideo();
+  const reaches = (event) => new Promise((resolve) => {
+    video.addEventListener(event, () => resolve(true));
+    video.addEventListener("error", () => resolve(false));
+  });
+  video.src = `data:video/mp4;base64,${trial.video}`;  // browsers go by the content, whatever the type says
+  if (!await reaches("loadeddata")) return false;
+  video.currentTime = trial.second;
+  if (!await reaches("seeked")) return false;
+  await new Promise(requestAnimationFrame);
+  const context = document.createElement("canvas").getContext("2d");
+  context.drawImage(video, 0, 0);
+  return context.getImageData(0, 0, 1, 1).data.every((level) => level > 200);
+};
+const trialResults = {};
+const passesTrial = (name) => (trialResults[name] ||= runTrial(name).catch(() => false));
+
+// The browser's time of the first frame of a source file; null if that is in doubt. Call it before the video loads.
+// Chromium keeps the times that the file states. Firefox shifts them, by an amount that depends on the container and the sound.
+// So the browser is asked. `timing` is what vidmem found in the file; see _source_files.py.
+const findOrigin = async (video, timing) => {
+  const presented = await firstPresentedTime(video);
+  const passed = await Promise.all(timing.trials.map(passesTrial));
+  if (passed.includes(false)) return null;
+  if (presented === null) return timing.first_frame_s === 0 ? 0 : null;
+  // Where the sound begins later than the video, Chromium may begin with the sound, and so with a later frame.
+  const hasSkippedFrames = video.currentTime > Math.max(0, timing.first_frame_s) + 0.002;
+  return hasSkippedFrames ? null : presented;
+};
+
+class Player {
+  // `preview` may be missing. `shows` is "source", "preview" or "flow". `onChange` is called when there is more to show or to tell.
+  constructor(side, preview, shows, onChange) {
+    Object.assign(this, {side, preview, onChange, element: null, isInDoubt: false});
+    if (shows === "source") this.loadSource();
+    else this.loadPreview(shows === "flow" ? preview.flow : preview);
+  }
+
+  // `first` and `last` are the seconds that it can show, and `origin` is the browser's time of `first`, or null while unknown.
+  // `pace` is the browser's seconds in one of ours.
+  loadSource() {
+    const LOST_END_S = 0.5;
+    const {side} = this;
+    const isVideo = side.seconds > 0;
+    const element = isVideo ? newVideo() : new Image();
+    Object.assign(this, {isSource: true, first: 0, last: side.seconds || 0, pace: 1, origin: isVideo ? null : 0, isCutShort: false});
+    const fallBack = () => {
+      if (this.element !== element) return;
+      this.loadPreview(this.preview);
+      this.onChange(true);
+    };
+    element.addEventListener("error", fallBack);
+    const finding = isVideo ? findOrigin(element, side.timing) : null;
+    this.load(element, side.url);
+    finding?.then((origin) => {
+      if (this.element !== element) return;
+      if (!element.videoWidth) return fallBack();
+      // No browser seeks beyond the duration that it states, and with a late first frame that is often too short.
+      // A file that is much shorter may also have been replaced since it was searched.
+      const reachable = element.duration - origin;
+      this.isInDoubt = origin === null || reachable < side.seconds - LOST_END_S;
+      if (this.isInDoubt) return fallBack();
+      this.origin = origin;
+      this.isCutShort = reachable < side.seconds - side.timing.frame_s / 2;
+      this.last = Math.min(side.seconds, reachable);
+      this.onChange(true);
+    });
+  }
+
+  loadPreview(file) {
+    const {preview} = this;
+    const isVideo = Boolean(file) && preview.frames > 1;
+    const first = file ? preview.first_s : 0;
+    const last = isVideo ? first + preview.frames / preview.fps : first;
+    // A preview is encoded at a whole number of frames a second.
+    const pace = isVideo ? preview.fps / Math.max(1, Math.round(preview.fps)) : 1;
+    Object.assign(this, {isSource: false, first, last, pace, origin: 0, isCutShort: false});
+    this.close();
+    if (file) this.load(isVideo ? newVideo() : new Image(), file.address);
+  }
+
+  load(element, address) {
+    for (const event of ["load", "loadeddata", "seeked"]) element.addEventListener(event, () => this.onChange(false));
+    element.src = address;
+    this.element = element;
+    this.sought = null;
+  }
+
+  // Frees the decoder.
+  close() {
+    this.video?.removeAttribute("src");
+    this.video?.load();
+    this.element = null;
+  }
+
+  get video() {
+    return this.element instanceof HTMLVideoElement ? this.element : null;
+  }
+
+  get moves() {
+    return this.last > this.first;
+  }
+
+  // Whether it is loading or seeking, so that the other side has to wait.
+  get isBusy() {
+    const {video} = this;
+    return Boolean(video && !video.error && (this.origin === null || video.seeking || video.readyState < 2));
+  }
+
+  // Programs for releases give one preview with both sides, of which `part` names one half.
+  get part() {
+    return this.isSource ? undefined : this.preview?.part;
+  }
+
+  get size() {
+    const {element} = this;
+    const width = element?.videoWidth || element?.naturalWidth || 0;
+    return [this.part ? width / 2 : width, element?.videoHeight || element?.naturalHeight];
+  }
+
+  get isReady() {
+    return this.size[0] > 0 && !this.isBusy;
+  }
+
+  // A backward match begins at the end of a frame, and vidmem's frames last longer than those of a source with a higher rate.
+  // The source is in step if it is shown earlier by the difference.
+  get backwardLead() {
+    return this.isSource && this.video ? Math.max(0, 1 / this.side.fps - this.side.timing.frame_s) : 0;
+  }
+
+  nearestSecond(second) {
+    return clamp(second, this.first, Math.max(this.first, this.last - 0.008));
+  }
+
+  // Brings the video to a second. With a speed above 0 it plays on from there, and with 0 it stands still.
+  follow(second, speed) {
+    const MAX_DRIFT_S = 0.3;
+    const {video} = this;
+    if (!video || this.origin === null || video.readyState < 1 || video.seeking) return;
+    const wanted = this.origin + Math.max(0.002, this.nearestSecond(second) - this.first) * this.pace;
+    const late = wanted - video.currentTime;
+    if (speed > 0 && second > this.first && second < this.last - 0.05) {
+      video.playbackRate = speed * this.pace * clamp(1 + 3 * late, 0.5, 1.5);
+      if (video.paused) video.play().catch(() => {});
+      if (Math.abs(late) > MAX_DRIFT_S) video.currentTime = wanted;
+      this.sought = null;
+    } else if (this.sought !== wanted) {
+      video.pause();
+      video.currentTime = wanted;
+      this.sought = wanted;
+    }
+  }
+
+  // Fills a canvas with its frame, after an affine map in fractions of the canvas if there is one.
+  paint(context, warp) {
+    const [width, height] = this.size;
+    context.setTransform(context.canvas.width, 0, 0, context.canvas.height, 0, 0);
+    if (warp) context.transform(...warp);
+    context.imageSmoothingEnabled = height > 64;  // small clips keep their pixels
+    context.drawImage(this.element, this.part === 2 ? width : 0, 0, width, height, 0, 0, 1, 1);
+  }
+}
