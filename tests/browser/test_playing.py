@@ -37,6 +37,14 @@ def test_a_file_with_a_late_first_frame_plays_the_right_seconds_on_either_side(n
     assert ("(preview)" in text_of(tab, "#stage")) == is_in_doubt
 
 
+def test_the_end_of_a_long_segment_can_be_reached(new_tab, tmp_path):
+    late = write_numbered(tmp_path / "segment.mp4", range(240), first_s=600)
+    tab = new_tab(page_of_files(late, late, [0, 0, 30, 1], with_previews=False))
+    assert eventually(lambda: numbers_shown(tab), (120, 120)) == (120, 120)
+    # Chromium ends such a file with the packet that is stored last, which is a few frames before the last one.
+    shows_frames(tab, (29.5, 0), (236, 0))
+
+
 def test_frames_that_an_edit_list_hides_are_never_shown(new_tab, browser_name, tmp_path):
     cut = write_numbered(tmp_path / "cut.mp4", NUMBERS, first_s=-5 / FPS)
     copy = write_numbered(tmp_path / "copy.mp4", NUMBERS[13:37])

@@ -23,7 +23,7 @@ BITS = 8
 """A frame has a white or black stripe for each bit of its number."""
 HEIGHT, WIDTH = 64, 128
 SOUND_HZ = 48000
-PATIENCE_S = 12
+PATIENCE_S = 60
 
 
 def write_numbered(

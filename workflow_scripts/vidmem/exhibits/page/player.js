@@ -4,6 +4,12 @@ const clamp = (value, low, high) => Math.max(low, Math.min(high, value));
 
 const newVideo = () => Object.assign(document.createElement("video"), {muted: true, playsInline: true, preload: "auto"});
 
+// Waits for an event of a video; false if the video fails first.
+const reaches = (video, event) => new Promise((resolve) => {
+  video.addEventListener(event, () => resolve(true), {once: true});
+  video.addEventListener("error", () => resolve(false), {once: true});
+});
+
 // The browser's time of the first frame that a video presents; null if it does not tell. Call it before the video loads.
 const firstPresentedTime = (video) => new Promise((resolve) => {
   const PATIENCE = 120;  // frames of the screen, and not seconds, because a tab in the background presents nothing
@@ -17,14 +23,10 @@ const firstPresentedTime = (video) => new Promise((resolve) => {
 const runTrial = async (name) => {
   const trial = JSON.parse(document.getElementById("browser-trials").textContent)[name];
   const video = newVideo();
-  const reaches = (event) => new Promise((resolve) => {
-    video.addEventListener(event, () => resolve(true));
-    video.addEventListener("error", () => resolve(false));
-  });
   video.src = `data:video/mp4;base64,${trial.video}`;  // browsers go by the content, whatever the type says
-  if (!await reaches("loadeddata")) return false;
+  if (!await reaches(video, "loadeddata")) return false;
   video.currentTime = trial.second;
-  if (!await reaches("seeked")) return false;
+  if (!await reaches(video, "seeked")) return false;
   await new Promise(requestAnimationFrame);
   const context = document.createElement("canvas").getContext("2d");
   context.drawImage(video, 0, 0);
@@ -44,6 +46,19 @@ const findOrigin = async (video, timing) => {
   // Where the sound begins later than the video, Chromium may begin with the sound, and so with a later frame.
   const hasSkippedFrames = video.currentTime > Math.max(0, timing.first_frame_s) + 0.002;
   return hasSkippedFrames ? null : presented;
+};
+
+// No browser seeks beyond the duration that it states. For an MP4 with a late first frame, Chromium states too little at first,
+// and raises that by a few seconds whenever it has read on. So it is led towards the real end, unless that would take too long.
+const extendDuration = async (video, end) => {
+  const MAX_MISSING_S = 120;
+  let stated = 0;
+  while (video.duration > stated && video.duration < end && end - video.duration < MAX_MISSING_S) {
+    stated = video.duration;
+    video.currentTime = stated - 0.01;
+    if (!await reaches(video, "seeked")) return;
+    await new Promise(requestAnimationFrame);
+  }
 };
 
 class Player {
@@ -70,11 +85,11 @@ class Player {
     element.addEventListener("error", fallBack);
     const finding = isVideo ? findOrigin(element, side.timing) : null;
     this.load(element, side.url);
-    finding?.then((origin) => {
+    finding?.then(async (origin) => {
+      if (origin) await extendDuration(element, origin + side.seconds - side.timing.frame_s / 2);
       if (this.element !== element) return;
       if (!element.videoWidth) return fallBack();
-      // No browser seeks beyond the duration that it states, and with a late first frame that is often too short.
-      // A file that is much shorter may also have been replaced since it was searched.
+      // If much of the end is missing, the browser is wrong about the file, or the file was replaced since it was searched.
       const reachable = element.duration - origin;
       this.isInDoubt = origin === null || reachable < side.seconds - LOST_END_S;
       if (this.isInDoubt) return fallBack();

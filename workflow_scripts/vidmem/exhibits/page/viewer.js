@@ -40,7 +40,9 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
   };
   // For each player now: the second that it shows, its speed, and the first and last second of its match.
   const positions = () => {
-    const second = state.pair.span[1] + state.time + INTO_FRAME_S;
+    const right = state.players[1];
+    const wanted = state.pair.span[1] + state.time + INTO_FRAME_S;
+    const second = right.moves ? right.nearestSecond(wanted) : wanted;
     const [leftStart, rightStart, length, speed] = spanAt(second);
     const lead = speed < 0 ? state.players[0].backwardLead : 0;
     const otherSecond = state.players[2]?.first;
@@ -60,7 +62,6 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
     // Where the browser cannot reach the last frames of the left side, a copy of them would look different.
     if (left.isCutShort && speed > 0 && !state.pair.further_spans) range[1] = clamp(leftRange[1] - 2 * INTO_FRAME_S, ...range);
     if (left.isCutShort && speed < 0 && !state.pair.further_spans) range[0] = clamp(leftRange[0], ...range);
-    if (right.isCutShort) range[1] -= 2 * INTO_FRAME_S;
     return range;
   };
 
