@@ -1,15 +1,19 @@
 """A whole review by keyboard: decide on the page, save, run again, and read the changed answer."""
 
+import base64
 import io
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
 
+import av
 import numpy as np
 import pytest
 from PIL import Image
+from viewing import eventually, scrub_to
 
 import vidmem
 from long_videos import seconds, write
@@ -131,6 +135,49 @@ def test_a_review_changes_the_answer_and_the_gate_but_hides_no_other_sample_of_t
     gate = command(folder, "gate", "released.json", *QUICK)
     assert gate.returncode == 1
     assert [line.split()[1] for line in gate.stdout.splitlines() if " new: " in line] == ["two.mp4"]
+
+
+@pytest.fixture(scope="module")
+def turned(folder):
+    """The results for a backward copy and a ping-pong of a training video whose first frame is at second 4."""
+    write(folder / "late/one.mp4", seconds("one", 3, 9), output_ts_offset="4")
+    write(folder / "turned/back.mp4", seconds("one", 3.5, 5.5)[::-1])
+    write(folder / "turned/ping-pong.mp4", np.concatenate([seconds("one", 6.5, 8.5), seconds("one", 6.5, 8.5)[::-1]]))
+    ended = command(folder, "audit", "--training", "late", "--generated", "turned", *QUICK)
+    assert ended.returncode == 0, ended.stderr
+    return folder / "results/turned"
+
+
+@pytest.mark.parametrize("sample", ["back.mp4", "ping-pong.mp4"])
+def test_a_copy_that_runs_backwards_cancels_out_from_end_to_end(opened, turned, sample):
+    page = opened(turned / "report.html", reduced_motion="reduce")
+    go_to(page, sample)
+    page.keyboard.press("3")
+
+    def is_dark():
+        image = np.asarray(Image.open(io.BytesIO(page.locator("canvas").nth(1).screenshot())).convert("L"))
+        return image[:, image.shape[1] // 4 : image.shape[1] * 3 // 4].mean() < 30
+
+    assert eventually(is_dark, True)
+    first, last = (float(page.get_attribute("#scrubber", end)) for end in ("min", "max"))
+    for time in (first + 0.25, last - 0.25):
+        scrub_to(page, time)
+        page.wait_for_timeout(1500)  # the frames from before were dark, too
+        assert is_dark(), time
+    assert "(preview)" not in page.inner_text("#stage")
+
+
+def test_the_page_of_find_plays_the_source_of_a_backward_file_backwards(folder, turned):
+    ended = command(folder, "find", "turned/back.mp4", "results/turned/audit.yaml", *QUICK)
+    assert ended.returncode == 0, ended.stderr
+    (page,) = (turned / "find").glob("*.html")
+    figures = re.findall(r'<video src="data:video/mp4;base64,([^"]+)"(.*?)</figure>', page.read_text(), re.S)
+    ((video, caption),) = [one for one in figures if "Training data" in one[1] and "content" in one[1]]
+    assert "played backwards" in caption
+    with av.open(io.BytesIO(base64.b64decode(video))) as file:
+        frames = np.stack([frame.to_ndarray(format="gray") for frame in file.decode(video=0)]).astype(float)
+    left, right = np.split(frames, 2, axis=2)
+    assert np.median(np.abs(left - right).mean(axis=(1, 2))) < np.median(np.abs(left - right[::-1]).mean(axis=(1, 2))) / 2
 
 
 def test_the_list_to_keep_follows_a_decision(opened, folder):

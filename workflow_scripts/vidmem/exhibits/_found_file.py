@@ -53,6 +53,11 @@ def find_in_corpus(
     limits = dict(zip(KINDS, thresholds_of(run.file("thresholds.json"), name, settings.metrics.values()).values()))
     read: Any = _whole_windows(path, corpus) if settings.whole else read_file(path, corpus, file_items(path, corpus))
 
+    segments: dict[tuple[str, str], pd.DataFrame | None] = {}
+
+    def runs_backwards(row: Mapping[str, Any]) -> bool:
+        return row["kind"] == "content" and _runs_backwards(row, segments[row["role"], row["where"]])
+
     def frames_of(window: str) -> tuple[np.ndarray, float]:
         video = queries.footage([window])[window]
         return np.stack([video.fitted(frame) for _, frame, _ in video.pictures(range(video.frames))]), video.fps
@@ -64,8 +69,19 @@ def find_in_corpus(
             searched, footage = searched_set(about, lookup, threads), partial(run.frames._recordings, about["set"])
             matches = verify(search(queries, Corpus(searched.references, footage, comparison, searched.indexes), settings))
             verdict = decide(matches, run._in_force[name], settings)
+            segments[about["role"], about["where"]] = matches.segments
             tables.append(_graded_rows(verdict, settings.metrics, run.clips(about["set"]), about, limits))
-        return queries.clips, (rows := pd.concat(tables, ignore_index=True)), _shown(rows, frames_of, run.frames)
+        rows = pd.concat(tables, ignore_index=True)
+        return queries.clips, rows, _shown(rows, frames_of, run.frames, runs_backwards)
+
+
+def _runs_backwards(row: Mapping[str, Any], segments: pd.DataFrame | None) -> bool:
+    """Whether the best aligned segment of a row's window and clip runs backwards. Only whole videos have segments."""
+    if segments is None:
+        return False
+    is_of_row = (segments["query"] == row["window"]) & (segments["reference"] == row["clip_id"])
+    aligned = segments[is_of_row & (segments["fit"] > 0)].sort_values(["score", "frames"])
+    return len(aligned) > 0 and bool(aligned["speed"].iloc[-1] < 0)
 
 
 def _whole_windows(path: Path, corpus: Mapping) -> Iterator[tuple[dict, Recording]]:

@@ -194,13 +194,22 @@ def shown_rows(found: pd.DataFrame, path: Path, corpus: Mapping, frames: Frames)
     return _shown(found, lambda name: (next(read_file(path, corpus, [items[name]]))[1], items[name][0]["fps"]), frames)
 
 
-def _shown(found: pd.DataFrame, window_of: Callable[[str], tuple[np.ndarray, float]], frames: Frames) -> list[dict[str, Any]]:
-    """See shown_rows; `window_of` gives the frames of a window and their rate."""
+def _shown(
+    found: pd.DataFrame,
+    window_of: Callable[[str], tuple[np.ndarray, float]],
+    frames: Frames,
+    runs_backwards: Callable[[Mapping], bool] = lambda row: False,
+) -> list[dict[str, Any]]:
+    """See shown_rows. `window_of` gives the frames of a window and their rate, and `runs_backwards` is asked of each row."""
     scored = found[found["score"].notna()].sort_values(["verdict", "score", "clip_id"], ascending=[False, False, True])
     chosen = scored.drop_duplicates(["role", "where", "kind"]).to_dict("records")
     for row in chosen:
         window, fps = window_of(row["window"])
         clip, first = _around(frames, row["set"], row["clip_id"], row["clip_frame"], fitted=True)
+        row["backwards"] = runs_backwards(row)
+        if row["backwards"]:
+            clip = clip[::-1]
+            first = len(clip) - 1 - first
         row["words"] = ROLES[row["role"]].format(row["where"])
         row["video"] = pair_video(window, fit_frames(clip, window.shape[1:3], "stretch"), row | {"clip_frame": first}, fps)
     return chosen
