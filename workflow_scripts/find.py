@@ -7,6 +7,7 @@ import pandas as pd
 from vidmem.base.logs import start_logging
 from vidmem.base.store import hash_file, save_csv, save_text
 from vidmem.exhibits._found_file import find_in_corpus
+from vidmem.exhibits._sample_names import found_with_names, sample_names
 from vidmem.exhibits.findings import calibrated
 from vidmem.exhibits.found_clips import LIMITS, answer_lines, found_page
 from vidmem.exhibits.run import Run
@@ -14,20 +15,22 @@ from vidmem.features.metrics import KINDS
 
 
 def find(path: Path, run: Run, weights, threads: int) -> None:
-    found, lines, shown = [], [], []
+    found, lines, page_lines, shown = [], [], [], []
+    names = sample_names(run)
     for old in (run.root / "find.csv", run.root / "find.txt"):  # a failure must not leave the answer about another file
         old.unlink(missing_ok=True)
     for name in run.corpora:
         windows, rows, played = find_in_corpus(path, name, run, weights, threads)
         lines += answer_lines(path.name, windows, rows)
-        shown += played
+        page_lines += answer_lines(path.name, windows, found_with_names(rows, names))
+        shown += found_with_names(pd.DataFrame(played), names).to_dict("records") if played else []
         found.append(rows)
     measured = (run.table(name, keep_default_na=True) for name in ("calibration", "table2_memorization"))
-    lines += [*calibrated(*measured, {kind: run.settings[kind]["metric"] for kind in KINDS}), *LIMITS]
+    notes = [*calibrated(*measured, {kind: run.settings[kind]["metric"] for kind in KINDS}), *LIMITS]
     table, page = pd.concat(found, ignore_index=True), run.root / "find" / f"{hash_file(path)[:12]}.html"
-    save_text(page, found_page(path.name, run.root.name, lines, table, shown))
+    save_text(page, found_page(path.name, run.root.name, [*page_lines, *notes], found_with_names(table, names), shown))
     save_csv(run.root / "find.csv", table)
-    save_text(run.root / "find.txt", "\n".join([*lines, f"The page: {page}"]) + "\n")
+    save_text(run.root / "find.txt", "\n".join([*lines, *notes, f"The page: {page}"]) + "\n")
 
 
 if "snakemake" in globals():

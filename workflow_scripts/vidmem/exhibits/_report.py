@@ -18,6 +18,7 @@ from ..features.metrics import KINDS
 from . import report_page
 from ._page_parts import add_files, add_places, add_wofs, in_review_order, shown_pairs, timelines
 from ._previews import ROOM, previews
+from ._sample_names import sample_names, training_with_names, verdict_with_names, with_names
 from .catalogue import PAGE_FIGURES, PAGE_TABLES
 from .contact_sheet import contact_sheet
 from .findings import findings
@@ -42,14 +43,20 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     rows = report_page.sample_rows(list(run.models), [*map(run.clips, made)], scores, metrics)
     corpora = {name: about["corpus"] for name, about in run.models.items()}
     report_page.mark_dismissed(rows, corpora, _dismissed_in(run))
-    training = run.table("clips", na_values={f"{kind}_score": "" for kind in KINDS})
-    verdict = json.loads(Path(run.file("verdict.json")).read_text(encoding="utf-8"))
+    names = sample_names(run)
+    for row in rows:
+        if name := names.get((row["model"], row["id"])):
+            row["name"] = name
+    training = training_with_names(run.table("clips", na_values={f"{kind}_score": "" for kind in KINDS}), names)
+    verdict = verdict_with_names(json.loads(Path(run.file("verdict.json")).read_text(encoding="utf-8")), names)
+    to_fix = with_names(run.table("training_to_fix"), names, "model", "generated", "generated_file")
     known = {what: name for what, name in PAGE_TABLES.items() if run.files(f"tables/{name}.csv")}
     tables = {what: run.table(name, keep_default_na=True) for what, name in known.items()}
     pictures = {what: path for what, name in PAGE_FIGURES.items() for path in run.files(f"figures/{name}.png")}
     inversions = config["inversions"].items()
     inverted = {name: f"{about.get('label', name)} ({about['pipeline']}, {about['path']})" for name, about in inversions}
     matches = run.table("matches", na_values=dict.fromkeys(NUMBERS, ""), dtype=dict.fromkeys(TEXTS, str))
+    matches = with_names(matches, names, "model", "generated_id", "generated_file")
     add_places(rows, matches)
     add_wofs(run, rows)
     add_files(run, rows, clips := report_page.clip_records(training), Path(page))
@@ -59,7 +66,7 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
         "verdict": verdict, "models": run.models, "rows": rows, "beside": bool(folder), "timelines": timelines(run, matches),
         "counts": report_page.clips_of_models(rows, verdict), "training": clips,
         "labels": report_page._labels_for_viewer(config["labels"]["file"]),
-        "to_fix": run.table("training_to_fix").to_dict("records"), "chance": list(chance_of(list(verdict["models"].values()))),
+        "to_fix": to_fix.to_dict("records"), "chance": list(chance_of(list(verdict["models"].values()))),
         "findings": findings(tables, training, run.models, metrics, inverted), "corpora": config["corpora"],
         "supplied": [name for name, model in config["models"].items() if model["kind"] == "files"],
         "status": run.table("corpus_status").to_dict("records"), "level": config["interval"]["level"],

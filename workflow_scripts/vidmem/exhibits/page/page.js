@@ -23,6 +23,8 @@ withData((data) => {
   const placeOf = (clip) => (clip.file && clip.start_s ? `${clip.file}, from second ${clip.start_s}` : clip.file);
   const fileOf = (id) => (clipOf.has(id) ? placeOf(clipOf.get(id)) : "");
   const named = (id, file) => file || id;
+  // A supplied sample has a file, and one that vidmem generated has a name of its prompt and seed.
+  const sampleName = (row) => row.name || row.file || row.id;
 
   const findingOf = (match, kind) => (match.verified || (kind === "motion" && match.verdict) ? "copy"
     : !match.dismissed && (match.scene || match.verdict) ? "same scene" : "unrelated");
@@ -38,10 +40,10 @@ withData((data) => {
     const other = match.other ? [{...trainingSide(match.other[0], "nearest other"), note: `score ${match.other[1].toFixed(2)}`}] : [];
     return {
       key: [row.model, row.id, match.match, kind].join("/"), rank: match.rank ?? 1e6 - match.score - 2 * Boolean(match.verdict), kind, finding, score: match.score,
-      title: kind === "motion" ? (match.verdict ? "copied motion" : "other motion") : finding, span: match.span || [0, 0, 0, 1],
+      title: kind === "motion" ? (match.verdict ? "copied motion" : "other motion") : finding, span: match.span || [0, 0, 0, 1], further_spans: match.further_spans,
       model: Object.keys(data.models).length > 1 ? label(row.model) : "",
-      words: [row.file && match.where ? `${match.where}${match.view ? `, ${match.view}` : ""}.` : "", why, `The threshold of ${kind} is ${limit === null ? "not set" : +limit.toFixed(3)}.`, wofs].filter(Boolean).join(" "),
-      sides: [trainingSide(match.match, "training"), {name: row.file || row.id, role: "sample", caption: row.prompt, ...row.file_is}, ...other],
+      words: [(row.name || row.file) && match.where ? `${match.where}${match.view ? `, ${match.view}` : ""}.` : "", why, `The threshold of ${kind} is ${limit === null ? "not set" : +limit.toFixed(3)}.`, wofs].filter(Boolean).join(" "),
+      sides: [trainingSide(match.match, "training"), {name: sampleName(row), file: row.file || row.id, role: "sample", caption: row.prompt, ...row.file_is}, ...other],
     };
   };
   const pairs = data.rows.flatMap((row) => [...KINDS.filter((kind) => row[kind]).map((kind) => pairOf(row, kind, row[kind])), ...(row.more || []).map((match) => pairOf(row, match.kind, match))]);
@@ -57,7 +59,7 @@ withData((data) => {
   const sourcesOf = (row) => KINDS.map((kind) => row[kind] && clipOf.has(row[kind].match) && clipOf.get(row[kind].match).source).filter(Boolean);
   const copiesOf = (row) => (matched(row) && clipOf.has(matched(row).match) ? clipOf.get(matched(row).match).copies : 0);
   const columns = [
-    ["Model", (row) => label(row.model)], ["Sample", (row) => named(row.id, row.file)], ["Prompt", (row) => row.prompt || "none"],
+    ["Model", (row) => label(row.model)], ["Sample", sampleName], ["Prompt", (row) => row.prompt || "none"],
     ["Content", (row) => (row.content ? row.content.score : -2)], ["Motion", (row) => (row.motion ? row.motion.score : -2)],
     ["Nearest training item", (row) => (matched(row) ? named(matched(row).match, fileOf(matched(row).match)) : "")], ["Copies", copiesOf], ["Prompt describes", splitOf],
   ];
@@ -97,7 +99,7 @@ withData((data) => {
       return !typed.trim() || words.length > 0 && (together || words.every((word) => known.some((value) => value.some((one) => fits(word, one)))));
     };
   };
-  const searched = (row) => [[row.id, row.file, ...KINDS.flatMap((kind) => (row[kind] ? [row[kind].match, fileOf(row[kind].match)] : []))], [row.prompt]];
+  const searched = (row) => [[row.id, row.file, ...KINDS.flatMap((kind) => (row[kind] ? [row[kind].match, fileOf(row[kind].match)] : []))], [row.prompt, row.name]];
   const kept = () => {
     const [model, wanted, split, source] = ["by-model", "by-verdict", "by-split", "by-source"].map((id) => byId(id).value);
     const [content, motion] = KINDS.map((kind) => byId(`by-${kind}`).valueAsNumber), fits = finds(byId("by-text").value);
@@ -152,7 +154,7 @@ withData((data) => {
   const nearest = (clip, kind) => {
     const row = rowOf.get(`${clip[`${kind}_model`]}/${clip[`${kind}_generated`]}`);
     if (!row) return [];
-    const text = `${kind}: ${clip[`${kind}_score`].toFixed(3)} (threshold ${clip[`${kind}_threshold`] || "none"}), ${named(row.id, row.file)}, ${label(row.model)} `;
+    const text = `${kind}: ${clip[`${kind}_score`].toFixed(3)} (threshold ${clip[`${kind}_threshold`] || "none"}), ${sampleName(row)}, ${label(row.model)} `;
     const match = {
       match: clip.clip_id, score: clip[`${kind}_score`], verdict: clip[`${kind}_times`] > 0, verified: kind === "content" && clip.content_verified > 0,
       span: [clip[`${kind}_training_s`] || 0, clip[`${kind}_generated_s`] || 0, 0, 1],
