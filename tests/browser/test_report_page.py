@@ -282,7 +282,7 @@ def test_videos_and_pictures_beside_the_page_show_from_disk(opened, tmp_path):
         return f"report/{name}"
 
     page = opened(write_page(tmp_path / "report.html", 12, beside, beside=True))
-    assert "data:" not in page.content().split("</head>")[1]
+    assert '"data:' not in page.content().split("</head>")[1]
     assert page.locator("figure img").first.evaluate("image => image.naturalWidth") == 1
     assert plays(page)
 

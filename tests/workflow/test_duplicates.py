@@ -70,7 +70,7 @@ def test_the_command_groups_an_excerpt_places_an_overlap_and_splits_without_a_le
     assert found["repeats"] == [{"folder": "10_whole", "repeats": 10, "items": 1}]
     assert (results / "keep.txt").read_text().split() == ["10_whole/two.mp4", "early.mp4", "junk.mp4", "late.mp4", "other.mp4"]
     page = (results / "duplicates.html").read_text()
-    assert page.count("data:video/mp4") >= 2
+    assert page.count('"data:video/mp4') >= 2
     assert "<img src=x" not in page
     assert "\\u003cimg src=x" in page
 

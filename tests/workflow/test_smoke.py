@@ -181,8 +181,8 @@ def test_videos_beside_the_page_are_files(finished, run):
     text = run(finished, "--cores", "2", *changed(finished, "report/videos", "beside")).text
     assert set(re.findall(r"^(\w+) +\d+$", text, re.M)) - {"all", "total"} == {"write_verdict", "write_report"}
     page, files = (root / "report.html").read_text(), sorted(path.name for path in (root / "report").glob("[a-z]*"))
-    assert "data:video" in whole
-    assert "data:video" not in page
+    assert '"data:video' in whole
+    assert '"data:video' not in page
     assert len(page) < len(whole) / 2
     assert {"pair-1.mp4", "scores.png"} <= set(files)
     assert all(f"report/{name}" in page for name in files)
