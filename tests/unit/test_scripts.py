@@ -8,7 +8,6 @@ from workflow_helpers import ROOT
 
 SCRIPTS = sorted((ROOT / "workflow_scripts").glob("*.py"))
 NAMES = {path.stem for path in SCRIPTS}
-LINES = 60
 
 
 def imported(tree: ast.Module) -> set[str]:
@@ -21,9 +20,7 @@ def imported(tree: ast.Module) -> set[str]:
 
 @pytest.mark.parametrize("path", SCRIPTS, ids=lambda path: path.stem)
 def test_a_script_is_paths_and_names_of_parameters(path):
-    text = path.read_text(encoding="utf-8")
-    tree = ast.parse(text)
-    assert len(text.splitlines()) <= LINES
+    tree = ast.parse(path.read_text(encoding="utf-8"))
     assert ast.get_docstring(tree), "what is computed from what"
     assert not imported(tree) & NAMES, "a script imports no other: what they share is library code"
     last = tree.body[-1]

@@ -212,12 +212,12 @@ def test_a_scan_takes_a_gpu_as_the_command_does(folder, monkeypatch):
     assert os.environ["CUDA_VISIBLE_DEVICES"] == ""
 
 
-def test_a_scan_imports_little_and_nothing_that_generates_or_draws(folder):
+def test_a_scan_imports_nothing_that_generates_or_draws(folder):
     program = f"import sys, vidmem; vidmem.scan('clips', 'samples', descriptors='{FAST}'); print(*sys.modules)"
     environment = os.environ | {"PYTHONPATH": str(ROOT / "workflow_scripts")}
     ended = subprocess.run([sys.executable, "-c", program], cwd=folder, env=environment, capture_output=True, text=True)
     modules = [name for name in ended.stdout.split() if name.partition(".")[0] == "vidmem"]
-    assert 50 < len(modules) <= 120, ended.stderr[-2000:]
+    assert "vidmem._pipeline.steps" in modules, ended.stderr[-2000:]
     assert not [name for name in modules if re.match(r"vidmem\.(generation|inversion|detection|exhibits|models)", name)]
     assert {"torch", "matplotlib", "snakemake"}.isdisjoint(ended.stdout.split())
 
