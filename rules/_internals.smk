@@ -63,7 +63,8 @@ def _check_internals(package, places):
     lacking = [f"{place}.{name}" for place, names in places.items() for name in names.split() if not _has_name(place, name)]
     if lacking:
         got = f"{importlib.metadata.version(package)}, which lacks {lacking[0].replace(':', '.')}"
-        sys.exit(f"Expected {package} {_TESTED[package]}, got {got}. Hint: pip install '{package}=={_TESTED[package]}.*'")
+        hint = f"pip install '{package}=={_TESTED[package]}.*'; with uv or pipx, install vidmem again"
+        sys.exit(f"Expected {package} {_TESTED[package]}, got {got}. Hint: {hint}")
 
 
 _check_internals("snakemake", _SNAKEMAKE)

@@ -12,7 +12,8 @@ if not HOME.is_dir():  # Snakemake reads the rules and scripts of a git source; 
     from importlib.util import find_spec
 
     if (installed := find_spec("vidmem")) is None:
-        raise WorkflowError("Rules from a git source need the package of the same commit. Hint: pip install git+ADDRESS@COMMIT")
+        hint = "pip install git+ADDRESS@COMMIT, or uv pip install, in the environment of Snakemake"
+        raise WorkflowError(f"Rules from a git source need the package of the same commit. Hint: {hint}")
     HOME = Path(installed.origin).parent / "workflow"
 SCRIPTS = HOME / "workflow_scripts"
 if str(SCRIPTS) not in sys.path:

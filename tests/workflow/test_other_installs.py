@@ -46,7 +46,8 @@ def test_a_missing_internal_gives_one_line(project, place, name, options):
     command = [sys.executable, "-c", code, *SMOKE, *options]
     ended = subprocess.run(command, cwd=project(), capture_output=True, text=True, timeout=120)
     assert (ended.returncode, "Traceback" in ended.stderr) == (1, False)
-    expected = rf"Expected snakemake\S* [\d.]+, got [\d.]+, which lacks {place}.{name}. Hint: pip install '\S+'"
+    hint = r"pip install '\S+'; with uv or pipx, install vidmem again"
+    expected = rf"Expected snakemake\S* [\d.]+, got [\d.]+, which lacks {place}.{name}. Hint: {hint}"
     assert re.fullmatch(expected, ended.stderr.splitlines()[-1])
 
 

@@ -91,3 +91,25 @@ def test_what_needs_a_model_names_the_command_that_adds_it(root, monkeypatch, is
     monkeypatch.setattr(_installed, "find_spec", lambda name: None if name == "torch" else importlib.util.find_spec(name))
     wanted = "git+https://example.org/vidmem@abc" if is_git else str(root)
     refused(lambda: _installed.require("--model"), "no torch", _system.as_typed(["pip", "install", wanted]))
+
+
+@pytest.mark.parametrize(
+    ("marker", "has_pip", "adds_package", "adds_models"),
+    [
+        ("pyvenv.cfg", True, "pip install", "pip install"),
+        ("pyvenv.cfg", False, "uv pip install --python PYTHON", "uv pip install --python PYTHON"),
+        ("uv-receipt.toml", False, "uv pip install --python PYTHON", "uv tool install"),
+        ("pipx_metadata.json", True, "pipx runpip vidmem install", "pipx install --force"),
+        ("pipx_metadata.json", False, "pipx runpip vidmem install", "pipx install --force"),
+    ],
+)
+def test_a_hint_names_the_installer_of_the_environment(tmp_path, monkeypatch, marker, has_pip, adds_package, adds_models):
+    environment = tmp_path / "vidmem"
+    environment.mkdir()
+    (environment / marker).touch()
+    origin = '{"url": "https://example.org/vidmem", "vcs_info": {"commit_id": "abc"}, "subdirectory": "light"}'
+    monkeypatch.setattr(_installed, "sys", SimpleNamespace(prefix=str(environment), executable="PYTHON"))
+    monkeypatch.setattr(_installed, "find_spec", lambda _: object() if has_pip else None)
+    monkeypatch.setattr(_installed.metadata, "distribution", lambda _: SimpleNamespace(read_text=lambda _: origin))
+    assert _installed.install_command("accelerate") == f"{adds_package} accelerate"
+    assert _installed.full_install() == f"{adds_models} git+https://example.org/vidmem@abc"

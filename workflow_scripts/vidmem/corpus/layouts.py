@@ -13,6 +13,7 @@ from pathlib import Path, PurePath
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ..base._installed import install_command
 from ..base.list_cells import Faults, each_made, not_negative, real_number, whole_number
 from ..errors import VidmemError
 from ._captions import CAPTION
@@ -133,7 +134,7 @@ def resolve_path(name: str, folder: Path) -> Path:
     package, _, inner = name.removeprefix("package:").partition("/")
     found = importlib.util.find_spec(package) if package.isidentifier() else None
     if found is None or not found.submodule_search_locations:
-        raise VidmemError("an installed package", package, name, f"pip install {package}")
+        raise VidmemError("an installed package", package, name, install_command(package))
     return Path(next(iter(found.submodule_search_locations))) / inner
 
 

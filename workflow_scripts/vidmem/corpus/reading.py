@@ -12,6 +12,7 @@ from typing import Any
 import numpy as np
 
 from ..base._cache import Entry, array_hash, content_hash
+from ..base._installed import full_install
 from ..base.clip_table import clip_row
 from ..base.information import frame_information, why_empty
 from ..base.logs import LOGGER
@@ -116,7 +117,7 @@ def _records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
         place, recovered, noticed = locate_item(items[0])
         found = _kept_records([replace(item, place=place) for item in items], wanted)
     except ImportError as error:  # no item is to blame, and all would be lost
-        where, hint = f"{items[0].kind} {items[0].place}", "pip install -r requirements.txt"
+        where, hint = f"{items[0].kind} {items[0].place}", full_install()
         raise VidmemError("packages that read this footage", error, where, hint) from error
     except Exception as error:  # decoders may raise anything on a damaged file; other items go on
         if len(items) > 1:

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING
 import cv2
 import numpy as np
 
+from ..base._installed import install_command
 from ..errors import VidmemError
 
 if TYPE_CHECKING:
@@ -102,7 +103,7 @@ def raft_network(name: str) -> torch.nn.Module:
     try:
         optical_flow = _import_optical_flow()
     except (ImportError, RuntimeError) as error:
-        hint = "pip install torchvision, in the version that fits torch"
+        hint = f"{install_command('torchvision')}, in the version that fits torch"
         raise VidmemError("torchvision", error, f"flow.estimator: {name}", hint) from error
     return getattr(optical_flow, name)(weights=None, progress=False)
 

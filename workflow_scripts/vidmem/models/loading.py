@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Any
 
 import torch
 
+from ..base._installed import install_command
 from ..base.logs import LOGGER
 from ..errors import VidmemError
 from . import _adapters, _single_file
@@ -311,7 +312,7 @@ def check_readable(folder: Path) -> None:
     absent = [name for name, found in there.items() if not found]
     for file in sentencepiece_files(folder) if absent else []:
         expected = f"{' and '.join(absent)}, to read a vocabulary without a tokenizer.json"
-        raise VidmemError(expected, "not installed", str(file), f"pip install {' '.join(absent)}")
+        raise VidmemError(expected, "not installed", str(file), install_command(" ".join(absent)))
 
 
 def check_parts(pipeline: diffusers.DiffusionPipeline, spec: GenerationSpec, folder: Path) -> None:
@@ -425,7 +426,7 @@ def _placed(pipeline: diffusers.DiffusionPipeline, spec: GenerationSpec, device:
     if device == "cpu":
         raise VidmemError("offload: none on a CPU", spec.offload, where, "weights are offloaded from a GPU: device: cuda")
     if importlib.util.find_spec("accelerate") is None:
-        raise VidmemError("accelerate, which moves the weights", "not installed", where, "pip install accelerate")
+        raise VidmemError("accelerate, which moves the weights", "not installed", where, install_command("accelerate"))
     switches = {"model": pipeline.enable_model_cpu_offload, "sequential": pipeline.enable_sequential_cpu_offload}
     switches[spec.offload](device=device)
     return pipeline

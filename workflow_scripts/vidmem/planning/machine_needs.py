@@ -16,7 +16,7 @@ from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 from packaging.version import InvalidVersion, Version
 
-from ..base._installed import FOR_MODELS, full_install
+from ..base._installed import FOR_MODELS, full_install, install_command
 from ..base.code_digest import imported_packages
 from ..base.devices import ask_driver
 from ..config import Config, model_places, named_models
@@ -72,13 +72,13 @@ def package_needs(config: Config, scripts: Path, cache: Path) -> list[Need]:
         scripts: folder of the rules' scripts, with the library in it; cache: cache folder of the hub.
     """
     asked = {DISTRIBUTIONS.get(module, module): module for module in _imported(config, scripts, cache)}
-    absent = {name: f"pip install {name}" for name, module in asked.items() if importlib.util.find_spec(module) is None}
+    absent = {name: install_command(name) for name, module in asked.items() if importlib.util.find_spec(module) is None}
     absent = dict.fromkeys(absent, full_install()) if absent.keys() >= {*FOR_MODELS} else absent
     versions = ", ".join(f"{name} {version}" for name in asked if (version := _version(name)))
     rows = [Need("Packages", name, "missing", "not installed", remedy) for name, remedy in absent.items()]
     rows += _unfit(asked, stated_versions(scripts.parent / "pyproject.toml"))
     if config["device"] == "cuda" and "+cpu" in _version("torch"):
-        remedy = "pip install torch --index-url https://download.pytorch.org/whl/cu128"
+        remedy = install_command("torch --index-url https://download.pytorch.org/whl/cu128")
         rows.append(Need("Packages", "torch", "missing", f"{_version('torch')} computes on no GPU", remedy))
     return [*rows, Need("Packages", "installed", "here", versions)]
 
@@ -100,7 +100,7 @@ def _unfit(names: Iterable[str], stated: Mapping[str, Requirement]) -> list[Need
         demanded, version = stated.get(canonicalize_name(name)), _version(name)
         if demanded is None or not version or fits(version, demanded):
             continue
-        remedy = f'pip install "{demanded.name}{demanded.specifier}"'
+        remedy = install_command(f'"{demanded.name}{demanded.specifier}"')
         rows.append(Need("Packages", name, "missing", f"{version} is installed, {demanded.specifier} needed", remedy))
     return rows
 

@@ -11,6 +11,7 @@ from typing import Any, TypeVar
 import torch
 from safetensors import SafetensorError
 
+from ...base._installed import install_command
 from ...errors import VidmemError
 from .._precision import is_quantized
 from .._tensor_names import NEVER_USED, OTHER_HEADS, listed, weight_scales
@@ -21,7 +22,7 @@ OWN_CODE = "it brings code of its own: read it, then set trust_remote_code: true
 HINTS = {
     "ignore_mismatched_sizes": "the weights are of another class, or of another configuration than their config.json says",
     "trust_remote_code": OWN_CODE,
-    "keep_in_fp32_modules": "pip install accelerate",
+    "keep_in_fp32_modules": install_command("accelerate"),
     "variant": "variant: null loads the files without one",
     "no file named": "fetch or copy the files again; pickles (.bin, .ckpt) are not loaded: save_pretrained, where trusted",
     "Unable to load weights": AGAIN,
