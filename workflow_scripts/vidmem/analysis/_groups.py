@@ -8,7 +8,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 import cv2
 import numpy as np
@@ -138,10 +138,13 @@ def _qualities(videos: Mapping[str, Recording]) -> dict[str, tuple[float, bool, 
     size = max((greys[0].shape[::-1] for greys, *_ in seen.values() if greys), key=math.prod, default=(1, 1))
     sharpness = {name: sum(_detail(grey, size) for grey in greys) / max(1, len(greys)) for name, (greys, *_) in seen.items()}
     most = max([1e-6, *sharpness.values()])
-    return {name: ((1 - sharpness[name] / most) // SHARPNESS_MARGIN, *about) for name, (_, *about) in seen.items()}
+    return {
+        name: ((1 - sharpness[name] / most) // SHARPNESS_MARGIN, has_bars, negative_bytes)
+        for name, (_, has_bars, negative_bytes) in seen.items()
+    }
 
 
-def _glimpse(video: Recording) -> tuple[Any, ...]:
+def _glimpse(video: Recording) -> tuple[list[np.ndarray], bool, int]:
     """Two grey frames without bars, whether there are bars, and the negative bytes of the file. A lost file has no frames."""
     with suppress(ClipError, VidmemError, OSError):
         numbers = sorted({video.frames // 4, video.frames // 2})

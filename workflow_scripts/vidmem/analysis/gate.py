@@ -254,7 +254,8 @@ def compare_verdicts(
     for mine, theirs in pairs.items():
         one, other = now["models"][mine], before["models"][theirs]
         named = "" if mine == theirs else f"compared with model {on_one_line(theirs)}"
-        judged, excused = why_judged_otherwise(one, other), {"passes": True} if is_only_judged_otherwise(one, other) else {}
+        judged = why_judged_otherwise(one, other)
+        excused: dict[str, Any] = {"passes": True} if is_only_judged_otherwise(one, other) else {}
         for kind in _kinds(one, other):
             cells = _compared(one, other, kind, section, level, now["answer"]["margin"]) | excused
             unverified = why_unverified(one, other) if kind == "content" else ""

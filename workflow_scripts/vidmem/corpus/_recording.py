@@ -165,7 +165,8 @@ class Recording:
             if kept[number] is None:  # it was evicted
                 yield from (frame[:3] for frame in self._decoded(chain([number], wanted)))
                 return
-            yield number, *kept[number]
+            picture, is_damaged = kept[number]
+            yield number, picture, is_damaged
 
     def kept_picture(self, number: int) -> np.ndarray | None:
         """One of its `pictures`; None if that would have to be decoded."""

@@ -387,6 +387,7 @@ def with_targets(made: Iterable[Made], corpus: pd.DataFrame, folder: Path) -> li
         if one.target and one.target not in corpus.index:
             hint = f"clip ids are in {folder}/*.clips.parquet; leave the column empty where unknown"
             raise VidmemError("a clip id of the corpus in target, or nothing", one.target, one.where, hint)
+        known: tuple[str, int]
         known = (corpus.loc[one.target, "split"], int(corpus.loc[one.target, "copies"])) if one.target else ("", 0)
         found.append((one, *known))
     return found

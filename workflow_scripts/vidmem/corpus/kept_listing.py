@@ -124,4 +124,5 @@ def _item(values: list) -> Item:
     about |= {"place": Place(*about["place"]), "others": tuple(Place(*place) for place in about["others"])}
     about["crop"] = about["crop"] and tuple(about["crop"])
     about["expect"] = tuple(map(tuple, about["expect"]))
-    return Item(**about | {name: tuple(about[name]) for name in ("window", "endings", "_read_as")})
+    about |= {name: tuple(about[name]) for name in ("window", "endings", "_read_as")}
+    return Item(**about)

@@ -125,8 +125,8 @@ def cut_prompt(pipeline: DiffusionPipeline, spec: GenerationSpec, prompt: str) -
     told = []
     for name, tokenizer in sorted(pipeline.components.items()):
         if name.startswith("tokenizer") and tokenizer is not None and prompt:
-            by_call = isinstance(asked, int) and "T5" in type(tokenizer).__name__
-            limits = [tokenizer.model_max_length, *([asked] if by_call else [])]
+            by_call = "T5" in type(tokenizer).__name__
+            limits: list[int] = [tokenizer.model_max_length, *([asked] if by_call and isinstance(asked, int) else [])]
             (text,), options = read_prompts(pipeline, [prompt])
             count = len(tokenizer(text, truncation=False, verbose=False, **options).input_ids)
             told += [f"{name} took {min(limits)} of {count} tokens"] * (count > min(limits))

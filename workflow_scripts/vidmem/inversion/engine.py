@@ -457,5 +457,6 @@ def _norm_scale(gradients: State, limit: float | None) -> torch.Tensor | None:
     """Factor [S] that reduces the gradient of each image to a norm of at most the limit; None without a limit."""
     if limit is None:
         return None
-    norm = sum(gradient.flatten(1).square().sum(1) for gradient in gradients.values()).sqrt()
+    squares: torch.Tensor = sum(gradient.flatten(1).square().sum(1) for gradient in gradients.values())
+    norm = squares.sqrt()
     return (limit / norm.clamp(min=1e-12)).clamp(max=1)
