@@ -20,7 +20,7 @@ jobs:
   stage:
     name: ${{ matrix.stage }}
     runs-on: ubuntu-24.04
-    # Debian, as root: the tests start a Slurm of their own, which makes device files, and take Chromium from apt.
+    # Debian, as root: the tests start a Slurm of their own, which makes device files, and take the browsers from apt.
     container:
       image: python:3.11-bookworm
       options: --init
@@ -48,13 +48,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        system: [windows-2022, macos-14]
+        system: [windows-2022, macos-26]
     steps:
       - uses: actions/checkout@v4
-      - uses: actions/setup-python@v5
+      - uses: astral-sh/setup-uv@v6
         with:
           python-version: "3.11"
-      - run: pip install ./light
+          activate-environment: true  # a new environment, without pip
+      - run: uv pip install --compile-bytecode ./light
       - run: python "$GITHUB_WORKSPACE/.ci/audits.py" light
         shell: bash
         working-directory: ${{ runner.temp }}
