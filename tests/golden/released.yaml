@@ -1,17 +1,17 @@
 # What the releases could be asked for: their rules, and the files of the smoke audit below results/smoke.
 rules: >-
-  all calibrate calibrate_videos certify_index choose_excerpts choose_negatives cluster_corpus collection compute_flow content
-  convert_model curate_prompts describe_frames describe_regions estimate explain_figure fetch fetch_corpus fetch_model
-  fetch_weights figures fill_index find fit_background fit_detectors flow_videos gate generate_clips hidden inversion
-  invert_images judge_detectors list_negatives list_prompts list_shards make_controls measure_flow merge_index mitigate_clips
-  plot_calibration plot_detection plot_galleries plot_inversion plot_motion_panel plot_regions plot_scores preflight
-  probe_guidance probe_model read_corpus read_features read_generated read_samples read_videos save_clips score_clips
-  search_content search_motion search_negatives search_regions search_videos sharpen_regions show_calibration show_corpus
-  show_detection show_inversion show_labels show_matches show_memorization show_mitigation show_prompts show_regions
-  show_validation tables tabulate_calibration tabulate_corpus tabulate_detection tabulate_inversion tabulate_memorization
-  tabulate_mitigation tabulate_omissions tabulate_prompts tabulate_regions tabulate_validation train_autoencoder train_index
-  train_model train_reference trial validate_labels validate_metrics verify_matches write_content write_report write_thresholds
-  write_verdict
+  all calibrate calibrate_videos certify_duplicates certify_index choose_excerpts choose_negatives cluster_corpus collection
+  compute_flow content convert_model curate_prompts describe_frames describe_regions duplicates estimate explain_figure fetch
+  fetch_corpus fetch_model fetch_weights figures fill_index find fit_background fit_detectors flow_videos gate generate_clips
+  hidden inversion invert_images judge_detectors list_negatives list_prompts list_shards make_controls measure_flow merge_index
+  mitigate_clips plot_calibration plot_detection plot_galleries plot_inversion plot_motion_panel plot_regions plot_scores
+  preflight probe_guidance probe_model read_corpus read_features read_generated read_samples read_training_frames read_videos
+  save_clips score_clips search_content search_duplicates search_motion search_negatives search_regions search_videos
+  sharpen_regions show_calibration show_corpus show_detection show_inversion show_labels show_matches show_memorization
+  show_mitigation show_prompts show_regions show_validation split tables tabulate_calibration tabulate_corpus tabulate_detection
+  tabulate_inversion tabulate_memorization tabulate_mitigation tabulate_omissions tabulate_prompts tabulate_regions
+  tabulate_validation train_autoencoder train_index train_model train_reference trial validate_labels validate_metrics
+  verify_matches write_content write_duplicates write_report write_thresholds write_verdict
 files: >-
   background/tiny.parquet clips/tiny-text-1.mp4 clips/tiny-text-2.mp4 clips/tiny-text-3.mp4 clips/tiny-text-4.mp4
   clips/tiny-text.csv clips/tiny-unconditional-1.mp4 clips/tiny-unconditional-2.mp4 clips/tiny-unconditional-3.mp4
@@ -120,3 +120,16 @@ commands:
   - vidmem preflight audit.yaml
   - vidmem preflight configs/NAME.yaml
   - vidmem trial audit.yaml
+  # Further commands and options in the documentation of 22ea0ed.
+  - vidmem audit --training clips/ --generated samples/ --labels decisions.csv
+  - vidmem audit --training clips/ --generated samples/ --labels none --json --verbose
+  - vidmem ci/audit.yaml --fail-on-copies
+  - vidmem content --training clips/ --generated samples/ --labels decisions.csv
+  - vidmem duplicates clips/
+  - vidmem duplicates clips/ --against test/
+  - vidmem duplicates clips/ --against test/ --fail-on-leaks --labels duplicate-decisions.csv --json
+  - vidmem figures audit.yaml
+  - vidmem gate ci/released.json ci/audit.yaml --labels decisions.csv
+  - vidmem split clips/ --held-out 0.1 --out data/
+  - vidmem split clips/ --out data/ --against test/ --scenes --copy --seed 1
+  - vidmem tables audit.yaml

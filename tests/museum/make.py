@@ -1,10 +1,17 @@
-"""Make the exhibit of a released state: a small finished audit, packed with the records and the dates that it left.
+"""Make the exhibits of a release: small finished runs, packed with the records and the dates that its own code left.
 
-    PYTHONPATH=tests python tests/museum/make.py COMMIT
+    PYTHONPATH=tests:workflow_scripts python tests/museum/make.py COMMIT [KIND...]
 
-The audit lies in the folder audit. The commit's own config.yaml says what counts as memorised. The exhibit has all that then
-lies in a user's folder, but for fetched weights, figures and the page, which take many bytes. A second exhibit is an audit of
-two folders with whole videos, as the command `vidmem audit` leaves it.
+Each kind is a folder beside this file. Without a kind, all are made.
+
+    audits      the audit in the folder audit, with the commit's own thresholds; and in unfinished, what a kill leaves of it
+    folders     `vidmem audit` of two folders with whole videos
+    decisions   what changes in that audit when decisions are saved on its page and applied by --labels; needs Chromium
+    duplicates  `vidmem duplicates`
+    splits      `vidmem split` of the same files
+    caches      the feature cache of a `vidmem.scan`, with its files and its matches
+
+An exhibit has all that then lies in a user's folder, but for fetched weights, figures and pages, which take many bytes.
 """
 
 import os
@@ -33,17 +40,37 @@ UNFINISHED = {
     "inversion/pixels/0.parquet": ("inversion/pixels/*.checkpoint", 1),
 }
 """Target -> files that its job keeps for a job that goes on after a kill, and the number of them at which it is killed."""
-LEFT_OUT = {"logs", "figures", "report.html"}
-FOLDERS = ("audit", "--training", "clips", "--generated", "samples", "--cores", "2", "--config",
-           "descriptors={preset: sscd-distilled-160}", "controls={clips: 1, twins: 0, camera: 0, scenes: 0}")  # fmt: skip
+LEFT_OUT = {"logs", "figures", "report.html", "duplicates.html"}
+QUICK = ("--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}")
+FOLDERS = ("audit", "--training", "clips", "--generated", "samples", *QUICK,
+           "controls={clips: 1, twins: 0, camera: 0, scenes: 0}")  # fmt: skip
 """The command that audits two folders."""
 FOLDERS_PACKED = ("clips/*", "samples/*", "results/samples/**/*", ".snakemake/metadata/**/*")
+DECIDED = {"copy.mp4": "u", "slow.mp4": "s", "stars.jpg": "c"}
+"""Sample -> the key that is pressed on its match by content: unrelated, same scene, and copy."""
+DUPLICATES = ("duplicates", "footage", *QUICK)
+SPLIT = ("split", "footage", "--out", "data", "--held-out", "0.4", *QUICK)
+FOOTAGE_PACKED = ("footage/*", "results/footage-*/**/*", ".snakemake/metadata/**/*")
 
 
-def run_audit(commit: str, folder: Path) -> None:
-    """Run the audit with a commit of this repository, in a checkout of its own."""
+def releases_in(kind: str) -> list[str]:
+    """The commits that have an exhibit of a kind."""
+    return sorted(path.name.removesuffix(".tar.xz") for path in (MUSEUM / kind).iterdir())
+
+
+def check_out(commit: str, folder: Path) -> None:
     subprocess.run(["git", "clone", "--quiet", MUSEUM.parents[1], folder], check=True)
     subprocess.run(["git", "checkout", "--quiet", commit], cwd=folder, check=True)
+
+
+def run_python(checkout: Path, folder: Path, *words: str) -> None:
+    """Run Python in a folder, with the library of a checkout."""
+    environment = os.environ | {"PYTHONPATH": str(checkout / "workflow_scripts")}
+    subprocess.run([sys.executable, *words], cwd=folder, env=environment, check=True)
+
+
+def run_audit(folder: Path) -> None:
+    """Run the audit in a checkout."""
     shutil.copytree(MUSEUM / "audit", folder / "museum")
     stated, own = (yaml.safe_load(path.read_text()) for path in (folder / "museum/audit.yaml", folder / "config.yaml"))
     stated |= {name: own[name] for name in SECTIONS}
@@ -61,8 +88,39 @@ def audit_folders(checkout: Path, folder: Path) -> None:
     photograph = Image.fromarray(skimage.data.hubble_deep_field()).resize((160, 140))
     photograph.save(folder / "clips/stars.jpg")
     photograph.resize((128, 112)).save(folder / "samples/stars.jpg")
-    environment = os.environ | {"PYTHONPATH": str(checkout / "workflow_scripts")}
-    subprocess.run([sys.executable, "-m", "vidmem", *FOLDERS], cwd=folder, env=environment, check=True)
+    run_python(checkout, folder, "-m", "vidmem", *FOLDERS)
+
+
+def write_photograph(name: str, path: Path) -> None:
+    """Write a small copy of one of scikit-image's photographs."""
+    Image.fromarray(getattr(skimage.data, name)()).resize((160, 120)).save(path)
+
+
+def write_footage(folder: Path) -> None:
+    """Write two videos that overlap, a video with a mirrored excerpt of it, and three files that share nothing."""
+    write(folder / "early.mp4", seconds("one", 0, 4))
+    write(folder / "late.mp4", seconds("one", 2, 6))
+    write(folder / "whole.mp4", seconds("two", 0, 3))
+    write(folder / "excerpt.mp4", EDITS["mirrored"](seconds("two", 0.5, 2.5)))
+    write(folder / "other.mp4", seconds("other", 0, 2))
+    (folder / "other.txt").write_text("a brick wall")
+    write_photograph("chelsea", folder / "cat.jpg")
+    write_photograph("rocket", folder / "rocket.jpg")
+
+
+def save_decisions(report: Path, destination: Path) -> None:
+    """Press the keys of DECIDED on a report's page, and let the page save its file of decisions."""
+    from playwright.sync_api import sync_playwright
+
+    with sync_playwright() as playwright:
+        page = playwright.chromium.launch(executable_path=shutil.which("chromium"), args=["--no-sandbox"]).new_page()
+        page.goto(report.as_uri())
+        names = page.locator("#stage figure:not([hidden]) strong")
+        for _ in DECIDED:  # the copies by content come first, and a decision goes on to the next pair
+            page.keyboard.press(DECIDED[names.all_inner_texts()[1]])
+        with page.expect_download() as download:
+            page.keyboard.press("w")
+        download.value.save_as(destination)
 
 
 def run_until_killed(folder: Path) -> None:
@@ -77,12 +135,15 @@ def run_until_killed(folder: Path) -> None:
         os.killpg(run.pid, signal.SIGKILL)
 
 
-def pack(folder: Path, parts: Iterable[str], exhibit: Path) -> None:
-    """Pack files of an audit. Dates are kept to the nanosecond, because parameters of jobs depend on them."""
-    files = sorted({path for part in parts for path in folder.glob(part) if path.is_file()})
+def pack(folder: Path, parts: Iterable[str], exhibit: Path, since: float = 0) -> None:
+    """Pack the files of a run that were written after a time, in seconds since 1970.
+
+    Dates are kept to the nanosecond, because parameters of jobs depend on them.
+    """
+    files = sorted({path for part in parts for path in folder.glob(part) if path.is_file() and path.stat().st_mtime > since})
     with tarfile.open(exhibit, "w:xz", preset=9) as archive:
         for path in (path for path in files if not LEFT_OUT & set(path.relative_to(folder).parts)):
-            member, moment = archive.gettarinfo(path, path.relative_to(folder)), path.stat().st_mtime_ns
+            member, moment = archive.gettarinfo(path, path.relative_to(folder)), path.lstat().st_mtime_ns
             member.pax_headers["mtime"] = f"{moment // 10**9}.{moment % 10**9:09d}"
             with path.open("rb") as content:
                 archive.addfile(member, content)
@@ -94,16 +155,69 @@ def unpack(exhibit: Path, folder: Path) -> None:
         archive.extractall(folder, filter="data")
         for member in archive:
             seconds, nanoseconds = member.pax_headers["mtime"].split(".")
-            os.utime(folder / member.name, ns=(moment := int(seconds + nanoseconds), moment))
+            os.utime(folder / member.name, ns=(moment := int(seconds + nanoseconds), moment), follow_symlinks=False)
 
+
+def make_audits(checkout: Path, _: Path, exhibit: Path) -> None:
+    run_audit(checkout)
+    pack(checkout, PACKED, exhibit)
+    run_until_killed(checkout)
+    halves = ["results/museum/data/generated-text/parts/*", "results/museum/inversion/pixels/*.checkpoint"]
+    pack(checkout, halves, MUSEUM / "unfinished" / exhibit.name)
+
+
+def make_folders(checkout: Path, folder: Path, exhibit: Path) -> None:
+    audit_folders(checkout, folder)
+    pack(folder, FOLDERS_PACKED, exhibit)
+
+
+def make_decisions(checkout: Path, folder: Path, exhibit: Path) -> None:
+    """Only the files that changed are packed. They are to be unpacked over the audit of folders."""
+    unpack(MUSEUM / "folders" / exhibit.name, folder)
+    began = time.time()
+    run_python(checkout, folder, "-m", "vidmem", *FOLDERS)  # makes the page again
+    save_decisions(folder / "results/samples/report.html", folder / "decisions.csv")
+    run_python(checkout, folder, "-m", "vidmem", *FOLDERS, "--labels", "decisions.csv")
+    pack(folder, ("decisions.csv", *FOLDERS_PACKED), exhibit, since=began)
+
+
+def make_duplicates(checkout: Path, folder: Path, exhibit: Path) -> None:
+    write_footage(folder / "footage")
+    run_python(checkout, folder, "-m", "vidmem", *DUPLICATES)
+    pack(folder, FOOTAGE_PACKED, exhibit)
+
+
+def make_splits(checkout: Path, folder: Path, exhibit: Path) -> None:
+    write_footage(folder / "footage")
+    run_python(checkout, folder, "-m", "vidmem", *SPLIT)
+    pack(folder, ("data/**/*", *FOOTAGE_PACKED), exhibit)
+
+
+def make_caches(checkout: Path, folder: Path, exhibit: Path) -> None:
+    """The videos are short, because the cache holds their frames."""
+    write(folder / "clips/one.mp4", seconds("one", 0, 1.5)[:, :64, :96])
+    write(folder / "samples/copy.mp4", seconds("one", 0.5, 1.5)[:, :64, :96])
+    write_photograph("coffee", folder / "clips/coffee.jpg")
+    write_photograph("rocket", folder / "samples/rocket.jpg")
+    scan = "vidmem.scan('clips', 'samples', descriptors='sscd-distilled-160', cache='cache')"
+    run_python(checkout, folder, "-c", f"import vidmem; {scan}.matches.to_parquet('matches.parquet')")
+    pack(folder, ("clips/*", "samples/*", "cache/*", "matches.parquet"), exhibit)
+
+
+MAKERS = {
+    "audits": make_audits,
+    "folders": make_folders,
+    "decisions": make_decisions,
+    "duplicates": make_duplicates,
+    "splits": make_splits,
+    "caches": make_caches,
+}
 
 if __name__ == "__main__":
+    commit = sys.argv[1]
     with tempfile.TemporaryDirectory() as place:
-        project, name = Path(place, "project"), f"{sys.argv[1]}.tar.xz"
-        run_audit(sys.argv[1], project)
-        pack(project, PACKED, MUSEUM / "audits" / name)
-        run_until_killed(project)
-        halves = ["results/museum/data/generated-text/parts/*", "results/museum/inversion/pixels/*.checkpoint"]
-        pack(project, halves, MUSEUM / "unfinished" / name)
-        audit_folders(project, Path(place, "folders"))
-        pack(Path(place, "folders"), FOLDERS_PACKED, MUSEUM / "folders" / name)
+        project = Path(place, "project")
+        check_out(commit, project)
+        for kind in sys.argv[2:] or MAKERS:
+            (MUSEUM / kind).mkdir(exist_ok=True)
+            MAKERS[kind](project, Path(place, kind), MUSEUM / kind / f"{commit}.tar.xz")

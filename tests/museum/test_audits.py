@@ -12,10 +12,10 @@ import pandas as pd
 import pytest
 import yaml
 
-from museum.make import MUSEUM, UNFINISHED, unpack
+from museum.make import MUSEUM, UNFINISHED, releases_in, unpack
 from vidmem.base._weights import WEIGHTS
 
-EXHIBITS = sorted(path.name.removesuffix(".tar.xz") for path in (MUSEUM / "audits").iterdir())
+EXHIBITS = releases_in("audits")
 CALL = ("--configfile", "museum.yaml")
 LONG = {
     "read_corpus", "read_features", "describe_frames", "compute_flow", "generate_clips", "read_generated", "probe_guidance",

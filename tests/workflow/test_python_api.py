@@ -18,7 +18,7 @@ from PIL import Image
 
 import vidmem
 from long_videos import EDITS, film, resized, seconds, write
-from museum.make import MUSEUM, unpack
+from museum.make import MUSEUM, releases_in, unpack
 from refusals import refused
 from trainer_folders import fill, view
 from vidmem._api.inputs import many_items
@@ -304,7 +304,7 @@ def test_a_folder_without_samples_is_refused_before_any_job(tmp_path, monkeypatc
     refused(lambda: vidmem.scan([view(0)], tmp_path, progress=False), "at least one sample")
 
 
-@pytest.mark.parametrize("release", ["c2f3d33", "653d54d", "b8fa1d5", "17c07a6"])
+@pytest.mark.parametrize("release", releases_in("audits"))
 def test_the_results_of_a_release_open(tmp_path, release):
     unpack(MUSEUM / f"audits/{release}.tar.xz", tmp_path)
     result = vidmem.load_results(tmp_path / "results/museum")

@@ -24,10 +24,11 @@ from vidmem.past.formats import KNOWN, NUMBER
 from vidmem.scoring.thresholds import Threshold, load_in_force
 
 FIRST, SECOND, THIRD, FOURTH = "c2f3d33", "653d54d", "b8fa1d5", "17c07a6"
+FIFTH = "22ea0ed"
 MATCHES, SCORES = "matches/generated-text/0.motion.parquet", "scores/generated-text.parquet"
 
 
-@pytest.fixture(params=[FIRST, SECOND, THIRD, FOURTH])
+@pytest.fixture(params=[FIRST, SECOND, THIRD, FOURTH, FIFTH])
 def files(root, request):
     """Files that a released state wrote: all made the same audit."""
     return root / "tests/museum/files" / request.param
