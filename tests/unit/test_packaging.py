@@ -39,6 +39,8 @@ def clone(root, tmp_path_factory):
         if (root / name).is_file() and not name.startswith(("tests/", "docs/")):
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(root / name, folder / name)
+    for weights in folder.glob("reference_models/**/*.safetensors"):
+        weights.write_text("weights")  # compressing the real ones would take most of the time
     return folder
 
 
