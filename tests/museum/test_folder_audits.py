@@ -8,10 +8,10 @@ import pandas as pd
 import pytest
 
 import vidmem
-from museum.make import FOLDERS, MUSEUM, unpack
+from museum.make import DECIDED, FOLDERS, MUSEUM, releases_in, unpack
 from vidmem.command import snakemake_call
 
-EXHIBITS = sorted(path.name.removesuffix(".tar.xz") for path in (MUSEUM / "folders").iterdir())
+EXHIBITS = releases_in("folders")
 READING = re.compile(r"output: results/samples/data/(?:corpus|generated)-[\w-]+/\d+\.\S+")
 
 
@@ -54,3 +54,38 @@ def test_it_keeps_its_answers_and_the_gate_compares_with_its_verdict(folder, run
     assert rows["passes"].tolist() == [True, True, True]
     assert rows["note"].str.endswith("so they pass as unchanged").all()
     assert rows.loc[("motion", "against"), "note"].startswith("the baseline is 100 %")  # both films move alike
+
+
+@pytest.fixture(params=releases_in("decisions"))
+def decided(request, weights, tmp_path):
+    """The audit after its page has saved decisions.csv, and --labels has applied that file."""
+    for kind in ("folders", "decisions"):
+        unpack(MUSEUM / f"{kind}/{request.param}.tar.xz", tmp_path)
+    (tmp_path / "results/weights").symlink_to(weights)
+    return tmp_path
+
+
+def test_stored_decisions_open(decided):
+    result = vidmem.load_results(decided / "results/samples")
+    assert {*result.copies["generated_file"]} == {"stars.jpg"}
+
+
+@pytest.mark.slow
+def test_an_audit_keeps_its_decisions_until_they_are_withdrawn(decided, run):
+    before = vidmem.load_results(decided / "results/samples")
+    ended = run(decided, *call(decided, *FOLDERS, "--forcerun", "verify_matches"))  # the audit remembers --labels
+    assert "read_videos" not in ended.text
+    after = vidmem.load_results(before.path)
+    kept = ["kind", "generated_file", "training_file", "flagged", "verified", "grade"]
+    pd.testing.assert_frame_equal(after.matches[kept], before.matches[kept])
+    assert after.verdict["models"]["samples"]["reviewed"] == before.verdict["models"]["samples"]["reviewed"]
+    run(decided, *call(decided, *FOLDERS, "--labels", "none"))
+    assert {*vidmem.load_results(before.path).copies["generated_file"]} == {*DECIDED}
+
+
+@pytest.mark.slow
+def test_a_file_of_decisions_holds_for_files_that_are_read_today(decided):
+    """A decision names two contents by their hashes, which today's readers must compute as the release did."""
+    options = {"descriptors": "sscd-distilled-160", "progress": False, "labels": decided / "decisions.csv"}
+    found = vidmem.scan(decided / "clips", decided / "samples", **options)
+    assert {*found.copies["generated_file"]} == {"stars.jpg"}
