@@ -30,7 +30,7 @@ rule calibrate:
         corpus=one_of([] if audit._whole else config["corpora"]),
     conda:
         DESCRIPTOR_ENVIRONMENT if audit._whole else "../envs/search-cpu.yaml"
-    threads: share_of_cores(2)
+    threads: share_of_cores(2, _WHOLE_GPUS)
     resources:
         gpu=_WHOLE_GPUS,
         mem_mb=growing(4000),

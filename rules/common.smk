@@ -58,6 +58,12 @@ def _gpu_limit():
     return None if limit is None else int(limit)
 
 
+def _allowed_gpus():
+    """Number of the GPUs of this machine that the run may use."""
+    present = len(visible_gpus())
+    return present if _gpu_limit() is None else min(present, _gpu_limit())
+
+
 def _given_gpus():
     """Number of the GPUs of this machine that the run may use, on which torch computes, and that have free memory."""
     from vidmem.base.devices import _hide_unusable_or_full
@@ -66,7 +72,7 @@ def _given_gpus():
         return 0
     if visible_gpus() and (fault := _hide_unusable_or_full()):
         print(f"This audit is laid out without a GPU that is here, because {fault}", file=sys.stderr)
-    return min(len(visible_gpus()), len(visible_gpus()) if _gpu_limit() is None else _gpu_limit())
+    return _allowed_gpus()
 
 
 names, families, user_files, said = {}, {}, [], []
@@ -174,12 +180,15 @@ wildcard_constraints:
     kind="[a-z-]+",
 
 
-def share_of_cores(jobs=config["shards"]):
+def share_of_cores(jobs=config["shards"], gpus=0):
     """Threads of each of `jobs` jobs that fill the machine together; by default there is one job for each shard.
 
+    Jobs that decode for a network on a GPU state their `gpus`. Only one of them runs on each GPU, so fewer share the cores.
     On a cluster that is one, unless set-threads says more: a job sees all cores of its node, but may not use them.
     """
     cores = 1 if workflow.remote_exec else workflow.resource_settings.cores or 1
+    if gpus and config["device"] in ("auto", "cuda") and (allowed := _allowed_gpus()):
+        jobs = min(jobs, allowed // gpus)
     return max(1, cores // max(1, jobs))
 
 

@@ -29,7 +29,7 @@ rule describe_frames:
         set=none_of(audit._unstored),
     conda:
         DESCRIPTOR_ENVIRONMENT
-    threads: share_of_cores()
+    threads: share_of_cores(gpus=audit.descriptor_gpus)
     resources:
         gpu=audit.descriptor_gpus,
         mem_mb=growing(2000),
@@ -75,7 +75,7 @@ rule describe_regions:
         "results/{run}/benchmarks/describe_regions/{set}.{shard}.tsv"
     conda:
         DESCRIPTOR_ENVIRONMENT
-    threads: share_of_cores()
+    threads: share_of_cores(gpus=audit.descriptor_gpus)
     resources:
         gpu=audit.descriptor_gpus,
         mem_mb=growing(2000),
@@ -161,7 +161,7 @@ rule read_features:
         corpus=one_of(name for name in audit.streamed if name not in audit._whole),
     conda:
         FEATURE_ENVIRONMENT
-    threads: share_of_cores()
+    threads: share_of_cores(gpus=audit.descriptor_gpus)
     resources:
         gpu=max(audit.descriptor_gpus, len(audit.flow_weights)),
         mem_mb=growing(3000),

@@ -79,7 +79,7 @@ rule read_generated:
         model=one_of([] if audit._whole else audit.from_files),
     conda:
         _windows_or_whole("../envs/media.yaml", DESCRIPTOR_ENVIRONMENT)
-    threads: _windows_or_whole(1, share_of_cores(len(audit.sample_shards)))
+    threads: _windows_or_whole(1, share_of_cores(len(audit.sample_shards), _WHOLE_GPUS))
     resources:
         gpu=_WHOLE_GPUS,
         mem_mb=growing(2000),

@@ -19,7 +19,7 @@ rule sharpen_regions:
         "results/{run}/benchmarks/sharpen_regions/{set}.{part}.tsv"
     conda:
         TORCH_ENVIRONMENT if audit.descriptor_gpus else "../envs/media.yaml"
-    threads: share_of_cores(len(audit.sample_shards))
+    threads: share_of_cores(len(audit.sample_shards), audit.descriptor_gpus)
     resources:
         gpu=audit.descriptor_gpus,
         mem_mb=growing(3000),

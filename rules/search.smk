@@ -154,7 +154,7 @@ rule search_content:
     priority: 3  # people wait for the answer on content
     conda:
         "../envs/search-gpu.yaml" if _WHOLE_GPUS else SEARCH_ENVIRONMENT
-    threads: share_of_cores(2 * len(audit.sample_shards))  # content and motion are looked up at once
+    threads: share_of_cores(2 * len(audit.sample_shards), _WHOLE_GPUS)  # content and motion are looked up at once
     resources:
         gpu=max(_WHOLE_GPUS, _SEARCH_GPUS),
         mem_mb=growing(3000),

@@ -21,7 +21,7 @@ rule read_videos:
         corpus=one_of(audit._whole),
     conda:
         DESCRIPTOR_ENVIRONMENT
-    threads: share_of_cores()
+    threads: share_of_cores(gpus=audit.descriptor_gpus)
     resources:
         gpu=audit.descriptor_gpus,
         mem_mb=growing(2000),
@@ -94,7 +94,7 @@ rule search_negatives:
         corpus=one_of(audit._whole),
     conda:
         DESCRIPTOR_ENVIRONMENT
-    threads: share_of_cores(2 * len(audit.sample_shards))
+    threads: share_of_cores(2 * len(audit.sample_shards), audit.descriptor_gpus)
     resources:
         gpu=audit.descriptor_gpus,
         mem_mb=growing(3000),
