@@ -10,6 +10,7 @@ import pytest
 import torch
 from diffusers import DDIMScheduler, FlowMatchEulerDiscreteScheduler
 
+from fake_cuda import FakeCuda, is_there, tensors
 from first_steps import first_steps
 from flow_transformers import tiny_ltx, tiny_wan
 from vidmem.generation.adapter import GenerationSpec, PipelineAdapter, Request, end_tokens, find_denoisers
@@ -291,6 +292,26 @@ def test_late_time_in_the_form_a_pipeline_has():
     assert late_time(flow, 1000 - flow.timesteps[0] + 5) is None  # Mochi counts the other way round
     scheduler.set_timesteps(2)
     assert late_time(scheduler, scheduler.timesteps[0]) == scheduler.timesteps[0]  # fewer steps than that: the first
+
+
+class WithoutDoubles(FakeCuda):
+    """A pretended GPU that lacks float64, as that of a Mac does."""
+
+    def __torch_function__(self, func, types, args=(), kwargs=None):
+        result = super().__torch_function__(func, types, args, kwargs)
+        if any(is_there(one) and one.dtype == torch.float64 for one in tensors(result)):
+            raise TypeError("the MPS framework doesn't support float64")
+        return result
+
+
+@pytest.mark.parametrize("clean", [0.0, 1000.0])
+def test_late_time_needs_no_float64_on_the_device(clean):
+    scheduler = FlowMatchEulerDiscreteScheduler(shift=3.0)
+    scheduler.set_timesteps(8)
+    expected = late_time(scheduler, scheduler.timesteps[:1], clean=clean)
+    with WithoutDoubles():
+        found = late_time(scheduler, scheduler.timesteps[:1].to("cuda"), clean=clean)
+        assert (found.device.type, found.cpu()) == ("cuda", expected)
 
 
 def test_baselines_of_the_first_step_are_those_asked_for(adapter):

@@ -164,13 +164,15 @@ def late_time(
         clean: time that the denoiser is told for clean data, if its times start from 0 at pure noise; see noising.Sense.
     """
     told, times = torch.as_tensor(told), scheduler.timesteps
-    first, late = (times[place].to(told.device, torch.float64) for place in (0, -min(before_end, len(times))))
+    # The GPU of a Mac has no float64, so these few numbers are computed on the CPU.
+    told_on_cpu = told.cpu().double()
+    first, late = (times[place].cpu().double() for place in (0, -min(before_end, len(times))))
     count = scheduler.config.get("num_train_timesteps", 1000)
     if clean and not scheduler.config.get("invert_sigmas"):
-        return (torch.ones_like(told, dtype=torch.float64) * clean * (1 - late / count)).to(told.dtype)
+        return (torch.ones_like(told_on_cpu) * clean * (1 - late / count)).to(told.dtype).to(told.device)
     for divisor in (1, count):
-        if torch.allclose(told.double(), first / divisor, rtol=1e-2):
-            return (torch.ones_like(told, dtype=torch.float64) * late / divisor).to(told.dtype)
+        if torch.allclose(told_on_cpu, first / divisor, rtol=1e-2):
+            return (torch.ones_like(told_on_cpu) * late / divisor).to(told.dtype).to(told.device)
     return None
 
 

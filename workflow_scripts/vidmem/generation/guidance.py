@@ -387,7 +387,7 @@ def with_settings(reduce: Reducer) -> Reducer:
 
     def both(branches: GuidancePass) -> dict[str, torch.Tensor]:
         like = branches.latents.new_ones(branches.latents.shape[:2])
-        time = torch.as_tensor(branches.time, device=like.device).float().reshape(-1)[:1]
+        time = torch.as_tensor(branches.time).float().to(like.device).reshape(-1)[:1]
         return reduce(branches) | {"elements": like * branches.latents.shape[2], "time": like * time}
 
     return both

@@ -56,7 +56,7 @@ def upright_evidence(model: AskedModel, clips: np.ndarray, captions: Sequence[st
     """
     told = model.embed(list(captions))
     upright, turned = (_changes(model, view, told) for view in (clips, clips[:, :, ::-1]))
-    return (turned.log() - upright.log()).mean(0).double().cpu().numpy()
+    return (turned.log() - upright.log()).mean(0).cpu().double().numpy()
 
 
 def _changes(model: AskedModel, clips: np.ndarray, told: Any) -> torch.Tensor:

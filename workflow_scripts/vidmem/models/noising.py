@@ -154,7 +154,7 @@ class FlowPath:
 
     def own_time(self, told: torch.Tensor | float, count: int, device: torch.device) -> torch.Tensor:
         """Noise levels [count] from the times that a pipeline gave its network. Some pipelines give noise levels themselves."""
-        times = torch.as_tensor(told, device=device).float().reshape(-1)[:count].expand(count)
+        times = torch.as_tensor(told).float().to(device).reshape(-1)[:count].expand(count)
         return 1 - times / self.sense.clean if self.sense.clean else torch.where(times > 1, times / self.scale, times)
 
     def noise_of(self, noisy: torch.Tensor, output: torch.Tensor, times: torch.Tensor) -> torch.Tensor:
