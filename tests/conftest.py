@@ -221,3 +221,9 @@ def cuda():
 
     with FakeCuda():
         yield "cuda"
+
+
+@pytest.fixture
+def no_pauses(monkeypatch):
+    """Try work again at once after a shortage of the machine."""
+    monkeypatch.setattr("vidmem.base._machine_faults.PAUSES_S", (0, 0))

@@ -20,6 +20,7 @@ from platformdirs import user_cache_dir
 
 from ._api.arguments import BEFORE_TRAINING, COPIES_FOUND, parse
 from ._api.arguments import CONFIGURATIONS as CONFIGURATIONS
+from .base._machine_faults import MachineError
 from .base._system import WINDOWS, as_typed, relative
 from .base.code_digest import workflow_folder
 from .base.first_look import _BRIEF
@@ -55,6 +56,9 @@ def main() -> int:
     except VidmemError as error:
         print(error, file=sys.stderr)
         return 2
+    except MachineError as error:
+        print(error, file=sys.stderr)
+        return 1
     except KeyboardInterrupt:  # a run has said how to go on
         return 130
     except SystemExit as end:  # after the help

@@ -238,3 +238,24 @@ def test_wrong_models_are_named(spec, tmp_path):
 
 def test_scheduler_can_be_replaced(spec):
     assert generate(spec, REQUESTS[:1], scheduler="DDPMScheduler")[0].status == "ok"
+
+
+def test_a_sample_outlasts_a_gpu_that_is_full_for_a_moment(adapter, monkeypatch):
+    errors, call = [torch.OutOfMemoryError("CUDA out of memory")], adapter._call
+
+    def failing_once(requests):
+        if errors:
+            raise errors.pop()
+        return call(requests)
+
+    monkeypatch.setattr(adapter, "_call", failing_once)
+    assert [sample.status for batch in adapter.generate(REQUESTS[:1]) for sample in batch] == ["ok"]
+
+
+def test_a_gpu_that_fails_is_no_fault_of_a_prompt(adapter, monkeypatch):
+    def failing(requests):
+        raise RuntimeError("CUDA error: an illegal memory access was encountered")
+
+    monkeypatch.setattr(adapter, "_call", failing)
+    with pytest.raises(RuntimeError, match="Expected a GPU that works"):
+        list(adapter.generate(REQUESTS))

@@ -24,6 +24,7 @@ from ..analysis._segments import matches_table
 from ..analysis._statement import save_verdict
 from ..audit import Audit
 from ..base._cache import chosen_cache, using
+from ..base._machine_faults import naming_machine_faults
 from ..base._weights import user_weights
 from ..base.devices import Device, torch_device, visible_gpus
 from ..base.logs import _BAR
@@ -178,7 +179,7 @@ def _in_this_process(
     cv2.setNumThreads(1)  # its threads would spin while the network needs the cores
     try:
         # Threads that read images may restore each other's filters of warnings.
-        with using(active), warnings.catch_warnings():
+        with using(active), warnings.catch_warnings(), naming_machine_faults():
             device = torch_device(Device("cuda" if on_gpu else "cpu"))
             network = user_weights(audit.descriptor_weights, weights, Path(audit.root))
             settings = settings_of(audit, f"corpus-{corpus}", network, threads=os.cpu_count() or 1, device=device)

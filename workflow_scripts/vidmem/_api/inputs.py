@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 import numpy as np
 from PIL import Image, ImageOps, ImageSequence
 
+from ..base._machine_faults import raise_if_machine_fault
 from ..base._system import WINDOWS, legal_name, stand_in
 from ..base.identity import slug
 from ..corpus._pictures import is_deep
@@ -224,6 +225,7 @@ def _save(value: Any, stem: Path, where: str) -> None:
             return
         pixels = pixels_in(value)
     except (ValueError, TypeError, OSError) as error:
+        raise_if_machine_fault(error)
         hint = "frames must have one size" * ("same shape" in str(error))
         raise VidmemError(FORMS, f"{type(value).__name__}: {error}", where, hint) from error
     pixels = pixels[..., None] if pixels.ndim == 2 else pixels

@@ -10,6 +10,7 @@ from typing import Any
 
 import pandas as pd
 
+from ..base._machine_faults import raise_if_machine_fault, suppress_file_faults
 from ..base.clip_table import REFERENCE_SPLITS, choose_negatives, is_usable, usable
 from ..base.identity import hash_text, video_of
 from ..base.shards import load_shards
@@ -102,7 +103,7 @@ def _of_windows(clips: pd.DataFrame, items_of: Callable[[set[str]], Iterable[Ite
     videos = clips["clip_id"].map(video_of)
     chosen = clips[videos.isin(choose_negatives(list(videos.unique()), ASKED, 0))].set_index("clip_id")
     files: dict[Any, list[tuple[Item, float, float]]] = {}
-    with suppress(VidmemError, OSError):  # the list or the folder is gone
+    with suppress_file_faults(VidmemError, OSError):  # the list or the folder is gone
         for item in items_of(set(chosen.index)) if len(chosen) else ():
             clip = chosen.loc[item.clip_id]
             start = float(json.loads(clip["provenance"]).get("start_s") or 0.0)
@@ -126,7 +127,8 @@ def _measured(files: Iterable[list[tuple[Item, float, float]]], clips: pd.DataFr
         clip = clips.loc[item.clip_id]
         try:
             seconds = Recording.of_item(item, Wanted(int(clip["count"]), (1, 1), clip["fps"], "crop")).seconds()
-        except Exception:  # decoders may raise anything on a damaged file
+        except Exception as error:  # decoders may raise anything on a damaged file
+            raise_if_machine_fault(error)
             seconds = None
         if seconds is None:
             continue

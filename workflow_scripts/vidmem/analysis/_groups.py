@@ -6,7 +6,6 @@ import math
 import os
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
-from contextlib import suppress
 from dataclasses import replace
 from typing import NamedTuple
 
@@ -14,6 +13,7 @@ import cv2
 import numpy as np
 import pandas as pd
 
+from ..base._machine_faults import suppress_file_faults
 from ..corpus._recording import Recording, Recordings
 from ..errors import ClipError, VidmemError
 from ..features._keyframes import without_bars
@@ -146,7 +146,7 @@ def _qualities(videos: Mapping[str, Recording]) -> dict[str, tuple[float, bool, 
 
 def _glimpse(video: Recording) -> tuple[list[np.ndarray], bool, int]:
     """Two grey frames without bars, whether there are bars, and the negative bytes of the file. A lost file has no frames."""
-    with suppress(ClipError, VidmemError, OSError):
+    with suppress_file_faults(ClipError, VidmemError, OSError):
         numbers = sorted({video.frames // 4, video.frames // 2})
         frames = [frame for _, frame, _ in replace(video, size=(SHARPNESS_SIDE,) * 2).pictures(numbers)]
         box = max(map(without_bars, frames), key=lambda box: box.area, default=FRAME)

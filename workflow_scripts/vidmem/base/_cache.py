@@ -211,10 +211,10 @@ _faults = 0
 
 
 def note_fault(error: BaseException | None) -> None:
-    """Hear of an error that a decoder has passed over. If it is one of the disk or of memory, no work under way is kept."""
+    """Hear of an error that a decoder has passed over. If the disk did not give the data, no work under way is kept."""
     global _faults
     # Pillow reports damaged data as an OSError without a number.
-    _faults += isinstance(error, MemoryError) or (isinstance(error, OSError) and bool(error.errno))
+    _faults += isinstance(error, OSError) and bool(error.errno)
 
 
 class Entry:

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from ..errors import VidmemError
+from ._machine_faults import raise_if_machine_fault
 from ._unpacking import member_blocks
 from .delimited import ABOVE, Fits, Rows, _is_total
 
@@ -51,6 +52,7 @@ def _opened(path: Path, values: bool = True) -> Iterator[Any]:
     except VidmemError:
         raise
     except Exception as error:  # the library raises whatever its parsers do
+        raise_if_machine_fault(error)
         hint = "save it again, without a password, or convert it to CSV"
         raise VidmemError("a whole workbook", f"{type(error).__name__}: {error}"[:200], str(path), hint) from error
 

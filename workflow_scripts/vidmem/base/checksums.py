@@ -20,6 +20,7 @@ from typing import Any, BinaryIO, NamedTuple
 import numpy as np
 
 from ..errors import VidmemError
+from ._machine_faults import raise_if_machine_fault
 
 BLOCK = 1 << 20
 FOOTER = struct.Struct("<QI16sI8s")  # length of the content, length of a block, recipe, CRC-32 of all before it, MAGIC
@@ -165,6 +166,7 @@ def recipe_of(path: Path | str) -> str:
     try:
         found = parquet.read_metadata(path).metadata or {}
     except (arrow.ArrowException, OSError) as error:
+        raise_if_machine_fault(error)
         raise damaged(path, "a whole Parquet table", str(error)[:120]) from error
     if TABLE_KEYS[1] not in found:
         raise damaged(path, "a table that carries its checksum", "none: of an older version")

@@ -8,6 +8,7 @@ import stat
 from pathlib import Path
 
 from ..errors import ClipError
+from ._machine_faults import raise_if_machine_fault
 
 NO_FILE = "no such file"
 ABSENT = {
@@ -35,6 +36,7 @@ def file_fault(path: Path | str) -> ClipError | None:
     try:
         kind = os.stat(path).st_mode
     except OSError as error:
+        raise_if_machine_fault(error)
         if error.errno in ABSENT:
             return ClipError("missing", ABSENT[error.errno])
         return ClipError("skipped" if error.errno in DENIED else "undecodable", f"the file may not be read: {cause_of(error)}")

@@ -13,6 +13,7 @@ from functools import partial
 from pathlib import Path
 
 from ..errors import VidmemError
+from ._machine_faults import raise_if_machine_fault
 from ._workbooks import WORKBOOKS, read_workbook
 from .delimited import CELL, Fits, Rows, encoding_of, find_header, named_errors, read_table
 from .file_faults import file_fault
@@ -207,6 +208,7 @@ def _read_parquet(path: Path, fits: Fits | None = None) -> tuple[list[str], Call
         try:
             yield
         except (pyarrow.ArrowException, OSError, UnicodeDecodeError) as error:
+            raise_if_machine_fault(error)
             raise VidmemError("a whole Parquet file", str(error)[:200], str(path), "fetch or copy it again") from error
 
     with named():

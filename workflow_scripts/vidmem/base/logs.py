@@ -14,6 +14,7 @@ from typing import TypeVar
 
 from ..errors import VidmemError
 from ._cache import activate, chosen_cache
+from ._machine_faults import MachineError, as_machine_error
 from .code_digest import library_of
 from .store import write_as
 
@@ -74,7 +75,8 @@ def start_logging(path: Path | str | None, checkout: Path | str, parameters: Map
 
     def record(error_type: type[BaseException], error: BaseException, trace: TracebackType | None) -> None:
         LOGGER.error("failed", exc_info=(error_type, error, trace))
-        if isinstance(error, VidmemError):  # the message is enough for the terminal; the log has the traceback
+        error = as_machine_error(error) or error
+        if isinstance(error, VidmemError | MachineError):  # the message is enough for the terminal; the log has the traceback
             print(f"\n{error}\nThe job's log: {path}\n", file=sys.stderr)
         else:
             previous(error_type, error, trace)

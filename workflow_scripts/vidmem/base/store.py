@@ -23,6 +23,7 @@ import numpy as np
 
 from ..errors import VidmemError
 from ..past.formats import format_of, read_columns, with_former_columns, with_former_keys
+from ._machine_faults import raise_if_machine_fault
 from ._system import WINDOWS
 from .checksums import TABLE_KEYS, CheckedFile, append_checksums, check_table, damaged, sign_table
 from .file_locks import NO_LOCKS as NO_LOCKS
@@ -156,6 +157,7 @@ class CheckedArray:
         try:
             self.array = np.load(path, mmap_mode="r", allow_pickle=False)
         except (ValueError, EOFError, OSError) as error:
+            raise_if_machine_fault(error)
             raise damaged(path, "a whole .npy array", error) from error
         self.shape, self.dtype = self.array.shape, self.array.dtype
         self._start = self._file.footer.length - self.array.nbytes

@@ -11,6 +11,7 @@ import av
 import cv2
 import numpy as np
 
+from ..base._machine_faults import raise_if_machine_fault
 from .container import _has_alpha_track, _limit_decoder, main_stream, open_container, packets_of
 from .files import File
 
@@ -38,7 +39,8 @@ class AlphaDecoder:
             return None
         try:
             frame = next(iter(self._decoder.decode(av.Packet(data[len(ALPHA_ID) :]))), None)
-        except (av.FFmpegError, ValueError):
+        except (av.FFmpegError, ValueError) as error:
+            raise_if_machine_fault(error)
             frame, self.broken = None, True
         self.broken = self.broken and not (frame and frame.key_frame)
         return None if self.broken else frame

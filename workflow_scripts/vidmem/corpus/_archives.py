@@ -18,6 +18,7 @@ from functools import lru_cache, partial
 from pathlib import Path
 from typing import IO, Any, NamedTuple
 
+from ..base._machine_faults import raise_if_machine_fault
 from ..base._unpacking import file_blocks, joined, member_blocks
 from ..errors import ClipError
 from ._guesses import state_of
@@ -92,6 +93,7 @@ def list_tar(file: IO[bytes]) -> tuple[list[TarMember], str]:
                         TarMember(info.name, info.offset_data, info.size, info.isreg() and not info.issparse(), part > 1)
                     )
         except (tarfile.TarError, ValueError, IndexError, OverflowError, RecursionError) as error:
+            raise_if_machine_fault(error)
             if not end:
                 raise tarfile.ReadError(str(error)) from error
         if not names.isdisjoint(member.name for member in own):  # such as shards that each count from 0
@@ -187,6 +189,7 @@ def _listed(path: Path, most_gb: float) -> Archive:
         except ClipError as error:
             found = error.reason
         except FAULTS as error:
+            raise_if_machine_fault(error)
             raise ClipError("undecodable", f"a damaged archive: {str(error)[:80]}") from error
         tried[most_gb] = found
     if isinstance(found, str):
@@ -215,6 +218,7 @@ def bytes_of(member: Member, most: int | None = None) -> bytes:
     try:
         return member.read(most)
     except FAULTS as error:
+        raise_if_machine_fault(error)
         raise ClipError("undecodable", f"a damaged member of its archive ({type(error).__name__})") from error
 
 
@@ -232,7 +236,8 @@ def unpacked(blocks: Iterable[bytes], most_gb: float = math.inf) -> tuple[IO[byt
     while True:
         try:
             block, whole = next(blocks, None), True
-        except FAULTS:
+        except FAULTS as error:
+            raise_if_machine_fault(error)
             block, whole = None, False
         if block is None:
             file.seek(0)

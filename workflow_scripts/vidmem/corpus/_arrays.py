@@ -9,7 +9,6 @@ import struct
 import tokenize
 import zipfile
 from collections.abc import Iterator
-from contextlib import suppress
 from functools import lru_cache
 from pathlib import Path
 from typing import IO, NamedTuple
@@ -17,6 +16,7 @@ from typing import IO, NamedTuple
 import numpy as np
 from numpy.lib import format as npy
 
+from ..base._machine_faults import raise_if_machine_fault, suppress_file_faults
 from ..base._unpacking import joined, member_blocks
 from ..errors import ClipError
 from ._archives import FAULTS, LARGEST_MEMBER, too_large, unpacked
@@ -124,6 +124,7 @@ def batches_in(path: Path, most_gb: float) -> list[Batch]:
             elif dtype.kind in "ui" and dtype.itemsize <= 2 and shape[1:] and math.prod(shape) >= SIDE**3:
                 doubt = f"an array of shape {shape}: save it as items x height x width x channels"
     except (*FAULTS, SyntaxError, TypeError, tokenize.TokenError) as error:
+        raise_if_machine_fault(error)
         raise ClipError("undecodable", f"a damaged array: {str(error)[:80]}") from error
     if doubt and not found:
         raise ClipError("skipped", doubt)
@@ -132,7 +133,7 @@ def batches_in(path: Path, most_gb: float) -> list[Batch]:
 
 def prompts_in(path: Path, count: int) -> list[str]:
     """The texts of an array `prompts` or `captions` of a .npz, if it has one for each item; else none."""
-    with suppress(*FAULTS):
+    with suppress_file_faults(*FAULTS):
         for key, (shape, _, dtype, offset), _ in _headers(path):
             if _holds_prompts(key, dtype) and shape == (count,):
                 with _stored(path, key) as file:
@@ -168,7 +169,7 @@ def _range_of(array: np.ndarray) -> tuple[int, int] | None:
 def open_array(path: Path, key: str) -> np.ndarray:
     """An array of pixels as [items, frames, H, W, channels], mapped from its file. Raises ClipError if there is none."""
     check_file(path)
-    with _LOADING, suppress(*FAULTS, KeyError):
+    with _LOADING, suppress_file_faults(*FAULTS, KeyError):
         if (found := _open_array(path, key, state_of(path))) is not None:
             return found
     raise ClipError("undecodable", "a damaged array")

@@ -15,6 +15,7 @@ from pathlib import Path
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
+from ..base._machine_faults import suppress_file_faults
 from ..base.caption_text import LONGEST, decode_caption, decode_text, no_caption
 from ..base.file_faults import file_fault
 from ..base.list_cells import _FURTHER, find_columns, first_caption
@@ -57,7 +58,7 @@ def text_of(file: File) -> str:
     """All of a text; '' if it cannot be read or decoded."""
     from ..base.list_files import ARRAY
 
-    with suppress(OSError, ClipError):
+    with suppress_file_faults(OSError, ClipError):
         check_file(file)
         with open_content(file) as content:
             return decode_text(data)[0] if len(data := content.read(ARRAY + 1)) <= ARRAY else ""

@@ -7,6 +7,7 @@ from pathlib import Path
 
 import numpy as np
 
+from ..base._machine_faults import raise_if_machine_fault
 from ..errors import ClipError
 from ._guesses import spread, state_of
 from ._pictures import USUAL, Look, on_background, scaled
@@ -59,7 +60,8 @@ def _frames(place: Place, look: Look, rate: float, last: int, skipped: list[int]
         try:
             with open_content(file(number)) as content:
                 return content.read(2**16)
-        except (ClipError, OSError):  # reading tells of it
+        except (ClipError, OSError) as error:  # reading tells of it
+            raise_if_machine_fault(error)
             return b""
 
     def mark() -> bytes:
@@ -101,7 +103,8 @@ def glimpses(place: Place, times: tuple[float, ...] = (0.0,), look: Look = USUAL
             return [painter.paint(shown, _as_it_is) for shown, _ in video.shown_at(times) if not shown.damaged]
     except ImportError:
         raise
-    except Exception:  # decoders may raise anything on a damaged file
+    except Exception as error:  # decoders may raise anything on a damaged file
+        raise_if_machine_fault(error)
         return []
 
 

@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any
 
+from ..base._machine_faults import raise_if_machine_fault, suppress_file_faults
 from ..base.caption_text import LONGEST
 from .files import File, open_content
 
@@ -28,7 +29,7 @@ STATED = ("positive_prompt", "prompt", "Prompt")
 
 def _chunks(file: File, wanted: tuple[bytes, ...]) -> Iterator[tuple[bytes, bytes]]:
     """Type and content of some chunks: in a PNG up to its pixels, in a WebP anywhere."""
-    with suppress(OSError, struct.error), open_content(file) as content:
+    with suppress_file_faults(OSError, struct.error), open_content(file) as content:
         png = (start := content.read(12)).startswith(PNG)
         if not png and start[8:] != b"WEBP":
             return
@@ -48,7 +49,8 @@ def is_animated(file: File) -> bool:
     try:
         with open_content(file) as content:
             start = content.read(32)
-    except (OSError, ValueError):
+    except (OSError, ValueError) as error:
+        raise_if_machine_fault(error)
         return False
     if start.startswith(PNG):
         return any(int.from_bytes(data[:4]) > 1 for _, data in _chunks(file, (b"acTL",)))

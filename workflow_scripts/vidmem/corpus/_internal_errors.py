@@ -26,7 +26,7 @@ def is_internal(error: Exception) -> bool:
     These are the programming errors, and whatever else our code raises without meaning to. Pillow parses files in Python and
     raises any type of error on a damaged one.
     """
-    if isinstance(error, ClipError | VidmemError | av.FFmpegError | cv2.error | OSError | EOFError | MemoryError):
+    if isinstance(error, ClipError | VidmemError | av.FFmpegError | cv2.error | OSError | EOFError):
         return False
     origin = Path(traceback.extract_tb(error.__traceback__)[-1].filename)
     return origin.is_relative_to(LIBRARY) or (isinstance(error, PROGRAMMING) and not origin.is_relative_to(PILLOW))

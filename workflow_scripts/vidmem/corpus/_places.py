@@ -6,10 +6,11 @@ import json
 import os
 import re
 from collections.abc import Iterable
-from contextlib import suppress
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
+
+from ..base._machine_faults import suppress_file_faults
 
 MEMBER, FRAMES, ARRAY = "member", "frames", "array"
 NUMBERED = re.compile(r"(.*?)([0-9]+)((?:[^0-9/]+[0-9]+x[0-9]+)?[^0-9/]*\.[^./]+)", re.S)
@@ -68,7 +69,7 @@ def files_of(file: str, part: str) -> list[str]:
     kind, *values = parse_part(part)
     if kind == FRAMES and not values[-1]:
         path = Path(file)
-        with suppress(OSError):
+        with suppress_file_faults(OSError):
             runs = _runs_in(path.parent.absolute(), os.stat(path.parent).st_ctime_ns)
             return [str(path.parent / name) for name in frames_from(path.name, values[1], values[2], runs)] or [file]
     return [file]

@@ -17,6 +17,7 @@ import numpy as np
 from PIL import Image
 
 from ..base._cache import note_fault
+from ..base._machine_faults import raise_if_machine_fault, suppress_file_faults
 from ..errors import ClipError
 from ._guesses import state_of
 from ._headers import is_animated
@@ -92,7 +93,7 @@ class _OpenVideo(ExitStack):
     def of(self, file: File) -> Iterator[Video]:
         video, self._video = self._video, None  # after an error it is opened anew
         state: tuple = ()
-        with suppress(OSError):  # open_video tells of it
+        with suppress_file_faults(OSError):  # open_video tells of it
             state = file, state_of(file) if isinstance(file, Path) else ()
         if video is None or video._remembered is None or video.damage or state != self._file:
             self.close()
@@ -130,6 +131,7 @@ def open_footage(content: File | Reel, look: Look = USUAL) -> Iterator[Video | R
                     image.seek(first + number)
                     return pixels_of(image, look)
                 except FAULTS as error:
+                    raise_if_machine_fault(error)
                     raise ClipError("undecodable", f"image: {short_text(error)}") from error
 
             yield ReelVideo(Reel(seconds, frame, traits=[ANIMATION], damage=damage))
@@ -154,6 +156,7 @@ def _timing(file: File, state: tuple[int, ...]) -> tuple[list[float], int, str]:
     except Image.DecompressionBombError as error:
         raise too_large(f"more than {MAX_FRAME_PIXELS / 1e6:g} megapixels") from error
     except FAULTS as error:
+        raise_if_machine_fault(error)
         note_fault(error)
         damage = f"image: {short_text(error)}"
     if not seconds:

@@ -13,6 +13,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from ..base._machine_faults import suppress_file_faults
 from ..errors import ClipError, VidmemError
 from ._guesses import Guesses, spread
 from ._places import MEMBER, part_text
@@ -165,7 +166,7 @@ class Tree:
 
     def size(self, path: Path) -> int:
         """Bytes of a file or a member; 0 if it is gone."""
-        with suppress(OSError, ClipError):
+        with suppress_file_faults(OSError, ClipError):
             return self.member(path).size if path in self._members else path.stat().st_size
         return 0
 
@@ -255,7 +256,7 @@ def why_unread(tree: Tree, path: Path, stems: Container[Path]) -> str:
         return f"a format that is not read: {remedy}"
     if ending in TENSORS or path.name.startswith("data_batch"):
         return "a pickle or a dump: save its images or videos as files" if OF_PIXELS.search(path.stem) else ""
-    with suppress(OSError, ClipError):
+    with suppress_file_faults(OSError, ClipError):
         if tree.is_member(path) or path.is_file():  # opening a pipe would wait for ever
             with open_content(tree.content(path, START_BYTES)) as content:
                 start = content.read(START_BYTES)
@@ -291,7 +292,7 @@ def may_hold_footage(name: str, member: Member) -> bool:
 def _holds_bytes(tree: Tree, path: Path) -> bool:
     import pyarrow.parquet
 
-    with suppress(pyarrow.ArrowException), open_content(tree.content(path)) as content:
+    with suppress_file_faults(pyarrow.ArrowException), open_content(tree.content(path)) as content:
         return any("binary" in str(kind) for kind in pyarrow.parquet.read_schema(content).types)
     return False
 

@@ -12,6 +12,7 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ..base._machine_faults import raise_if_machine_fault
 from ..base.file_faults import NO_FILE, file_fault
 from ..errors import ClipError
 from ._folders import NO_FOOTAGE
@@ -166,6 +167,7 @@ def hashes_in(folder: str, algorithm: str) -> HashedFolder:
         try:
             check_readable(path)
             paths.setdefault(hash_of(path, algorithm), str(path))
-        except (ClipError, OSError):
+        except (ClipError, OSError) as error:
+            raise_if_machine_fault(error)
             whole = False
     return HashedFolder(paths, whole)

@@ -16,6 +16,7 @@ from typing import NamedTuple
 import av
 
 from ..base._cache import note_fault
+from ..base._machine_faults import can_allocate, raise_if_machine_fault
 from ..errors import ClipError
 from ._pictures import MAX_FRAME_PIXELS, check_size
 from .files import File
@@ -51,6 +52,8 @@ ROUNDED_S = 0.0011
 """Largest difference of even steps, in seconds: times may come from a container that rounds them to milliseconds."""
 LAST = 2**52  # ticks; later than any packet
 NEAR_END_S = 5.0
+_LARGEST_ALLOCATION = 2**31 - 1
+"""Most bytes that FFmpeg asks the system for at once. It refuses more by itself."""
 
 
 @contextmanager
@@ -60,16 +63,49 @@ def open_container(file: File) -> Iterator[av.container.InputContainer]:
     Raises:
         ClipError: no format of footage, or damaged.
     """
-    options = {"format_whitelist": ",".join(FORMATS), "protocol_whitelist": "file", **_DECODER_LIMIT}
-    place = io.BytesIO(file) if isinstance(file, bytes) else f"file:{file}"
     try:
-        container = av.open(place, options=options, metadata_errors="replace")
+        container = _opened(file)
     except av.ArgumentError as error:
         raise ClipError("undecodable", "a format that is no footage, such as a playlist") from error
     except (av.FFmpegError, OSError, ValueError) as error:
+        _raise_unless_damage(error, file)
         raise ClipError("undecodable", short_text(error)) from error
     with container:
         yield container
+
+
+def _opened(file: File) -> av.container.InputContainer:
+    options = {"format_whitelist": ",".join(FORMATS), "protocol_whitelist": "file", **_DECODER_LIMIT}
+    place = io.BytesIO(file) if isinstance(file, bytes) else f"file:{file}"
+    return av.open(place, options=options, metadata_errors="replace")
+
+
+def _raise_unless_damage(error: Exception, file: File) -> None:
+    """Raise MachineError if an error of FFmpeg is a fault of the machine, and not of the file.
+
+    FFmpeg also reports a lack of memory where damage states an absurd size of a table, a packet or a frame. So the file is to
+    blame if the error repeats in another pass over it, although the machine has room for FFmpeg's largest allocation.
+    """
+    if not (isinstance(error, av.error.MemoryError) and _lacks_memory_again(file)):
+        raise_if_machine_fault(error)
+
+
+def _lacks_memory_again(file: File) -> bool:
+    """Whether FFmpeg reports a lack of memory when it decodes a file from the start, and memory is free afterwards."""
+    try:
+        with _opened(file) as container:
+            for packet in packets_of(container, main_stream(container)):
+                try:
+                    packet.decode()
+                except av.error.MemoryError:
+                    raise
+                except (av.FFmpegError, ValueError) as error:  # other damage may come first
+                    raise_if_machine_fault(error)
+    except av.error.MemoryError:
+        return can_allocate(_LARGEST_ALLOCATION)
+    except (av.FFmpegError, OSError, ValueError) as error:
+        raise_if_machine_fault(error)
+    return False
 
 
 def moving_streams(container: av.container.InputContainer) -> list[av.VideoStream]:
@@ -259,16 +295,16 @@ def tail_of(file: File) -> Tail:
     with open_container(file) as container:
         stream = main_stream(container)
         if container.format.name not in STREAMED:
-            last = _tail_from(container, stream, LAST).end
+            last = _tail_from(file, container, stream, LAST).end
             if last is not None:  # where frames are not stored in order, the last one to be shown may lie before
-                near = _tail_from(container, stream, max(0, int((last - NEAR_END_S) / stream.time_base)))
+                near = _tail_from(file, container, stream, max(0, int((last - NEAR_END_S) / stream.time_base)))
                 if near.end is not None:
                     return near
     with open_container(file) as container:
-        return _tail_from(container, main_stream(container), None)
+        return _tail_from(file, container, main_stream(container), None)
 
 
-def _tail_from(container: av.container.InputContainer, stream: av.VideoStream, ticks: int | None) -> Tail:
+def _tail_from(file: File, container: av.container.InputContainer, stream: av.VideoStream, ticks: int | None) -> Tail:
     """The tail that the packets from a time on tell, or all packets."""
     untimed, tick_s = is_untimed(stream), float(stream.time_base)
     latest, before, passed, length, runs_on = -math.inf, -math.inf, 0.0, 1 / float(stream.average_rate or 25), True
@@ -288,5 +324,6 @@ def _tail_from(container: av.container.InputContainer, stream: av.VideoStream, t
             latest, before = max(latest, time + passed), decoded
             length = packet.duration * tick_s or length
     except (av.FFmpegError, OSError, ValueError) as error:
+        _raise_unless_damage(error, file)
         note_fault(error)  # what came before counts; read_windows tells of the damage
     return Tail(latest + length if latest > -math.inf else None, runs_on, skipped)

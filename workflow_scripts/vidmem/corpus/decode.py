@@ -14,6 +14,7 @@ import numpy as np
 from av.video.reformatter import VideoReformatter
 from PIL import Image, UnidentifiedImageError
 
+from ..base._machine_faults import raise_if_machine_fault
 from ..errors import ClipError
 from ._headers import is_animated
 from ._pictures import FORMATS, MAX_IMAGE_PIXELS, USUAL, Look, on_background, open_picture, still_of, too_large
@@ -78,7 +79,8 @@ def is_picture(file: File, by_name: bool) -> bool:
             return by_name or not (image.format == "GIF" or (image.format in ("JPEG", "MPO") and _has_several(file)))
     except Image.DecompressionBombError:
         return True
-    except (OSError, ValueError, SyntaxError):
+    except (OSError, ValueError, SyntaxError) as error:
+        raise_if_machine_fault(error)
         return by_name
 
 
@@ -106,6 +108,7 @@ def read_image(path: File, _look: Look = USUAL) -> Footage:
     except UnidentifiedImageError as error:
         raise ClipError("undecodable", "image: none of the formats that are read") from error
     except (OSError, ValueError) as error:
+        raise_if_machine_fault(error)
         raise ClipError("undecodable", f"image: {short_text(error)}") from error
 
 

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import BinaryIO, NamedTuple
 
+from ..base._machine_faults import raise_if_machine_fault
 from ..base.file_faults import cause_of, file_fault
 from ..errors import ClipError, VidmemError
 
@@ -76,6 +77,7 @@ def entries_of(folder: Path) -> list[Entry]:
         with os.scandir(folder) as entries:
             return [_entry(folder / entry.name, entry) for entry in sorted(entries, key=lambda entry: entry.name)]
     except OSError as error:
+        raise_if_machine_fault(error)
         return [Entry(folder, f"the folder may not be entered: {cause_of(error)}", "skipped")]
 
 
@@ -85,6 +87,7 @@ def _entry(path: Path, entry: os.DirEntry) -> Entry:
             return Entry(path, folder=stat.S_ISDIR(os.stat(path).st_mode), linked=True)
         return Entry(path, folder=entry.is_dir())
     except OSError as error:
+        raise_if_machine_fault(error)
         if error.errno in (errno.ENOENT, errno.ENOTDIR, errno.ELOOP):
             return Entry(path, "a link that points nowhere", "missing")
         return Entry(path, f"it may not be entered: {cause_of(error)}", "skipped")
@@ -116,7 +119,8 @@ def walk_folder(root: Path) -> Iterator[Entry]:
 def _identity(folder: Path) -> tuple[int, int] | None:
     try:
         found = os.stat(folder)
-    except OSError:
+    except OSError as error:
+        raise_if_machine_fault(error)
         return None  # entries_of says why
     return found.st_dev, found.st_ino
 

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import numpy as np
 
+from ..base._machine_faults import raise_if_machine_fault
 from ..base.seeding import random_stream
 from ..errors import ClipError, VidmemError
 
@@ -66,6 +67,7 @@ def _play(game: str, seed: int) -> np.ndarray:
     try:
         emulator.loadROM(roms.get_rom_path(game))
     except (RuntimeError, OSError) as error:
+        raise_if_machine_fault(error)
         raise ClipError("missing", f"no ROM for game {game!r}: {error}") from error
     actions = emulator.getMinimalActionSet()
     stream = random_stream("gameplay", game, seed)

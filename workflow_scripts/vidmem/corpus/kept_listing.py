@@ -15,6 +15,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from ..base._machine_faults import suppress_file_faults
 from ..base.code_digest import digest_files
 from ..base.identity import hash_text
 from .files import walk_folder
@@ -58,7 +59,7 @@ class KeptListing:
             if source.get("recover"):
                 yield str(folder_state(source["recover"]))
             for file in (path, *parts, *([beside] if beside else [])):
-                with contextlib.suppress(OSError, ValueError):
+                with suppress_file_faults(OSError, ValueError):
                     state = os.stat(file)
                     yield f"{os.fsencode(file)!r} {state.st_size} {state.st_mtime_ns}"
 

@@ -13,6 +13,7 @@ import numpy as np
 
 from ..base._cache import Entry, array_hash, content_hash
 from ..base._installed import full_install
+from ..base._machine_faults import raise_if_machine_fault, with_patience
 from ..base.clip_table import clip_row
 from ..base.information import frame_information, why_empty
 from ..base.logs import LOGGER
@@ -102,7 +103,11 @@ def read_item(item: Item, *wanted: Any, **named: Any) -> ClipRecord:
 
 
 def read_items(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
-    """Read items of one file. If anything is wrong with one, its status and reason say so; no error is raised."""
+    """Read items of one file. If anything is wrong with one, its status and reason say so.
+
+    Raises:
+        MachineError: a fault of the machine, such as full memory, which is no item's.
+    """
     return [_with_noticed(record, item.noticed) for item, record in zip(items, _records(items, wanted))]
 
 
@@ -115,11 +120,12 @@ def _with_noticed(record: ClipRecord, noticed: str) -> ClipRecord:
 def _records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
     try:
         place, recovered, noticed = locate_item(items[0])
-        found = _kept_records([replace(item, place=place) for item in items], wanted)
+        found = with_patience(partial(_kept_records, [replace(item, place=place) for item in items], wanted))
     except ImportError as error:  # no item is to blame, and all would be lost
         where, hint = f"{items[0].kind} {items[0].place}", full_install()
         raise VidmemError("packages that read this footage", error, where, hint) from error
     except Exception as error:  # decoders may raise anything on a damaged file; other items go on
+        raise_if_machine_fault(error, str(items[0].place))
         if len(items) > 1:
             return [record for item in items for record in _records([item], wanted)]
         return [_failed(error, wanted.size)]
@@ -342,6 +348,7 @@ def _read_stack(path: Path, index: str) -> np.ndarray:
         stack = np.load(path, mmap_mode="r", allow_pickle=False)
         picture = np.asarray(stack[int(index)])
     except (ValueError, IndexError, OSError) as error:
+        raise_if_machine_fault(error)
         raise ClipError("undecodable", f"array: {str(error)[:120]}") from error
     if picture.dtype.kind not in "buif":
         raise ClipError("undecodable", f"array of {picture.dtype.name}, not of numbers")

@@ -24,6 +24,7 @@ from .container import (
     BrokenPackets,
     Tail,
     _has_alpha_track,
+    _raise_unless_damage,
     is_untimed,
     main_stream,
     moving_streams,
@@ -90,6 +91,7 @@ class Video:
         Raises:
             ClipError: no video stream, no frame that can be decoded, or frames that are too large.
         """
+        self._asks_too_much = False
         self.stream, self.damage, self.end = main_stream(container), "", 0.0
         self._file, self._container = file, container
         self._origin = math.nan  # time of the first frame in the file; nan before that frame has come
@@ -218,7 +220,8 @@ class Video:
         for step in STEPS_BACK_S:
             try:
                 self._container.seek(self._ticks_before(target - step), stream=self.stream)
-            except av.FFmpegError:
+            except av.FFmpegError as error:
+                self._check_machine(error)
                 break
             frames = self._decode()
             early = itertools.takewhile(lambda shown: shown.start <= target + EARLY_S, frames)
@@ -287,6 +290,7 @@ class Video:
             try:
                 frames = packet.decode()
             except (av.FFmpegError, ValueError) as error:
+                self._check_machine(error)
                 self._note(ValueError(_GROWN.reason) if self._is_refused(error) else error)
                 broken.latest, spoiled, frames = packet.pts, True, []
             self._begins_damaged |= spoiled and math.isnan(self._origin)
@@ -343,6 +347,7 @@ class Video:
                 self._last_s = packet.duration * self._tick_s if packet.duration else self._last_s
                 yield packet
         except (av.FFmpegError, OSError, ValueError) as error:
+            self._check_machine(error)
             self._note(error)
 
     def _time_of(self, frame: av.VideoFrame, before: Shown | None) -> float:
@@ -357,6 +362,13 @@ class Video:
         if ticks is None:
             return 0.0 if before is None else before.end
         return ticks * self._tick_s - self._origin
+
+    def _check_machine(self, error: Exception) -> None:
+        """See _raise_unless_damage. A file that has been found to ask for absurd memory is not decoded for that again."""
+        lacks_memory = isinstance(error, av.error.MemoryError)
+        if not (lacks_memory and self._asks_too_much):
+            _raise_unless_damage(error, self._file)
+        self._asks_too_much |= lacks_memory
 
     def _note(self, error: Exception) -> None:
         note_fault(error)

@@ -15,6 +15,7 @@ from collections.abc import Collection, Iterator
 from pathlib import Path, PurePath, PurePosixPath
 from typing import Any, BinaryIO, NamedTuple
 
+from ..base._machine_faults import raise_if_machine_fault
 from ..base.caption_text import LONGEST, checked_text, decode_caption, decode_text, no_caption
 from ..base.file_faults import file_fault
 from ..base.list_files import cell_text, open_list
@@ -115,6 +116,7 @@ def _samples(path: Path) -> tuple[list[tuple[str, Sample]], str]:
         with open(path, "rb") as file:
             members, cause = list_tar(file)
     except (tarfile.TarError, OSError) as error:
+        raise_if_machine_fault(error)
         members, cause = [], " ".join(str(error).split())[:80]
     for member in members:
         _sort_in(member, samples, latest)

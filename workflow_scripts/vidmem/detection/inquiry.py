@@ -14,6 +14,7 @@ import pandas as pd
 from ..analysis._text import on_one_line
 from ..analysis.dataset_inference import UNKNOWN, answer, lines_of
 from ..audit import Audit, generation_keys
+from ..base._machine_faults import raise_if_machine_fault
 from ..base.clip_table import usable
 from ..base.devices import Device, torch_device
 from ..base.identity import hash_text
@@ -72,6 +73,7 @@ class Inquiry:
             model = self._model(with_commits(about, self._inputs.records[place]))
             own, unseen, members, left_out = self._sets(place, name, about, model)
         except (VidmemError, RuntimeError, ValueError, TypeError) as error:  # one model must not hide what the others say
+            raise_if_machine_fault(error, f"model {name}")
             if model is not None and isinstance(error, VidmemError) and not isinstance(error, _NotAsked):
                 raise  # of the clips, so every model would meet it
             LOGGER.error("%s cannot be tested", name, exc_info=error)

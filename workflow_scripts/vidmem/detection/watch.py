@@ -28,6 +28,7 @@ from .._pipeline.verify import verify
 from ..analysis._grades import LEFT_OUT, graded
 from ..audit import CALIBRATED
 from ..base._cache import chosen_cache, using
+from ..base._machine_faults import naming_machine_faults
 from ..base._weights import fetch_weights, user_weights
 from ..base.clip_table import choose_negatives
 from ..base.seeding import seed_of, torch_stream
@@ -161,7 +162,7 @@ class Watch:
         began = time.monotonic()
         with borrowed(self.pipeline), torch.random.fork_rng(), self._own_settings():
             clips = self._generate()
-        with using(self._cache):
+        with using(self._cache), naming_machine_faults("vidmem.watch"):
             self.last = self._found(step, clips, began)
         self._spent += self.last.seconds
         self.stop = self._stop_at is not None and self.last.replayed >= self._stop_at

@@ -10,6 +10,7 @@ import matplotlib.pyplot as plt
 import pandas as pd
 
 from ..analysis.results import Results
+from ..base._machine_faults import raise_if_machine_fault
 from ..base._system import relative
 from ..base.logs import LOGGER
 from ..errors import VidmemError
@@ -52,6 +53,7 @@ class Run(Results):
         except (MemoryError, VidmemError):  # the job is tried again with more; a file is lost, and the error says which
             raise
         except Exception as error:
+            raise_if_machine_fault(error)
             LOGGER.exception("%s could not be drawn", name)
             plt.close("all")
             save_figure(empty_figure(NOT_DRAWN, plain_text(f"{type(error).__name__}: {error}", 90, 4)), path, NOT_DRAWN)

@@ -7,11 +7,12 @@ regressed out of both the sample and the truth. What is left of the two is corre
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import suppress
 from itertools import product
 
 import cv2
 import numpy as np
+
+from ..base._machine_faults import suppress_file_faults
 
 SIDE = 64
 """Pictures are compared at this size."""
@@ -43,7 +44,7 @@ def cameras(given: np.ndarray, frames: np.ndarray) -> Iterator[np.ndarray]:
         right, down = cv2.phaseCorrelate(frame.mean(axis=2), grey)[0]
         tries = [warp, np.eye(2, 3, dtype=np.float32), np.array([[1, 0, right], [0, 1, down]], np.float32)]
         for start in tries[::2]:
-            with suppress(cv2.error):  # it does not converge
+            with suppress_file_faults(cv2.error):  # it does not converge
                 tries.append(cv2.findTransformECC(frame.mean(axis=2), grey, start.copy(), cv2.MOTION_AFFINE, _UNTIL)[1])
         warp = min(tries, key=lambda one: np.nan_to_num(np.abs(_warped(given, one) - frame).mean(), nan=np.inf))
         yield warp
@@ -61,7 +62,7 @@ def framing(given: np.ndarray, frame: np.ndarray) -> np.ndarray:
     shares, half = np.linspace(1, 0.4, 16), (SIDE - 1) / 2
     tries = [np.array([[x, 0, half * (1 - x)], [0, y, half * (1 - y)]], np.float32) for x, y in product(shares, shares)]
     best = min(tries, key=error)
-    with suppress(cv2.error):
+    with suppress_file_faults(cv2.error):
         finer = cv2.findTransformECC(frame.mean(axis=2), given.mean(axis=2), best.copy(), cv2.MOTION_AFFINE, _UNTIL)[1]
         best = min(best, finer, key=error)
     return best if error(best) < error(tries[0]) / 2 else tries[0]

@@ -21,6 +21,7 @@ from PIL import Image
 from ..audit import sscd_weights
 from ..base._telemetry import import_onnxruntime
 from ..errors import VidmemError
+from ._within_memory import halving, in_turns
 
 DIMENSION = 512
 IMAGENET_MEAN = np.array([0.485, 0.456, 0.406], np.float32)
@@ -87,7 +88,7 @@ def preset_named(name: str) -> Preset:
 
 
 def load_encoder(preset: Preset, weights: Path | str, threads: int = 1, device: str = "cpu") -> Encoder:
-    """Load the network of a preset.
+    """Load the network of a preset. Any number of threads may call it, and it takes smaller batches when memory is short.
 
     Args:
         preset: from PRESETS.
@@ -96,10 +97,10 @@ def load_encoder(preset: Preset, weights: Path | str, threads: int = 1, device: 
         device: 'cpu' or 'cuda'; the ONNX backend runs on the CPU only.
     """
     if preset.backend == "onnx":
-        return _load_onnx(weights, threads)
+        return halving(_load_onnx(weights, threads))
     if preset.backend == "integers":
-        return _load_integers(weights, device)
-    return _load_torchscript(weights, preset.normalisation, device)
+        return in_turns(_load_integers(weights, device), preset.crop)
+    return in_turns(_load_torchscript(weights, preset.normalisation, device), preset.crop)
 
 
 def _load_onnx(weights: Path | str, threads: int) -> Encoder:

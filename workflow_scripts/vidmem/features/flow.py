@@ -9,6 +9,7 @@ from __future__ import annotations
 import sys
 import threading
 from collections.abc import Callable
+from functools import partial
 from itertools import pairwise
 from pathlib import Path
 from types import ModuleType
@@ -18,6 +19,7 @@ import cv2
 import numpy as np
 
 from ..base._installed import install_command
+from ..base._machine_faults import with_patience
 from ..errors import VidmemError
 
 if TYPE_CHECKING:
@@ -176,11 +178,12 @@ def clip_flows(frames: np.ndarray, estimate: Estimator, side: int, grid: int) ->
 
     Raises:
         VidmemError: a side below 128.
+        MachineError: memory stays too short for one pair of frames.
     """
     if side < SMALLEST_SIDE:
         raise VidmemError(f"side of at least {SMALLEST_SIDE} pixels", side, "flow.side")
     enlarged = [_enlarge(frame, side) for frame in frames]
-    flows = [resize_flow(estimate(a, b), (grid, grid)) for a, b in pairwise(enlarged)]
+    flows = [resize_flow(with_patience(partial(estimate, a, b), "optical flow"), (grid, grid)) for a, b in pairwise(enlarged)]
     return np.stack(flows).astype(np.float16) if flows else np.zeros((0, 2, grid, grid), np.float16)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -12,6 +13,7 @@ import numpy as np
 import torch
 from PIL import Image
 
+from ..base._machine_faults import PAUSES_S, is_out_of_memory, raise_if_machine_fault
 from ..base._resizing import has_aspect_of
 from ..base.devices import check_precision
 from ..base.logs import LOGGER
@@ -141,14 +143,19 @@ class PipelineAdapter:
         first = 0
         while first < len(requests):
             batch = list(requests[first : first + self.batch])
-            if (samples := self._tried(batch, call)) is None:
+            samples = self._tried(batch, call)
+            if samples is None and len(batch) == 1:  # another program may have filled the GPU for a moment
+                free_memory()
+                time.sleep(PAUSES_S[0])
+                samples = self._tried(batch, call) or [self._failed(batch[0], "out of memory at one sample a call")]
+            if samples is None:
                 self.halve(len(batch))  # only now, because the error held the tensors of the failed call
                 continue
             yield samples
             first += len(batch)
 
     def _tried(self, batch: list[Request], call: BatchCall) -> list[Sample] | None:
-        """The samples of a batch; None if it has several and does not fit into memory."""
+        """The samples of a batch; None if it does not fit into memory."""
         try:
             return call(batch)
         except VidmemError:
@@ -157,10 +164,9 @@ class PipelineAdapter:
             self.pipeline.maybe_free_model_hooks()  # an offloaded network has stayed on the GPU
             if not out_of_memory(error):
                 return self._one_by_one(batch, error, call)
-            if len(batch) > 1:
-                return None
-            check_decoder(self.pipeline, error, "models.<name>.vae", "vae: {tiling: true}")
-            return [self._failed(batch[0], "out of memory at one sample a call")]
+            if len(batch) == 1:
+                check_decoder(self.pipeline, error, "models.<name>.vae", "vae: {tiling: true}")
+            return None
 
     def halve(self, size: int) -> None:
         """Halve the batch from now on, after `size` samples did not fit into memory."""
@@ -169,6 +175,7 @@ class PipelineAdapter:
         free_memory()
 
     def _one_by_one(self, requests: list[Request], error: Exception, call: BatchCall) -> list[Sample]:
+        raise_if_machine_fault(error, f"prompt {requests[0].prompt_id}")
         if len(requests) == 1:
             LOGGER.error("prompt %s failed", requests[0].prompt_id, exc_info=error)
             return [self._failed(requests[0], f"{type(error).__name__}: {' '.join(str(error).split())[:200]}")]
@@ -455,7 +462,4 @@ def stopped(pipeline: DiffusionPipeline, args: Sequence, kwargs: dict) -> BaseOu
 
 def out_of_memory(error: BaseException) -> bool:
     """Whether an error means that memory ran out. PyTorch reports this in several ways."""
-    text = str(error).lower()
-    return (
-        isinstance(error, (torch.OutOfMemoryError, MemoryError)) or "out of memory" in text or "can't allocate memory" in text
-    )
+    return is_out_of_memory(error)

@@ -7,6 +7,7 @@ from inspect import signature
 import numpy as np
 import torch
 
+from ..base._machine_faults import raise_if_machine_fault
 from ..errors import VidmemError
 from .adapters import InvertibleModel, Text
 
@@ -72,5 +73,6 @@ def dry_step(model: InvertibleModel, name: str, steps: int) -> int:
             sampler.scale_model_input(nothing, time)
         sampler.step(nothing, time, nothing)
     except (RuntimeError, ValueError, TypeError, AttributeError) as error:
+        raise_if_machine_fault(error)
         raise VidmemError(f"a sampler for this model and {steps} steps", name, "inversion.sampler", str(error)[:120]) from error
     return len(sampler.timesteps)

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any
 
 import torch
 
+from ..base._machine_faults import raise_if_machine_fault
 from ..base.logs import LOGGER
 from ..errors import VidmemError
 from ._experts import expert_of
@@ -159,6 +160,7 @@ def _in_own_names(network: torch.nn.Module, state: State, prefix: str, file: Pat
         try:
             state, dropped = traced(convert, state)
         except (LookupError, ValueError, RuntimeError, TypeError, AttributeError) as error:
+            raise_if_machine_fault(error)
             got = f"tensors that diffusers cannot convert ({type(error).__name__}: {str(error)[:200]})"
             raise VidmemError(f"the parameters of {type(network).__name__}", got, str(file), OTHER_BASE) from error
         state = {name: value for name, value in state.items() if value is not None}  # for names that the file lacks

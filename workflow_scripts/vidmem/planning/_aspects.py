@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import suppress
 
 import numpy as np
 from PIL import ExifTags
 
+from ..base._machine_faults import suppress_file_faults
 from ..corpus._contents import content_at
 from ..corpus._guesses import spread
 from ..corpus._pictures import open_picture
@@ -36,7 +36,7 @@ def differ_in_shape(sides: Iterable[Sequence[Item]], sizes: Iterable[Sequence[in
 def _aspects(images: Sequence[Item]) -> Iterator[float]:
     """Width / height of upright images. One that cannot be opened is left to the job that reads it, which says why."""
     for item in spread(images, OPENED):
-        with suppress(Exception):  # decoders may raise anything on a damaged file
+        with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
             if isinstance(content := content_at(item.place), np.ndarray):
                 yield content.shape[2] / content.shape[1]
             elif not isinstance(content, Reel):

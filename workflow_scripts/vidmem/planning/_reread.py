@@ -17,6 +17,7 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from ..base._machine_faults import suppress_file_faults
 from ..base.file_faults import file_fault
 from ..corpus.files import walk_folder
 from ..errors import ClipError
@@ -63,7 +64,7 @@ def is_replaced(table: str) -> bool:
     from ..corpus._recording import Recording, _fingerprint
 
     for video in filter(None, map(Recording.of_provenance, load_table(table).get("provenance", ()))):
-        with suppress(OSError, ClipError):  # a file that is gone changes the digest of its shard
+        with suppress_file_faults(OSError, ClipError):  # a file that is gone changes the digest of its shard
             if max(map(os.path.getctime, files_of(video.file, video.part))) > os.path.getmtime(table):
                 if _fingerprint(video._content()) != video.fingerprint:
                     return True
@@ -146,7 +147,7 @@ def _has_transparent_frames(item: Item, wanted: Wanted) -> bool:
     from ..corpus.reading import _content_of
 
     if wanted._look.transparency in BACKGROUNDS and (item.endings or _may_be_matroska(item.path)):
-        with suppress(Exception):  # decoders may raise anything on a damaged file
+        with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
             # Without what its list expects, a file is found and not hashed.
             content = _content_of(item.kind, locate_item(replace(item, expect=()))[0], wanted._look)
             return isinstance(content, Path | bytes) and is_transparent(content)
@@ -157,7 +158,7 @@ def _is_deep(item: Item) -> bool:
     from ..corpus._pictures import USUAL, is_deep, open_picture
     from ..corpus.reading import _content_of
 
-    with suppress(Exception):  # decoders may raise anything on a damaged file
+    with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
         if isinstance(content := _content_of(item.kind, item.place, USUAL), Path | bytes):
             with open_picture(content) as image:
                 return is_deep(image)

@@ -10,6 +10,7 @@ from itertools import islice
 from statistics import fmean
 from typing import NamedTuple
 
+from ..base._machine_faults import suppress_file_faults
 from ..config import Config
 from ..corpus._recording import Recording
 from ..corpus._samples import list_made
@@ -55,7 +56,7 @@ def _headers(items: Iterable[Item]) -> list[tuple[float, float]]:
     """See Recording.by_header, for the first items."""
     found = []
     for item in islice((item for item in items if not item.problem), ASKED):
-        with suppress(Exception):  # decoders may raise anything on a damaged file
+        with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
             found.append(_header(Recording.of_item(item, Wanted(16, (1, 1), 8, "crop"))))
     return [one for one in found if one]
 

@@ -10,6 +10,7 @@ import pandas as pd
 from scipy.sparse import coo_matrix
 from scipy.sparse.csgraph import connected_components
 
+from ..base._machine_faults import raise_if_machine_fault
 from ..base.clip_table import REFERENCE_SPLITS, is_usable
 from ..base.identity import video_of
 from ..errors import VidmemError
@@ -110,6 +111,7 @@ def _edges(
     try:
         limits, _, hits = index.range_search(np.ascontiguousarray(vectors[mine], dtype=np.float32), radius)
     except RuntimeError as error:
+        raise_if_machine_fault(error)
         found = str(error).split("\n")[0][:120]
         raise VidmemError("an index that can search a range", found, "search.index", "use Flat") from error
     asked = np.repeat(np.flatnonzero(mine), np.diff(limits.astype(np.int64)))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import math
+import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass, replace
@@ -16,6 +17,7 @@ import pandas as pd
 
 from ..base._cache import Entry, array_hash, claim_room, get_all, load_all
 from ..base._fetching.pinned import weights_hash
+from ..base._machine_faults import raise_if_machine_fault
 from ..base.clip_table import DEFAULTS, clip_table
 from ..base.devices import _in_order
 from ..base.information import frame_information, why_empty
@@ -41,6 +43,8 @@ KEYFRAMES_AT_ONCE = 16
 """Keyframes in a batch of the network."""
 THUMBNAILS_AT_ONCE = 64
 """Thumbnails in an entry of the cache."""
+_LOADING_NETWORK = threading.Lock()
+"""Since Python 3.12 a cached_property has no lock, so each thread would load a network of its own."""
 
 
 class Describer:
@@ -87,7 +91,12 @@ class Describer:
             return np.zeros((0, DIMENSION), np.float16)
         fitted = [fit_frames(frame[None], size, "stretch")[0] for frame in frames] if size else frames
         entries = [Entry(array_hash(frame), self.key) for frame in fitted]
-        return np.stack(get_all(entries, lambda new: self._embed(resized([fitted[index] for index in new], self._preset))))
+        return np.stack(get_all(entries, lambda new: self._computed([fitted[index] for index in new])))
+
+    def _computed(self, frames: Sequence[np.ndarray]) -> np.ndarray:
+        with _LOADING_NETWORK:
+            embed = self._embed
+        return embed(resized(frames, self._preset))
 
 
 @dataclass(frozen=True)
@@ -252,6 +261,7 @@ def _indexed_row(
             raise ClipError(row["status"], row["reason"])
         return _with_video(row, video, wanted, longest_s), video
     except Exception as error:  # decoders may raise anything on a damaged file; other items go on
+        raise_if_machine_fault(error, str(item.place))
         failed = _failed(error, wanted.size)
         provenance = json.loads(row["provenance"]) | {"first_window": {key: row[key] for key in ("status", "count")}}
         return row | {"status": failed.status, "reason": failed.reason, "provenance": json.dumps(provenance)}, None

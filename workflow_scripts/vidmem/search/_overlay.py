@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, NamedTuple
@@ -12,6 +11,7 @@ import cv2
 import numpy as np
 
 from ..base._cache import Entry, array_hash
+from ..base._machine_faults import suppress_file_faults
 from ..features.regions import FRAME, Box
 from ._alignment import Geometry, Thumbnail, geometries
 
@@ -340,7 +340,7 @@ def _polished(found: Overlay) -> Overlay:
     sample, source = found.details
     (across, down), step = np.divide(found.sample.size, found.sample.grid), np.eye(2, 3, dtype=np.float32)
     to_pixels = np.array([[across, 0, (across - 1) / 2], [0, down, (down - 1) / 2], [0, 0, 1]])
-    with suppress(cv2.error):  # unrelated frames do not converge
+    with suppress_file_faults(cv2.error):  # unrelated frames do not converge
         until = (cv2.TERM_CRITERIA_COUNT | cv2.TERM_CRITERIA_EPS, 15, 1e-3)
         moved = np.vstack([cv2.findTransformECC(sample, source, step, cv2.MOTION_AFFINE, until)[1], (0, 0, 1)])
         if np.abs(moved[:2, :2] - np.eye(2)).max() < 0.25:

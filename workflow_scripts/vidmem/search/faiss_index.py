@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
+from ..base._machine_faults import raise_if_machine_fault
 from ..base.checksums import check_file
 from ..base.store import CheckedArray, save_checked, vouch_for
 from ..errors import VidmemError
@@ -76,6 +77,7 @@ def train_index(dimension: int, factory: str, sample: np.ndarray, parameters: st
         if faiss.try_extract_index_ivf(index) is None:
             index = faiss.IndexIDMap(index)
     except RuntimeError as error:
+        raise_if_machine_fault(error, "the FAISS index")
         hint = "a coarser index, more references, or a larger search.train" if len(sample) else "no reference to train on"
         raise VidmemError("a factory string that can be trained", _said(factory, error), "search.index", hint) from error
     set_parameters(index, parameters)
@@ -250,6 +252,7 @@ def _merge_in_memory(whole: faiss.Index, part: faiss.Index) -> None:
     try:
         whole.merge_from(part, 0)
     except RuntimeError as error:
+        raise_if_machine_fault(error, "the FAISS index")
         hint = "Flat, PQ and IVF indexes can; HNSW cannot"
         raise VidmemError("an index that can be merged", _said("merge", error), "search.index", hint) from error
 
@@ -280,6 +283,7 @@ def open_index(path: Path | str, parameters: str = "") -> faiss.Index:
     try:
         index = faiss.read_index(check_file(path), faiss.IO_FLAG_ONDISK_SAME_DIR)
     except RuntimeError as error:
+        raise_if_machine_fault(error, "the FAISS index")
         raise VidmemError("a FAISS index and its lists", _said(str(path), error), "index", "delete it and run again") from error
     set_parameters(index, parameters)
     return index

@@ -17,6 +17,7 @@ from typing import TypeVar
 
 import torch
 
+from ...base._machine_faults import raise_if_machine_fault
 from ...base.logs import LOGGER
 from ...base.store import check_hash
 from ...errors import VidmemError
@@ -83,6 +84,7 @@ def read_checkpoint(path: Path, sha256: str) -> Weights:
         with torch.serialization.safe_globals(TRAINERS):
             held = torch.load(path, map_location="cpu", weights_only=True, mmap=zipfile.is_zipfile(path))
     except (UnpicklingError, RuntimeError, EOFError) as error:
+        raise_if_machine_fault(error)
         told = " ".join(str(error).split())
         found = REFUSED.search(told)
         got = (found.group(1) if found else told)[:200]

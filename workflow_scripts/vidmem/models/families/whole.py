@@ -12,6 +12,7 @@ import torch
 from safetensors import SafetensorError
 
 from ...base._installed import install_command
+from ...base._machine_faults import raise_if_machine_fault
 from ...errors import VidmemError
 from .._precision import is_quantized
 from .._tensor_names import NEVER_USED, OTHER_HEADS, listed, weight_scales
@@ -52,6 +53,7 @@ def load_whole(load: Callable[[str], Loaded], folder: Path | str, expected: str,
     except (torch.OutOfMemoryError, MemoryError, VidmemError):
         raise
     except (OSError, ValueError, RuntimeError, ImportError, AttributeError, SafetensorError) as error:
+        raise_if_machine_fault(error)
         text = " ".join(str(error).split())
         hint = next((hint for word, hint in HINTS.items() if word in text), "")
         raise VidmemError(expected, f"{type(error).__name__}: {text[:400]}", where, hint) from error
