@@ -35,6 +35,8 @@ def cases(scene: str, folders: list[str]) -> Iterator[Case]:
         for hertz in (24, 8, 3) if rate >= 16 else (8, 3):
             taken = frames[:: max(1, round(rate / hertz))]
             yield from ((f"frames at {hertz} Hz", taken[:n]) for n in (6, 12, 48) if len(taken) >= max(4, n // 3))
+        if len(poses := frames[:: round(rate)][:6]) >= 4:
+            yield "photographs: a handful of moments of one take, a second apart and in order", poses
         for n in (n for n in (4, 6, 11, 20) if n <= len(taken)):
             yield "photographs: moments of one take in no order", [taken[one] for one in rng.permutation(len(taken))[:n]]
     takes = [frames for frames, _ in videos_in(scene)]

@@ -80,20 +80,29 @@ def test_the_gate_compares_with_a_verdict_that_read_the_folders_otherwise(audite
     assert all("the older audit read the files in another way (animations, archives" in row["note"] for row in rows)
 
 
-@pytest.mark.parametrize("mark", ["joined_tars", "unread_archives", "alpha_tracks", "photographs", "size_limits"])
-def test_the_gate_names_what_0_2_0_read_otherwise(audited, mark):
+@pytest.mark.parametrize(
+    ("mark", "unaware", "aware"),
+    [
+        *(
+            (mark, "0.2.0", "0.3.0")
+            for mark in ("joined_tars", "unread_archives", "alpha_tracks", "photographs", "size_limits")
+        ),
+        ("few_numbered_images", "0.3.0", "0.4.0"),
+    ],
+)
+def test_the_gate_names_what_a_release_read_otherwise(audited, mark, unaware, aware):
     now, old = (json.loads(json.dumps(audited[2])) for _ in range(2))
     now["models"]["sample"]["read_as"]["training"].append(mark)
     old["models"]["sample"]["training"] = {"n_clips": 12, "n_compared": 12}
     del old["models"]["sample"]["coverage"]
-    old["provenance"] |= {"corpus_sha256": "0" * 64, "vidmem": "0.2.0"}
-    if mark == "photographs":  # they were its only video
+    old["provenance"] |= {"corpus_sha256": "0" * 64, "vidmem": unaware}
+    if mark in ("photographs", "few_numbered_images"):  # they were its only video
         now["models"]["sample"]["motion"]["share"] = None
     section = {"margin": 0, "common": 0.9}
     rows = [row for row in compare_verdicts(now, old, section, 0.95) if row["rule"] == "against"]
     assert all(row["passes"] and f"in another way ({mark.replace('_', ' ')})" in row["note"] for row in rows)
     assert [row["kind"] for row in rows] == ["content", "motion"]
-    old["provenance"]["vidmem"] = "0.3.0"
+    old["provenance"]["vidmem"] = aware
     with pytest.raises(VidmemError, match="one corpus"):
         list(compare_verdicts(now, old, section, 0.95))
 

@@ -2,12 +2,13 @@
 
 import shutil
 
+import cv2
 import numpy as np
 import pytest
 from PIL import Image
 from PIL.PngImagePlugin import PngInfo
 
-from trainer_folders import animated, encoded, fill, folder_source, footage, pan, read_all, view
+from trainer_folders import animated, encoded, fill, folder_source, footage, pan, photograph, read_all, view
 from vidmem.corpus._folders import OF_CAMERAS
 from vidmem.corpus._recording import Recording
 from vidmem.corpus.layouts import is_still
@@ -175,3 +176,33 @@ def test_the_names_of_extracted_frames_are_not_those_of_a_camera(name):
 @pytest.mark.parametrize("repeats", [1, 2, 3])
 def test_smooth_frames_are_a_video_under_any_name_and_with_repeats(tmp_path, name, repeats):
     assert len(footage(fill(tmp_path, numbered(pan(0, 12).repeat(repeats, axis=0), name)))) == 1
+
+
+def poses(count, swing, backdrop):
+    """A figure that raises its arms by `swing` pixels from one image to the next."""
+    images = []
+    for number in range(count):
+        image = backdrop.copy()
+        for side in (-1, 1):
+            cv2.line(image, (128 + 30 * side, 140), (128 + 90 * side, 220 - swing * number), (0, 90, 0), 18)
+        images.append(cv2.rectangle(image, (90, 80), (166, 215), (0, 160, 0), -1))
+    return images
+
+
+WHITE = np.full((256, 256, 3), 255, np.uint8)
+
+
+@pytest.mark.parametrize(("count", "swing"), [(4, 20), (4, 4), (6, 10), (8, 8)])
+def test_a_handful_of_poses_on_a_plain_backdrop_are_images_unless_the_user_says_otherwise(tmp_path, count, swing):
+    fill(tmp_path, numbered(poses(count, swing, WHITE), "{:02}.jpg"))
+    assert [item._read_as for item in footage(tmp_path).values()] == [("few_numbered_images",)] * count
+    assert len(footage(tmp_path, sequences="always")) == 1
+
+
+@pytest.mark.parametrize(("swing", "items"), [(4, 1), (35, 4)])
+def test_a_handful_in_a_scene_is_a_video_only_if_its_steps_are_small(tmp_path, swing, items):
+    assert len(footage(fill(tmp_path, numbered(poses(4, swing, 127 + photograph(1) // 2))))) == items
+
+
+def test_more_than_a_handful_of_frames_on_a_plain_backdrop_are_a_video(tmp_path):
+    assert len(footage(fill(tmp_path, numbered(poses(12, 8, WHITE))))) == 1

@@ -83,6 +83,15 @@ def test_a_corpus_of_images_keeps_every_frame(tmp_path, schema):
     assert [len(sides(configured(schema, "t", "m", frames=frames))[0][0]) for frames in (1, 16)] == [6, 1]
 
 
+def test_the_inventory_says_how_to_read_a_handful_of_images_as_a_video(tmp_path, schema):
+    on_white = np.pad(pan(0, 4), ((0, 0), (32, 32), (32, 32), (0, 0)), constant_values=255)
+    fill(tmp_path, {f"t/{number:02}.jpg": image for number, image in enumerate(on_white)} | {"m/a.png": view(0)})
+    assert inventory(configured(schema, "t", "m"))[1] == (
+        "  read as: 4 numbered images as photographs, though they could be frames, such as 00.jpg "
+        '(--sequences always, or sequences="always" in Python, reads them as a video)'
+    )
+
+
 def test_the_inventory_says_what_was_understood(tmp_path, schema):
     cut_out = np.dstack([view(1), np.zeros((64, 64), np.uint8)])
     fill(tmp_path / "t", {f"walk/{number}.png": frame for number, frame in enumerate(pan(0, 8))})

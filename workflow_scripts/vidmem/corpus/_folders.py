@@ -11,13 +11,13 @@ import os
 import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from contextlib import suppress
 from functools import cache, cached_property
 from itertools import groupby
 from pathlib import Path
 from statistics import mean, median
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ..base._machine_faults import suppress_file_faults
 from ..errors import ClipError
 from ._captions import FolderCaptions, _Caption
 from ._guesses import Guesses, spread
@@ -83,11 +83,15 @@ OF_CAMERAS = re.compile(
     r"|(?i:dsc_[0-9]{4}\.jpe?g)|[1-9][0-9]{2}_[0-9]{4}\.JPG|(IMG|PXL)[-_]20[0-9]{6}.*"
 )
 """Names that cameras and phones give to photographs. Extracted frames are named img_0001.jpg or 007_0001.png."""
-NONE, ROUGH, SMOOTH, SITTING = range(4)
+HANDFUL = 8
+"""Up to so many images are a video only if they are clearly frames; see _handful."""
+NONE, ROUGH, SMOOTH, SITTING, EITHER = range(5)
 """How frames continue each other. In a smooth video every third frame still does. Photographs of one sitting resemble each
-other as frames do, and are no video."""
+other as frames do, and are no video. Nor is a handful of images that could be either."""
 PHOTOGRAPHS = "photographs"
-"""Mark of the images of a SITTING, in Item._read_as."""
+FEW_IMAGES = "few_numbered_images"
+KEPT_APART = {SITTING: PHOTOGRAPHS, EITHER: FEW_IMAGES}
+"""Marks of the images that resemble frames and stay images, in Item._read_as."""
 
 
 class Frames(NamedTuple):
@@ -127,7 +131,7 @@ class Folder:
         self._preview_of = {video: path for path, video in self._video_of.items()}
         found = (entry.path for entry in self.tree.entries if not entry.problem and entry.path.suffix.lower() in wanted)
         visible = [path for path in found if not self.tree.is_hidden(path) and path not in self._video_of]
-        self._photographs = set[Path]()
+        self._kept_apart = dict[Path, str]()
         with Guesses("folder", self.tree.root / Path(source["path"]).name) as guesses:
             self._masks = masks_among(self.tree, visible, guesses)
             self._footage = [path for path in visible if path not in self._masks]
@@ -140,7 +144,7 @@ class Folder:
     def joins_images(self) -> bool:
         """Whether some images, in files or in an array, are taken for the frames of a video."""
         arrays = (batch[-1] for batches in self._batches.values() if isinstance(batches, list) for batch in batches)
-        return bool(self.videos) or any(how not in (NONE, SITTING) for how in arrays)
+        return bool(self.videos) or any(how in (ROUGH, SMOOTH) for how in arrays)
 
     def items(self) -> Iterator[Item]:
         """Yield an item for every image and video, and one with a problem for every other file but those of captions."""
@@ -161,7 +165,7 @@ class Folder:
         copies, words = (1, "") if about.get("problem") else self._repeats.get(path.parent, (1, ""))
         named = bool(words) and not caption.text and not caption.noticed and self.captions.how == "sidecar"
         marks = (*read_as, caption.read_as, "folder_names" * (named or copies > 1), "archives" * self.tree.is_member(path))
-        marks += (JOINED_TARS * self.tree.is_joined(path), PHOTOGRAPHS * (path in self._photographs))
+        marks += (JOINED_TARS * self.tree.is_joined(path), self._kept_apart.get(path, ""))
         about |= {"caption": readable(words) if named else caption.text, "noticed": caption.noticed, "copies": copies}
         return make_item(self.source, readable(name), place.file, part=place.part, _read_as=tuple(filter(None, marks)), **about)
 
@@ -219,8 +223,8 @@ class Folder:
             places = [self.tree.place(path) for path in paths]
             question, files = f"frames {forced} {places[0].part} {len(paths)}", dict.fromkeys(place.file for place in places)
             how = guesses.of(question, files, lambda: self._continuity(paths, forced))  # noqa: B023
-            if how == SITTING:
-                self._photographs.update(paths)
+            if how in KEPT_APART:
+                self._kept_apart |= dict.fromkeys(paths, KEPT_APART[how])
             elif how:
                 yield Frames(paths, rate_of(self.source, len(paths), step, how))
 
@@ -316,7 +320,7 @@ class Folder:
         from ._pictures import SCALED
 
         for key, items, frames, low, high, found in batches:
-            how, mark = (NONE, PHOTOGRAPHS) if found == SITTING else (found, "")
+            how, mark = (NONE, KEPT_APART[found]) if found in KEPT_APART else (found, "")
             prompts = prompts_in(path, items) if self.captions.how == "sidecar" and not how else []
             noticed = "; ".join(filter(None, (caption.noticed, f"levels {SCALED}" * (low == high and frames == 1 and not how))))
             name = self.tree.name(path) + f"/{key}" * (len(batches) > 1)
@@ -356,6 +360,10 @@ def continuity(count: int, frame: Callable[[int], np.ndarray | None], sizes: Seq
     import cv2
     import numpy as np
 
+    from ._handful import are_clearly_frames
+
+    frame = cache(frame) if count <= HANDFUL else frame  # they are looked at twice
+
     @cache
     def small(number: int) -> tuple[tuple[int, ...], np.ndarray] | None:
         found = frame(number)
@@ -394,7 +402,11 @@ def continuity(count: int, frame: Callable[[int], np.ndarray | None], sizes: Seq
         ordered = bool(ratios) and mean(ratios) > BETWEEN_OF_CAMERAS
     else:
         ordered = not ratios or mean(ratios) > 1 + BETWEEN_MARGIN / math.sqrt(len(ratios))
-    return SITTING if not ordered else SMOOTH if median(far or [1.0]) >= RELATED else ROUGH
+    if not ordered:
+        return SITTING
+    if count <= HANDFUL and not are_clearly_frames([image for image in map(frame, range(count)) if image is not None]):
+        return EITHER
+    return SMOOTH if median(far or [1.0]) >= RELATED else ROUGH
 
 
 def _ratios(firsts: Iterable[int], count: int, difference: Callable[[int, int], float]) -> list[float]:
@@ -420,7 +432,7 @@ def taken_apart(first: File, last: File) -> bool:
 
     times = []
     for file in (first, last):
-        with suppress(Exception), open_picture(file) as image:  # Pillow raises anything on damaged EXIF
+        with suppress_file_faults(Exception), open_picture(file) as image:  # Pillow raises anything on damaged EXIF
             # To find EXIF behind the pixels, Pillow would decode a PNG.
             exif = image.getexif().get_ifd(IFD.Exif) if image.format != "PNG" or "exif" in image.info else {}
             times.append((exif[Base.DateTimeOriginal], exif.get(Base.SubsecTimeOriginal)))

@@ -20,6 +20,8 @@ MATROSKA = (".webm", ".mkv")
 AFTER_0_2 = ("alpha_tracks", "joined_tars", "photographs", "size_limits", "unread_archives")
 """Conventions that 0.2.0 did not know."""
 UNCHANGED = "the samples begin alike and last as long, so they pass as unchanged"
+UNKNOWN_UNTIL = dict.fromkeys(AFTER_0_2, (0, 2, 0)) | {"few_numbered_images": (0, 3, 0)}
+"""Convention -> the last version that did not know it."""
 PAPER: dict[str, dict[str, tuple[Any, Any]]] = {
     "content": {"threshold": (0.5, 0.4)},
     "motion": {
@@ -95,7 +97,8 @@ def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tup
     if not any(marks.values()):
         return before, ""
     # Photographs that were a video had motion.
-    still = any("photographs" in own for own in marks.values()) and not any(map(_has_motion, now["models"].values()))
+    were_video = any(mark in own for own in marks.values() for mark in ("photographs", "few_numbered_images"))
+    still = were_video and not any(map(_has_motion, now["models"].values()))
     known = [model["prompts"] for model in now["models"].values()]
     models = {}
     for name, model in before["models"].items():
@@ -114,7 +117,7 @@ def _was_unknown(mark: str, side: str, verdict: Mapping[str, Any]) -> bool:
     """Whether a verdict that names its conventions lacks one because its version did not know it."""
     version = tuple(map(int, re.findall(r"\d+", verdict["provenance"].get("vidmem") or "")[:3]))
     stated = any(mark in model.get("read_as", {}).get(side, ()) for model in verdict["models"].values())
-    return mark in AFTER_0_2 and version <= (0, 2, 0) and not stated
+    return mark in UNKNOWN_UNTIL and version <= UNKNOWN_UNTIL[mark] and not stated
 
 
 def _has_motion(model: Mapping[str, Any]) -> bool:

@@ -11,9 +11,10 @@ from itertools import islice
 from pathlib import Path
 
 from ..analysis._text import on_one_line, short_name, some
+from ..base._machine_faults import suppress_file_faults
 from ..config import Config
 from ..corpus._contents import content_at
-from ..corpus._folders import FORKED, NO_FOOTAGE, PHOTOGRAPHS, PREVIEW, SIDE_FILES
+from ..corpus._folders import FEW_IMAGES, FORKED, NO_FOOTAGE, PHOTOGRAPHS, PREVIEW, SIDE_FILES
 from ..corpus._guesses import spread
 from ..corpus._pictures import COMPOSITED, SCALED, Look
 from ..corpus._places import MEMBER, parse_part
@@ -109,7 +110,7 @@ def _duration(videos: Sequence[Item]) -> str:
     """How long some videos last together, in brackets; '' if none says."""
     found: list[float] = []
     for item in spread(videos, TIMED):
-        with suppress(Exception):  # decoders may raise anything on a damaged file
+        with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
             found += (Recording.of_item(item, Wanted(16, (1, 1), 8, "crop")).by_header() or ())[:1]
     if not found:
         return ""
@@ -132,6 +133,9 @@ def _guesses(read: Sequence[Item], videos: Sequence[Item], caption: str) -> Iter
         yield f"{some(len(joined), 'video')} of single frames at {rates} Hz{_such_as(joined[0].name, 'sequences, frame_rate')}"
     if apart := marked[PHOTOGRAPHS]:
         yield f"{some(len(apart), 'numbered image')} as photographs, not as frames{_such_as(apart[0].name, 'sequences')}"
+    if few := marked[FEW_IMAGES]:
+        choice = '--sequences always, or sequences="always" in Python, reads them as a video'
+        yield f"{some(len(few), 'numbered image')} as photographs, though they could be frames{_such_as(few[0].name, choice)}"
     if animated := sum(_names_image(item.place) for item in videos):
         yield f"{some(animated, 'animated image')} as video"
     if tiles := marked["grids"]:
@@ -150,7 +154,7 @@ def _looks(images: Sequence[Item], look: Look) -> Iterator[str]:
     """What is done to the pixels of some images."""
     reasons, opened = [], spread([*dict.fromkeys(item.place for item in images)], OPENED)
     for place in opened:
-        with suppress(Exception):  # decoders may raise anything on a damaged file
+        with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
             if isinstance(content := content_at(place, look), Path | bytes):
                 reasons.append(read_image(content, look).reason)
     for note, words in ((COMPOSITED, f"on {look.transparency} (transparency)"), (SCALED, f"{SCALED} (levels)")):
@@ -162,7 +166,7 @@ def _size(item: Item) -> int:
     from ..corpus._archives import open_archive
 
     kind, *values = parse_part(item.place.part)
-    with suppress(OSError, ClipError, KeyError):
+    with suppress_file_faults(OSError, ClipError, KeyError):
         return open_archive(Path(item.place.file)).members[values[0]].size if kind == MEMBER else os.stat(item.path).st_size
     return 0
 
