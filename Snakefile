@@ -132,6 +132,7 @@ onsuccess:
     _note_read()
     _note_downloaded_network()
     end_display()
+    _warn_of_cache()
     print(closing_message(set(workflow.dag_settings.targets)))
     check_compared(set(workflow.dag_settings.targets))
     check_figures()
@@ -142,3 +143,4 @@ onerror:
     _note_read()
     _note_downloaded_network()
     print(end_display() or page_of(set(workflow.dag_settings.targets)) or _unread_files())
+    _warn_of_cache()

@@ -72,3 +72,12 @@ def end_display():
         return ""
     again = "." if _BRIEF in os.environ else ": " + as_typed(["snakemake", *sys.argv[1:]])
     return f"\nStopped. What was finished is kept, and long jobs go on where they were. Go on with the same command{again}"
+
+
+def _warn_of_cache():
+    """Say once that the feature cache stopped in some jobs. They say so only in their logs, which may be written on other nodes."""
+    from vidmem.base.logs import _cache_warning
+
+    ran = (job for job in workflow.dag.needrun_jobs(exclude_finished=False) if workflow.dag.finished(job))
+    if warning := _cache_warning(log for job in ran for log in job.log):
+        print(warning, file=sys.stderr)

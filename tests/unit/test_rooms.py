@@ -27,7 +27,8 @@ FLOORS = (
 """Rooms from the ground up; '' is the top of the package. Rooms of one floor do not import each other."""
 TOP = {"__init__", "__main__", "audit", "command", "config", "errors"}
 FACE = {
-    *(("command", f"base/{name}") for name in ("_system", "code_digest", "first_look", "strict_yaml")),
+    *(("command", f"base/{name}") for name in ("_machine_faults", "_system", "code_digest", "first_look", "strict_yaml")),
+    ("command", "_api/cache_command"),
     *((face, f"_api/{name}") for face in ("command", "__init__") for name in ("arguments", "calls", "duplicates", "results")),
     ("command", "planning/_folder_options"),
     ("command", "planning/_duplicate_settings"),

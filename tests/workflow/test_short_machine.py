@@ -98,6 +98,17 @@ def test_a_file_that_states_an_absurd_size_is_damaged_unless_memory_is_short(tmp
         read_all(tmp_path)
 
 
+def test_a_run_says_once_that_the_cache_of_its_jobs_has_stopped(project, run, tmp_path):
+    folder = project()
+    for number in range(16):
+        (tmp_path / f"{number:02d}.lock").mkdir()
+    shards = [f"results/smoke/data/corpus-tiny/{shard}.descriptors.npy" for shard in range(2)]
+    said = run(folder, "--cores", "1", *shards, *SMOKE, "--config", "shards=2", VIDMEM_CACHE=str(tmp_path)).stdout
+    logs = (folder / "results/smoke/logs").rglob("*.log")
+    assert sum("The feature cache" in log.read_text() for log in logs) > 1
+    assert said.count(f"The feature cache {tmp_path} is left out") == 1
+
+
 @pytest.mark.parametrize(("gpus", "threads"), [(0, 2), (1, 16), (4, 4)])
 def test_the_jobs_that_feed_the_gpus_share_all_cores(project, run, gpus, threads):
     folder = project()

@@ -1,7 +1,9 @@
 """Whatever happens to the feature cache, a lookup gives the right value or none."""
 
+import errno
 import multiprocessing
 import os
+import resource
 import signal
 import stat
 import time
@@ -125,7 +127,7 @@ def test_a_lock_that_is_not_released_costs_one_wait(folder, monkeypatch, caplog)
     fill([1])
     with FileLock(folder / f"{Entry(1).key[0] % _cache.N_FILES:02d}.lock"):
         assert fill([1]) == [1]
-        monkeypatch.setattr(_cache, "lock_file", None)
+        monkeypatch.setattr(_cache, "locked", None)
         assert fill([1]) == [1]
     assert caplog.text.count("is left out") == 1
 
@@ -160,10 +162,68 @@ def test_nothing_is_kept_of_a_file_that_changes_while_it_is_read(folder):
     assert load_all([Entry("one"), Entry("two")]) == [None, None]
 
 
-def test_a_disk_that_is_nearly_full_is_still_read(folder, monkeypatch):
+def test_a_disk_that_is_nearly_full_is_still_read_and_is_named_once(folder, monkeypatch, caplog):
     fill([1])
     monkeypatch.setattr(_cache, "MIN_FREE_BYTES", 10**18)
     assert (fill([2]), fill([1, 2])) == ([2], [2])
+    assert (caplog.text.count("has stopped saving: its disk is nearly full"), _cache.claim_room(1, 1)) == (1, False)
+
+
+@pytest.mark.parametrize("trial", [OSError(errno.EDQUOT, "Disk quota exceeded"), None])
+def test_a_used_quota_is_named_once_and_the_frames_make_room(folder, monkeypatch, caplog, trial):
+    fill(range(50))
+    fill(range(50, 150), 50_000, are_frames=True)
+    monkeypatch.setattr(_cache, "refusal_to_grow", lambda *_: trial)
+    limits = resource.getrlimit(resource.RLIMIT_FSIZE)
+    resource.setrlimit(resource.RLIMIT_FSIZE, (2_000_000, limits[1]))  # SQLite reports this as it does a quota
+    try:
+        assert fill([200, 201], 3_000_000) == fill([200, 201], 3_000_000) == [200, 201]
+    finally:
+        resource.setrlimit(resource.RLIMIT_FSIZE, limits)
+    assert ["quota is used up" in message for message in caplog.messages] == [True]
+    assert (fill(range(50)), sum(file.stat().st_size for file in folder.iterdir()) < 10**6) == ([], True)
+
+
+@pytest.mark.parametrize(
+    ("above", "umask", "of_folder", "of_files"),
+    [
+        (0o2770, 0o007, 0o2770, 0o660),
+        (0o775, 0o002, 0o775, 0o664),
+        (0o2770, 0o077, 0o2700, 0o600),
+        (0o755, 0o022, 0o700, 0o644),
+        (0o1777, 0o002, 0o700, 0o664),
+    ],
+)
+def test_the_umask_decides_in_a_shared_folder(tmp_path, above, umask, of_folder, of_files):
+    tmp_path.chmod(above)
+    before = os.umask(umask)
+    try:
+        with using(chosen_cache(tmp_path / "cache")):
+            fill(range(40))
+    finally:
+        os.umask(before)
+    assert stat.S_IMODE((tmp_path / "cache").stat().st_mode) == of_folder
+    assert {stat.S_IMODE(file.stat().st_mode) for file in (tmp_path / "cache").iterdir()} == {of_files}
+
+
+@pytest.mark.parametrize(
+    ("name", "files", "counts"),
+    [
+        ("onnxruntime_gpu", {}, True),
+        ("opencv_contrib_python_headless", {}, True),
+        ("ort_nightly", {"top_level.txt": "onnxruntime\n"}, True),
+        ("vendor_vision", {"RECORD": "cv2/__init__.py,,\n"}, True),
+        ("average", {"RECORD": "average/cv2/__init__.py,,\n"}, False),
+    ],
+)
+def test_keys_have_the_version_of_whatever_provides_a_library(tmp_path, monkeypatch, name, files, counts):
+    monkeypatch.syspath_prepend(tmp_path)
+    (record := tmp_path / f"{name}-1.0.dist-info").mkdir()
+    for file, text in files.items():
+        (record / file).write_text(text)
+    before = _cache._code.__wrapped__()
+    record.rename(tmp_path / f"{name}-1.1.dist-info")
+    assert (_cache._code.__wrapped__() != before) == counts
 
 
 def test_the_settings(tmp_path, monkeypatch):

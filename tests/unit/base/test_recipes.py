@@ -14,8 +14,20 @@ from vidmem.audit import RECIPES
 from vidmem.base.code_digest import digest_modules, digest_script, imported_modules, relative_imports, script_modules
 from vidmem.models.families.records import family_modules
 
-BESIDE = {"errors", "config", "audit", "base/logs", "base/checksums", "base/stale_files", "base/code_digest", "base/_cache",
-          "base/_installed"}  # fmt: skip
+BESIDE = {
+    "errors",
+    "config",
+    "audit",
+    "base/logs",
+    "base/checksums",
+    "base/stale_files",
+    "base/code_digest",
+    "base/_cache",
+    "base/_cache_files",
+    "base/_installed",
+    "base/_library_versions",
+    "base/_machine_faults",
+}
 """Modules behind every script that decide how a job reports, writes and runs again, and no number in its results."""
 PAST = "past/"
 """The room whose modules only read what earlier releases wrote."""

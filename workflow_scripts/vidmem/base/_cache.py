@@ -22,44 +22,56 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager, suppress
 from contextvars import ContextVar
 from functools import cache, lru_cache
-from importlib import metadata
 from pathlib import Path
-from typing import Any, BinaryIO
+from typing import Any
 
 import numpy as np
-from platformdirs import user_cache_path
 
 from ..errors import ClipError, VidmemError
-from .file_locks import lock_file
-from .store import hash_file
+from ._cache_files import (
+    DEFAULT_LIMIT_GB,
+    N_FILES,
+    NOTICE,
+    TABLE,
+    database_of,
+    default_folder,
+    is_off,
+    locked,
+    make_folder,
+    refusal_to_grow,
+    stated_limit_gb,
+    with_journal,
+)
+from ._library_versions import library_versions
+from .store import NO_ROOM, hash_file
 
-DEFAULT_LIMIT_GB = 5.0
-"""Size of the cache unless it is set."""
 ROOM_FOR_FRAMES = 0.4
 """Share of the cache that the frames of one set of videos may fill. A training set and its samples then both fit."""
-N_FILES = 16
-"""Files among which the entries are spread, so that concurrent jobs seldom wait for each other."""
 MAX_WAIT_S = 5.0
 """Longest wait for a lock. Its holder may be a suspended job."""
 PAUSE_S = 120.0
 """Seconds for which a process leaves a file alone that it could not lock or write."""
 MIN_FREE_BYTES = 10**9
 """Room that the cache leaves on its disk, because results must still fit."""
+PROBE_BYTES = 2**20
+"""Bytes that are written on trial, to learn why SQLite could not write."""
 FRAMES_AGE_S = 30 * 86400
 """Pixels count as so much older than they are, and raw ones as twice as much. They are large, and need no network."""
 SETTLED_S = 2.0
 """Age from which a file's ctime shows its next change. Some file systems count in steps of two seconds."""
-LIBRARIES = ("av", "numpy", "onnxruntime", "opencv-python", "opencv-python-headless", "pillow", "pillow-heif", "scipy", "torch")
-"""Distributions whose versions may change a value."""
 PIECES_TOGETHER = 32
 """Consecutive pieces of an entry that lie in one file."""
-SCHEMA = """PRAGMA auto_vacuum = FULL;
-    CREATE TABLE entries (key BLOB UNIQUE, used INTEGER, age INTEGER, value BLOB);
+SCHEMA = f"""PRAGMA auto_vacuum = FULL;
+    {TABLE};
     CREATE INDEX eviction ON entries (used - age);"""
 RAW = b"raw "
 """Beginning of a value that is not compressed."""
 NO_DAMAGE = ("SQLITE_FULL", "SQLITE_IOERR", "SQLITE_CANTOPEN", "SQLITE_READONLY", "SQLITE_PERM")
 """Errors of SQLite that a new file would not cure."""
+FAILED_WRITES = ("SQLITE_IOERR_WRITE", "SQLITE_IOERR_FSYNC")
+"""Errors of SQLite for data that the system refused."""
+_SAID: dict[tuple[Path, str], object] = {}
+"""Folders and subjects of which this process has warned. Each Python call has a Cache of its own."""
 
 
 class Cache:
@@ -72,6 +84,7 @@ class Cache:
     def __init__(self, folder: Path, limit_gb: float = DEFAULT_LIMIT_GB) -> None:
         self.folder, self._file_bytes = folder, int(limit_gb * 1e9 / N_FILES)
         self._paused_until: dict[int, float] = {}
+        self._full_until = -math.inf
         self.claims: list[int] = []  # see claim_room
         self.complete: set[bytes] = set()  # see Entry.is_complete
 
@@ -94,7 +107,10 @@ class Cache:
         """Store values by their keys, and evict others to stay within the limit. They count as `age_s` seconds old."""
 
         def write(database: sqlite3.Connection, keys: list[bytes]) -> None:
-            if shutil.disk_usage(self.folder).free < MIN_FREE_BYTES:
+            if self.is_full:
+                return
+            if (free := shutil.disk_usage(self.folder).free) < MIN_FREE_BYTES:
+                self._stop_saving(f"its disk is nearly full, with {free / 1e9:.1f} GB free")
                 return
             rows = [(key, int(time.time()), age_s, values[key]) for key in keys]
             database.executemany("REPLACE INTO entries VALUES (?, ?, ?, ?)", rows)
@@ -104,7 +120,13 @@ class Cache:
             while database.execute(size).fetchone()[0] > self._file_bytes and database.execute(oldest).rowcount:
                 pass
 
-        self._in_each_file([key for key, value in values.items() if len(value) < self._file_bytes / 2], write)
+        if not self.is_full:
+            self._in_each_file([key for key, value in values.items() if len(value) < self._file_bytes / 2], write)
+
+    @property
+    def is_full(self) -> bool:
+        """Whether its disk or the user's quota was found full a short while ago. It is then only read."""
+        return time.monotonic() < self._full_until
 
     def _in_each_file(self, keys: Iterable[bytes], work: Callable[[sqlite3.Connection, list[bytes]], None]) -> None:
         by_file = defaultdict[int, list[bytes]](list)
@@ -113,37 +135,68 @@ class Cache:
         for number, own in by_file.items():
             if time.monotonic() < self._paused_until.get(number, -math.inf):
                 continue
+            path = database_of(self.folder, number)
             try:
-                with self._lock(number):
-                    _transact(self.folder / f"{number:02d}.sqlite", work, own)
+                if not self.folder.is_dir():
+                    make_folder(self.folder)
+                with locked(path, MAX_WAIT_S):
+                    _transact(path, work, own)
             except (OSError, sqlite3.Error) as error:
-                if not self._paused_until:
-                    logging.getLogger("vidmem").warning("The feature cache %s is left out for now: %s", self.folder, error)
-                # One holder that does not let go has one file. Other faults are those of the folder.
-                numbers = [number] if isinstance(error, BlockingIOError) else range(N_FILES)
-                self._paused_until |= dict.fromkeys(numbers, time.monotonic() + PAUSE_S)
+                self._after_failure(number, error)
 
-    def _lock(self, number: int) -> BinaryIO:
-        """The lock of a file, which holds until it is closed. Raises BlockingIOError after MAX_WAIT_S."""
-        if not self.folder.is_dir():
-            self.folder.mkdir(0o700, parents=True, exist_ok=True)  # it holds frames of the user's videos
-        until = time.monotonic() + MAX_WAIT_S
-        while True:
-            try:
-                file, known = lock_file(self.folder / f"{number:02d}.lock")
-            except BlockingIOError:
-                if time.monotonic() > until:
-                    raise
-                time.sleep(0.005)
-                continue
-            if known:
-                return file
-            file.close()
-            raise OSError(errno.ENOLCK, "its file system has no locks")
+    def _after_failure(self, number: int, error: OSError | sqlite3.Error) -> None:
+        """Stop saving if room ran out. After any other fault, leave a file or all of them alone for a while."""
+        if reason := _why_no_room(error, database_of(self.folder, number)):
+            if not self.is_full:
+                self._stop_saving(reason)
+                self._drop_frames()
+            return
+        self._say_once("fault", f"is left out for now: {error}")
+        # One holder that does not let go has one file. Other faults are those of the folder.
+        numbers = [number] if isinstance(error, BlockingIOError) else range(N_FILES)
+        self._paused_until |= dict.fromkeys(numbers, time.monotonic() + PAUSE_S)
+
+    def _stop_saving(self, reason: str) -> None:
+        self._full_until = time.monotonic() + PAUSE_S
+        hint = "make room, or name a folder elsewhere with VIDMEM_CACHE; `vidmem cache` shows its size"
+        self._say_once("full", f"has stopped saving: {reason}. Results stay the same, but take longer. Hint: {hint}")
+
+    def _drop_frames(self) -> None:
+        """Give back room, because results may count against the same quota. Frames are large, and quick to decode again."""
+
+        def drop(database: sqlite3.Connection, _: list[bytes]) -> None:
+            # A journal would need room. If this process is killed without one, the damaged file is replaced.
+            database.executescript("PRAGMA journal_mode = OFF; DELETE FROM entries WHERE age > 0;")
+
+        for path in (database_of(self.folder, number) for number in range(N_FILES)):
+            with suppress(OSError, sqlite3.Error):
+                if path.exists():
+                    with locked(path, MAX_WAIT_S):
+                        _transact(path, drop, [])
+
+    def _say_once(self, subject: str, words: str) -> None:
+        mine = object()
+        if _SAID.setdefault((self.folder, subject), mine) is mine:  # one step, because threads meet a fault at once
+            logging.getLogger("vidmem").warning("%s %s %s", NOTICE, self.folder, words)
+
+
+def _why_no_room(error: OSError | sqlite3.Error, path: Path) -> str:
+    """Words for an error that comes from a full disk or a used quota; '' for any other error."""
+    name = getattr(error, "sqlite_errorname", "")
+    cause = refusal_to_grow(path, PROBE_BYTES) if name.startswith(("SQLITE_IOERR", "SQLITE_CANTOPEN")) else error
+    number = getattr(cause, "errno", None)
+    if number == errno.EDQUOT:
+        return "your disk quota is used up"
+    if number in NO_ROOM or name == "SQLITE_FULL":
+        return "its disk is full"
+    # The failed write has been rolled back, so the small trial may fit where the entries did not.
+    return "its disk takes no more data, as when a quota is used up" if name in FAILED_WRITES else ""
 
 
 def _transact(path: Path, work: Callable[[sqlite3.Connection, list[bytes]], None], keys: list[bytes]) -> None:
     """Work on a file of entries, whose lock the caller holds. A damaged file is deleted."""
+    if not path.exists():
+        path.touch(0o666)  # SQLite would deny the group to write, whatever the umask. Its journal copies these permissions.
     try:
         with closing(sqlite3.connect(f"{path.absolute().as_uri()}?nolock=1", uri=True)) as database, database:
             database.executescript("PRAGMA synchronous = OFF;" + SCHEMA * (not path.stat().st_size))
@@ -151,7 +204,7 @@ def _transact(path: Path, work: Callable[[sqlite3.Connection, list[bytes]], None
     except (sqlite3.Error, ValueError, TypeError, MemoryError) as error:
         if getattr(error, "sqlite_errorname", "").startswith(NO_DAMAGE):
             raise
-        for file in (path, path.with_name(f"{path.name}-journal")):
+        for file in with_journal(path):
             file.unlink(missing_ok=True)
 
 
@@ -167,18 +220,14 @@ def chosen_cache(folder: Path | str | bool | None = None) -> Cache | None:
     named = os.environ.get("VIDMEM_CACHE") if folder is None or folder is True else folder
     if not isinstance(named, str | os.PathLike | bool | None):
         raise VidmemError("a folder, or False", named, "the argument cache")
-    if named is False or (isinstance(named, str) and named.lower() in ("off", "false", "no", "none", "0")):
+    if is_off(named):
         return None
-    limit_gb, stated = math.nan, os.environ.get("VIDMEM_CACHE_GB") or DEFAULT_LIMIT_GB
-    with suppress(ValueError):
-        limit_gb = float(stated)
-    if not 0 < limit_gb < math.inf:
-        raise VidmemError("a positive number of gigabytes", stated, "VIDMEM_CACHE_GB", "VIDMEM_CACHE=off turns the cache off")
+    limit_gb = stated_limit_gb()
     if not named:
-        return Cache(user_cache_path("vidmem") / "features", limit_gb)
+        return Cache(default_folder(), limit_gb)
     path = Path(named).expanduser().absolute()
     with suppress(OSError):
-        path.mkdir(0o700, parents=True, exist_ok=True)
+        make_folder(path)
     if not path.is_dir() or not os.access(path, os.W_OK | os.X_OK):
         raise VidmemError("a folder that can be written", path, "the feature cache", "name another one, or off")
     return Cache(path, limit_gb)
@@ -201,7 +250,9 @@ def using(active: Cache | None) -> Iterator[None]:
 
 def claim_room(size: int, jobs: int) -> bool:
     """Whether the active cache has room for so many more bytes of frames, from one of some jobs that read a set."""
-    if (active := _ACTIVE.get()) is None or sum(active.claims) + size > ROOM_FOR_FRAMES * N_FILES * active._file_bytes / jobs:
+    if (active := _ACTIVE.get()) is None or active.is_full:
+        return False
+    if sum(active.claims) + size > ROOM_FOR_FRAMES * N_FILES * active._file_bytes / jobs:
         return False
     active.claims.append(size)
     return True
@@ -329,13 +380,11 @@ def _known_hash(state: str) -> list[str]:
 
 @cache
 def _code() -> bytes:
-    """Hash of this library and of the versions of LIBRARIES."""
+    """Hash of this library and of the versions of those that it computes with."""
     digest = hashlib.sha256()
     for source in sorted(Path(__file__).parents[1].glob("**/*.py")):
         digest.update(source.read_bytes())
-    for name in LIBRARIES:
-        with suppress(metadata.PackageNotFoundError):
-            digest.update(f"{name} {metadata.version(name)}".encode())
+    digest.update(ascii(library_versions()).encode())
     return digest.digest()
 
 

@@ -14,6 +14,7 @@ from typing import TypeVar
 
 from ..errors import VidmemError
 from ._cache import activate, chosen_cache
+from ._cache_files import NOTICE
 from ._machine_faults import MachineError, as_machine_error
 from .code_digest import library_of
 from .store import write_as
@@ -135,6 +136,16 @@ def save_status(log: str, status: int) -> None:
         status: 0 for "all is well".
     """
     Path(log).with_suffix(".status").write_text(str(status), encoding="utf-8")
+
+
+def _cache_warning(logs: Iterable[str]) -> str:
+    """The first warning of the feature cache in the logs of some jobs; '' if there is none."""
+    for log in logs:
+        with suppress(OSError), open(log, encoding="utf-8", errors="replace") as lines:
+            for line in lines:
+                if (words := line.partition(" WARNING ")[2]).startswith(NOTICE):
+                    return words.strip()
+    return ""
 
 
 def progress(items: Iterable[Item], label: str, total: int | None = None, unit: str = "it") -> Iterator[Item]:
