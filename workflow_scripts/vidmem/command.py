@@ -20,6 +20,7 @@ from platformdirs import user_cache_dir
 
 from ._api.arguments import BEFORE_TRAINING, COPIES_FOUND, parse
 from ._api.arguments import CONFIGURATIONS as CONFIGURATIONS
+from ._api.cache_command import run_cache_command
 from .base._machine_faults import MachineError
 from .base._system import WINDOWS, as_typed, relative
 from .base.code_digest import workflow_folder
@@ -52,6 +53,8 @@ def main() -> int:
         given = parse(sys.argv[1:])
         if given.command == "init":
             return write_example(Path(given.file))
+        if given.command == "cache":
+            return run_cache_command(given)
         return _compare(given) if given.command == "compare" else _run(given)
     except VidmemError as error:
         print(error, file=sys.stderr)
@@ -158,7 +161,7 @@ def snakemake_call(words: Sequence[str]) -> list[str]:
 
 def _call(given: Namespace) -> list[str]:
     command, rest, folder = given.command, given.rest, workflow_folder()
-    if command in ("init", "compare"):
+    if command in ("init", "compare", "cache"):
         raise VidmemError("a command that runs the workflow", command, "vidmem")
     asked = [f"{name.partition('_')[0]}={{threshold: {value}}}" for name, value in _thresholds(given).items()]
     if command in ASKED:

@@ -15,6 +15,7 @@ from functools import cache
 from .. import __version__
 from ..errors import VidmemError
 from ..planning._folder_options import POSITIVE, SCORE, Parser, _add_duplicate_options, add_options
+from .cache_command import add_cache_options
 
 CONFIGURATIONS = (".yaml", ".yml", ".json")
 COMMANDS = {
@@ -31,6 +32,7 @@ COMMANDS = {
     "trial": "generate one sample of each model",
     "estimate": "estimate the time and storage of an audit",
     "fetch": "download weights, models and data sets",
+    "cache": "show the place and size of the feature cache and of the weights, or clear the features",
     "tables": "make only the tables",
     "figures": "make only the figures",
     "hidden": "test whether mitigations remove memorization or only hide it",
@@ -39,7 +41,7 @@ SUBJECTS = {"find": "FILE", "collection": "FOLDER", "gate": "VERDICT.json"}
 """Command -> what it asks about."""
 BEFORE_TRAINING = ("duplicates", "split")
 """Commands on a folder alone."""
-LEADING = ("audit", "content", "compare", "init", *SUBJECTS)
+LEADING = ("audit", "content", "compare", "init", "cache", *SUBJECTS)
 """Commands that may follow options. There the other commands are targets of Snakemake, which do the same."""
 PASSED_ON = """A word that ends in .yaml or .json is a configuration. All other options go to Snakemake, such as --cores 8,
 --resources gpu=4, --workflow-profile profiles/slurm, --config seed=1 or -n. Results go to ./results."""
@@ -75,6 +77,9 @@ def parser() -> Parser:
     commands = top.add_subparsers(dest="command", metavar="COMMAND")
     for name, told in COMMANDS.items():
         own = commands.add_parser(name, help=told, description=f"{told[0].upper()}{told[1:]}.", allow_abbrev=False)
+        if name == "cache":
+            add_cache_options(own)
+            continue
         if name == "init":
             own.add_argument("file", nargs="?", default="audit.yaml", help="the new file (audit.yaml)")
         elif name == "compare":
@@ -128,7 +133,7 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
     if not own or own[0] not in (*COMMANDS, "-h", "--help", "--version"):
         own.insert(0, "audit")
     given, rest = parser().parse_known_args(own)
-    if rest and given.command in ("init", "compare"):
+    if rest and given.command in ("init", "compare", "cache"):
         raise VidmemError(
             f"only the arguments of vidmem {given.command}", " ".join(rest), "vidmem", f"vidmem {given.command} --help"
         )
