@@ -78,6 +78,6 @@ def _warn_of_cache():
     """Say once that the feature cache stopped in some jobs. They say so only in their logs, which may be written on other nodes."""
     from vidmem.base.logs import _cache_warning
 
-    ran = (job for job in workflow.dag.needrun_jobs(exclude_finished=False) if workflow.dag.finished(job))
+    ran = (job for job in workflow.dag.jobs if workflow.dag.finished(job))
     if warning := _cache_warning(log for job in ran for log in job.log):
         print(warning, file=sys.stderr)

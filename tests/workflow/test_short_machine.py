@@ -103,7 +103,7 @@ def test_a_run_says_once_that_the_cache_of_its_jobs_has_stopped(project, run, tm
     for number in range(16):
         (tmp_path / f"{number:02d}.lock").mkdir()
     shards = [f"results/smoke/data/corpus-tiny/{shard}.descriptors.npy" for shard in range(2)]
-    said = run(folder, "--cores", "1", *shards, *SMOKE, "--config", "shards=2", VIDMEM_CACHE=str(tmp_path)).stdout
+    said = run(folder, "--cores", "1", *shards, *SMOKE, "--config", "shards=2", VIDMEM_CACHE=str(tmp_path)).stderr
     logs = (folder / "results/smoke/logs").rglob("*.log")
     assert sum("The feature cache" in log.read_text() for log in logs) > 1
     assert said.count(f"The feature cache {tmp_path} is left out") == 1
