@@ -75,7 +75,7 @@ def end_display():
 
 
 def _warn_of_cache():
-    """Say once that the feature cache stopped in some jobs. They say so only in their logs, which may be written on other nodes."""
+    """Say once that the feature cache stopped in some jobs. They may run on other nodes, so only their logs tell."""
     from vidmem.base.logs import _cache_warning
 
     ran = (job for job in workflow.dag.jobs if workflow.dag.finished(job))
