@@ -56,6 +56,7 @@ def test_the_failed_allocation_of_each_library_is_known(work):
             faults.MEMORY,
         ),
         (Exception("[ONNXRuntimeError] : 6 : RUNTIME_EXCEPTION : Status Message: std::bad_alloc"), faults.MEMORY),
+        (OSError(errno.ESTALE, "Stale file handle"), faults.STORAGE),
         (OSError("out of memory when reading image file"), faults.MEMORY),
         (RuntimeError("CUDA error: an illegal memory access was encountered"), faults.GPU),
         (RuntimeError("cuDNN error: CUDNN_STATUS_EXECUTION_FAILED"), faults.GPU),

@@ -44,6 +44,7 @@ GPU_MEMORY = Fault("free memory on the GPU", "end other programs on the GPU (nvi
 OPEN_FILES = Fault("to open one more file", "raise the limit of open files (ulimit -n), or use fewer cores", True)
 THREADS = Fault("to start one more thread", "raise the limit of processes (ulimit -u) or of memory, or use fewer cores", True)
 DISK = Fault("room on the disk", "make room, also in the folder for temporary files (TMPDIR)", False)
+STORAGE = Fault("a file system that answers", "check the connection to the file server, or mount it again", True)
 GPU = Fault("a GPU that works", "check the GPU and its driver with nvidia-smi, or use the CPU", False)
 NETWORK = Fault("a network that computes", "check the installation of torch or ONNX Runtime, or use another device", False)
 
@@ -54,6 +55,8 @@ BY_ERRNO = {
     errno.EAGAIN: THREADS,
     errno.ENOSPC: DISK,
     errno.EDQUOT: DISK,
+    errno.ESTALE: STORAGE,
+    errno.ENOTCONN: STORAGE,
 }
 NO_MEMORY = re.compile(
     r"out of memory|OutOfMemoryError|(can't|cannot|could not|failed to|unable to) allocate|(not enough|insufficient) memory"

@@ -144,15 +144,22 @@ class PipelineAdapter:
         while first < len(requests):
             batch = list(requests[first : first + self.batch])
             samples = self._tried(batch, call)
-            if samples is None and len(batch) == 1:  # another program may have filled the GPU for a moment
-                free_memory()
-                time.sleep(PAUSES_S[0])
-                samples = self._tried(batch, call) or [self._failed(batch[0], "out of memory at one sample a call")]
+            if samples is None and len(batch) == 1:
+                samples = self._after_waiting(batch[0], call)
             if samples is None:
                 self.halve(len(batch))  # only now, because the error held the tensors of the failed call
                 continue
             yield samples
             first += len(batch)
+
+    def _after_waiting(self, request: Request, call: BatchCall) -> list[Sample]:
+        """One sample that did not fit into memory. Another program may have filled the GPU for a moment."""
+        for pause_s in PAUSES_S:
+            free_memory()
+            time.sleep(pause_s)
+            if samples := self._tried([request], call):
+                return samples
+        return [self._failed(request, "out of memory at one sample a call")]
 
     def _tried(self, batch: list[Request], call: BatchCall) -> list[Sample] | None:
         """The samples of a batch; None if it does not fit into memory."""
