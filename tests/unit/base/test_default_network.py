@@ -1,8 +1,10 @@
 """The default network comes from Meta, from the user's file, or else from the wheel; whoever has one keeps it."""
 
+import errno
 import json
 import shutil
 import time
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
 import pandas as pd
@@ -15,7 +17,8 @@ from vidmem.base._fetching import download, package_index
 from vidmem.base._fetching.installer_settings import InstallerSettings
 from vidmem.base._fetching.of_run import weights_of_run
 from vidmem.base._fetching.pinned import DEFAULT, META, WEIGHTS, weights_hash, weights_in
-from vidmem.base._sscd import check
+from vidmem.base._machine_faults import MachineError
+from vidmem.base._sscd import check, network
 from vidmem.base._sscd.converted_file import with_source
 from vidmem.base._weights import fetch_weights, user_weights
 from vidmem.base.store import hash_file, save_table
@@ -97,6 +100,41 @@ def test_a_user_keeps_the_weights_that_they_have_beside_a_named_file(hosts, weig
     assert weights_hash(user_weights(DEFAULT, None, tmp_path)) == OF_WHEEL
     assert fetch_weights(DEFAULT, tmp_path / "w") == OF_WHEEL
     assert hosts.asked == []
+
+
+def test_metas_network_beside_the_wheels_serves_once_that_is_deleted(hosts, weights, meta_file, tmp_path, user_cache):
+    user_weights(DEFAULT, weights / DEFAULT, tmp_path)
+    of_meta = user_weights(DEFAULT, meta_file, tmp_path)
+    (user_cache / DEFAULT).unlink()
+    assert (user_weights(DEFAULT, None, tmp_path), hosts.asked) == (of_meta, [])
+
+
+def test_a_named_network_of_neither_origin_does_not_become_the_default(hosts, weights, meta_file, tmp_path):
+    (tmp_path / "other.onnx").write_bytes(with_source((weights / DEFAULT).read_bytes(), "ab" * 32))
+    assert weights_hash(user_weights(DEFAULT, tmp_path / "other.onnx", tmp_path)) == "ab" * 32
+    assert weights_hash(user_weights(DEFAULT, None, tmp_path)) == hash_file(meta_file)
+
+
+def test_a_shortage_of_memory_does_not_choose_the_wheel(hosts, tmp_path, monkeypatch):
+    def build_network(*_):
+        raise MemoryError
+
+    monkeypatch.setattr(network, "build_network", build_network)
+    with pytest.raises(MachineError, match="free memory"):
+        fetch_weights(DEFAULT, tmp_path / "w")
+    assert set(hosts.paths()) == {"/meta.pt"}
+
+
+def test_first_calls_at_once_need_no_locks(hosts, tmp_path, user_cache, monkeypatch):
+    def lock_descriptor(*_, **__):
+        raise OSError(errno.ENOSYS, "no locks")
+
+    monkeypatch.setattr("filelock.lock_descriptor", lock_descriptor)
+    hosts.files["/meta.pt"] = None
+    with ThreadPoolExecutor(4) as pool:
+        files = list(pool.map(lambda _: user_weights(DEFAULT, None, tmp_path), range(4)))
+    assert {hash_file(file) for file in files} == {OF_WHEEL}
+    assert [path.name for path in user_cache.glob(f"{DEFAULT}*")] == [DEFAULT]
 
 
 def test_a_named_file_may_be_the_wheel_and_must_be_sscd(hosts, wheel, tmp_path):

@@ -110,6 +110,18 @@ def test_credentials_reach_their_index_and_no_other_server_or_message(index, tmp
         assert other.asked[0][1]["Authorization"] is None
 
 
+def test_the_credentials_of_an_address_go_before_netrc_and_stay_out_of_errors(index, tmp_path, monkeypatch):
+    (tmp_path / "netrc").write_text("default login anonymous password x\n")
+    monkeypatch.setenv("NETRC", str(tmp_path / "netrc"))
+    monkeypatch.setenv("PIP_INDEX_URL", index.url.replace("://", "://me:secret@") + "/simple")
+    assert fetched(tmp_path) == b"wheel"
+    assert {headers["Authorization"] for _, headers in index.asked} == {f"Basic {base64.b64encode(b'me:secret').decode()}"}
+    monkeypatch.setenv("PIP_INDEX_URL", index.url.replace("://", "://me:sec/ret@") + "/simple")
+    with pytest.raises(VidmemError, match="percent-encoded") as caught:
+        fetched(tmp_path)
+    assert "me:sec" not in str(caught.value)
+
+
 @pytest.mark.skipif(not shutil.which("openssl"), reason="no openssl to make a certificate")
 @pytest.mark.parametrize("variable", ["PIP_CERT", "SSL_CERT_FILE", "PIP_TRUSTED_HOST"])
 @pytest.mark.filterwarnings("ignore:Unverified HTTPS request")

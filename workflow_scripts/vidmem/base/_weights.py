@@ -11,8 +11,10 @@ from __future__ import annotations
 
 import os
 import shutil
+import uuid
 import zipfile
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from platformdirs import user_cache_path
@@ -38,8 +40,23 @@ from .store import write_atomic
 
 def _cached(name: str, expected: str) -> Path | None:
     """File of weights in the user's cache, if it has them; see place_in for the hash."""
-    files = [user_cache_path("vidmem") / file_name for file_name in (name, f"{name}-{expected[:8]}")]
+    files = [user_cache_path("vidmem") / file_name for file_name in (name, f"{name}-{(expected or WEIGHTS[META].sha256)[:8]}")]
     return next((file for file in files if holds(file, name, expected)), None)
+
+
+def _place_in_cache(folder: Path, name: str, sha256: str) -> Path:
+    """Where weights lie in a cache. A network of neither origin never becomes the default of later calls."""
+    return place_in(folder, name, sha256, "" if is_hash_of_wheel(sha256) else WEIGHTS[META].sha256)
+
+
+@contextmanager
+def _as_only_writer(destination: Path) -> Iterator[Path]:
+    """The path to write for a destination. Without locks in its file system, a new file is written, and then renamed."""
+    with _waiting_for(destination.with_name(f"{destination.name}.fetching")) as is_locked:
+        target = destination if is_locked else destination.with_name(f"{destination.name}.{uuid.uuid4().hex}")
+        yield target
+        if not is_locked and target.exists():
+            target.replace(destination)
 
 
 def user_weights(name: str, path: Path | str | None, scratch: Path) -> Path:
@@ -57,7 +74,7 @@ def user_weights(name: str, path: Path | str | None, scratch: Path) -> Path:
     is_writable = os.access(next(folder for folder in (cache, *cache.parents) if folder.exists()), os.W_OK)
     folder = cache if is_writable and not cache.is_file() else scratch
     with _waiting_for(folder / f"{name}.choosing"):  # two first calls may name different networks
-        destination = place_in(folder, name, expected)
+        destination = _place_in_cache(folder, name, expected)
         fetch_weights(name, destination, str(path or ""))
     return destination
 
@@ -88,10 +105,10 @@ def fetch_weights(name: str, destination: Path, path: str = "", sha256: str = ""
     if path:
         expected = named_file_hash(name, Path(path), sha256)
     if not holds(destination, name, expected):
-        with _waiting_for(destination.with_name(f"{destination.name}.fetching")):
+        with _as_only_writer(destination) as target:
             if not holds(destination, name, expected):  # else another process has just fetched it
-                _obtain(name, destination, Path(path) if path else None, expected, report)
-                _keep_in_cache(name, destination)
+                _obtain(name, target, Path(path) if path else None, expected, report)
+        _keep_in_cache(name, destination)
     return weights_hash(destination)
 
 
@@ -135,7 +152,8 @@ def _keep_in_cache(name: str, file: Path) -> None:
         found = default_network_hash(file) if name == DEFAULT else weights_hash(file)
         is_pinned = name == DEFAULT or found.startswith(WEIGHTS[name].sha256)
         if found and is_pinned and not _cached(name, found):
-            _copy(file, place_in(user_cache_path("vidmem"), name, found))
+            with _as_only_writer(_place_in_cache(user_cache_path("vidmem"), name, found)) as target:
+                _copy(file, target)
 
 
 def _copy(source: Path, destination: Path) -> None:

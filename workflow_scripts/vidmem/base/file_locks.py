@@ -89,8 +89,11 @@ def hold_locks(hints: Mapping[Path, str]) -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def _waiting_for(path: Path) -> Iterator[None]:
+def _waiting_for(path: Path) -> Iterator[bool]:
     """Hold a lock until the block ends, and wait while another process or thread has it. Then its file is removed.
+
+    Yields:
+        Whether the file system knows locks. Without them, others may be in the block at the same time.
 
     Raises:
         VidmemError: the lock file cannot be written.
@@ -98,7 +101,7 @@ def _waiting_for(path: Path) -> Iterator[None]:
     while True:
         try:
             path.parent.mkdir(parents=True, exist_ok=True)
-            file, _ = lock_file(path)
+            file, is_locked = lock_file(path)
             break
         except BlockingIOError:
             time.sleep(0.1)
@@ -106,7 +109,7 @@ def _waiting_for(path: Path) -> Iterator[None]:
             raise VidmemError("a folder that can be written", error.strerror, str(path.parent)) from error
     with file:
         try:
-            yield
+            yield is_locked
         finally:
             with contextlib.suppress(OSError):  # on Windows, the next process has opened it
                 _released(file, path).unlink()

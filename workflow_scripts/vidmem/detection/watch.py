@@ -120,7 +120,7 @@ class Watch:
         self.last: Look | None = None
         self._path, self._every, self._cost, self._stop_at, self._log = Path(corpus), every, cost, stop_at, log
         self._call = {"num_inference_steps": 10, **(call or {})}
-        self._weights = Path(weights) if weights else None
+        self._weights = Path(weights).expanduser() if weights else None
         items = sorted(listed_clips(self._path), key=lambda item: seed_of("watch", item.clip_id))
         self._captions = [item.caption for item in items][:samples]
         self._samples, self._batch, self._cache = samples, samples, chosen_cache(cache)

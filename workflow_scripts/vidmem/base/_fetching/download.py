@@ -14,6 +14,7 @@ from urllib.parse import urlsplit
 
 import requests
 from requests.adapters import HTTPAdapter
+from requests.utils import DEFAULT_CA_BUNDLE_PATH, get_auth_from_url
 
 from ...errors import VidmemError
 from .installer_settings import installer_settings
@@ -35,7 +36,9 @@ class _SystemCertificates(HTTPAdapter):
     def build_connection_pool_key_attributes(self, request: Any, verify: Any, cert: Any = None) -> tuple[Any, Any]:
         host, pool = super().build_connection_pool_key_attributes(request, verify, cert)
         if verify and host["scheme"] == "https":
-            pool["ssl_context"] = ssl.create_default_context()
+            pool["ssl_context"] = context = ssl.create_default_context()
+            if verify is True:  # some versions of requests load their certificates only into a context of their own
+                context.load_verify_locations(DEFAULT_CA_BUNDLE_PATH)
         return host, pool
 
 
@@ -47,6 +50,7 @@ def get(url: str, timeout_s: float = SILENCE_S, **headers: str) -> requests.Resp
     session.mount("https://", _SystemCertificates())
     return session.get(
         url,
+        auth=get_auth_from_url(url) if address.username else None,  # else an entry of .netrc would replace them
         headers=headers,
         stream=True,
         timeout=timeout_s,
@@ -62,13 +66,15 @@ def without_credentials(text: object) -> str:
     >>> without_credentials("404 for url: https://me:secret@example.org/simple")
     '404 for url: https://example.org/simple'
     """
-    return re.sub(r"://[^/\s]*@", "://", str(text))
+    return re.sub(r"://\S*@", "://", str(text))
 
 
 def reason_of(error: BaseException) -> str:
     """Why a request failed, in a few words. requests wraps the cause in several errors that repeat each other."""
     if isinstance(error, requests.HTTPError) and error.response is not None:
         return f"HTTP status {error.response.status_code}"
+    if isinstance(error, requests.exceptions.InvalidURL):  # its words may quote a part of the password
+        return "an address that cannot be parsed; special characters of a password must be percent-encoded"
     while cause := error.__cause__ or error.__context__:
         error = cause
     return without_credentials(error) or type(error).__name__

@@ -9,6 +9,7 @@ import zlib
 from pathlib import Path
 
 from ...errors import VidmemError
+from .._machine_faults import raise_if_machine_fault
 from .._sscd.converted_file import with_source
 from ..store import check_hash, write_atomic
 from .download import check_answers, download
@@ -57,6 +58,7 @@ def convert(original: Path, destination: Path, sha256: str) -> None:
     except VidmemError:
         raise
     except Exception as error:  # whatever ONNX or its runtime may raise on this machine, the wheel can still serve
+        raise_if_machine_fault(error, str(original))  # a passing shortage must not choose the weights for good
         reason = f"{type(error).__name__}: {' '.join(str(error).split())}"
         raise VidmemError("a network that can be converted", reason, str(original), "install vidmem again") from error
     write_atomic(destination, lambda file: file.write(with_source(network, sha256)))
