@@ -112,7 +112,7 @@ def test_the_library_imports_itself_by_relative_names(root):
 def test_folders_export_nothing(root):
     """A digest follows modules: what a folder hands on, it would not find."""
     empty = [path for path in (root / "workflow_scripts/vidmem").rglob("__init__.py") if path.parent.name != "vidmem"]
-    assert len(empty) == len({room for floor in FLOORS for room in floor} - {""}) + 2  # and past, models/families
+    assert len(empty) == len({path.parent for path in (root / "workflow_scripts/vidmem").glob("*/**/*.py")})
     assert [path for path in empty if path.read_text().strip()] == []
 
 
