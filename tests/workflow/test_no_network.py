@@ -48,16 +48,18 @@ def test_the_commands_on_folders_try_no_connection(tmp_path, root, weights):
     write(tmp_path / "clips/two.mp4", seconds("two", 0, 2))
     write(tmp_path / "samples/copy.mp4", EDITS["plain"](seconds("one", 3, 5)))
     quick = ["--cores", "1", "--config", "descriptors={preset: sscd-distilled-160}"]
-    of_audit = [*quick, "controls={clips: 1, twins: 0, camera: 0, scenes: 0}"]
+    of_audit = [*quick, "controls={clips: 1, twins: 0, camera: 0, scenes: 0}", "motion={threshold: 0.99}"]
     commands = [
         ["audit", "--training", "clips", "--generated", "samples", *of_audit],
         ["find", "samples/copy.mp4", *of_audit],
-        ["gate", "results/samples/verdict.json", *of_audit],
+        ["gate", "released.json", *of_audit],
         ["compare", "samples/copy.mp4", "clips/one.mp4", "--json"],
         ["split", "clips", "--out", "data", "--held-out", "0.5", *quick],
         ["duplicates", "clips", *quick],
     ]
-    assert attempts_of([[sys.executable, "-m", "vidmem", *words] for words in commands], tmp_path, root) == 0
+    calls = [[sys.executable, "-m", "vidmem", *words] for words in commands]
+    calls.insert(1, ["cp", "results/samples/verdict.json", "released.json"])
+    assert attempts_of(calls, tmp_path, root) == 0
     assert [path for path in (tmp_path / "home").rglob("*") if "microsoft" in path.name.lower()] == []
 
 
