@@ -19,8 +19,7 @@ from PIL import Image
 
 from vidmem._pipeline.records import Corpus, Matches, Queries
 from vidmem._pipeline.verify import verify
-from vidmem.analysis._samples import Counts, with_copies
-from vidmem.analysis.answers import NO_EVIDENCE, REPLAYS, Answer
+from vidmem.analysis._decide.evidence import Copies
 from vidmem.base._weights import fetch_weights
 from vidmem.corpus._recording import Recording
 from vidmem.features.descriptors import PRESETS
@@ -48,7 +47,7 @@ def verified(samples, training):
     pairs = look_up({name: (one.keyframes, one.descriptors) for name, one in samples.items()}, references, COMPARED_ITEMS)
     footage = [lambda names, side=side: {name: side[name].recording for name in names} for side in (samples, training)]
     queries, corpus = Queries({"content": as_set(samples, PRESET)}, footage[0]), Corpus({"content": references}, footage[1])
-    return verify(Matches(queries, corpus, pairs)).findings.query("verified")
+    return verify(Matches(queries, corpus, pairs)).verification.query("verified")
 
 
 def save_sheets(pairs, images, work):
@@ -66,8 +65,7 @@ def save_sheets(pairs, images, work):
 def accused(outcomes, samples, held_out, stream):
     """Share of audits that say 'replays', with samples and held-out images drawn from the outcomes with replacement."""
     counts = pd.DataFrame(stream.binomial([samples, held_out], np.mean(outcomes), (AUDITS, 2))).value_counts()
-    answers = [with_copies(Answer(NO_EVIDENCE, "", None), Counts(own, samples, real, held_out)) for own, real in counts.index]
-    return counts[[one.answer == REPLAYS for one in answers]].sum() / AUDITS
+    return counts[[Copies(copies, samples, real, held_out).are_significant for copies, real in counts.index]].sum() / AUDITS
 
 
 if __name__ == "__main__":

@@ -147,11 +147,9 @@ def closing_message(targets):
     why, but = nothing_compared(verdict), ", but for figures that could not be drawn" if failed_figures() else ""
     told = [f"\n{line}" for line in wrong_samples(config, called_as("all"))]
     if os.environ.get(_BRIEF) and not but:
-        from vidmem.analysis.summary import _brief_summary
-
         files = [("Report:", "report.html"), ("Matches:", "tables/matches.csv"), ("Verdict:", "verdict.json")]
         places = [f"{what:8} {root}/{name}" for what, name in files if Path(audit.root, name).exists()]
-        return "\n".join(["", *_brief_summary(verdict), *told, "", *places])
+        return "\n".join(["", *verdict["summary"], *told, "", *places])
     return "\n".join(
         [
             "",
@@ -165,11 +163,19 @@ def closing_message(targets):
             *(left_out if audit.from_files else []),
             f"  report   {called_as()} --report {audit.root}/report.zip",
             "",
-            *verdict["summary"],
+            *_with_all_notes(verdict),
             *told,
             *([f"\nOpen {root}/report.html"] if Path(audit.root, "report.html").exists() else []),
         ]
     )
+
+
+def _with_all_notes(verdict):
+    """The summary with every note. The verdict of an earlier release has only the summary that it stored."""
+    from vidmem.analysis import summary
+
+    models = list(verdict["models"].values())
+    return summary._with_all_notes(models) if all("note_data" in model for model in models) else verdict["summary"]
 
 
 def asks_for_all(asked):
@@ -202,11 +208,8 @@ def add_answers(record):
             text = Path(audit.root, "content.txt").read_text(encoding="utf-8")
             if not os.environ.get(_BRIEF):
                 logger.info(f"\nThe answer on content is there. Motion and the validation are still to be done.\n\n{text}")
-            elif (
-                " verified cop" in (finding := " ".join(text.partition("\n  ")[0].split()))
-                and "\n\n" not in text[: len(finding)]
-            ):
-                logger.info(f"So far, {finding} See {audit.root}/content.txt")
+            else:
+                logger.info(f"The answer on content is already in {audit.root}/content.txt.")
     if (
         record.msg == NOTHING_TO_BE_DONE_MSG
         and not workflow.dryrun

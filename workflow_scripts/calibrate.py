@@ -4,15 +4,13 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from vidmem._pipeline.calibrate import score_calibration
+from vidmem._pipeline import calibrate as step
 from vidmem._pipeline.files import section_of, start_job, stated_footage
-from vidmem._pipeline.records import Calibration, Corpus, Matches, Queries, Settings
-from vidmem.base.logs import LOGGER
+from vidmem._pipeline.records import Calibration, Corpus, Negatives, Queries, Settings
 from vidmem.base.store import load_tables, save_json, save_table
 from vidmem.corpus.clip_frames import Frames
 from vidmem.features.clip_features import listed_features
 from vidmem.features.motion_comparison import MotionComparison
-from vidmem.scoring.calibration import choose_thresholds
 from vidmem.search.references import ReferenceShards
 
 
@@ -30,13 +28,10 @@ def calibrate(inputs, calibration, block, motion, both: bool, seed: int, scores:
         frames = Frames.listed(inputs.frames)
         controls = replace(controls, footage=partial(frames._recordings, Path(inputs.frames[0]).parent.name))
     given = (getattr(inputs, name, []) for name in ("excerpts", "negatives", "findings"))
-    excerpts, content, findings = (load_tables(paths) if paths else None for paths in given)
-    table = score_calibration(Matches(Queries({}), corpus, content, findings=findings), excerpts, controls, settings)
-    chosen = choose_thresholds(table, calibration["false_positive_rate"])
-    for metric, choice in chosen.items():
-        LOGGER.info("%s: %s negatives of %s, threshold %s", metric, choice["n_negative"], choice["needs"], choice["threshold"])
-    save_table(scores, table)
-    save_json(thresholds, chosen)
+    negatives = Negatives(*(load_tables(paths) if paths else None for paths in given))
+    baseline = step.calibrate(corpus, negatives, controls, settings)
+    save_table(scores, baseline.scores)
+    save_json(thresholds, baseline.thresholds)
 
 
 if "snakemake" in globals():

@@ -6,12 +6,11 @@ from pathlib import Path
 
 from vidmem._pipeline import search as step
 from vidmem._pipeline.files import section_of, start_job, stated_footage
-from vidmem._pipeline.records import Corpus, Queries, Search, Settings
+from vidmem._pipeline.records import Corpus, GivenFrames, Queries, Search, Settings
 from vidmem.base.logs import LOGGER
 from vidmem.base.store import hash_text, save_table
 from vidmem.corpus.clip_frames import Frames
 from vidmem.features.clip_features import load_queries
-from vidmem.scoring._given import beyond_inputs
 from vidmem.search.references import ReferenceShards, ScanState
 from vidmem.search.through_index import CertifiedIndex
 
@@ -19,7 +18,8 @@ from vidmem.search.through_index import CertifiedIndex
 def search_content(inputs, search, metric, code, threads, device, destination: Path, given=None, settings=None, segments=None):
     settings = replace(settings or Settings(), search=section_of(Search, search), metrics={"content": metric}, device=device)
     asked = inputs.query_clips, inputs.query_arrays, inputs.query_rows
-    queries, references = Queries({"content": load_queries(*asked)}), ReferenceShards.listed(inputs.references, "content")
+    queries = Queries({"content": load_queries(*asked)}, given=GivenFrames(getattr(inputs, "given", []), given or {}))
+    references = ReferenceShards.listed(inputs.references, "content")
     if settings.whole:
         queries = replace(queries, footage=partial(Frames(asked[0], inputs.frames)._recordings, Path(asked[0][0]).parent.name))
     stamps = ReferenceShards(*asked).stamp(), references.stamp()
@@ -27,9 +27,9 @@ def search_content(inputs, search, metric, code, threads, device, destination: P
     indexes = {"content": CertifiedIndex.open(inputs.index, inputs.certificate, search, threads)}
     corpus = Corpus({"content": references}, stated_footage(references), indexes=indexes)
     found = step.search(queries, corpus, settings, lambda _: state)
-    tables = {destination: found.content} | ({segments: found.segments} if segments else {})
-    for path, table in zip(tables, beyond_inputs([*tables.values()], queries.clips, getattr(inputs, "given", []), given or {})):
-        save_table(path, table)
+    save_table(destination, found.content)
+    if segments:
+        save_table(segments, found.segments)
     LOGGER.info("%d matches in %d shards", len(found.content), len(references))
     state.drop()
 

@@ -4,12 +4,11 @@ from pathlib import Path
 
 from vidmem._pipeline import search as step
 from vidmem._pipeline.files import section_of, start_job
-from vidmem._pipeline.records import Corpus, Queries, Search, Settings
+from vidmem._pipeline.records import Corpus, GivenFrames, Queries, Search, Settings
 from vidmem.base.logs import LOGGER
-from vidmem.base.store import hash_text, load_tables, save_table
+from vidmem.base.store import hash_file, hash_text, load_tables, save_table
 from vidmem.features.clip_features import load_queries
 from vidmem.features.motion_comparison import MotionComparison
-from vidmem.scoring._given import after_inputs, counted_from_start, given_pairs
 from vidmem.scoring._negatives import narrowed
 from vidmem.search.references import ReferenceShards, ScanState
 from vidmem.search.through_index import CertifiedIndex
@@ -19,12 +18,12 @@ def search_motion(inputs, search: dict, motion: dict, code: str, threads: int, d
     asked = inputs.query_clips, inputs.query_arrays, inputs.query_rows
     queries, comparison = load_queries(*asked), MotionComparison.of(motion, inputs.background)
     queries = narrowed(queries, load_tables(inputs.excerpts)) if inputs.excerpts else queries
-    given = given_pairs(load_tables(inputs.content)) if getattr(inputs, "content", None) else {}
-    queries = after_inputs(queries, given)
+    by_content = getattr(inputs, "content", None) or []  # only of a model that is given frames
+    given = GivenFrames(content=load_tables(by_content) if by_content else None)
     kinds = {comparison.rule_of(metric).features for metric in comparison.metrics}
     references = {kind: ReferenceShards.listed(inputs.references, kind) for kind in sorted(kinds)}
     about = comparison.preset(comparison.configured, "")
-    stamps = [own.stamp() for own in references.values()]
+    stamps = [*(shards.stamp() for shards in references.values()), *map(hash_file, by_content)]
     key, states = hash_text(code, search, motion, about, ReferenceShards(*asked).stamp(), stamps, queries.spans), []
 
     def state_of(first: int) -> ScanState:
@@ -33,8 +32,7 @@ def search_motion(inputs, search: dict, motion: dict, code: str, threads: int, d
 
     indexes = {"motion": CertifiedIndex.open(inputs.index, inputs.certificate, search, threads)}
     corpus, settings = Corpus(references, comparison=comparison, indexes=indexes), Settings(search=section_of(Search, search))
-    matches = step.search(Queries({"motion": queries}), corpus, settings, state_of).motion
-    matches["query_frame"] = counted_from_start(matches["query_frame"], matches["query"], given)
+    matches = step.search(Queries({"motion": queries}, given=given), corpus, settings, state_of).motion
     save_table(destination, matches)
     LOGGER.info("%d matches in %d shards", len(matches), max(map(len, references.values())))
     for state in states:

@@ -11,6 +11,6 @@ if "snakemake" in globals():
     settings, part = start_job(snakemake), (int(snakemake.wildcards.part), snakemake.params.parts)
     corpus = listed_corpus(snakemake.input.references)
     negatives = search_negatives(corpus, load_table(snakemake.input.excerpts), settings, part)
-    save_table(snakemake.output.findings, negatives.findings)
+    save_table(snakemake.output.findings, negatives.verification)
     save_table(snakemake.output.negatives, negatives.content)
     save_table(snakemake.output.held_out, held_out_matches(negatives, settings))

@@ -11,8 +11,6 @@ from vidmem.base.logs import LOGGER
 from vidmem.base.store import load_table, save_table
 from vidmem.corpus.clip_frames import Frames
 from vidmem.features.clip_features import load_queries
-from vidmem.features.metrics import GSSCD
-from vidmem.scoring._given import unverified_if_given
 from vidmem.search.references import ReferenceShards
 
 if "snakemake" in globals():
@@ -22,12 +20,11 @@ if "snakemake" in globals():
     corpus = Corpus({"content": ReferenceShards.listed(inputs.references, "content")}, partial(footage, real))
     if name == real:
         windows = excerpts_of(corpus.clips("clip_id", "split", "status"), [], settings)
-        findings = search_negatives(corpus, windows, settings, (int(snakemake.wildcards.part), params.parts)).table("findings")
+        matches = search_negatives(corpus, windows, settings, (int(snakemake.wildcards.part), params.parts))
     else:
-        samples, pairs = load_queries(inputs.query_clips, inputs.query_arrays, inputs.query_rows), load_table(inputs.pairs)
-        queries = Queries({"content": samples}, partial(footage, name))
-        pairs = pairs[pairs["metric"] == GSSCD] if "metric" in pairs else pairs
-        matches = Matches(queries, corpus, segments=pairs) if settings.whole else Matches(queries, corpus, pairs)
-        findings = unverified_if_given(verify(matches).table("findings"), pairs, queries.clips)
-    LOGGER.info("%d verified pairs of %d clips", findings["verified"].sum(), findings["query"].nunique())
-    save_table(snakemake.output[0], findings)
+        samples = load_queries(inputs.query_clips, inputs.query_arrays, inputs.query_rows)
+        pairs = {"segments" if settings.whole else "content": load_table(inputs.pairs)}
+        matches = verify(Matches(Queries({"content": samples}, partial(footage, name)), corpus, **pairs))
+    tests = matches.table("verification")
+    LOGGER.info("%d verified pairs of %d clips", tests["verified"].sum(), tests["query"].nunique())
+    save_table(snakemake.output[0], tests)

@@ -33,7 +33,8 @@ MITIGATED = [f"generated-{mitigation['model']}" for mitigation in audit.mitigati
 MITIGATED += [f"mitigated-{name}" for name in audit.mitigations]
 _EXCERPTS = below(*(f"data/corpus-{name}/excerpts.parquet" for name in audit._whole))
 _SEGMENTS = parts_of("segments", GENERATED if audit._whole else [], "parquet")
-_FINDINGS = {role: parts_of("verified", sets, "parquet") for role, sets in (("generated", GENERATED), ("real", REAL))}
+_VERIFIED = {role: parts_of("verified", sets, "parquet") for role, sets in (("generated", GENERATED), ("real", REAL))}
+_FINDINGS = below("findings.parquet")
 PROBED = [
     *below(*(f"prompts/{name}{ending}.parquet" for name in audit.guided for ending in ("", ".negatives"))),
     *parts_of("data", GUIDED, "probe.parquet", "guidance.parquet", "clips.parquet"),
@@ -50,7 +51,7 @@ FILES = {
         *audit.lists("clips", REAL),
         *THRESHOLDS,
         *_EXCERPTS,
-        *_FINDINGS["real"],
+        *_VERIFIED["real"],
     ],
     "labels": audit.lists("content", LABELLED)
     + audit.lists("motion", LABELLED)
@@ -62,9 +63,8 @@ FILES = {
         *audit.lists("content", GENERATED + REAL),
         *audit.lists("motion", REAL),
         *audit.lists("frames", REAL),
-        *below(*(f"prompts/curated-{corpus}.parquet" for corpus in audit.audited)),
         *parts_of("matches", GENERATED, *(f"{kind}.parquet" for kind in KINDS)),
-        *(CALIBRATED + VALIDATED + THRESHOLDS + _EXCERPTS + _SEGMENTS + _FINDINGS["generated"] + _FINDINGS["real"]),
+        *(CALIBRATED + VALIDATED + THRESHOLDS + _EXCERPTS + _FINDINGS + _VERIFIED["generated"] + _VERIFIED["real"]),
     ],
     "matches": [
         *scores_of(*GENERATED),
@@ -154,7 +154,7 @@ def _files_of_content():
         *audit.lists("frames", GENERATED + shown),
         *audit.lists("content", GENERATED + REAL),
         *parts_of("matches", GENERATED, "content.parquet"),
-        *(_EXCERPTS + _SEGMENTS + _FINDINGS["generated"] + _FINDINGS["real"]),
+        *(_EXCERPTS + _SEGMENTS + _VERIFIED["generated"] + _VERIFIED["real"]),
     ]
 
 
@@ -164,11 +164,21 @@ def _content_files():
     return [*_files_of_content(), *parts_of("matches", REAL, "content.parquet"), *baseline]
 
 
+def _decided_files():
+    """Files that the table of findings is made of."""
+    return [
+        *scores_of(*GENERATED, *REAL),
+        *audit.lists("content", GENERATED + REAL),
+        *parts_of("matches", GENERATED, *(f"{kind}.parquet" for kind in KINDS)),
+        *(CALIBRATED + THRESHOLDS + _EXCERPTS + _SEGMENTS + _VERIFIED["generated"] + _VERIFIED["real"]),
+    ]
+
+
 def verdict_files():
     """Files that the verdict is made of."""
     return [
         *scores_of(*GENERATED, *REAL),
-        *(CALIBRATED + THRESHOLDS),
+        *(CALIBRATED + THRESHOLDS + _FINDINGS),
         *_files_of_content(),
         *audit.lists("motion", GENERATED + REAL if audit._whole else []),
         *parts_of("regions", GENERATED, "parquet", parts=audit.region_shards),
@@ -187,7 +197,7 @@ def page_files():
         *audit.lists("frames", GENERATED + REAL),
         *audit.lists("motion", GENERATED + REAL),
         *parts_of("matches", GENERATED, *(f"{kind}.parquet" for kind in KINDS)),
-        *(THRESHOLDS + _FINDINGS["generated"]),
+        *(THRESHOLDS + _FINDINGS),
         *below(
             "verdict.json",
             *(f"tables/{name}.csv" for name in [*tables, "clips", "matches", "corpus_status", "training_to_fix"]),

@@ -22,6 +22,7 @@ properties:
     properties:
       margin: {type: number}
       missing: {type: number}
+      enforce_margin: {type: boolean}
   models:
     type: object
     additionalProperties:
@@ -32,7 +33,7 @@ properties:
       properties:
         prompts: {type: array, items: {type: string}, description: "Ids of all prompts, sorted."}
         replayed:
-          description: Ids of the memorized prompts, by kind of memorization.
+          description: Ids of the prompts that the rate by score counts, by kind of memorization.
           type: object
           additionalProperties: false
           required: [content, motion]
@@ -44,9 +45,19 @@ properties:
         n_ok: {type: integer, minimum: 0}
         n_failed: {type: integer, minimum: 0, description: Number of failed and skipped prompts. They count as not memorized.}
         notes:
-          description: What limits the numbers of the model, in short sentences.
+          description: What limits or explains the answers, a sentence each, the most important first.
           type: array
           items: {type: string, minLength: 1}
+        note_data:
+          description: >-
+            The same notes as data. Priority 1 says that something was left out or is wrong, 2 helps to read the answer,
+            and 3 is a detail of the method.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [kind, priority, numbers, text]
+            properties: {kind: {type: string}, priority: {enum: [1, 2, 3]}, numbers: {type: object}, text: {type: string}}
         doubt: {type: string, description: Warning that the samples are all alike and may be degenerate. A low rate is then uninformative.}
         shared:
           description: >-
@@ -57,7 +68,7 @@ properties:
           required: [n, of]
           properties: {n: {type: integer, minimum: 1}, of: {type: integer, minimum: 1}}
         leaks:
-          description: Held-out clips that are verified copies of a training clip, or of its video. They are left out of held_out, below.
+          description: Held-out clips that duplicate a training clip, or are of its video. They are left out of held_out, below.
           type: array
           items:
             type: object
@@ -234,7 +245,18 @@ $defs:
     properties:
       definition: {type: object, description: "Metric, threshold and the other settings that define memorization."}
       answer: {enum: [replays, no evidence, inconclusive, not defined]}
-      reason: {type: string, minLength: 1, description: Why the answer is this one.}
+      rule: {type: string, description: "The rule that gave the answer; see docs/reference/methods/answer.md."}
+      reason: {type: string, minLength: 1, description: "Why the answer is this one, and which seconds were not compared."}
+      text: {type: string, description: "Why the answer is this one, as the terminal, the page and the statement say it."}
+      remedy: {type: string, description: What would settle an inconclusive answer.}
+      bound: {$ref: "#/$defs/share", description: The highest memorization rate that could have gone unnoticed.}
+      rests_on:
+        description: The rate that the answer rests on, which is `count` of `n`, beside its baseline.
+        $ref: "#/$defs/rate"
+        properties:
+          counts: {enum: [copies, flagged samples, flagged prompts, scenes]}
+          count: {type: integer, minimum: 0}
+          baseline: {$ref: "#/$defs/rate"}
       difference:
         description: >-
           Excess of the rate over the held-out baseline, with its interval. Where any sample of a prompt counts, the lower
@@ -249,7 +271,11 @@ $defs:
       tries: {type: integer, minimum: 1, description: "Samples per prompt, of which any counts; 1 if all must be memorized."}
       n_scored:
         {type: integer, minimum: 0, description: Number of prompts that have a score. The others count as not memorized.}
-      share: {$ref: "#/$defs/share"}
+      share:
+        $ref: "#/$defs/share"
+        description: >-
+          The papers' rate by score, as in Table 2: the prompts that reach the threshold, copies or not. The gate compares it.
+          The answer rests on `rests_on`.
       low: {$ref: "#/$defs/share"}
       high: {$ref: "#/$defs/share"}
       held_out:
@@ -347,8 +373,7 @@ $defs:
           held_out: {$ref: "#/$defs/floor"}
       dismissed:
         description: >-
-          Prompts whose matches were dismissed in the labels file, and the rate without them. The comparison with the baseline
-          uses the full rate, because the baseline's matches were not reviewed.
+          Prompts whose matches were dismissed by the label 0, and the rate by score without them. `share` still counts them.
         type: object
         additionalProperties: false
         required: [n, share]

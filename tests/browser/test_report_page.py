@@ -15,7 +15,7 @@ from vidmem.exhibits.report_page import clip_records, clips_of_models, data_addr
 HOSTILE = "</script><img src=x onerror=\"document.title='owned'\"><script>document.title='owned'</script>"
 KIND = {
     "definition": {"metric": "gsscd", "threshold": 0.5}, "answer": "replays", "reason": "at least 4 % more", "difference": None,
-    "share": 0.375, "low": 0.28, "high": 0.47, "n_scored": 96, "worst": [], "tries": 1,
+    "share": 0.375, "low": 0.28, "high": 0.47, "n_scored": 96, "worst": [], "tries": 1, "text": "36 of 96 samples match.",
     "held_out": {"n": 18, "n_scored": 18, "share": 0.0, "low": 0.0, "high": 0.1},
 }  # fmt: skip
 BEST = {"generated": "g1", "training": "t1", "score": 0.774, "memorised": True}
@@ -138,10 +138,13 @@ def test_hostile_captions_show_as_text(page):
     assert page.title() == "Memorization audit: x"
 
 
-def test_the_head_has_a_row_a_model_and_one_for_chance(opened, page_file):
+def test_the_verdict_has_a_row_a_model_and_the_rate_by_score_stands_apart(opened, page_file):
     page = opened(page_file)
     rows = [row.inner_text().split("\t") for row in page.locator(".answer tbody tr").all()]
-    assert rows[0] == ["Model <b>M</b>", "memorized 38 % 28 to 47 %", "no evidence 38 % 28 to 47 %"]
+    assert rows[0] == ["Model <b>M</b>", "memorized\n36 of 96 samples match.", "no evidence\n36 of 96 samples match."]
+    page.click("#by-score summary")
+    rows = [row.inner_text().split("\t") for row in page.locator(".by-score tbody tr").all()]
+    assert rows[0] == ["Model <b>M</b>", "38 % 28 to 47 %", "38 % 28 to 47 %"]
     assert rows[2] == ["Held-out baseline", "0 % 0 to 10 %", "5.6 % 0 to 10 %"]
     assert page.inner_text("#pair-head") == "1 of 228: same scene, score 1.00, Model n"
     assert not page.is_visible("#notes li")

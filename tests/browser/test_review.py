@@ -69,7 +69,9 @@ def test_the_terminal_names_no_job_and_json_lists_the_copies(first):
     assert {one["generated_file"] for one in json.loads(first.stdout)["copies"]} == {HOSTILE, "b.mp4"}
     assert ": reading training videos" in first.stderr
     assert not [word for word in ("snakemake", "read_videos", "jobs", "profile") if word in first.stderr]
-    assert len(first.stderr[first.stderr.rindex("\nsamples: 2 of 3 samples are") :].strip().splitlines()) <= 24
+    assert (
+        len(first.stderr[first.stderr.rindex("\nsamples, content: memorized. 2 of 3 samples are") :].strip().splitlines()) <= 24
+    )
 
 
 @pytest.mark.parametrize("moved", [False, True])
@@ -121,7 +123,7 @@ def test_a_review_changes_the_answer_and_the_gate_but_hides_no_other_sample_of_t
     (model,) = vidmem.load_results(folder / "results/samples").verdict["models"].values()
     assert (model["content"]["verified"]["n"], len(model["replayed"]["content"])) == (0, 1)
     page = opened(folder / "results/samples/report.html")
-    assert "0 verified copies" in page.inner_text(".copies")
+    assert model["content"]["text"] in page.inner_text(".copies")
     assert "b.mp4 and two.mp4: same scene, not copy." in page.inner_text(".reviewed")
     assert page.inner_text("#progress") == "2 decided. The answer on this page includes them."
 

@@ -148,7 +148,8 @@ def test_a_run_that_fails_for_lack_of_clips_names_the_unreadable_files(project, 
     (folder / "own.yaml").write_text(yaml.safe_dump(CONFIG | {"search": {"index": "IVF8,Flat"}}))
     ended = run(folder, *CALL, "--", "results/own/index/own/content.faiss", check=False)
     assert ended.returncode
-    assert "corpus-own: 6 of 7 training items could not be compared. Most common cause, in 5 of them: empty file" in ended.text
+    assert "corpus-own: 6 of 7 training items could not be compared, such as 1.mp4" in ended.text
+    assert "the most common cause, in 5 of them: empty file" in ended.text
 
 
 @pytest.mark.slow
@@ -160,7 +161,8 @@ def test_the_answer_names_the_most_common_cause(project, run):
         write_clip(folder / f"made/sample-{number}.mp4", 20 + number)
     (folder / "own.yaml").write_text(yaml.safe_dump(CONFIG | {"models": {"made": CONFIG["models"]["made"]}}))
     told = " ".join(run(folder, *CALL).stdout.split())
-    assert "9 of 15 training items could not be compared. Most common cause, in 8 of them: empty file" in told
+    assert "9 of 15 training items could not be compared, such as" in told
+    assert "the most common cause, in 8 of them: empty file" in told
     model = json.loads((folder / "results/own/verdict.json").read_text())["models"]["made"]
     reason = model["content"]["reason"].partition("; only")[0]  # the seconds outside the windows follow
     assert reason == "9 of 15 training items could not be compared (most often undecodable: empty file)"

@@ -55,9 +55,9 @@ def test_its_motion_is_found_under_another_camera_and_at_half_speed(audited):
     found = table[table["flagged"]].set_index("generated_file")
     assert found["speed"].to_dict() == pytest.approx({"followed.mp4": 1, "slow.mp4": 0.5})
     assert found["duration_s"].to_dict() == pytest.approx({"followed.mp4": 1.7, "slow.mp4": 3.3}, abs=0.3)
-    told = " ".join(verdict["summary"])
+    told = " ".join(" ".join(verdict["summary"]).split())
     for words in (
-        "2 of 4 samples match a training video in motion",
+        "2 of 3 samples match the motion of a training video",
         "1 of 4 samples have no motion",
         "our benchmark",
     ):

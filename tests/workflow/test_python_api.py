@@ -65,16 +65,17 @@ def audited(folder):
     return words, command(folder, *words)
 
 
-def test_the_command_shows_the_finding_the_rates_and_the_report(audited):
+def test_the_command_shows_the_answers_the_copies_and_the_report(audited):
     ended = audited[1]
     assert ended.returncode == 0, ended.stderr[-2000:]
     assert re.search(
-        r"2 of 3 samples are verified copies.*Content +Motion.*Report: +results/samples/report.html", ended.stdout, re.S
+        r"2 of 3 samples are verified copies.*samples, motion: .*Copies:.*Report: +results/samples/report.html",
+        ended.stdout,
+        re.S,
     )
     assert "copy.mp4 0:00.0-0:02.0 matches film.mp4 0:03.5-0:05.5" in ended.stdout
     assert not re.search("Job stats|Building DAG|The threshold|Calibrating", ended.stdout + ended.stderr)
     assert not re.search("calibrat(ed|ion)", ended.stdout)
-    assert "Training-set baseline" in ended.stdout
     assert len(ended.stdout.splitlines()) < 30
 
 

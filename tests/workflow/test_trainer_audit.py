@@ -12,8 +12,8 @@ import pytest
 import yaml
 
 from trainer_folders import animated, fill, grid, pan, photograph, view
+from vidmem.analysis._text import lost_seconds
 from vidmem.analysis.gate import check_complete, compare_verdicts
-from vidmem.analysis.verdict import _apply_coverage
 from vidmem.command import snakemake_call
 from vidmem.errors import VidmemError
 
@@ -56,9 +56,8 @@ def test_the_run_says_what_it_understood_and_what_it_did_not_read(audited):
 def test_one_unread_file_rules_out_no_evidence_and_holds_the_gate(audited):
     model = json.loads(json.dumps(audited[2]["models"]["sample"]))
     model |= {"training": {"n_clips": 1000, "n_compared": 999}}
-    model["content"]["answer"] = "no evidence"
-    _apply_coverage(model, 0.1)
-    assert model["content"]["answer"] == "inconclusive"
+    assert "img/old.7z" in lost_seconds(model, 0.1, "content")[0]  # the rule unread_data then applies
+    model["content"]["answer"] = "inconclusive"
     (row,) = check_complete(audited[2] | {"models": {"sample": model}})
     assert "img/old.7z" in row["note"]
 

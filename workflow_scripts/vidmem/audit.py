@@ -369,6 +369,7 @@ class Audit:
             "show_labels": self.label_files,
             "write_duplicates": self.label_files,
             "write_content": self.label_files,
+            "decide": self.label_files,
             "fit_background": self.background_files,
             "find": self.looked_up_file,
             "collection": self.collections,

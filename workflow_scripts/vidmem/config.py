@@ -120,6 +120,7 @@ def complete_config(
         # A corpus may be thousands of times larger than what is generated.
         completed["sample_shards"] = min(completed["shards"], MOST_SAMPLE_SHARDS)
     _name_static(completed)
+    completed["answer"].setdefault("enforce_margin", "margin" in config.get("answer", {}))
     if "motion_grid" not in config.get("search", {}):
         grid, most = completed["flow"]["grid"], completed["search"]["motion_grid"]
         completed["search"]["motion_grid"] = max(side for side in range(1, most + 1) if grid % side == 0)

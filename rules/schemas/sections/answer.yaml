@@ -5,9 +5,8 @@ default: {}
 properties:
   margin:
     description: >-
-      The answer is no evidence if the upper bound of the excess over the baseline is below this margin. It is memorized if
-      the lower bound is above 0, and otherwise inconclusive. Where any sample of a prompt counts, per-sample rates are
-      compared. A verified copy overrides any rate.
+      A memorization rate that the audit should rule out. If you state one, an audit whose bound is higher is inconclusive.
+      The gate uses it for the rise of a rate that it must be able to detect.
     type: number
     minimum: 0
     maximum: 1
@@ -21,3 +20,7 @@ properties:
     minimum: 0
     maximum: 1
     default: 0.1
+  enforce_margin:
+    expert: true
+    description: Whether an audit that cannot rule out the margin is inconclusive. By default it is if you state a margin.
+    type: boolean

@@ -68,10 +68,10 @@ def test_clips_without_any_match_have_rows_too():
 def test_the_answer_on_a_clip_says_what_is_known():
     rows = table()["answer"]
     assert rows["a"] == (
-        "Its content is memorized: out/g.mp4 reaches 0.95, and 3 samples copy it in total. "
+        "Its content is flagged: out/g.mp4 reaches 0.95, and 3 samples match it in total. "
         "Its motion: it has no motion other than camera motion."
     )
-    assert rows["b"] == "Its content is memorized: out/g.mp4 reaches 0.55. Its motion is memorized: out/g.mp4 reaches 0.60."
+    assert rows["b"] == "Its content is flagged: out/g.mp4 reaches 0.55. Its motion is flagged: out/g.mp4 reaches 0.60."
     assert rows["d"] == "Unknown: this item could not be compared (missing)."
     assert rows["c"] == (
         "Its content: not found, the closest is out/g.mp4 at 0.20. "

@@ -209,7 +209,7 @@ def test_clips_of_a_model_without_prompts_are_called_clips():
     now, before = verdict(FEW), verdict(FEW)
     for made in (now, before):
         made["models"]["m"]["prompted"] = False
-    assert "7.5 % -> 7.5 % of 40 samples, difference" in gate_text(rows(now, before).reset_index())
+    assert "7.5 % -> 7.5 % of 40 samples by score, difference" in gate_text(rows(now, before).reset_index())
     now["models"]["m"]["n_failed"] = 40
     assert [row["note"] for row in check_complete(now)] == ["40 of 40 samples were not generated"]
 

@@ -26,13 +26,11 @@ def test_replayed_clips_are_listed_with_their_strongest_cause():
     found = clips_to_fix(training, signals).set_index("clip_id")
     assert list(found.index) == ["alike", "moves", "copied", "named", "shared"]
     assert found["action"].to_dict() == {
-        "alike": "merge it with them", "moves": "caption it anew", "copied": "keep one copy", "named": "caption it anew",
-        "shared": "drop it",
+        "alike": "merge it with them", "moves": "train less on it", "copied": "keep one copy", "named": "train less on it",
+        "shared": "train less on it",
     }  # fmt: skip
     assert found.loc["moves", ["kind", "score"]].tolist() == ["motion", 0.9]
     assert clips_to_fix(training.head(1), signals).empty
-    without = clips_to_fix(training, signals, unprompted=[""]).set_index("clip_id")["action"]  # a model that saw no captions
-    assert without[["named", "moves", "copied"]].tolist() == ["drop it", "drop it", "keep one copy"]
     assert list(clips_to_fix(training, signals, {("", "content"): 0.8})["clip_id"]) == ["moves"]  # chance explains the others
 
 

@@ -7,7 +7,7 @@ import pytest
 
 from refusals import refused
 from vidmem.analysis._coverage import count_unusable
-from vidmem.analysis._text import unusable_sentences
+from vidmem.analysis._notes import unusable_notes
 from vidmem.analysis.answers import AnswerRule, lacking_parts
 from vidmem.analysis.gate import compare_verdicts
 from vidmem.analysis.results import read_verdict
@@ -32,8 +32,9 @@ def test_the_answer_names_the_cause_on_one_line():
     assert lacking_parts({"ok": 2, "absent": 6}, 0, 4, AnswerRule(0.1, 0.1), unusable) == [
         "6 of 8 training items could not be compared (most often undecodable: 12 of 16 frames are damaged)"
     ]
-    told = unusable_sentences({"unusable": unusable})["training"]
-    assert told.startswith("6 of 8 training items could not be compared. Most common cause, in 3 of them: 12 of 16")
+    told = next(unusable_notes(unusable)).text
+    assert told.startswith("6 of 8 training items could not be compared")
+    assert "the most common cause, in 3 of them: 12 of 16" in told
     assert "\n" not in told
 
 

@@ -14,7 +14,7 @@ from long_videos import EDITS, corpus_of, resized, seconds
 from vidmem._pipeline.records import Matches, Queries, Search, Settings
 from vidmem._pipeline.search import search
 from vidmem._pipeline.verify import _Batch, verify
-from vidmem.analysis._grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT, item_groups
+from vidmem.analysis._grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT
 from vidmem.corpus._recording import Recording
 from vidmem.errors import ClipError
 from vidmem.search._copies import Finding
@@ -63,15 +63,26 @@ def findings(weights):
         return {name: index_video(one, describe, sample) for name, one in held.items()}
 
     def of(samples, training, role=None, lost=""):
+        def are_duplicates(sample, source):
+            """The real items of these tests are new, or copies of the training items that are named as twins."""
+            return source.startswith("twin")
+
         settings = Settings(whole=True, size=(128, 128), describe=describe, search=Search(64 if role else 5, 1024))
         queries = Queries.of(indexed(samples, True), settings, dict.fromkeys(samples, role) if role == LEFT_OUT else None)
         found = search(queries, corpus := corpus_of(indexed(training, False), settings), settings)
         queries = replace(queries, roles=dict.fromkeys(samples, role) if role else {})
         queries = replace(queries, footage=gone) if lost == "sample" else queries
         kept = replace(corpus, footage=lambda names: (gone if lost in names else corpus.footage)(names))
-        return verify(replace(found, queries=queries, corpus=kept)).findings
+        return verify(replace(found, queries=queries, corpus=kept), are_duplicates).verification
 
     return of
+
+
+def item_groups(found):
+    """The training items that verified pairs show, each with its duplicates."""
+    copies = found[found["verified"]]
+    groups = {frozenset([source, *others.split()]) for source, others in zip(copies["reference"], copies["duplicates"])}
+    return sorted(sorted(group) for group in groups if not any(group < other for other in groups))
 
 
 def gone(names):
@@ -312,8 +323,8 @@ def test_a_match_just_beside_a_template_has_its_finding(monkeypatch):
     footage = Queries({}, lambda names: dict.fromkeys(names, video))
     pairs = [segment(12, 8, 28, 0.7), segment(20, 20, 4, 0.65), segment(7, 4, 4, 0.6), segment(0, 0, 3, 0.55)]
     monkeypatch.setattr(_Batch, "_judged", lambda _, pair: Finding(False, 5 if pair["query_frame"] == 12 else 0))
-    found = _Batch({"x": pairs}, Matches(footage, footage), ()).findings("x")
-    assert [(row["query_frame"], row["shared"]) for row in found] == [(12, 5), (7, 5)]
+    found = _Batch({"x": pairs}, Matches(footage, footage), (), lambda *_: False).findings("x")
+    assert [(row["query_frame"], row["shared"]) for row in found] == [(12, 5), (0, 0), (7, 5)]
 
 
 def test_a_card_that_many_videos_of_lettering_share_is_a_template(findings):

@@ -264,12 +264,13 @@ def test_verdict_quotes_the_caption_of_the_corpus_that_was_searched(tmp_path):
     assert verdict["models"]["a"]["content"]["held_out"] == {"n": 4, "n_scored": 4, "share": 0.25, "low": 0.25, "high": 0.25}
     assert (verdict["models"]["a"]["motion"]["n_scored"], verdict["models"]["a"]["motion"]["held_out"]["n_scored"]) == (0, 3)
     assert verdict["models"]["b"]["motion"]["held_out"] is None
-    assert [verdict["models"][name]["content"]["answer"] for name in "ab"] == ["replays", "inconclusive"]
+    assert [verdict["models"][name]["content"]["answer"] for name in "ab"] == ["inconclusive"] * 2
+    assert [verdict["models"][name]["content"]["rule"] for name in "ab"] == ["no_bound", "no_baseline"]
     assert verdict["models"]["a"]["content"]["difference"]["low"] == 0.25  # both intervals are points here
     assert verdict["models"]["b"]["content"]["difference"] is None
     assert [verdict["models"][name]["content"]["tries"] for name in "ab"] == [1, 1]
     assert verdict["compared"] == []  # two corpora
-    assert "Model a                  memorized    50 % (50-50)" in "\n".join(verdict["summary"])
+    assert verdict["summary"][0].startswith("Model a, content: inconclusive. 1 of 1 sample matches a training item")
     assert verdict["models"]["a"]["training"] == {"n_clips": 1, "n_compared": 1, "absent": {}}
     quoted = [verdict["models"][name]["content"]["worst"][0]["caption"] for name in "ab"]
     assert quoted == ["caption of a", "caption of b"]

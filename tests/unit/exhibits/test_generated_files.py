@@ -12,8 +12,10 @@ import yaml
 from snakemake.io import apply_wildcards
 
 from hostile_names import NAMES
+from vidmem.analysis._decide.evidence import Evidence
+from vidmem.analysis._decide.table import findings_from, pairs_of_scores
 from vidmem.analysis._text import short_name
-from vidmem.analysis.verdict import _Evidence, _worst
+from vidmem.analysis._verdict_keys import worst_matches
 from vidmem.base.clip_table import clip_row, clip_table
 from vidmem.base.store import load_csv, save_csv, save_json
 from vidmem.exhibits.best_matches import best_pairs, words_of
@@ -21,6 +23,7 @@ from vidmem.exhibits.clips import SHOWN, clip_index, clip_label
 from vidmem.exhibits.figures import pair_words, save_figure
 from vidmem.exhibits.matches import gallery, image_panel, motion_panel
 from vidmem.exhibits.playable_clips import save_mp4
+from vidmem.features.statistics import IntervalRule
 from workflow_helpers import ROOT
 
 HOSTILE = [*NAMES, "</script><script>alert(1)</script>.mp4"]
@@ -103,7 +106,9 @@ def test_a_caption_with_a_file_stays_clear_of_the_title(stream):
 
 def worst_of(provenances):
     training, made, scores = matched(provenances)
-    return _worst("gsscd", _Evidence(pd.Series(), None, scores, made, training.set_index("clip_id"), {}))
+    findings = findings_from(pairs_of_scores(scores[scores["metric"] == "gsscd"], "content"))
+    evidence = Evidence("content", findings, findings_from([]), IntervalRule())
+    return worst_matches(evidence, made.set_index("clip_id"), training.set_index("clip_id"))
 
 
 def test_a_verdict_names_the_files_of_closed_models_only(tmp_path):

@@ -206,7 +206,7 @@ def test_negatives_count_alike_if_only_those_places_are_refined_that_matter(sett
     excerpts = pd.DataFrame({"clip_id": [*videos], "kind": "leave-one-out", "first": 0, "count": 12})
 
     def outcome():
-        found = calibrate.search_negatives(corpus_of(videos, settings), excerpts, settings).findings
+        found = calibrate.search_negatives(corpus_of(videos, settings), excerpts, settings).verification
         found = found[(found["counted"] | found["verified"]) & (found["role"] == "leave-one-out")].reset_index(drop=True)
         return found.assign(score=found["score"] >= 0.5)[["query", "score", "verified", "shared", "counted"]]
 

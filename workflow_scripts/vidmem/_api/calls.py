@@ -127,7 +127,7 @@ def scan(
     for line in (*notices, *(inventory(audit.config) if progress else ())):
         print(line, file=sys.stderr)
     with _prepared(audit, progress, cache, weights, on_gpu) as (training, generated, settings, folder):
-        folder.save_audit(*steps.audit(training, generated, settings, folder))
+        steps.audit(training, generated, settings, folder)
         save_table(folder.root / "detection/tables/not_done.parquet", not_done_for_files(audit.config["models"]))
         save_verdict(folder.results(), folder.root / "verdict.json", folder.root / "statement.md")
         save_csv(folder.root / "tables/matches.csv", matches_table(folder.results()))

@@ -110,7 +110,7 @@ class Result:
             corpus, middle = self.verdict["models"][match["model"]].get("corpus", "*"), np.nan_to_num(match["duration_s"]) / 2
             sample = self._image(f"generated-{match['model']}", match["generated_id"], match["generated_s"] + middle)
             source = self._image(f"corpus-{corpus}", match["training_id"], match["training_s"] + middle * match["speed"])
-            told = html.escape(f"{match['kind']} {match['score']:.2f}, {match['grade']}: {_sentence(match)}")
+            told = html.escape(f"{match['kind']} {match['score']:.2f}, {match.get('finding') or 'flagged'}: {_sentence(match)}")
             rows.append(f'<tr><td>{sample}</td><td>{source}</td><td style="text-align: left">{told}</td></tr>')
         table = f"<table><tr><th>Sample</th><th>Training data</th><th></th></tr>{''.join(rows)}</table>" if rows else ""
         return f"<pre>{html.escape(repr(self))}</pre>{table}"
@@ -184,4 +184,5 @@ def _worst_matches(verdict: dict[str, Any]) -> pd.DataFrame:
         for name, model in verdict["models"].items() for kind in ("content", "motion") for match in model[kind]["worst"]
     ]  # fmt: skip
     table = pd.DataFrame(rows, columns=COLUMNS).astype(dict.fromkeys(NUMBERS, float) | {"flagged": bool, "verified": bool})
+    table["tested"] = table["verified"]
     return table.assign(**{name: table[name].astype(object).fillna("") for name in TEXTS})

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 
 import numpy as np
 import pandas as pd
@@ -21,12 +22,11 @@ from ..scoring._control_sets import apart
 from ..scoring._negatives import choose_excerpts, excerpt_of, items_of, narrowed
 from ..scoring.calibration import References, background_level, calibration_scores, choose_thresholds
 from ..scoring.control_plan import STAGED
-from ..scoring.thresholds import choose_in_force
 from ..search._templates import DEPTH, keyframes_of, look_up
 from ..search.content_search import exact_matches
 from ..search.references import OpenReferences
-from .decide import decide
-from .records import Baseline, Corpus, Matches, Queries, Settings
+from .duplicates import shares_footage
+from .records import Baseline, Corpus, Matches, Negatives, Queries, Settings
 from .search import search, videos_of
 from .verify import verify
 
@@ -36,19 +36,21 @@ CONTROLS_AT_ONCE = 16
 """Controls whose frames are in memory at once, 3 MB each."""
 
 
-def calibrate(corpus: Corpus, sample_seconds: np.ndarray, controls: Queries, settings: Settings) -> Baseline:
-    """The baseline of a corpus for samples of some lengths, float [n]. `controls` are edited copies of its videos."""
-    excerpts = excerpts_of(corpus.clips("clip_id", "split", "status", "provenance"), [sample_seconds], settings)
-    negatives = search_negatives(corpus, excerpts, settings)
-    scores = score_calibration(negatives, excerpts, controls, settings)
-    chosen = choose_thresholds(scores, settings.calibration.false_positive_rate)
-    thresholds = choose_in_force(settings.thresholds, chosen, settings.calibration.otherwise)
-    if settings.whole:
-        moving = Queries({"motion": narrowed(corpus.held_out("motion"), excerpts)})
-        held_out = replace(search(moving, corpus, settings), content=held_out_matches(negatives, settings))
-    else:
-        held_out = search(Queries({kind: corpus.held_out(kind) for kind in ("content", "motion")}), corpus, settings)
-    return Baseline(excerpts, negatives, decide(held_out, thresholds, settings), scores, thresholds)
+def calibrate(corpus: Corpus, negatives: Negatives, controls: Queries, settings: Settings) -> Baseline:
+    """Score the negatives and the controls, which are edited copies of training videos, and choose the thresholds."""
+    scores = _score_calibration(corpus, negatives, controls, settings)
+    for metric, choice in (thresholds := choose_thresholds(scores, settings.calibration.false_positive_rate)).items():
+        LOGGER.info("%s: %s negatives of %s, threshold %s", metric, choice["n_negative"], choice["needs"], choice["threshold"])
+    return Baseline(scores, thresholds)
+
+
+def search_held_out(negatives: Matches, excerpts: pd.DataFrame, settings: Settings) -> Matches:
+    """The matches of the held-out videos by content and by motion, as a search of samples gives them."""
+    corpus = negatives.corpus
+    if not settings.whole:
+        return search(Queries({kind: corpus.held_out(kind) for kind in ("content", "motion")}), corpus, settings)
+    moving = Queries({"motion": narrowed(corpus.held_out("motion"), excerpts)})
+    return replace(search(moving, corpus, settings), content=held_out_matches(negatives, settings))
 
 
 def excerpts_of(clips: pd.DataFrame, sample_seconds: Sequence[np.ndarray], settings: Settings) -> pd.DataFrame:
@@ -72,10 +74,11 @@ def search_negatives(corpus: Corpus, excerpts: pd.DataFrame, settings: Settings,
     """
     references, own = corpus.references["content"], excerpts.iloc[part[0] :: part[1]]
     roles = {name: LEFT_OUT if kind == LEFT_OUT else HELD_OUT for name, kind in zip(own["clip_id"], own["kind"])}
+    are_duplicates = partial(shares_footage, corpus, settings)
     if not settings.whole:
         stored = references.features_of(roles.keys())
         pairs = look_up({name: keyframes_of(stored, name) for name in sorted(stored.spans)}, references, DEPTH)
-        return verify(Matches(Queries({"content": stored}, corpus.footage, roles), corpus, pairs))
+        return verify(Matches(Queries({"content": stored}, corpus.footage, roles), corpus, pairs), are_duplicates)
     videos, cut = videos_of(corpus, {*roles}, settings), {}
     for name, first, count in zip(own["clip_id"], own["first"], own["count"]):
         try:
@@ -86,7 +89,7 @@ def search_negatives(corpus: Corpus, excerpts: pd.DataFrame, settings: Settings,
     matches = search(queries, corpus, replace(settings, search=settings.search._replace(top_k=MATCHES_PER_EXCERPT)))
     settings.describe.unload()
     content, level = matches.table("content"), _content_level(queries.features["content"], corpus, excerpts, settings)
-    return verify(replace(matches, content=content.assign(level=content["query"].map(level).astype(float))))
+    return verify(replace(matches, content=content.assign(level=content["query"].map(level).astype(float))), are_duplicates)
 
 
 def held_out_matches(negatives: Matches, settings: Settings) -> pd.DataFrame:
@@ -96,13 +99,13 @@ def held_out_matches(negatives: Matches, settings: Settings) -> pd.DataFrame:
     return content[is_held_out & (content["rank"] <= settings.search.top_k)].drop(columns="level")
 
 
-def score_calibration(negatives: Matches, excerpts: pd.DataFrame, controls: Queries, settings: Settings) -> pd.DataFrame:
+def _score_calibration(corpus: Corpus, negatives: Negatives, controls: Queries, settings: Settings) -> pd.DataFrame:
     """Scores of the negatives and of the controls by every metric; see calibration_scores.
 
     Windows tell scenes apart by VSSCD, which needs frames at equal times. Keyframes are not, so whole videos go by GSSCD.
     Their further column `dense` has the GSSCD of all frames of a control and its origin.
     """
-    corpus, comparison, section = negatives.corpus, negatives.corpus.comparison, settings.calibration
+    comparison, section = corpus.comparison, settings.calibration
     assert comparison is not None
     stored = corpus.references
     references = References(stored["content"], stored["motion"], stored.get("regions"), corpus.regions_with_regions)
@@ -110,9 +113,12 @@ def score_calibration(negatives: Matches, excerpts: pd.DataFrame, controls: Quer
         stored[kind].check_preset(features)
     if not settings.whole:
         made = calibration.Footage(controls.features["content"], controls.features["motion"], controls.features.get("regions"))
-        how = section._asdict(), settings.search.block, comparison, settings.seed, negatives.findings
+        how = section._asdict(), settings.search.block, comparison, settings.seed, negatives.verification
         return calibration_scores(corpus.clips("clip_id", "set", "source", "split", "status"), references, made, *how)
-    (origins, copies), real, background = apart(controls.features["content"]), negatives.table("content"), _background(excerpts)
+    excerpts, real = negatives.excerpts, negatives.content
+    assert excerpts is not None
+    assert real is not None
+    (origins, copies), background = apart(controls.features["content"]), _background(excerpts)
     plan, known = usable(copies.clips), references.features_of({*excerpts["clip_id"], *origins.spans})
     moving = {}  # first, so that the network for the controls reuses its memory
     asked = (narrowed(known.flows, excerpts), list(excerpts["clip_id"])), (controls.features["motion"], sorted(plan["clip_id"]))
@@ -135,8 +141,8 @@ def score_calibration(negatives: Matches, excerpts: pd.DataFrame, controls: Quer
             targets[shown] |= close[control]
     level = _content_level(copies, corpus, excerpts, settings)
     searched = {GSSCD: (real, found, pd.concat([real.groupby("query")["level"].first().dropna(), level]), copies.provenance)}
-    scenes = items_of(excerpts, negatives.table("findings"))
-    table = calibration._score_table(searched | moving, excerpts, scenes, plan, targets, negatives.findings, section.beta)
+    scenes = items_of(excerpts, negatives.verification)
+    table = calibration._score_table(searched | moving, excerpts, scenes, plan, targets, negatives.verification, section.beta)
     sources = known.descriptors.clips.set_index("clip_id")["source"]
     table = table.assign(source=table["target"].map(sources), cluster=table["target"])
     dense = table[(table["kind"] == "positive") & (table["metric"] == GSSCD)]

@@ -24,7 +24,7 @@ from ..corpus.listing import each_item
 from ..corpus.reading import wanted_of
 from ..errors import ClipError, VidmemError
 from ..search._indexing import Features, as_set
-from ..search._shared_footage import DUPLICATE, INTRO, SCENE, Shared, Span, shared_footage
+from ..search._shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE, Shared, Span, shared_footage
 from ..search._templates import OWN, Keyframes, keyframes_of
 from ..search.matches import nearest_clips
 from ..search.references import ReferenceShards
@@ -72,15 +72,31 @@ def related_pairs(corpus: Corpus, names: Sequence[str], settings: Settings) -> p
     return pd.DataFrame(rows, columns=[*PAIR_TYPES]).astype(PAIR_TYPES)
 
 
+def shares_footage(corpus: Corpus, settings: Settings, name: str, other: str) -> bool:
+    """Whether two items of a corpus are duplicates or overlap, as `vidmem duplicates` tests it; see shared_footage."""
+    videos = videos_of(corpus, {name, other}, settings)
+    return _compared(*(videos[one] for one in sorted((name, other)))).relation in (DUPLICATE, OVERLAP)
+
+
+def _compared(*videos: Features) -> Shared:
+    """What two items share, through the cache."""
+    entry = Entry(*((video.recording.key, video.keyframes, video.descriptors) for video in videos), "shared")
+    relation, spans, *others = entry.get(lambda: shared_footage(*videos))
+    return Shared(relation, tuple(Span(*span) for span in spans), *others)
+
+
 def pairs_of_part(corpus: Corpus, settings: Settings, part: tuple[int, int] = (0, 1)) -> pd.DataFrame:
     """The related_pairs of a part of the items of a corpus. `part` has its number, and the number of parts."""
     names = usable(corpus.clips("clip_id", "split", "status"))["clip_id"].to_numpy()
     return related_pairs(corpus, np.array_split(names, part[1])[part[0]].tolist(), settings)
 
 
-def groups_of(run: Results, clips: pd.DataFrame) -> list[str]:
-    """The group of each of some training clips of an audit, as duplicates.csv names it. `clips` has corpus and clip_id."""
-    found = dict[tuple[str, str], str]()
+def groups_of(run: Results, clips: pd.DataFrame) -> pd.DataFrame:
+    """For some training clips of an audit: their `group`, as duplicates.csv names it, and the `size` of that group.
+
+    A clip without a duplicate has the group '' and the size 1. `clips` has the columns corpus and clip_id.
+    """
+    found = dict[tuple[str, str], tuple[str, int]]()
     for name, own in clips.groupby("corpus")["clip_id"]:
         if (real := f"corpus-{name}") in run.lists("frames"):  # programs for releases do not declare them
             references = ReferenceShards.listed(run.lists("content")[real], "content")
@@ -90,9 +106,11 @@ def groups_of(run: Results, clips: pd.DataFrame) -> list[str]:
             if len(paired):
                 paired, footage = _with_image_files(paired, run.settings["corpora"][name], corpus.footage)
                 decided = decided_pairs(run.settings.get("labels", {}).get("file"), paired, paired)
-                items = duplicate_tables(paired, pairs, footage, decided).items
-                found |= {(name, one): group for one, group in zip(items["id"], items["group"])}
-    return [found.get(key, "") for key in zip(clips["corpus"], clips["clip_id"])]
+                items = duplicate_tables(paired, pairs, footage, decided).items.query("group != ''")
+                sizes = items["group"].value_counts()
+                found |= {(name, one): (group, sizes[group]) for one, group in zip(items["id"], items["group"])}
+    rows = [found.get(key, ("", 1)) for key in zip(clips["corpus"], clips["clip_id"])]
+    return pd.DataFrame(rows, clips.index, ["group", "size"])
 
 
 def _with_image_files(clips: pd.DataFrame, section: dict, footage: Recordings) -> tuple[pd.DataFrame, Recordings]:
@@ -162,10 +180,7 @@ class _Search:
         self._videos = videos_of(self._corpus, names, self._settings)
 
     def _compare(self, *names: str) -> Shared:
-        videos = [self._videos[name] for name in names]
-        entry = Entry(*((video.recording.key, video.keyframes, video.descriptors) for video in videos), "shared")
-        relation, spans, *others = entry.get(lambda: shared_footage(*videos))
-        return Shared(relation, tuple(Span(*span) for span in spans), *others)
+        return _compared(*(self._videos[name] for name in names))
 
     def _join(self, *names: str) -> None:
         small, large = sorted((self._equal.setdefault(name, {name}) for name in names), key=len)

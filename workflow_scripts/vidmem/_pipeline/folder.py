@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pandas as pd
 
+from ..analysis._decide.step import FINDINGS
 from ..analysis.results import Results
 from ..audit import Audit
 from ..base.clip_table import clip_table
@@ -23,7 +24,7 @@ from ..search.motion_search import _background_of
 from ..search.references import ReferenceShards
 from .extract import Extracted
 from .files import as_queries
-from .records import Baseline, Corpus, Matches, Queries, Settings, Verdict, Video
+from .records import Baseline, Corpus, GivenFrames, Matches, Queries, Settings, Video
 
 
 class RunFolder:
@@ -46,6 +47,11 @@ class RunFolder:
             queries = replace(queries, features={kind: replace(own, clips=clips) for kind, own in queries.features.items()})
         for kind in ("frames", *KINDS):
             save_shards(self._list(role, kind), self._audit.listed_shards(name, kind))
+        if role == "generated":
+            frame_lists = [self._list("generated", "frames"), self._list("corpus", "frames")]
+            queries = replace(
+                queries, given=GivenFrames(frame_lists, {self._corpus: self._audit.config["corpora"][self._corpus]})
+            )
         return queries
 
     def as_corpus(self, found: Extracted) -> Corpus:
@@ -70,22 +76,26 @@ class RunFolder:
         self._save_set("generated", matches)
         save_in_force(self.root / "thresholds.json", {self._corpus: thresholds})
 
-    def save_audit(self, verdict: Verdict, baseline: Baseline) -> None:
-        """Save all that the answers of an audit are made of."""
-        self.save_matches(verdict.matches, baseline.thresholds)
-        self._save_set("corpus", baseline.held_out.matches)
-        real, whole = self._sets["corpus"], self._settings.whole
-        self._save({
-            f"scores/{self._sets['generated']}": verdict.scores, f"scores/{real}": baseline.held_out.scores,
-            f"scores/calibration-{self._corpus}": baseline.scores, f"verified/{real}/0": baseline.negatives.findings,
-            f"data/{real}/excerpts": baseline.excerpts if whole else None,
-            f"negatives/{self._corpus}/0": baseline.negatives.content if whole else None,
-        })  # fmt: skip
+    def save_baseline(self, excerpts: pd.DataFrame, negatives: Matches, held_out: Matches, baseline: Baseline) -> None:
+        """Save what the real videos of the corpus score."""
+        self._save_set("corpus", held_out)
+        real = self._sets["corpus"]
+        self._save({f"scores/calibration-{self._corpus}": baseline.scores, f"verified/{real}/0": negatives.verification})
+        if self._settings.whole:
+            self._save({f"data/{real}/excerpts": excerpts, f"negatives/{self._corpus}/0": negatives.content})
+
+    def save_scores(self, role: str, scores: pd.DataFrame) -> None:
+        """Save the best scores of the set 'generated' or 'corpus'."""
+        self._save({f"scores/{self._sets[role]}": scores})
+
+    def save_findings(self, findings: pd.DataFrame) -> None:
+        """Save the table of findings, which all answers are read from."""
+        save_table(self.root / FINDINGS, findings)
 
     def _save_set(self, role: str, matches: Matches) -> None:
         name = self._sets[role]
         self._save({f"matches/{name}/0.{kind}": matches.table(kind) for kind in KINDS})
-        self._save({f"segments/{name}/0": matches.segments, f"verified/{name}/0": matches.findings})
+        self._save({f"segments/{name}/0": matches.segments, f"verified/{name}/0": matches.verification})
 
     def _save(self, tables: Mapping[str, pd.DataFrame | None]) -> None:
         for name, table in tables.items():

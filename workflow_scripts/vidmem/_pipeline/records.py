@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -19,7 +19,6 @@ from ..corpus.reading import Wanted
 from ..features.clip_features import ClipFeatures, load_queries
 from ..features.metrics import GSSCD, KINDS
 from ..features.motion_comparison import MotionComparison
-from ..scoring.thresholds import Threshold
 from ..search._indexing import Describer, Features, as_set
 from ..search.references import ReferenceShards
 
@@ -108,6 +107,21 @@ class Video(NamedTuple):
 
 
 @dataclass(frozen=True)
+class GivenFrames:
+    """Where to find the frames that a model was given, so that only what it added to them is compared.
+
+    Attributes:
+        frame_lists: lists of the frames of the samples and of their corpus; see Frames.listed.
+        corpora: the name of that corpus -> its entry in the configuration.
+        content: the samples' matches by content, for a search of motion alone. They say where the given frames end.
+    """
+
+    frame_lists: Sequence[str] = ()
+    corpora: Mapping[str, Any] = field(default_factory=dict)
+    content: pd.DataFrame | None = None
+
+
+@dataclass(frozen=True)
 class Queries:
     """Videos that are looked up: samples, controls, or real videos.
 
@@ -115,11 +129,13 @@ class Queries:
         features: by kind: 'content', 'motion' or 'regions'. A search covers the kinds that are there.
         footage: gives their frames. Only whole videos and verification need it.
         roles: HELD_OUT or LEFT_OUT for each query that is a video of the corpus itself.
+        given: for samples of a model that may have been given frames.
     """
 
     features: Mapping[str, ClipFeatures]
     footage: Recordings = lambda _: {}
     roles: Mapping[str, str] = field(default_factory=dict)
+    given: GivenFrames = field(default_factory=GivenFrames)
 
     @classmethod
     def of(cls, videos: Mapping[str, Features], settings: Settings, roles: Mapping[str, str] | None = None) -> Queries:
@@ -167,7 +183,7 @@ class Matches:
     Attributes:
         content, motion, regions: tables of search.matches.COLUMNS; None for a kind that was not searched.
         segments: where whole videos match by content, a row for each Segment; None for windows.
-        findings: what verification says of the best pairs, a table of analysis._grades.TYPES; None before that step.
+        verification: what the verifier says of the best pairs, a table of analysis._grades.TYPES; None before that step.
     """
 
     queries: Queries
@@ -176,7 +192,7 @@ class Matches:
     segments: pd.DataFrame | None = None
     motion: pd.DataFrame | None = None
     regions: pd.DataFrame | None = None
-    findings: pd.DataFrame | None = None
+    verification: pd.DataFrame | None = None
 
     def table(self, name: str) -> pd.DataFrame:
         """One of its tables, which a step must have made."""
@@ -186,27 +202,28 @@ class Matches:
 
 
 @dataclass(frozen=True)
-class Verdict:
-    """Matches, and for each query and metric its best score and whether that counts, a table of scoring.scores.COLUMNS."""
+class Negatives:
+    """Real videos that were searched and verified as if they were samples.
 
-    matches: Matches
-    scores: pd.DataFrame
+    Attributes:
+        excerpts: the parts of whole videos that were looked up; see choose_excerpts. None for windows.
+        content: their matches by content. None for windows, which the calibration searches by every metric itself.
+        verification: the verifier's table; None if likeness has to stand for duplication.
+    """
+
+    excerpts: pd.DataFrame | None
+    content: pd.DataFrame | None
+    verification: pd.DataFrame | None
 
 
 @dataclass(frozen=True)
 class Baseline:
-    """What real videos score that are no copies, and the thresholds that follow.
+    """What real videos and their edited copies score, and the thresholds that this supports.
 
     Attributes:
-        excerpts: the real videos that were looked up; see choose_excerpts.
-        negatives: their matches by content.
-        held_out: the verdict on the held-out videos among them.
         scores: of the negatives and the controls, a table of scoring.calibration.COLUMNS.
-        thresholds: metric -> its threshold in force.
+        thresholds: metric -> its calibrated threshold; see choose_thresholds.
     """
 
-    excerpts: pd.DataFrame
-    negatives: Matches
-    held_out: Verdict
     scores: pd.DataFrame
-    thresholds: Mapping[str, Threshold]
+    thresholds: dict[str, dict]

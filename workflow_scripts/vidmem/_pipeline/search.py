@@ -15,6 +15,7 @@ from ..base.logs import progress
 from ..corpus._recording import Recording
 from ..features.content import gsscd
 from ..features.metrics import GSSCD, OWN, metric_of, searched_metrics
+from ..scoring._given import after_inputs, beyond_inputs, counted_from_start, given_pairs
 from ..search._indexing import Features, as_set, index_video, stored_video
 from ..search._refining import Place, Seed, Segment, coarse_segment, joined_segments, places_of, refine
 from ..search.content_search import search_content
@@ -49,10 +50,24 @@ def search(
         metric = metric_of(settings.metrics["content"])
         found = _scan(queries, corpus, settings, searched_metrics(metric.kind, metric.name), state_of(0))
         matches = replace(matches, content=found)
+    if matches.content is not None:
+        matches = _beyond_given_frames(matches)
     if "motion" in features and corpus.comparison:
+        by_content = queries.given.content if matches.content is None else matches.content
+        given = {} if by_content is None else given_pairs(by_content)
         how = corpus.references, settings.search._asdict(), state_of, corpus.indexes.get("motion")
-        matches = replace(matches, motion=search_motion_set(corpus.comparison, features["motion"], *how))
+        motion = search_motion_set(corpus.comparison, after_inputs(features["motion"], given), *how)
+        motion["query_frame"] = counted_from_start(motion["query_frame"], motion["query"], given)
+        matches = replace(matches, motion=motion)
     return matches
+
+
+def _beyond_given_frames(matches: Matches) -> Matches:
+    """The matches with no score above what a sample reaches beyond the frames that it was given."""
+    tables = {name: table for name in ("content", "segments") if (table := getattr(matches, name)) is not None}
+    queries = matches.queries
+    capped = beyond_inputs([*tables.values()], queries.clips, queries.given.frame_lists, queries.given.corpora)
+    return replace(matches, **dict(zip(tables, capped)))
 
 
 def _scan(queries: Queries, corpus: Corpus, settings: Settings, metrics: Sequence, state: ScanState | None) -> pd.DataFrame:

@@ -1,6 +1,7 @@
 """An audit in five steps: extract, search, verify, calibrate, decide.
 
-Each step is a function on the records of records.py, in the module of its name. `audit` runs them in one process, for `scan`.
+The first four are functions on the records of records.py, each in the module of its name. `decide` reads what they have saved,
+and makes the one table of findings from which every answer is read. `audit` runs them in one process, for `scan`.
 The rules run the same functions shard by shard. `compare`, `find` and `watch` run those that they need.
 """
 
@@ -8,12 +9,19 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+import pandas as pd
+
+from ..analysis._decide.samples import Searched, sample_findings
+from ..analysis._decide.step import decide
+from ..analysis._decide.table import counted_rows
+from ..analysis._grades import verification_table
 from ..scoring._negatives import seconds_of
-from .calibrate import calibrate
-from .decide import decide
+from ..scoring.thresholds import choose_in_force
+from .calibrate import calibrate, excerpts_of, search_held_out, search_negatives
 from .extract import extract
 from .folder import RunFolder
-from .records import Baseline, Matches, Settings, Verdict, Video
+from .records import Matches, Negatives, Settings, Video
+from .score import best_scores, limits_of
 from .search import search
 from .verify import verify
 
@@ -25,9 +33,38 @@ def match(training: Iterable[Video], samples: Iterable[Video], settings: Setting
     return verify(search(queries, corpus, settings))
 
 
-def audit(training: Iterable[Video], samples: Iterable[Video], settings: Settings, run: RunFolder) -> tuple[Verdict, Baseline]:
-    """Match samples, measure what real videos score, and decide which samples are memorized."""
+def audit(training: Iterable[Video], samples: Iterable[Video], settings: Settings, run: RunFolder) -> None:
+    """Match samples, measure what real videos score, and decide on every sample. `run` saves the results."""
     matches = match(training, samples, settings, run)
+    corpus = matches.corpus
+
+    real_clips = corpus.clips("clip_id", "prompt_id", "split", "status", "provenance")
+    excerpts = excerpts_of(real_clips, [seconds_of(matches.queries.clips)], settings)
+    negatives = search_negatives(corpus, excerpts, settings)
+    held_out = search_held_out(negatives, excerpts, settings)
     controls = run.as_queries("controls", extract(run.controls(), settings))
-    baseline = calibrate(matches.corpus, seconds_of(matches.queries.clips), controls, settings)
-    return decide(matches, baseline.thresholds, settings), baseline
+    baseline = calibrate(corpus, Negatives(excerpts, negatives.content, negatives.verification), controls, settings)
+    run.save_baseline(excerpts, negatives, held_out, baseline)
+
+    thresholds = choose_in_force(settings.thresholds, baseline.thresholds, settings.calibration.otherwise)
+    run.save_matches(matches, thresholds)
+    limits = limits_of(thresholds, settings.metrics.values())
+    for role, clips, found in (("generated", matches.queries.clips, matches), ("corpus", real_clips, held_out)):
+        run.save_scores(role, best_scores(clips, [found.table("content"), found.table("motion")], limits))
+    run.save_findings(decide(run.results()))
+
+
+def decide_on(matches: Matches, sources: pd.DataFrame, kind: str, metric: str, threshold: float) -> pd.DataFrame:
+    """The finding on each query of one search by one kind, for callers without a run. `sources` is the searched clip table."""
+    is_content = kind == "content"
+    searched = Searched(
+        kind=kind,
+        metric=metric,
+        threshold=threshold,
+        samples=matches.queries.clips,
+        sources=sources,
+        matches=matches.table(kind),
+        segments=matches.segments if is_content else None,
+        verification=matches.verification if is_content and matches.verification is not None else verification_table(),
+    )
+    return counted_rows(sample_findings(searched), kind)

@@ -12,7 +12,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..analysis._grades import LEFT_OUT, OTHER_MOMENT, SAMPLE, findings_table
+from ..analysis._grades import LEFT_OUT, OTHER_MOMENT, SAMPLE, verification_table
 from ..base._cache import Entry
 from ..base.logs import progress
 from ..corpus._recording import Recording
@@ -39,8 +39,12 @@ Row = Mapping[str, Any]
 """A pair of frames, with the keys of search._templates.PAIR."""
 
 
-def verify(matches: Matches) -> Matches:
-    """The matches with their findings. A sample is tested segment by segment, and a real video by its best pairs."""
+def verify(matches: Matches, are_duplicates: Callable[[str, str], bool] = lambda *_: False) -> Matches:
+    """The matches with the verifier's table. A sample is tested segment by segment, and a real video by its best pairs.
+
+    Args:
+        are_duplicates: whether two clips of the corpus are one item. A real video then counts by its best other pair.
+    """
     queries, roles = matches.queries.features["content"], matches.queries.roles
     references = matches.corpus.references["content"]
     pairs = matches.table("content") if roles or matches.segments is None else matches.segments
@@ -59,21 +63,29 @@ def verify(matches: Matches) -> Matches:
         ranked |= plain_pairs(sorted(plain), queries, references, (matches.queries.footage, matches.corpus.footage))
     rows, names = list[dict](), sorted(ranked)
     for first in progress(range(0, len(names), QUERIES_AT_ONCE), "verify", unit=f"x {QUERIES_AT_ONCE} samples"):
-        batch = _Batch({name: ranked[name] for name in names[first : first + QUERIES_AT_ONCE]}, matches, plain)
+        batch = _Batch({name: ranked[name] for name in names[first : first + QUERIES_AT_ONCE]}, matches, plain, are_duplicates)
         rows += [row for name in batch.ranked for row in (*batch.findings(name), *batch.halves(name))]
         batch.release()
     # A sample that shows nothing else is counted by its template.
     alone = ~templates["query"].isin(ranked.keys()) & ~templates["query"].duplicated()
     rows += templates.assign(counted=alone).to_dict("records")
     blank = {"verified": False, "shared": 0, "duplicates": "", "counted": False, "reason": "", "scene": False}
+    blank["tested"] = False
     rows = [blank | {"role": roles.get(row["query"], SAMPLE)} | row for row in rows]
-    return replace(matches, findings=findings_table(rows).sort_values("query", kind="stable", ignore_index=True))
+    return replace(matches, verification=verification_table(rows).sort_values("query", kind="stable", ignore_index=True))
 
 
 class _Batch:
     """Some queries with their pairs, best first. `plain` are the queries without descriptors."""
 
-    def __init__(self, ranked: dict[str, list[dict]], matches: Matches, plain: Collection[str]) -> None:
+    def __init__(
+        self,
+        ranked: dict[str, list[dict]],
+        matches: Matches,
+        plain: Collection[str],
+        are_duplicates: Callable[[str, str], bool],
+    ) -> None:
+        self._are_duplicates = are_duplicates
         self.ranked, self._roles, self._plain = ranked, matches.queries.roles, plain
         self._matches, self._footage = matches, (matches.queries.footage, matches.corpus.footage)
         self._recordings: tuple[dict[str, Recording], ...] = {}, {}
@@ -138,7 +150,7 @@ class _Batch:
         return Entry(self._key(SAMPLE_SIDE, pair), self._key(SOURCE_SIDE, pair), *question)
 
     def findings(self, name: str) -> list[dict]:
-        """The findings on one query: its counted pair, and every other one that is not unrelated."""
+        """The findings on one query: its counted pair, and every other one that was tested."""
         pairs, rows, failed, beside = self.ranked[name], list[dict](), list[dict](), list[dict]()
         for pair in filter(self._is_due, pairs):
             near = [other for other in failed if self._overlap(pair, other)]
@@ -152,13 +164,14 @@ class _Batch:
                 found, reason = self._judged(pair), ""
             except (VidmemError, ClipError) as error:
                 found, reason = Finding(False), error.reason if isinstance(error, ClipError) else str(error)
-            rows.append(pair | found._asdict() | {"duplicates": " ".join(found.duplicates), "reason": reason})
+            rows.append(
+                pair | found._asdict() | {"duplicates": " ".join(found.duplicates), "reason": reason, "tested": not reason}
+            )
             failed += [] if found.verified else [pair]
             if found.verified and name in self._roles:
                 return self._beside_duplicates(rows[-1], pairs)
         best = rows[0] if rows else pairs[0]
-        others = [row for row in rows[1:] if row["verified"] or row["shared"] or row["scene"]]
-        return [best | {"counted": True}, *others, *beside]
+        return [best | {"counted": True}, *rows[1:], *beside]
 
     def halves(self, name: str) -> list[dict]:
         """The finding on two moments of a training video that do not overlap. It shows how often another take verifies."""
@@ -179,7 +192,7 @@ class _Batch:
 
             is_take, verified = Entry(video.key, "halves").get(finding)
             pair = dict(zip(PAIR, (name, name, *frames, np.nan)))
-            return [pair | {"role": OTHER_MOMENT, "verified": verified, "scene": not verified}] * is_take
+            return [pair | {"role": OTHER_MOMENT, "verified": verified, "scene": not verified, "tested": True}] * is_take
         return []
 
     def _overlap(self, pair: Row, other: Row, margin_s: float = 0.25) -> bool:
@@ -244,20 +257,25 @@ class _Batch:
             raise
 
     def _beside_duplicates(self, copy: dict, pairs: Sequence[dict]) -> list[dict]:
-        """A real clip's verified pair with all its duplicates, and its best other pair. The score is taken to rank them."""
+        """A real clip's verified pair with all its duplicates, and its best other pair. The score is taken to rank them.
+
+        The verifier also passes what a model has redrawn. So a verified pair that is no duplicate stays the counted one.
+        """
 
         def differs(pair: dict) -> bool:
             with suppress(VidmemError, ClipError):
-                return not self._entry(pair, "same").get(lambda: self._pair(pair).is_same_footage)
+                return not self._are_duplicates(pair["query"], pair["reference"])
             return False
 
-        known = {copy["reference"], *copy["duplicates"].split()}
-        close = [pair for pair in pairs if pair["score"] >= MIN_DUPLICATE_SCORE and pair["reference"] not in known]
-        known |= {pair["reference"] for pair in close[: bisect_left(close, True, key=differs)]}
+        if copy["query"] not in self._plain and differs(copy):  # lettering verifies only if it is equal
+            return [copy | {"duplicates": "", "counted": True}]
+        close = [pair for pair in pairs if pair["score"] >= MIN_DUPLICATE_SCORE and pair["reference"] != copy["reference"]]
+        known = {copy["reference"], *(pair["reference"] for pair in close[: bisect_left(close, True, key=differs)])}
         rest = [pair | {"counted": True} for pair in pairs if pair["reference"] not in known][:1]
         if rest and self._is_due(best := rest[0]):
             with suppress(VidmemError, ClipError):
                 best["scene"] = self._entry(best, "scene").get(lambda: self._pair(best).overlay.shows_one_scene)
+                best["tested"] = True
         return [copy | {"duplicates": " ".join(sorted(known - {copy["reference"]}))}, *rest]
 
 

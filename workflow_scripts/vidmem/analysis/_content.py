@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from functools import cached_property
+from functools import cached_property, partial
 
 import pandas as pd
 
@@ -14,7 +14,7 @@ from ..scoring.thresholds import Threshold, choose_in_force
 from ._segments import matches_table
 from .results import Results
 from .summary import _summary
-from .verdict import _verdict
+from .verdict import _models_of
 
 
 class ContentResults(Results):
@@ -40,21 +40,24 @@ class ContentResults(Results):
         """Scores by content of a set of clips, or of the calibration of a corpus."""
         role, _, name = clips.partition("-")
         if role == "calibration":
-            return self._once(self._negatives, name) if _is_whole(self.settings) else super().scores(clips)
+            return self._once(partial(self._negatives, name), clips) if _is_whole(self.settings) else super().scores(clips)
+        return self._reviewed(clips, self._stored_scores(clips))
+
+    def _stored_scores(self, clips: str) -> pd.DataFrame:
+        role, _, name = clips.partition("-")
+        if role == "calibration":
+            return super()._stored_scores(clips)
         corpus, metric = self.models[name]["corpus"] if role == "generated" else name, self.settings["content"]["metric"]
         self._in_force[corpus][metric].required(f"calibration of corpus {corpus}, metric {metric}")
         prompts = dict(zip(self.clips(clips)["clip_id"], self.clips(clips)["prompt_id"]))
-        scores = top_scores(self.parts(f"matches/{clips}/*.content.parquet"), prompts, self.thresholds(corpus))
-        return self._reviewed(clips, scores)
+        return top_scores(self._parts_once(f"matches/{clips}/*.content.parquet"), prompts, self.thresholds(corpus))
 
     def _negatives(self, corpus: str) -> pd.DataFrame:
         excerpts = self.parts(f"data/corpus-{corpus}/excerpts.parquet")
-        matches, findings = self.parts(f"negatives/{corpus}/*.parquet"), self._findings(f"corpus-{corpus}")
+        matches, findings = self.parts(f"negatives/{corpus}/*.parquet"), self._verification(f"corpus-{corpus}")
         return content_negatives(matches, excerpts, findings)
 
 
 def content_answer(run: ContentResults) -> tuple[list[str], pd.DataFrame]:
     """The answer on content in lines for a terminal, and the content rows of matches_table."""
-    matches = matches_table(run, ["content"])
-    verdict = _verdict(run, pd.DataFrame(), matches)
-    return _summary(list(verdict["models"].values()), run.interval.level, ["content"]), matches
+    return _summary(list(_models_of(run).values()), ["content"]), matches_table(run, ["content"])

@@ -29,7 +29,7 @@ from ..corpus.listing import REPEATS, find_items
 from ..corpus.reading import Wanted
 from ..errors import VidmemError
 from ..features.metrics import GSSCD
-from ._text import unusable_sentences
+from ._notes import unusable_notes
 from .results import Results
 
 ASKED = 1000
@@ -241,8 +241,8 @@ def unread_so_far(root: Path) -> list[str]:
     for kind, side in (("corpus", "training"), ("generated", "generated")):
         for folder in sorted(root.glob(f"data/{kind}-*")):
             with suppress(VidmemError):  # a damaged table is the error of the run
-                found = {"unusable": {side: _count_unread(sorted(folder.glob("*.clips.parquet")))}}
-                told += [f"{folder.name}: {text}" for text in unusable_sentences(found).values()]
+                if found := _count_unread(sorted(folder.glob("*.clips.parquet"))):
+                    told += [f"{folder.name}: {note.text}" for note in unusable_notes({side: found})]
     return told
 
 

@@ -14,18 +14,17 @@ from ..base.clip_table import REFERENCE_SPLITS
 from ..base.code_digest import workflow_folder
 from ..base.store import save_json, save_text
 from ..features.metrics import KINDS
-from ._text import as_shown, coverage_sentences, findings_sentences, headline, match_sentence, on_one_line, percent
+from ._text import match_sentence, on_one_line, percent
 from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
 from .rates import copies_found, shares
 from .results import Results
-from .summary import SHOWN, Model, at_least, sentence, strongest_match, things
+from .summary import SHOWN, Model, _answer_text, at_least, notes_of, strongest_match, things
 from .verdict import check_verdict, verdict_of
 
 SAYS = {
     REPLAYS: "The model has memorized {what} from its training data.",
-    NO_EVIDENCE: "There is no evidence that the model has memorized {what} from its training data. "
-    "A memorization rate of {margin} would have been detected.",
-    INCONCLUSIVE: "The audit is inconclusive on whether the model has memorized {what} from its training data. {reason}",
+    NO_EVIDENCE: "There is no evidence that the model has memorized {what} from its training data.",
+    INCONCLUSIVE: "The audit is inconclusive on whether the model has memorized {what} from its training data.",
 }
 """Answer -> what the statement says of a kind of replay. Nothing is said where the answer is not defined."""
 
@@ -76,28 +75,20 @@ def statement_of(
     level = config["interval"]["level"]
     parts = [f"# Have these models memorized their training data? Audit “{plain(verdict['run'])}”"]
     for name, model in verdict["models"].items():
-        parts += [
-            f"## {plain(model['label'])}",
-            " ".join(
-                [
-                    *_about(model, config.get("models", {}).get(name, {}).get("kind") == "files"),
-                    *asked.get(name, ()),
-                    *map(plain, coverage_sentences(model)),
-                ]
-            ),
-        ]
-        parts += [*_verified(model), *_results(model, verdict, level), *_strongest(model), *_limits(model)]
+        about = _about(model, config.get("models", {}).get(name, {}).get("kind") == "files")
+        parts += [f"## {plain(model['label'])}", *_answers(model, level), *_strongest(model)]
+        parts += [" ".join([*about, *asked.get(name, ())]), *_rates_by_score(model, level), *_limits(model)]
     parts += ["## Method", *_method(verdict, copies), "## Safeguards", *_safeguards(config), "## Versions"]
     return "\n\n".join([*parts, _versions(verdict)]) + "\n"
 
 
-def plain(text: str) -> str:
-    """A text of users on one line, without effect in Markdown or HTML.
+def plain(text: str, limit: int = 200) -> str:
+    """A text of users on one line, without effect in Markdown or HTML. A text beyond `limit` letters is cut.
 
     >>> plain("a|b <i>*c*</i>")
     'a\\\\|b \\\\<i\\\\>\\\\*c\\\\*\\\\</i\\\\>'
     """
-    return re.sub(r"([\\`*_{}\[\]<>#|~!&])", r"\\\1", on_one_line(text))
+    return re.sub(r"([\\`*_{}\[\]<>#|~!&])", r"\\\1", on_one_line(text, limit))
 
 
 def _about(model: Model, supplied: bool) -> Iterator[str]:
@@ -111,35 +102,35 @@ def _about(model: Model, supplied: bool) -> Iterator[str]:
            f"{training['n_clips']} training items of the corpus {plain(model['corpus'])}.")  # fmt: skip
 
 
-def _verified(model: Model) -> Iterator[str]:
-    """The verified copies, with their strongest pairs."""
-    if told := headline(model):
-        yield " ".join([f"**{told}**", *findings_sentences(model)])
-    if pairs := [match for match in model["content"]["worst"] if match.get("verified")]:
-        yield "\n".join(f"* {plain(match_sentence(match))}" for match in pairs)
+def _answers(model: Model, level: float) -> Iterator[str]:
+    """The answer on each kind, with the interval of the rate that it rests on."""
+    for kind in (kind for kind in SHOWN if kind in model and model[kind]["answer"] in SAYS):
+        found = model[kind]
+        text = f"**{SAYS[found['answer']].format(what=SHOWN[kind])}** {plain(_answer_text(found), 1000)}"
+        if found["answer"] == REPLAYS and "rests_on" in found:
+            text += f" The {percent(level)} interval of that rate is {_ends(found['rests_on'])}."
+        yield text
 
 
-def _results(model: Model, verdict: Mapping[str, Any], level: float) -> Iterator[str]:
-    """What was found by each kind: the answer, and the share beside that of chance."""
-    margin = percent(verdict["answer"]["margin"])
-    for kind in (kind for kind in SHOWN if kind in model):
-        found, floor = as_shown(model[kind]), as_shown(model[kind])["held_out"]
-        if found["share"] is None:
-            continue
-        told = SAYS[found["answer"]].format(what=SHOWN[kind], margin=margin, reason=sentence(found["reason"]))
-        share = (
-            f"{percent(found['share'])} of its {things(model)} match a training item ({percent(level)} interval {_ends(found)})"
-        )
-        if floor and floor["share"] is not None:
-            whose = "Training-set" if floor.get("source") == "training" else "Held-out"
-            share += f". {whose} baseline: {percent(floor['share'])} of {floor['n']} real items"
-        yield f"**{told}** {share}."
+def _rates_by_score(model: Model, level: float) -> Iterator[str]:
+    """The papers' rates, which a reader may want to compare with theirs."""
+    rates = []
+    for kind in (kind for kind in SHOWN if kind in model and model[kind]["share"] is not None):
+        found, baseline = model[kind], model[kind]["held_out"]
+        rate = f"By {SHOWN[kind]}, {percent(found['share'])} of its {things(model)} ({percent(level)} interval {_ends(found)})"
+        if baseline and baseline["share"] is not None:
+            whose = "training-set" if baseline.get("source") == "training" else "held-out"
+            rate += f"; the {whose} baseline is {percent(baseline['share'])} of {baseline['n']} real items"
+        rates.append(f"{rate}.")
+    if rates:
+        yield " ".join(["The papers' rate by score (Table 2) counts all that reach the threshold, copies or not.", *rates])
 
 
 def _strongest(model: Model) -> Iterator[str]:
-    """The strongest match, so that a reader can look at it."""
-    best = strongest_match([model])
-    if best is not None:
+    """The verified copies, or else the strongest match, so that a reader can look at them."""
+    if copies := [match for match in model["content"]["worst"] if match.get("verified")]:
+        yield "\n".join(f"* {plain(match_sentence(match))}" for match in copies)
+    elif best := strongest_match([model]):
         scored = f"{at_least(best['score'])} of 1"
         ids = f"sample {plain(best['generated'])}, training item {plain(best['training'])}"
         placed = {"generated_file", "duration_s"} <= best.keys()
@@ -151,8 +142,8 @@ def _ends(found: Mapping[str, Any]) -> str:
 
 
 def _limits(model: Model) -> Iterator[str]:
-    if model["notes"]:
-        yield "\n".join(f"* {plain(note)}" for note in model["notes"])
+    if notes := notes_of(model):
+        yield "\n".join(f"* {plain(note, 1000)}" for note in notes)
 
 
 def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -> Iterator[str]:
@@ -163,7 +154,7 @@ def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -
     how = "Keyframes of all samples and training videos were compared, and the closest ones refined frame by frame."
     how = how if whole else "The frames read from each sample were compared with those of every training item."
     yield f"{how} An exact copy scores 1. The thresholds for a match are {limits}."
-    if any(map(headline, verdict["models"].values())):
+    if any("verified" in model["content"] for model in verdict["models"].values()):
         yield "A copy is verified if its pixels agree with those of the training item, in space and in time."
     floors = [model[kind]["held_out"] for model in verdict["models"].values() for kind in KINDS]
     trained = any(floor and floor.get("source") == "training" for floor in floors)
@@ -192,6 +183,8 @@ def _versions(verdict: Mapping[str, Any]) -> str:
     about = verdict["provenance"]
     known = {"vidmem": f"{about['vidmem']}, commit {about['commit'] or 'not known'}", "configuration": about["config_sha256"],
              "corpus": about["corpus_sha256"]}  # fmt: skip
+    if weights := about.get("weights"):
+        known["weights of SSCD"] = plain(weights)
     known |= {f"samples of {plain(model['label'])}": model["generated_sha256"] for model in verdict["models"].values()}
     return "\n".join(f"* {name}: {value}" for name, value in known.items())
 

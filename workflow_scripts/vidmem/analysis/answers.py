@@ -1,12 +1,9 @@
-"""The answer of an audit: does a model replay its training clips, read against real clips that it never saw.
-
-The answer is the head of the report page, stands in the verdict, and ends the output of a run.
-"""
+"""The words of an answer, and the statistics of a rate against its baseline. _decide/rules.py gives the answer."""
 
 from __future__ import annotations
 
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -25,32 +22,19 @@ class AnswerRule:
     """How an answer is reached: the section `answer` of the configuration.
 
     Attributes:
-        margin: there is no evidence of replay only if this share of replays would have been seen, 0 to 1.
+        margin: a memorization rate that an audit should be able to rule out, 0 to 1.
         missing: largest share of training clips that could not be compared, and of prompts that failed, 0 to 1.
+        enforce_margin: whether an audit that cannot rule out `margin` is inconclusive. It is if the user states a margin.
     """
 
     margin: float
     missing: float
+    enforce_margin: bool = False
 
     def __post_init__(self) -> None:
         for name, value in vars(self).items():
             if not 0 <= value <= 1:
                 raise VidmemError(f"{name} in 0..1", value, "AnswerRule")
-
-
-@dataclass(frozen=True)
-class Answer:
-    """Whether a model replays one kind of content, and why the answer is this one.
-
-    Attributes:
-        answer: one of ANSWERS.
-        reason: the reason in a sentence.
-        difference: how far the share exceeds the floor, see Floor.excess; None without a floor.
-    """
-
-    answer: str
-    reason: str
-    difference: Interval | None
 
 
 def difference_interval(share: Interval, floor: Interval) -> Interval:
@@ -106,29 +90,6 @@ def is_clear(share: Interval, floor: Floor, rule: AnswerRule) -> bool:
     difference = floor.excess(share)
     hidden = 0 <= difference.high < rule.margin * (1 - floor.one.value)
     return difference.low > 0 or share.high < rule.margin or hidden
-
-
-def answer_of(share: Interval | None, floor: Floor | None, lacking: Sequence[str], rule: AnswerRule) -> Answer:
-    """Read a share against its floor.
-
-    Args:
-        share: share of the prompts that replay training clips; None if it is not defined.
-        floor: what chance reaches, from real clips that the model never saw; None if there are none.
-        lacking: what is missing from the audit beyond the stated share, each as a sentence.
-    """
-    if share is None:
-        return Answer(UNDEFINED, "none of its samples has such a score", None)
-    difference = None if floor is None else floor.excess(share)
-    if lacking:
-        return Answer(INCONCLUSIVE, "; ".join(lacking), difference)
-    if floor is None or difference is None:
-        return Answer(INCONCLUSIVE, "there is no held-out data, so the false-positive rate is unknown", None)
-    if difference.low > 0:
-        return Answer(REPLAYS, "the rate is above the held-out baseline", difference)
-    if is_clear(share, floor, rule):
-        seen = f"a memorization rate of {percent(rule.margin)} would have been detected"
-        return Answer(NO_EVIDENCE, f"the rate is not above the held-out baseline; {seen}", difference)
-    return Answer(INCONCLUSIVE, "there is too little data to decide", difference)
 
 
 def lacking_parts(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 
 import numpy as np
 import pandas as pd
@@ -11,13 +11,13 @@ from ..base.clip_table import REFERENCE_SPLITS
 from ..base.store import stacked
 from ..corpus._samples import file_of
 from ..features.clip_features import ClipFeatures, motion_features
-from ..features.metrics import GSSCD, KINDS, OWN, REGIONS
+from ..features.metrics import KINDS, OWN, REGIONS
 from ..features.motion_comparison import _verdict_filter
 from ..features.motion_rule import MotionRule
 from ..features.natural_motion import natural_windows
 from ._coverage import is_clip
+from ._decide.step import findings_of
 from ._segments import training_file
-from .dismissed import Dismissed, _dismissed_in, _findings_of, dismissed_rows
 from .results import Results
 
 ABOUT = ["clip_id", "corpus", "source", "split", "file", "start_s", "caption", "copies", "status", "reason"]
@@ -36,18 +36,10 @@ def training_clips(run: Results) -> pd.DataFrame:
 def _clips_of(run: Results, corpus: str) -> pd.DataFrame:
     models, listed = [name for name, about in run.models.items() if about["corpus"] == corpus], run.clips(f"corpus-{corpus}")
     training = listed[is_clip(listed)]
-    made, scores, matches = (
-        pd.concat([read(name).assign(model=name) for name in models])
-        for read in (
-            lambda name: run.clips(f"generated-{name}"),
-            lambda name: run.scores(f"generated-{name}"),
-            lambda name: run.parts(f"matches/generated-{name}/*.parquet"),
-        )
-    )
+    made = pd.concat([run.clips(f"generated-{name}").assign(model=name) for name in models])
+    findings = stacked([findings_of(run, f"generated-{name}").assign(model=name) for name in models])
     metrics, limits = {kind: run.settings[kind]["metric"] for kind in run.kinds}, run.thresholds(corpus)
-    gone = _dismissed_in(run)
-    pairs = {kind: _looked_at(pair_scores(matches, scores, metrics[kind]), corpus, kind, gone) for kind in KINDS}
-    pairs["content"] = _with_findings(run, models, pairs["content"], limits[metrics["content"]])
+    pairs = {kind: _pairs_of_sources(findings, kind) for kind in KINDS}
     unscored = training[~training["clip_id"].isin(pairs["motion"]["clip_id"])]
     flows = run.features(f"corpus-{corpus}", "motion", unscored.loc[unscored["count"] != 1, "clip_id"])
     motion = run.settings["motion"]
@@ -59,7 +51,22 @@ def _clips_of(run: Results, corpus: str) -> pd.DataFrame:
         rows["answer"] = [
             clip_answer(row | {"motionless": motionless.get(row["clip_id"], "")}) for row in rows.to_dict("records")
         ]
-    return with_parts(rows, scores, metrics[REGIONS]) if REGIONS in metrics else rows
+    if REGIONS not in metrics:
+        return rows
+    return with_parts(
+        rows, pd.concat([run.scores(f"generated-{name}").assign(model=name) for name in models]), metrics[REGIONS]
+    )
+
+
+def _pairs_of_sources(findings: pd.DataFrame, kind: str) -> pd.DataFrame:
+    """The findings by one kind as a table of pair_scores with `verified` and `flagged`, those that count first."""
+    pairs = findings[(findings["kind"] == kind) & (findings["source"] != "") & ~findings["dismissed"]]
+    if kind == "content":
+        pairs = pairs.assign(view="")  # the views of this table are those of motion
+    names = {"source": "clip_id", "sample": "generated", "sample_frame": "query_frame", "source_frame": "reference_frame"}
+    pairs = pairs.rename(columns=names)[[*names.values(), "score", "model", "view", "verified", "flagged"]]
+    order = ["verified", "flagged", "score", "model", "generated"]
+    return pairs.sort_values(order, ascending=[False] * 3 + [True] * 2).drop_duplicates(["clip_id", "model", "generated"])
 
 
 def pair_scores(matches: pd.DataFrame, scores: pd.DataFrame, metric: str) -> pd.DataFrame:
@@ -84,36 +91,6 @@ def pair_scores(matches: pd.DataFrame, scores: pd.DataFrame, metric: str) -> pd.
     both = pd.concat([found, own], ignore_index=True)
     both = both.sort_values(["score", "model", "generated"], ascending=[False, True, True])
     return both.drop_duplicates(["clip_id", "model", "generated"])
-
-
-def _looked_at(pairs: pd.DataFrame, corpus: str, kind: str, gone: Dismissed) -> pd.DataFrame:
-    """Pairs of pair_scores without those that a person has dismissed."""
-    if not gone or pairs.empty:
-        return pairs
-    named = pairs.rename(columns={"clip_id": "match", "generated": "clip_id"}).groupby("model")
-    looked = [dismissed_rows(own, (f"generated-{model}", f"corpus-{corpus}"), kind, gone) for model, own in named]
-    return pairs[~pd.concat(looked).reindex(pairs.index)]
-
-
-def _with_findings(run: Results, models: Sequence[str], pairs: pd.DataFrame, threshold: float) -> pd.DataFrame:
-    """Pairs of pair_scores by content with `verified` and `flagged`, those that count first.
-
-    A sample that shows a template counts only by the pair that verification found beside it.
-    A copy also counts for the training clips that verification found to show the same footage as its source.
-    """
-    keys, names = ["clip_id", "model", "generated"], {"reference": "clip_id", "query": "generated"}
-    findings = stacked([_findings_of(run, name).assign(model=name) for name in models]).rename(columns=names)
-    templated = findings.groupby(keys[1:])["shared"].transform("max") > 0
-    own = findings[findings["verified"] | (templated & findings["counted"] & (findings["shared"] == 0))]
-    if run.settings["content"]["metric"] != GSSCD:  # verification knows GSSCD only
-        own = own.drop(columns="score").merge(pairs[[*keys, "score"]], on=keys, how="left").fillna({"score": 0.0})
-    own = own.assign(view="", flagged=own["verified"] | (own["score"] >= threshold))[[*pairs, "verified", "flagged"]]
-    gone = pd.MultiIndex.from_frame(pairs[keys[1:]]).isin(pd.MultiIndex.from_frame(findings.loc[templated, keys[1:]]))
-    twins = findings[findings["verified"]].assign(clip_id=lambda rows: rows["duplicates"].str.split()).explode("clip_id")
-    is_twin = pd.MultiIndex.from_frame(pairs[keys]).isin([*twins[keys].dropna().itertuples(index=False, name=None)])
-    both = stacked([own, pairs.assign(verified=is_twin, flagged=is_twin | ((pairs["score"] >= threshold) & ~gone))])
-    order = ["verified", "flagged", "score", "model", "generated"]
-    return both.sort_values(order, ascending=[False] * 3 + [True] * 2).drop_duplicates(keys)
 
 
 def nearest_generated(pairs: pd.DataFrame) -> pd.DataFrame:
@@ -235,9 +212,10 @@ def clip_answer(row: Mapping) -> str:
             lacks = row["motionless"] if kind == "motion" else ""
             said.append(f"Its {kind}: {lacks or 'no score, because it is not among the nearest neighbours of any sample'}.")
         elif row[f"{kind}_verdict"]:
-            is_copy = kind != "content" or row.get("content_verified", 1)
-            verb, found = ("copy", "is memorized") if is_copy else ("match", "is flagged, but no copy is verified")
-            often = f", and {row[f'{kind}_times']} samples {verb} it in total" if row[f"{kind}_times"] > 1 else ""
+            copies = row.get("content_verified") if kind == "content" else None
+            found = "is copied" if copies else "is flagged" if copies is None else "is flagged, but no copy is verified"
+            verb, times = ("copy", copies) if copies else ("match", row[f"{kind}_times"])
+            often = f", and {times} samples {verb} it in total" if times > 1 else ""
             said.append(f"Its {kind} {found}: {sample} reaches {score:.2f}{often}.")
         else:
             said.append(f"Its {kind}: not found, the closest is {sample} at {score:.2f}.")

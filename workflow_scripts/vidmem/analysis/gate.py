@@ -25,8 +25,9 @@ from ..past._older_audits import (
     with_other_weights,
 )
 from ..past.formats import KNOWN
-from ._samples import Counts
-from ._text import lost_seconds, on_one_line, percent, review_sentences
+from ._decide.evidence import Copies
+from ._notes import review_notes
+from ._text import lost_seconds, on_one_line, percent
 from .answers import REPLAYS, AnswerRule, difference_interval, lacking_parts
 from .summary import Model, things
 
@@ -370,7 +371,8 @@ def gate_text(table: pd.DataFrame, _models: Mapping[str, Model] | None = None) -
         return "Nothing to check: run vidmem gate VERDICT.json, or set gate.limits in the configuration."
     models = _models or {}
     lines = [line for row in table.to_dict("records") for line in _lines(row, models.get(row["model"], {}).get("names", {}))]
-    lines += [f"      {on_one_line(name)}: {text}" for name, model in models.items() for text in review_sentences(model)[:1]]
+    for name, model in models.items():
+        lines += [f"      {on_one_line(name)}: {note.text}" for note in review_notes(model) if note.kind == "reviewed"]
     passed = table["passes"].all()
     return "\n".join([*lines, "The models pass the gate." if passed else "The models fail the gate."])
 
@@ -387,7 +389,7 @@ def _lines(row: Mapping[str, Any], names: Mapping[str, str]) -> list[str]:
     if row["rule"] != "against":
         return [f"{head}{percent(row['now'])}, allowed {percent(row['allowed'])}"]
     counted = "samples" if row["counted"] == "clips" else row["counted"]  # the table keeps the word that programs read
-    change = f"{percent(row['before'])} -> {percent(row['now'])} of {row['n']} {counted}"
+    change = f"{percent(row['before'])} -> {percent(row['now'])} of {row['n']} {counted} by score"
     ends = f"difference {_points(row['low'])} to {_points(row['high'])} percentage points, allowed {_points(row['allowed'])}"
     new = [f"      new: {on_one_line(names.get(name, name))}" for name in row["new"].split()]
     return [
@@ -453,7 +455,7 @@ def _is_narrow(model: Model) -> bool:
 
 def _more_copies(now: Model, before: Model, margin: float, level: float) -> tuple[bool, str]:
     """Whether the rate of verified copies rose by more than a margin, by Fisher's exact test; and that in words."""
-    counts = Counts(*(model["content"]["verified"][key] for model in (now, before) for key in ("n", "of")))
+    counts = Copies(*(model["content"]["verified"][key] for model in (now, before) for key in ("n", "of")))
     rates = counts.copies / max(1, counts.samples), counts.held_out_copies / max(1, counts.held_out)
     told = f"most real items share a scene, so the rate of verified copies decides: {percent(rates[1])} -> {percent(rates[0])}"
     return rates[0] - rates[1] > margin and counts.p < 1 - level, told

@@ -14,11 +14,11 @@ import pandas as pd
 
 from ..base.clip_table import usable
 from ..base.identity import video_of
+from ..base.store import stacked
 from ..features.metrics import GSSCD, OFS, OWN, UNFILTERED
 from ..features.statistics import IntervalRule, share_columns, threshold_at
-from ..scoring.calibration import _by_negative, _why_blind, negatives_of
+from ..scoring.calibration import _by_negative, _is_duplicate, _why_blind, negatives_of
 from ..scoring.scores import VerdictRule, is_defined, prompt_verdicts
-from ._grades import graded
 from ._text import as_stated
 from .answers import AnswerRule, Floor, is_clear
 from .results import Results
@@ -62,7 +62,7 @@ def unseen_clips(run: Results, corpus: str) -> Unseen:
     clips, scores = run.clips(f"corpus-{corpus}"), run.scores(f"corpus-{corpus}")
     calibration, same = run.scores(f"calibration-{corpus}"), run.settings["calibration"]["duplicate"]
     held = clips[clips["split"] == "heldout"]
-    own, findings = scores[scores["clip_id"].isin(held["clip_id"])], run._findings(f"corpus-{corpus}")
+    own, findings = scores[scores["clip_id"].isin(held["clip_id"])], run._verification(f"corpus-{corpus}")
     if verifies := bool(run.files(f"verified/corpus-{corpus}/*.parquet")):
         leaks = _verified_leaks(own, findings)
     else:
@@ -78,11 +78,13 @@ def unseen_clips(run: Results, corpus: str) -> Unseen:
     return Unseen("training", clips[clips["clip_id"].isin(others["clip_id"])], others, leaks)
 
 
-def _verified_leaks(scores: pd.DataFrame, findings: pd.DataFrame) -> pd.DataFrame:
-    """What `leaked` gives, by verification. No sample is dropped for its score, so no real clip may be."""
-    best = graded(scores[scores["metric"] == GSSCD], findings[findings["verified"]], np.inf)
-    own_video = best["clip_id"].map(video_of) == best["match"].map(video_of)
-    return leaked(best[best["verified"] | own_video], -np.inf)
+def _verified_leaks(scores: pd.DataFrame, tests: pd.DataFrame) -> pd.DataFrame:
+    """What `leaked` gives, by the verifier's table. No sample is dropped for its score, so no real clip may be."""
+    best = scores.loc[scores["metric"] == GSSCD, ["clip_id", "metric", "match", "value"]]
+    duplicates = tests[_is_duplicate(tests) & tests["query"].isin(best["clip_id"])].assign(metric=GSSCD)
+    duplicates = duplicates.rename(columns={"query": "clip_id", "reference": "match", "score": "value"})[best.columns]
+    of_one_video = best[best["clip_id"].map(video_of) == best["match"].map(video_of)]
+    return leaked(stacked([duplicates, of_one_video]).drop_duplicates("clip_id"), -np.inf)
 
 
 def limit_of_leaks(calibration: pd.DataFrame, duplicate: float) -> float:

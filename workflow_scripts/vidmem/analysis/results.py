@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import json
 import math
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Hashable, Iterable, Mapping
 from fnmatch import fnmatch
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
 from typing import Any
 
@@ -22,8 +22,9 @@ from ..features.metrics import KINDS, REGIONS
 from ..features.motion_comparison import MotionComparison
 from ..features.statistics import IntervalRule
 from ..past.formats import check_format, current_verdict
+from ..scoring.scores import COLUMNS as SCORE_COLUMNS
 from ..scoring.thresholds import Threshold, load_in_force
-from ._grades import findings_table
+from ._grades import verification_table
 from ._text import on_one_line
 
 _USER_TEXTS = [
@@ -44,7 +45,7 @@ class Results:
     def __init__(self, root: Path | str, files: Iterable[Path | str], settings: Mapping[str, Any]):
         self.root, self.settings = Path(root), settings
         self._files = {relative(path, root): str(path) for path in files}
-        self._read: dict[tuple, pd.DataFrame] = {}
+        self._read: dict[Hashable, pd.DataFrame] = {}
         self._decisions: dict[tuple[str, str], Mapping[tuple[str, str, str], str]] = {}
 
     # What the configuration says.
@@ -91,7 +92,13 @@ class Results:
 
     def scores(self, clips: str) -> pd.DataFrame:
         """Scores of a set of clips, as score_clips writes them."""
-        return self._reviewed(clips, self._once(load_table, self.file(f"scores/{clips}.parquet")))
+        self.file(f"scores/{clips}.parquet")  # its error names a file that the job does not declare
+        return self._reviewed(clips, self._stored_scores(clips))
+
+    def _stored_scores(self, clips: str) -> pd.DataFrame:
+        """The scores of a set without a person's decisions. One pair that `compare` has searched has none."""
+        paths = self.files(f"scores/{clips}.parquet")
+        return self._once(partial(load_table, paths[0]), paths[0]) if paths else pd.DataFrame(columns=SCORE_COLUMNS)
 
     def _reviewed(self, clips: str, scores: pd.DataFrame) -> pd.DataFrame:
         role, _, model = clips.partition("-")
@@ -100,7 +107,7 @@ class Results:
             from ._decisions import with_decisions
 
             if self.files(pattern := f"matches/{clips}/*.{kind}.parquet"):  # the early answer has none by motion
-                scores = with_decisions(scores, decided, kind, self.settings[kind]["metric"], self._once(self.parts, pattern))
+                scores = with_decisions(scores, decided, kind, self.settings[kind]["metric"], self._parts_once(pattern))
         return scores
 
     def _decided(self, model: str) -> Mapping[tuple[str, str, str], str]:
@@ -114,7 +121,8 @@ class Results:
 
     def clips(self, clips: str) -> pd.DataFrame:
         """Clip table of a set."""
-        return self._once(listed_clips, self.files(f"data/{clips}/shards-*.json")[0])
+        path = self.files(f"data/{clips}/shards-*.json")[0]
+        return self._once(partial(listed_clips, path), path)
 
     def features(self, clips: str, kind: str, chosen: Iterable[str] | None = None) -> ClipFeatures:
         """Features of a set of clips, of all or of the chosen ones; see listed_features."""
@@ -126,11 +134,16 @@ class Results:
         """Tables whose files fit a pattern, as one."""
         return load_tables(self.files(pattern))
 
-    def _findings(self, clips: str) -> pd.DataFrame:
-        """What verification found in a set; see _grades.TYPES. Programs for releases declare no such files, and get no row."""
+    def _parts_once(self, pattern: str) -> pd.DataFrame:
+        return self._once(partial(self.parts, pattern), ("parts", pattern))
+
+    def _verification(self, clips: str) -> pd.DataFrame:
+        """The verifier's table of a set; see _grades.TYPES. Programs for releases declare no such files, and get no row."""
         pattern = f"verified/{clips}/*.parquet"
-        found = self._once(self.parts, pattern) if self.files(pattern) else findings_table()
-        return found if "scene" in found else found.assign(scene=False)  # 0.2.0 knew no scenes
+        found = self._parts_once(pattern) if self.files(pattern) else verification_table()
+        if "scene" not in found:  # 0.2.0 knew no scenes
+            found = found.assign(scene=False)
+        return found if "tested" in found else found.assign(tested=found["verified"] | found["scene"])
 
     def thresholds(self, corpus: str) -> dict[str, float]:
         """Metric -> threshold in force on a corpus; NaN if the calibration had too few negatives."""
@@ -159,10 +172,10 @@ class Results:
             dtype = dict.fromkeys(_USER_TEXTS, str) | dtype
         return load_csv(self.file(f"tables/{name}.csv"), dtype=dtype, **options)
 
-    def _once(self, read: Callable[[str], pd.DataFrame], path: str) -> pd.DataFrame:
-        if (read, path) not in self._read:
-            self._read[read, path] = read(path)
-        return self._read[read, path]
+    def _once(self, read: Callable[[], pd.DataFrame], key: Hashable) -> pd.DataFrame:
+        if key not in self._read:
+            self._read[key] = read()
+        return self._read[key]
 
 
 def _object(**parts: Any) -> dict:

@@ -19,13 +19,13 @@ import pandas as pd
 import torch
 
 from .._pipeline.calibrate import search_negatives
-from .._pipeline.decide import decide
 from .._pipeline.extract import extract
 from .._pipeline.files import training_videos
 from .._pipeline.records import Calibration, Corpus, Queries, Settings, Video
 from .._pipeline.search import search
+from .._pipeline.steps import decide_on
 from .._pipeline.verify import verify
-from ..analysis._grades import LEFT_OUT, graded
+from ..analysis._grades import LEFT_OUT
 from ..audit import CALIBRATED
 from ..base._cache import chosen_cache, using
 from ..base._machine_faults import naming_machine_faults
@@ -42,7 +42,7 @@ from ..generation._memory import check_decoder, free_memory
 from ..generation.adapter import out_of_memory
 from ..generation.output import as_frames
 from ..scoring.calibration import choose_thresholds
-from ..scoring.thresholds import Threshold, choose_in_force
+from ..scoring.thresholds import choose_in_force
 from ..search._indexing import Describer
 from ..search.references import OpenReferences
 from ._borrowing import borrowed
@@ -181,10 +181,10 @@ class Watch:
         clips = np.round(clips.clip(0, 1) * 255).astype(np.uint8)
         if self._known is None:
             self._known = TrainingClips(self._path, clips.shape[1:4], self._network())
-        found = self._known._graded(clips, self._known.chance if self.threshold is None else self.threshold)
-        best = found.sort_values(["verified", "verdict", "value"], ascending=False, kind="stable").iloc[0]
-        caption, share = self._captions[int(best["clip_id"])] if self._prompted else "", float(found["verdict"].mean())
-        closest = float(best["value"]), best["match"], caption
+        found = self._known._findings(clips, self._known.chance if self.threshold is None else self.threshold)
+        best = found.sort_values(["verified", "flagged", "score"], ascending=False, kind="stable").iloc[0]
+        caption, share = self._captions[int(best["sample"])] if self._prompted else "", float(found["flagged"].mean())
+        closest = float(best["score"]), best["source"], caption
         return Look(step, share, *closest, time.monotonic() - began, int(found["verified"].sum()))
 
     @contextmanager
@@ -274,11 +274,12 @@ class TrainingClips:
         if not videos:
             raise VidmemError("training videos or images that can be read", "none", str(path), "vidmem.watch")
         known = Queries.of(videos, settings)
+        self._clips = known.clips
         self._corpus = Corpus({"content": OpenReferences(known.features["content"], [*videos])}, known.footage)
         lengths = pd.Series({name: videos[name].recording.frames for name in choose_negatives([*videos], _NEGATIVES, 0)})
         counts = lengths.clip(upper=shape[0])
         middles = pd.DataFrame({"clip_id": lengths.index, "kind": LEFT_OUT, "first": (lengths - counts) // 2, "count": counts})
-        findings = search_negatives(self._corpus, middles, settings).table("findings")
+        findings = search_negatives(self._corpus, middles, settings).table("verification")
         others = findings[findings["counted"]].set_index("query")["score"]
         negatives = pd.DataFrame({"value": others, "metric": GSSCD, "normalisation": "raw", "kind": LEFT_OUT})
         chosen = choose_thresholds(negatives, max(1 - CHANCE, 1 / max(2, len(negatives))))
@@ -286,15 +287,15 @@ class TrainingClips:
 
     def nearest(self, clips: np.ndarray) -> tuple[np.ndarray, list[str]]:
         """For each of some clips, uint8 [N, T, H, W, 3]: the score of its most similar training clip, and the id of that."""
-        best = self._graded(clips, LOWEST, verified=False)
-        return best["value"].to_numpy(), list(best["match"])
+        best = self._findings(clips, LOWEST, verified=False)
+        return best["score"].to_numpy(), list(best["source"])
 
-    def _graded(self, clips: np.ndarray, threshold: float, verified: bool = True) -> pd.DataFrame:
-        """A row for each clip, whose id is its index, by the rule of an audit; see graded."""
+    def _findings(self, clips: np.ndarray, threshold: float, verified: bool = True) -> pd.DataFrame:
+        """The finding on each clip, whose id is its index, as an audit makes it."""
         settings, names = self._settings, [*map(str, range(len(clips)))]
         held = (Recording.of_frames(clip, _FPS * (len(clip) > 1), settings.size) for clip in clips)
         found = extract((Video({"set": "generated"}, one) for one in held), settings, ["content"])
         samples = {name: video for name, (_, video) in zip(names, found) if video}
         matches = search(Queries.of(samples, settings), self._corpus, settings)
-        scores = decide(matches, {GSSCD: Threshold(threshold)}, settings).scores.set_index("clip_id").loc[names].reset_index()
-        return graded(scores, verify(matches).table("findings"), threshold) if verified else scores
+        found_in = verify(matches) if verified else matches
+        return decide_on(found_in, self._clips, "content", GSSCD, threshold).set_index("sample").loc[names].reset_index()

@@ -4,86 +4,92 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from itertools import chain, zip_longest
 from typing import Any
 
-from ..analysis._text import as_shown, headline, short_name
+from ..analysis._text import short_name
 from ..analysis.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
-from ..analysis.summary import Model
+from ..analysis.summary import Model, _answer_text
+from ..analysis.training_to_fix import KEEP_ONE, MERGE
 from ..features.metrics import KINDS
 
 STEP = r"(|.*(?:steps?|checkpoint|ckpt|epoch|iter|iteration)[-_ =]?)(\d+)(\D*)"
 NAMED = 4
-"""Copied training files that the advice names."""
+"""Duplicated training files that the advice names."""
+WEAK_BOUND = 0.1
+"""An audit that would not have shown this memorization rate does not clear a model. Some 30 samples reach it."""
 
 
 def answer_of(model: Model) -> tuple[str, str]:
-    """The answer word that leads, and the answer on a model in a sentence or two."""
-    content, motion = (model[kind]["answer"] for kind in KINDS)
+    """The answer word that leads, and the answer on a model in a few sentences."""
+    content, motion = model["content"], model["motion"]
     name = f"“{model['label']}”"
-    if model["content"].get("verified", {}).get("n"):
-        lead = f"{name} copies training data." if content == REPLAYS else f"It is unclear whether {name} copies training data."
-    elif content == REPLAYS:
-        is_verified = "verified" in model["content"]
-        lead = f"{name} reproduces {'scenes of the ' * is_verified}training data."
-    elif motion == REPLAYS:
-        lead = f"{name} copies the motion of training videos."
-    else:
-        lead = (
-            f"There is no sign that {name} copies training data."
-            if content == NO_EVIDENCE
-            else f"The audit of {name} is inconclusive."
-        )
-    word = REPLAYS if REPLAYS in (content, motion) else content
-    return word, f"{lead} {headline(model)}".strip().replace(" samples: under", " samples, so their rate is under")
+    if content["answer"] == REPLAYS:
+        verb = "copies" if content.get("verified", {}).get("n") else "reproduces"
+        scenes = "scenes of the " if verb == "reproduces" and content.get("findings") else ""
+        return REPLAYS, f"{name} {verb} {scenes}training data. {_answer_text(content)}"
+    if motion["answer"] == REPLAYS:
+        return REPLAYS, f"{name} copies the motion of training videos. {_answer_text(motion)}"
+    if content["answer"] == NO_EVIDENCE:
+        return NO_EVIDENCE, f"There is no sign that {name} copies training data. {_answer_text(content)}"
+    why = content.get("text") or _answer_text(content)  # the advice beside it has the remedy
+    return content["answer"], f"It is unclear whether {name} copies training data. {why}"
 
 
 def rates_of(models: Sequence[Model]) -> tuple[list[str], list[tuple[str, bool, list[Any]]]]:
     """The columns of the table of rates, and its rows: a label, whether they are real items, and a rate or None for each."""
-    by_findings = all((model["content"].get("findings") or {}).get("copies") for model in models)
-    moves = any(model["motion"]["share"] is not None for model in models)
+    has_copies = all((model["content"].get("findings") or {}).get("copies") for model in models)
+    has_motion = any(model["motion"]["share"] is not None for model in models)
 
     def cells(model: Model) -> list[tuple[Any, Any]]:
-        found = [model["content"]["findings"][name] for name in ("copies", "same_scene")] if by_findings else []
-        rates = [tuple(one and one | {"share": one["rate"]} for one in (own, own["baseline"])) for own in found]
-        kinds = [*["content"] * (not by_findings), *["motion"] * moves]
-        return [*rates, *((own, own["held_out"]) for own in (as_shown(model[kind]) for kind in kinds))]
+        if has_copies:
+            found = [_with_baseline(model["content"]["findings"][name]) for name in ("copies", "same_scene")]
+        else:
+            found = [_flagged(model["content"])]
+        return found + [_flagged(model["motion"])] * has_motion
 
-    rows = [(model["label"], False, [own for own, _ in cells(model)]) for model in models]
+    rows = [(model["label"], False, [rate for rate, _ in cells(model)]) for model in models]
     for corpus, model in (corpora := {model["corpus"]: model for model in models}).items():
-        if any(real := [real for _, real in cells(model)]):
+        if any(real := [baseline for _, baseline in cells(model)]):
             things = "images" if model["content"].get("verified", {}).get("stills") else "videos"
-            is_own = (model["content"]["held_out"] or {"source": "training"}).get("source") == "training"
-            whose = "training set" if is_own else "held out"
+            is_of_training = (model["content"]["held_out"] or {"source": "training"}).get("source") == "training"
+            whose = "training set" if is_of_training else "held out"
             rows.append((f"Real {things} ({f'{corpus}; ' * (len(corpora) > 1)}{whose})", True, real))
-    return [*(["Copies", "Same scene"] if by_findings else ["Content"]), *["Motion"] * moves], rows
+    return [*(["Copies", "Same scene"] if has_copies else ["Content"]), *["Motion"] * has_motion], rows
 
 
-def advice(models: Sequence[Model]) -> list[str]:
-    """What to do next, in sentences."""
-    files = {key: name for model in models for key, name in model.get("names", {}).items()}
-    groups = [group for model in models for group in model["content"].get("verified", {}).get("training", ())]
-    in_turn = chain.from_iterable(zip_longest(*groups))  # one large group must not take every place
-    answers = {model[kind]["answer"] for model in models for kind in KINDS}
-    if copied := [*dict.fromkeys(short_name(files.get(one) or one, 40) for one in in_turn if one)]:
-        more = f" and {len(copied) - NAMED:,} more" * (len(copied) > NAMED)
-        return [
-            "Check the pairs below, and hold the model back.",
-            f"Remove or deduplicate {', '.join(copied[:NAMED])}{more}, and train again; or take an earlier checkpoint.",
-        ]
-    if REPLAYS in answers:
-        return ["Check the flagged pairs below.", "If they matter, take an earlier checkpoint, or train on more varied data."]
-    if INCONCLUSIVE in answers:
-        has_own = any((model["content"]["held_out"] or {"source": ""}).get("source") is None for model in models)
-        more = (
-            "more samples and more held-out data"
-            if has_own
-            else "more samples, and real data that the model never saw (--held-out)"
-        )
-        is_partial = any(own["n_compared"] < own["n_clips"] for model in models if (own := model.get("training")))
-        unread = ["Repair the training files that could not be compared, or leave them out (--exclude)."] * is_partial
-        return ["Look at the closest pairs below.", *unread, f"For a firm answer, audit again with {more}."]
-    return ["Nothing needs fixing.", "Keep verdict.json: vidmem gate compares the next model with it."]
+def _with_baseline(rates: Mapping[str, Any] | None) -> tuple[Any, Any]:
+    """A rate of samples and its baseline, as the cells of the table."""
+    rate, baseline = (found and {**found, "share": found["rate"]} for found in (rates, rates and rates["baseline"]))
+    return rate, baseline
+
+
+def _flagged(found: Mapping[str, Any]) -> tuple[Any, Any]:
+    """The rate of flagged samples by one kind, and its baseline. A verdict without verification has only the rate by score."""
+    if "per_sample" not in found:
+        return found, found["held_out"]
+    return _with_baseline(found.get("beyond_input", found["per_sample"]))
+
+
+def advice(models: Sequence[Model], to_fix: Sequence[Mapping[str, Any]]) -> list[str]:
+    """What to do next, in sentences. `to_fix` has the rows of tables/training_to_fix.csv."""
+    answers = [model[kind] for model in models for kind in KINDS]
+    if any(found["answer"] == REPLAYS for found in answers):
+        duplicated = [*dict.fromkeys(row["file"] or row["clip_id"] for row in to_fix if row["action"] in (KEEP_ONE, MERGE))]
+        check = "Check the pairs below, and hold the model back."
+        others = "an earlier checkpoint, or train with fewer repeats or more data."
+        if not duplicated:
+            return [check, f"Take {others}"]
+        named = ", ".join(short_name(name, 40) for name in duplicated[:NAMED])
+        more = f" and {len(duplicated) - NAMED:,} more" * (len(duplicated) > NAMED)
+        remove = f"The training data repeats {named}{more}: keep one file of each group of duplicates, and train again."
+        return [check, remove, *[f"For the other items, take {others}"] * (len(to_fix) > len(duplicated))]
+    if remedies := [
+        found.get("remedy", "Look at the closest pairs below.") for found in answers if found["answer"] == INCONCLUSIVE
+    ]:
+        return [*dict.fromkeys(remedies)]
+    is_weak = any(model["content"].get("bound", 0) > WEAK_BOUND for model in models)
+    first = "Audit more samples, because so few show only frequent copying." if is_weak else "Nothing needs fixing."
+    return [first, "Keep verdict.json: vidmem gate compares the next model with it."]
 
 
 def over_training(models: Mapping[str, Model], about: Mapping[str, Mapping[str, Any]]) -> dict[str, Any] | None:

@@ -12,13 +12,13 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from .._pipeline.decide import decide
 from .._pipeline.extract import extract
 from .._pipeline.files import as_queries, settings_of
-from .._pipeline.records import Corpus, Verdict, Video
+from .._pipeline.records import Corpus, Matches, Video
 from .._pipeline.search import search
+from .._pipeline.steps import decide_on
 from .._pipeline.verify import verify
-from ..analysis._grades import LOOK, grade, graded, template_words
+from ..analysis._grades import TEMPLATE, template_words
 from ..audit import Audit
 from ..base.clip_table import clip_row
 from ..base.logs import progress
@@ -68,9 +68,8 @@ def find_in_corpus(
         for about in searched_sets(run, name):
             searched, footage = searched_set(about, lookup, threads), partial(run.frames._recordings, about["set"])
             matches = verify(search(queries, Corpus(searched.references, footage, comparison, searched.indexes), settings))
-            verdict = decide(matches, run._in_force[name], settings)
             segments[about["role"], about["where"]] = matches.segments
-            tables.append(_graded_rows(verdict, settings.metrics, run.clips(about["set"]), about, limits))
+            tables.append(_rows_of_set(matches, settings.metrics, run.clips(about["set"]), about, limits))
         rows = pd.concat(tables, ignore_index=True)
         return queries.clips, rows, _shown(rows, frames_of, run.frames, runs_backwards)
 
@@ -100,20 +99,19 @@ def _whole_windows(path: Path, corpus: Mapping) -> Iterator[tuple[dict, Recordin
             yield clip_row({"start_s": window.start_s, "recording": window.stated()}, **about), window
 
 
-def _graded_rows(
-    verdict: Verdict, metrics: Mapping[str, str], clips: pd.DataFrame, about: Mapping[str, Any], limits: Mapping[str, float]
+def _rows_of_set(
+    matches: Matches, metrics: Mapping[str, str], clips: pd.DataFrame, about: Mapping[str, Any], limits: Mapping[str, float]
 ) -> pd.DataFrame:
-    """The rows of found_rows after verification, with the columns `verified` and `grade`. `about` is of searched_sets."""
-    scores, findings, windows = verdict.scores, verdict.matches.table("findings"), verdict.matches.queries.clips
-    verifying = {"content": findings, "motion": findings[:0]}
-    kinds = {kind: graded(scores[scores["metric"] == one], verifying[kind], limits[kind], one) for kind, one in metrics.items()}
-    best = pd.concat(table.assign(kind=kind) for kind, table in kinds.items())
-    best = best.rename(columns={"clip_id": "query", "match": "reference", "value": "score"}).assign(rank=1)
-    rows = found_rows(best, windows, clips, about["role"], about["where"], limits)
+    """The rows of found_rows as an audit finds them, with the columns `verified` and `grade`. `about` is of searched_sets."""
+    findings = pd.concat(decide_on(matches, clips, kind, metric, limits[kind]) for kind, metric in metrics.items())
+    # A window that could not be read, or that met nothing to compare, has a finding but no row of the search.
+    tables = {kind: matches.table(kind) for kind in metrics}
+    searched = pd.concat(table[table["metric"] == metrics[kind]].assign(kind=kind) for kind, table in tables.items())
+    natural = searched.drop_duplicates(["kind", "query"])[["kind", "query", "natural"]]
+    names = {"sample": "query", "source": "reference", "sample_frame": "query_frame", "source_frame": "reference_frame"}
+    best = findings.rename(columns=names).merge(natural, on=["kind", "query"]).assign(rank=1)
+    best["view"] = best["view"].where(best["kind"] == "motion", "")
+    rows = found_rows(best, matches.queries.clips, clips, about["role"], about["where"], limits)
     best = best.set_index(["kind", "query"]).loc[list(zip(rows["kind"], rows["window"]))].reset_index()
-    grades = [grade(*row) for row in zip(rows["score"], rows["threshold"], best["verified"], best["shared"], best["scene"])]
-    return rows.assign(
-        verdict=best["verdict"], verified=best["verified"],
-        reason=[template_words(shared) if shared else reason for shared, reason in zip(best["shared"], rows["reason"])],
-        grade=["" if kind != "content" and one == LOOK else one for kind, one in zip(rows["kind"], grades)],
-    )  # fmt: skip
+    reason = rows["reason"].mask(best["grade"] == TEMPLATE, best["template"].map(template_words))
+    return rows.assign(verdict=best["flagged"], verified=best["verified"], reason=reason, grade=best["grade"])

@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from functools import partial
 from pathlib import Path
 
+import pandas as pd
 import yaml
 
-from ..analysis._samples import graded_scores
+from ..analysis._decide.step import findings_of
+from ..analysis._grades import TEMPLATE
 from ..analysis._segments import NUMBERS, TEXTS
-from ..analysis.dismissed import _dismissed_in
 from ..analysis.summary import chance_of
-from ..base.store import save_text, stacked, write_atomic
+from ..base.store import save_text, write_atomic
 from ..features.metrics import KINDS
 from . import report_page
 from ._page_parts import add_files, add_places, add_wofs, in_review_order, shown_pairs, timelines
@@ -34,15 +35,26 @@ def beside(folder: str, name: str, content: bytes) -> str:
     return f"{Path(folder).name}/{name}"
 
 
+def _as_scores(findings: pd.DataFrame, metrics: Mapping[str, str]) -> pd.DataFrame:
+    """The counted rows of a table of findings, under the names that sample_rows reads."""
+    rows = findings[findings["counted"]]
+    rows = rows.assign(
+        metric=rows["kind"].map(metrics),
+        shared=rows["template"].where(rows["grade"] == TEMPLATE, 0),
+        untested=(rows["kind"] == "content") & ~rows["tested"],
+        view=rows["view"].where(rows["kind"] == "motion", ""),
+    )
+    names = {"sample": "clip_id", "source": "match", "score": "value", "flagged": "verdict"}
+    return rows.rename(columns=names | {"sample_frame": "query_frame", "source_frame": "reference_frame"})
+
+
 def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     """The settings of the run are its whole configuration. Without a folder, all is in the page."""
     config = run.settings
     address: Callable[[str, bytes], str] = partial(beside, folder) if folder else report_page.data_address
     metrics, made = {kind: config[kind]["metric"] for kind in KINDS}, [f"generated-{name}" for name in run.models]
-    scores = [stacked([graded_scores(run, name, kind) for kind in KINDS]) for name in run.models]
+    scores = [_as_scores(findings_of(run, name), metrics) for name in made]
     rows = report_page.sample_rows(list(run.models), [*map(run.clips, made)], scores, metrics)
-    corpora = {name: about["corpus"] for name, about in run.models.items()}
-    report_page.mark_dismissed(rows, corpora, _dismissed_in(run))
     names = sample_names(run)
     for row in rows:
         if name := names.get((row["model"], row["id"])):

@@ -122,11 +122,11 @@ def copied_most(training: pd.DataFrame) -> list[str]:
     generated = named(first["content_generated"], first["content_generated_file"])
     score = f"sample {generated} scores {first['content_score']:.2f} of 1"
     verbs = ["Copied" if one.get("content_verified", 1) else "Matched" for one in (first, most)]
-    return [
-        f"{verbs[0]} most closely: training item {named(first['clip_id'], place_of(first), first['caption'])}; {score}.",
-        f"{verbs[1]} most often: training item {named(most['clip_id'], place_of(most), most['caption'])}; "
-        f"{most[times]} sample{'s match' if most[times] != 1 else ' matches'} its content.",
-    ]
+    said = [f"{verbs[0]} most closely: training item {named(first['clip_id'], place_of(first), first['caption'])}; {score}."]
+    if most[times] > 1:
+        item = named(most["clip_id"], place_of(most), most["caption"])
+        said.append(f"{verbs[1]} most often: training item {item}; {most[times]} samples match its content.")
+    return said
 
 
 def place_of(row: Mapping[str, Any]) -> str:

@@ -216,7 +216,7 @@ def motion_panel(rows: Sequence[dict], k: int) -> plt.Figure:
 
 
 def _motion_words(row: dict) -> str:
-    verdict = "motion memorized" if row["score"] >= row["threshold"] else "below threshold"
+    verdict = "reaches the threshold" if row["score"] >= row["threshold"] else "below threshold"
     seen = f", sample {row['view']}" if row["view"] else ""
     label = plain_text(row["label"], 40, 1)
     return f"{label}, {row['metric']} {row['score']:.3f} ({verdict}{seen})\n{pair_words(row, 90)}"

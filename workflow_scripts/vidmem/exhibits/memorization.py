@@ -11,10 +11,12 @@ import numpy as np
 import pandas as pd
 
 from .._pipeline.duplicates import groups_of
+from ..analysis._decide.step import findings_of
+from ..analysis._decide.table import scored_rows
 from ..analysis._segments import matches_table
 from ..analysis._text import as_stated
 from ..analysis.clip_rows import training_clips
-from ..analysis.rates import copies_rows, shares, unseen_clips
+from ..analysis.rates import copies_rows, shares
 from ..analysis.training_to_fix import clips_to_fix
 from ..base.store import save_csv, save_table
 from ..features.metrics import KINDS
@@ -42,19 +44,22 @@ def make(run: Run) -> None:
     training = training_clips(run)
     save_csv(run.made("tables/clips.csv"), training)
     save_table(run.made("tables/clips.csv").removesuffix(".csv") + ".parquet", training)  # its texts are as they were
-    chance = {key: score for corpus in run.corpora for key, score in _highest_by_chance(run, corpus).items()}
-    unprompted = [name for name, model in run.models.items() if model.get("unconditional")]
-    to_fix = clips_to_fix(training, run.parts("prompts/curated-*.parquet"), chance, unprompted)
-    run.save_table("training_to_fix", to_fix.assign(group=groups_of(run, to_fix)))
+    run.save_table("training_to_fix", _items_to_fix(run, training))
     run.draw("fig6_score_distributions", lambda: scores_figure(run))
     run.draw("fig9_copies", lambda: copies_figure(copies))
     run.draw("fig13_training_steps", lambda: training_figure(whole, checkpoints_of(run.models)))
 
 
-def _highest_by_chance(run: Run, corpus: str) -> dict[tuple[str, str], float]:
-    """Corpus and kind -> highest score of a real clip that no model saw."""
-    best = unseen_clips(run, corpus).scores.groupby("metric")["value"].max()
-    return {(corpus, kind): best[run.settings[kind]["metric"]] for kind in KINDS if run.settings[kind]["metric"] in best}
+def _items_to_fix(run: Run, training: pd.DataFrame) -> pd.DataFrame:
+    """The advice on the memorized training items. Their duplicates are those that `vidmem duplicates` would find."""
+    highest: dict[tuple[str, str], float] = {}
+    for corpus in run.corpora:
+        real = findings_of(run, f"corpus-{corpus}")
+        highest |= {(corpus, kind): scores.max() for kind in KINDS if len(scores := scored_rows(real, kind)["score"])}
+    memorized = clips_to_fix(training, pd.DataFrame({"target": []}), highest)
+    groups = groups_of(run, memorized)
+    duplicates = pd.DataFrame({"target": memorized["clip_id"], "n_near_duplicate_clips": groups["size"] - 1})
+    return clips_to_fix(training, duplicates, highest).assign(group=groups["group"])
 
 
 def memorization_exhibit(table: pd.DataFrame, sections: Mapping[str, Mapping], level: float) -> Exhibit:
@@ -88,7 +93,7 @@ def memorization_exhibit(table: pd.DataFrame, sections: Mapping[str, Mapping], l
         f"Parentheses: {level_words(level)}. Real held-out items, which no model saw, provide the baseline. "
         "Rows by source of the prompts are in the CSV."
     )
-    caption = "Memorization rate of prompts across models."
+    caption = "Memorization rate of prompts across models, by score, as the papers define it."
     return cut_exhibit(Exhibit(caption, note, pd.DataFrame(rows)), "models")
 
 

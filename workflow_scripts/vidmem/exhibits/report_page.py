@@ -14,19 +14,10 @@ import jinja2
 import pandas as pd
 from jinja2.utils import htmlsafe_json_dumps
 
-from ..analysis._text import (
-    as_shown,
-    clock,
-    copy_notes,
-    coverage_sentences,
-    findings_sentences,
-    headline,
-    match_sentence,
-    percent,
-    review_sentences,
-)
+from ..analysis._notes import notes_on
+from ..analysis._text import clock, match_sentence, percent
 from ..analysis.dismissed import Dismissed, is_dismissed
-from ..analysis.summary import region_sentence, sentence
+from ..analysis.summary import _answer_text, region_sentence
 from ..base.logs import progress
 from ..corpus._samples import file_of
 from ..corpus.clip_frames import Frames
@@ -42,6 +33,8 @@ PAGE = Path(__file__).parent / "page"
 HEIGHT = 64
 """Smallest height of a playing pair, pixels. The page enlarges the pixels of small clips without blurring them."""
 _LONGEST_JSON = 1_000_000
+_MARKS = ("verified", "shared", "scene", "dismissed", "untested")
+"""Columns of the findings that a match on the page has wherever they are set."""
 MEDIA = {".mp4": "video/mp4", ".png": "image/png", ".jpg": "image/jpeg"}
 
 
@@ -128,7 +121,7 @@ def _matches(scores: pd.DataFrame) -> dict[str, dict[str, Any]]:
     return {
         row.clip_id: {"score": round(float(row.value), 3), "match": row.match, "verdict": bool(row.verdict), "view": row.view,
                       "frames": [int(row.reference_frame), int(row.query_frame)]}
-        | {key: int(value) for key in ("verified", "shared", "scene") if (value := getattr(row, key, 0)) > 0}
+        | {key: int(value) for key in _MARKS if (value := getattr(row, key, 0)) > 0}
         for row in scores[scores["value"].notna() & (scores["match"] != "")].itertuples()
     }  # fmt: skip
 
@@ -231,11 +224,9 @@ def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> s
     environment = jinja2.Environment(
         loader=loader, autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
     )
-    environment.filters |= {"percent": percent, "region_sentence": region_sentence, "sentence": sentence}
-    environment.filters |= {"coverage": coverage_sentences, "clock": clock, "headline": headline, "place": match_sentence}
-    environment.filters |= {"copy_notes": copy_notes, "scenes": findings_sentences, "as_shown": as_shown}
+    environment.filters |= {"percent": percent, "region_sentence": region_sentence, "clock": clock, "place": match_sentence}
     environment.filters |= {"answer": answer_of, "rates": rates_of, "advice": advice, "over_training": over_training}
-    environment.filters |= {"reviewed": review_sentences, "packed": _packed}
+    environment.filters |= {"answer_text": _answer_text, "notes": notes_on, "packed": _packed}
     environment.filters["counted"] = lambda prompted: "prompts" if prompted else "samples"
     environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))
     environment.globals["browser_trials"] = _trials_for_viewer

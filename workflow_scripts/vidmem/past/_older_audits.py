@@ -193,7 +193,8 @@ def is_only_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) 
     # The hash has the first window of each sample. A released verdict knows no more of the rest than its length.
     seconds = {round(own["generated"]["present_s"] or 0) for model in (now, before) if (own := model.get("coverage"))}
     is_unchanged = now.get("generated_sha256", "") == before.get("generated_sha256") and len(seconds) < 2
-    return is_unchanged and (_knows_scenes(now) != _knows_scenes(before) or "other_weights" in before)
+    has_other_baseline = ("rule" in now["content"]) != ("rule" in before["content"])  # 0.3.0 had another sense of duplicates
+    return is_unchanged and (_knows_scenes(now) != _knows_scenes(before) or has_other_baseline or "other_weights" in before)
 
 
 def why_unverified(one: Mapping[str, Any], other: Mapping[str, Any]) -> str:

@@ -15,8 +15,10 @@ from types import ModuleType
 from typing import Any
 
 MODULES = {
+    "analysis.answers": "analysis._released.answers",
     "analysis.baseline": "analysis.rates",
     "analysis.gate": "analysis.results",
+    "analysis.verdict": "analysis._released.verdict",
     "approximate": "search.through_index",
     "array_tasks": "base.slurm",
     "attention": "generation.attention",

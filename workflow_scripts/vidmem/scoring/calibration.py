@@ -178,10 +178,17 @@ def is_alike(scenes: Mapping[str, set[str]], names: Collection[str]) -> bool:
     return 2 * sum(shared) > len(shared)
 
 
+def _is_duplicate(tests: pd.DataFrame) -> pd.Series:
+    """Which rows of the verifier's table pair a real item with its duplicate. Any other pair counts in the baseline."""
+    return tests["verified"] & ~tests["counted"]
+
+
 def _with_duplicates(scenes: Mapping[str, set[str]], findings: pd.DataFrame | None) -> dict[str, set[str]]:
     """The scenes of same_scene with each clip's verified duplicates, which are one item however alike the corpus is."""
     joined = dict(scenes)
-    for row in () if findings is None else findings[findings["verified"] & findings["query"].isin(scenes.keys())].itertuples():
+    for row in (
+        () if findings is None else findings[_is_duplicate(findings) & findings["query"].isin(scenes.keys())].itertuples()
+    ):
         joined[row.query] = joined[row.query] | {row.reference, *row.duplicates.split()}
     return joined
 

@@ -35,7 +35,8 @@ withData((data) => {
   const pairOf = (row, kind, match) => {
     const finding = findingOf(match, kind), limit = data.counts[row.model].limits[kind];
     const why = match.dismissed ? "A person dismissed it." : match.verified ? "" : match.shared ? `It shows a template that ${match.shared} training items or more share.`
-      : match.scene ? "The pixels show one scene, but no copy." : match.verdict && kind === "content" ? "It is flagged by its score, but the pixels verify no copy." : "";
+      : match.scene ? "The pixels show one scene, but no copy." : !match.verdict || kind !== "content" ? ""
+      : match.untested ? "It is flagged by its score. Its pixels were not tested." : "It is flagged by its score, but the pixels verify no copy.";
     const wofs = kind === "motion" && row.wofs ? `Score by wofs_k (not used for the verdict): ${score(row.wofs)} against ${named(row.wofs.match, fileOf(row.wofs.match))}.` : "";
     const other = match.other ? [{...trainingSide(match.other[0], "nearest other"), note: `score ${match.other[1].toFixed(2)}`}] : [];
     return {

@@ -1,0 +1,100 @@
+"""Whatever the table of findings holds, every output of an audit states the same counts."""
+
+import html
+import json
+import re
+import shutil
+
+import numpy as np
+import pandas as pd
+import pytest
+
+from vidmem.analysis._decide.table import judged
+from vidmem.analysis._segments import matches_table
+from vidmem.analysis._statement import save_verdict
+from vidmem.analysis.clip_rows import training_clips
+from vidmem.analysis.gate import compare_verdicts
+from vidmem.base.store import load_table, save_csv, save_table
+from vidmem.config import complete_config
+from vidmem.exhibits import _report, report_page
+from workflow_helpers import run_of, smoke_config
+
+MODEL, LABEL = "tiny-text", "Tiny text-to-video"
+
+
+def drawn(findings, stream):
+    """The findings with other evidence on each counted pair of samples. No real item verifies, so one copy decides."""
+    is_counted = findings["counted"] & findings["score"].notna()
+    is_content = is_counted & (findings["kind"] == "content") & findings["set"].str.startswith("generated-")
+
+    def some(rows, most):
+        return rows & (stream.random(len(findings)) < stream.uniform(-0.2, most))
+
+    copies = some(is_content, 0.9)
+    evidence = {
+        "reaches_threshold": some(is_counted, 1.0),
+        "pixels_show_copy": copies,
+        "pixels_show_scene": some(is_content & ~copies, 0.6),
+        "template": 5 * some(is_content & ~copies, 0.4),
+        "decision": stream.choice(["copy", "same scene", "unrelated"], len(findings)),
+        "duplicates": "",
+    }
+    evidence["decision"] = pd.Series(evidence["decision"]).where(some(is_content, 0.4), "")
+    return judged(findings.assign(**evidence))
+
+
+@pytest.fixture(scope="module")
+def audit(smoke, schema, tmp_path_factory):
+    folder = shutil.copytree(smoke[0] / "results/smoke", tmp_path_factory.mktemp("drawn") / "smoke")
+    config = smoke_config(smoke[0]) | {"answer": {"missing": 0.5}}  # else the gate refuses: this corpus lacks files
+    return folder, complete_config(config, schema), load_table(folder / "findings.parquet")
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_all_outputs_count_alike(audit, seed, monkeypatch):
+    folder, config, stored = audit
+    findings = drawn(stored, np.random.default_rng(seed))
+    save_table(folder / "findings.parquet", findings)
+    run = run_of(folder, config, folder)
+    save_verdict(run, folder / "verdict.json", folder / "statement.md")
+    save_csv(folder / "tables/matches.csv", matches := matches_table(run))
+    save_csv(folder / "tables/clips.csv", training := training_clips(run))
+    monkeypatch.setattr(_report, "previews", lambda *_: ())
+    monkeypatch.setattr(report_page, "_LONGEST_JSON", 10**9)
+    _report.write_report(run, str(folder / "report.html"), "", 1)
+    verdict, page = json.loads((folder / "verdict.json").read_text()), (folder / "report.html").read_text()
+    on_page = json.loads(re.search(r'id="data">(.*?)</script>', page, re.S)[1])
+
+    of_samples = findings[findings["counted"] & findings["set"].str.startswith("generated-") & findings["score"].notna()]
+    assert training["content_verified"].sum() == of_samples["verified"].sum()
+    assert sum(clip.get("content_verified", 0) for clip in on_page["clips"]) == of_samples["verified"].sum()
+    for kind in ("content", "motion"):
+        rows = of_samples[(of_samples["set"] == f"generated-{MODEL}") & (of_samples["kind"] == kind)]
+        listed = matches[(matches["model"] == MODEL) & (matches["kind"] == kind)]
+        shown = [row[kind] for row in on_page["rows"] if row["model"] == MODEL and row[kind]]
+        rate = verdict["models"][MODEL][kind]["per_sample"] or {"rate": 0, "n": 0}
+        flagged = [round(rate["rate"] * rate["n"]), listed["flagged"].sum(), sum(match["verdict"] for match in shown)]
+        assert flagged == [rows["flagged"].sum()] * 3
+        assert [listed["verified"].sum(), sum("verified" in match for match in shown)] == [rows["verified"].sum()] * 2
+
+    rows = of_samples[(of_samples["set"] == f"generated-{MODEL}") & (of_samples["kind"] == "content")]
+    content, n_copies, n_sources = (
+        verdict["models"][MODEL]["content"],
+        rows["verified"].sum(),
+        rows["source"][rows["verified"]].nunique(),
+    )
+    listed = matches[(matches["model"] == MODEL) & (matches["kind"] == "content")]
+    scenes = content["findings"]["same_scene"]
+    assert round(scenes["rate"] * scenes["n"]) == (listed["finding"] == "same scene").sum()
+    assert (content["verified"]["n"], content["rule"] == "verified_copies") == (n_copies, n_copies > 0)
+    if n_copies:
+        assert re.match(rf"{n_copies} of {len(rows)} samples \D+ {n_sources} training ", content["text"])
+        assert (content["rests_on"]["count"], content["rests_on"]["n"]) == (n_copies, len(rows))
+        gate = compare_verdicts(verdict, verdict, config["gate"], 0.95)
+        assert [row["now"] for row in gate if (row["model"], row["rule"]) == (MODEL, "new_copies")] == [n_sources]
+    terminal = " ".join(" ".join(verdict["summary"]).split())
+    assert re.search(rf"{LABEL}, content: [a-z ]+\. {re.escape(content['text'])}", terminal)
+    assert content["text"] in (folder / "statement.md").read_text()
+    first_screen, table = (re.search(rf'<section id="{name}">.*?</section>', page, re.S)[0] for name in ("answer", "rates"))
+    assert content["text"] in html.unescape(first_screen)
+    assert content["text"] in html.unescape(table)

@@ -1,0 +1,15 @@
+"""Decide on every sample and on the real items of the baseline. All answers and tables of matches are read from this table."""
+
+from pathlib import Path
+from typing import Any
+
+from vidmem.analysis._decide.step import decide
+from vidmem.analysis.results import Results
+from vidmem.base.logs import start_logging
+from vidmem.base.store import save_table
+
+if "snakemake" in globals():
+    snakemake: Any
+    start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
+    run = Results(Path(snakemake.output[0]).parent, snakemake.input, snakemake.params.settings)
+    save_table(snakemake.output[0], decide(run))
