@@ -120,6 +120,11 @@ def test_the_baseline_of_copies_has_held_out_leaks_but_no_duplicates_within_the_
     assert [(rate.count, rate.n) for rate in found] == [(0, 5), (2, 50)]
 
 
+def test_a_rate_below_the_baseline_does_not_tighten_the_bound():
+    found = answer_on(rows_of(161, "motion", flagged=6), held_out(49, kind="motion", flagged=6), "motion")
+    assert (found.word, found.grounds.bound) == (NO_EVIDENCE, pytest.approx(IntervalRule().share(6, 161).high))
+
+
 def test_no_evidence_states_its_bound_and_a_missed_margin_the_samples_that_it_needs():
     assert answer_on(rows_of(10)).grounds.reason == "no copy in 10 samples; a rate above 26 % would have shown"
     assert answer_on(rows_of(10), margin=0.1).grounds.remedy == "About 29 samples would settle it."

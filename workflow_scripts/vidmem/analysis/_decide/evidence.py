@@ -93,10 +93,11 @@ class Comparison:
         """The highest memorization rate that could have gone unnoticed, 0 to 1.
 
         Memorized samples may hide among the false positives, so the excess is scaled to the items that the baseline leaves.
-        A rate far below the baseline says that the baseline is not that of such samples, and then only the rate bounds it.
+        A rate below the baseline earns no credit: samples may simply have fewer false positives than real items.
         """
-        if self.baseline and self.excess and self.excess.high >= 0 and self.baseline.interval.value < 1:
-            return min(self.rate.interval.high, self.excess.high / (1 - self.baseline.interval.value))
+        if self.baseline and self.excess and self.baseline.interval.value < 1:
+            excess = self.excess.high - min(0.0, self.excess.value)
+            return min(self.rate.interval.high, excess / (1 - self.baseline.interval.value))
         return self.rate.interval.high
 
 
