@@ -1,0 +1,1 @@
+"""The labelled sets of real footage and real model output. `benchmarks/repeat_figures.py` is their command."""
