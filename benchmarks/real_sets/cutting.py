@@ -1,0 +1,107 @@
+"""Cut a file of a set out of a published video or figure. PyAV brings FFmpeg's filters, so no ffmpeg program is needed."""
+
+import io
+from collections.abc import Iterator
+from fractions import Fraction
+from itertools import chain
+
+import av
+import cv2
+from PIL import Image
+
+from vidmem.errors import VidmemError
+
+from .manifest import HINT, Entry
+
+FFMPEG_STEPS = ("crop", "format", "fps", "scale", "setpts", "tpad", "trim", "untile")
+"""Other filters are refused, because some of them read and write files."""
+PILLOW_STEPS = ("crop", "shrink")
+CPU_AVX_512 = 13
+"""OpenCV's CV_CPU_AVX_512F, which its Python module does not name."""
+
+
+def cut_file(original: bytes, entry: Entry) -> bytes:
+    """The content of an entry's file, from that of the file in its repository."""
+    encoder, *settings = entry.encoding.split(":")
+    if encoder == "unchanged":
+        return original
+    quality = int(settings[0])
+    if encoder == "jpeg":
+        return cut_image(original, entry, quality)
+    frames = filtered_frames(original, entry)
+    first = next(frames, None)
+    if first is None:
+        raise VidmemError("at least one frame", f"none after {entry.cut}", entry.file, "check the times of the cut")
+    if encoder == "mjpeg":
+        return encode_frame(first, quality)
+    return encode_video(first, frames, quality, Fraction(settings[1]))
+
+
+def steps_of(entry: Entry, allowed: tuple[str, ...]) -> Iterator[tuple[str, str]]:
+    """The name and the arguments of each step of a cut."""
+    for step in filter(None, entry.cut.split(",")):
+        name, _, arguments = step.partition("=")
+        if name not in allowed:
+            raise VidmemError(f"one of the steps {', '.join(allowed)}", name, f"the cut of {entry.file}", HINT)
+        yield name, arguments
+
+
+def cut_image(original: bytes, entry: Entry, quality: int) -> bytes:
+    image = Image.open(io.BytesIO(original)).convert("RGB")
+    for name, arguments in steps_of(entry, PILLOW_STEPS):
+        if name == "crop":
+            width, height, left, top = map(int, arguments.split(":"))
+            image = image.crop((left, top, left + width, top + height))
+        else:
+            image.thumbnail((int(arguments), int(arguments)), Image.Resampling.LANCZOS)
+    output = io.BytesIO()
+    image.save(output, "JPEG", quality=quality)
+    return output.getvalue()
+
+
+def filtered_frames(original: bytes, entry: Entry) -> Iterator[av.VideoFrame]:
+    with av.open(io.BytesIO(original)) as container:
+        stream = container.streams.video[0]
+        graph = av.filter.Graph()
+        source = graph.add_buffer(template=stream)
+        filters = [graph.add(name, arguments) for name, arguments in steps_of(entry, FFMPEG_STEPS)]
+        graph.link_nodes(source, *filters, graph.add("buffersink")).configure()
+        for frame in chain(container.decode(stream), [None]):
+            try:
+                graph.push(frame)
+                while True:
+                    yield graph.pull()
+            except av.BlockingIOError:  # the filters need the next frame
+                continue
+            except av.EOFError:
+                return
+
+
+def encode_frame(frame: av.VideoFrame, quantizer: int) -> bytes:
+    encoder = av.CodecContext.create("mjpeg", "w")
+    encoder.width = frame.width
+    encoder.height = frame.height
+    encoder.pix_fmt = "yuvj444p"
+    encoder.qmin = quantizer
+    encoder.qmax = quantizer
+    return b"".join(map(bytes, [*encoder.encode(frame), *encoder.encode(None)]))
+
+
+def encode_video(first: av.VideoFrame, others: Iterator[av.VideoFrame], crf: int, rate: Fraction) -> bytes:
+    options = {"crf": str(crf), "preset": "veryfast"}
+    if cv2.checkHardwareSupport(CPU_AVX_512):
+        options["x264-params"] = "asm=AVX2"  # with AVX-512, the same frames give another file from run to run
+    output = io.BytesIO()
+    with av.open(output, "w", format="mp4") as container:
+        stream = container.add_stream("libx264", rate=rate, options=options)
+        stream.width = first.width
+        stream.height = first.height
+        stream.pix_fmt = "yuv420p"
+        stream.thread_count = 1  # x264's output depends on the number of threads
+        for number, frame in enumerate(chain([first], others)):
+            frame.pts = number
+            frame.time_base = 1 / rate
+            frame.pict_type = av.video.frame.PictureType.NONE  # else the encoder repeats the original's frame types
+            container.mux(stream.encode(frame))
+        container.mux(stream.encode(None))
+    return output.getvalue()
