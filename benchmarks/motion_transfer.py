@@ -6,6 +6,7 @@
 
 truth.csv has the columns generated, training and kind ('motion', or 'none' for an unrelated clip). Training files whose names
 differ only after '--' show one scene. Clips are read as an audit of two folders reads them.
+`repeat_figures.py --only-fetch` builds such sets.
 """
 
 import sys

@@ -1,0 +1,59 @@
+"""Audit a set with `vidmem audit`, as a user does, by the library of this clone."""
+
+import os
+import shutil
+import subprocess
+import sys
+from collections import defaultdict
+from collections.abc import Sequence
+from pathlib import Path
+
+import pandas as pd
+
+from vidmem.errors import VidmemError
+
+from .manifest import Entry
+
+LIBRARY = Path(__file__).resolve().parents[2] / "workflow_scripts"
+BY_SUBJECT = ("subjects",)
+"""Sets that hold the data of several users. The first word of a file's name is its subject."""
+
+
+def audits_of(name: str, entries: Sequence[Entry]) -> dict[str, list[Entry]]:
+    """The files of each audit of a set, by the audit's name. An audit needs both training files and samples."""
+    audits = defaultdict(list)
+    for entry in entries:
+        subject = entry.name.partition("-")[0]
+        audits[f"{name}-{subject}" if name in BY_SUBJECT else name].append(entry)
+    return {audit: files for audit, files in audits.items() if {entry.is_sample for entry in files} == {True, False}}
+
+
+def run_audit(name: str, entries: Sequence[Entry], folder: Path, work: Path, options: Sequence[str]) -> None:
+    """Audit these files of a set's folder, and no others, into work/results/name. Raises VidmemError if the audit fails.
+
+    Earlier results are deleted, because the expensive stages of a stored audit do not rerun when their code changes.
+    The feature cache stays in use: its keys change with the library.
+    """
+    inputs = Path("inputs", name)
+    for earlier in (work / inputs, work / "results" / name):
+        if earlier.exists():
+            shutil.rmtree(earlier)
+    for entry in entries:
+        copy = work / inputs / entry.file
+        copy.parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(folder / entry.file, copy)
+    folders = ["--training", str(inputs / "training"), "--generated", str(inputs / "generated")]
+    command = [sys.executable, "-m", "vidmem", "audit", *folders, "--name", name, *options]
+    environment = {**os.environ, "PYTHONPATH": str(LIBRARY)}
+    log = work / f"{name}.log"
+    with log.open("wb") as output:
+        done = subprocess.run(command, cwd=work, env=environment, stdout=output, stderr=output)
+    if done.returncode:
+        raise VidmemError("a finished audit", f"exit status {done.returncode}", name, f"read {log}")
+
+
+def read_matches(name: str, work: Path) -> pd.DataFrame:
+    path = work / "results" / name / "tables/matches.csv"
+    if not path.is_file():
+        raise VidmemError("the matches of a finished audit", "no such file", str(path), "run without --only-count")
+    return pd.read_csv(path)

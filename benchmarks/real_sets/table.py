@@ -1,0 +1,78 @@
+"""The README's table, in Markdown, from the outcomes of the samples."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+import pandas as pd
+
+from .scoring import TESTS
+
+
+@dataclass(frozen=True)
+class Row:
+    """One row of the table.
+
+    Attributes:
+        traits: the copies that it counts; all copies of its kind if empty.
+        has_negatives: false if another row already counts the set's false positives.
+    """
+
+    set_name: str
+    title: str
+    kind: str = "content"
+    traits: tuple[str, ...] = ()
+    has_negatives: bool = True
+
+
+ROWS = (
+    Row("ucf", "published samples of Latte and GLOBER that reproduce UCF-101"),
+    Row("echo", "echocardiograms that reproduce a training patient"),
+    Row("sd-images", "images that Stable Diffusion memorized"),
+    Row("subjects", "near-copies by DreamBooth and LoRA", traits=("near-copy",)),
+    Row("subjects", "their copies of only a composition or pose", traits=("composition", "pose"), has_negatives=False),
+    Row("regenerated", "videos that real models redrew"),
+    Row("robots", "episodes of one robot, redrawn by a world model"),
+    Row("look-alikes", "other takes, people and moments in a training scene"),
+    Row("webvid-watermark", "samples that show only a training watermark"),
+    Row("motion-transfer", "motion, transferred to another subject", "motion"),
+    Row("regenerated", "motion, kept under another subject or setting", "motion"),
+    Row("look-alikes", "motion of similar actions and camera moves", "motion"),
+    Row("webvid-watermark", "motion of the samples with a watermark", "motion"),
+)
+SETS = tuple(dict.fromkeys(row.set_name for row in ROWS))
+COLUMNS = TESTS["content"]
+HEADER = ("real data", "set", *COLUMNS, *(f"falsely {test}" for test in COLUMNS))
+
+
+def count(outcomes: pd.Series, outcome: str) -> str:
+    if outcomes.isna().all():
+        return "–"
+    if outcomes.eq("unknown").any():
+        return "unknown"
+    text = f"{outcomes.eq(outcome).sum()} of {len(outcomes)}"
+    if wrong := outcomes.eq("wrong source").sum():
+        text += f" ({wrong} more with a wrong source)"
+    if unscored := outcomes.eq("unscored").sum():
+        text += f" ({unscored} without a score)"
+    return text
+
+
+def cells_of(row: Row, outcomes: pd.DataFrame | None) -> list[str]:
+    if outcomes is None:
+        return ["not measured"] * (2 * len(COLUMNS))
+    samples = outcomes[outcomes["kind"] == row.kind]
+    copies = samples[samples["label"] == row.kind]
+    if row.traits:
+        copies = copies[copies["trait"].isin(row.traits)]
+    negatives = samples[(samples["label"] == "none") & row.has_negatives]
+    return [count(copies[test], "found") for test in COLUMNS] + [count(negatives[test], "false positive") for test in COLUMNS]
+
+
+def markdown_table(names: Sequence[str], outcomes: Mapping[str, pd.DataFrame], missing: Mapping[str, int]) -> str:
+    """The rows of the named sets, from each set's outcomes, if it has any, and its number of missing files."""
+    lines = [[*HEADER], ["---"] * len(HEADER)]
+    for row in ROWS:
+        if row.set_name in names:
+            note = f" **(files missing: {missing[row.set_name]})**" if missing.get(row.set_name) else ""
+            lines.append([row.title, f"`{row.set_name}`{note}", *cells_of(row, outcomes.get(row.set_name))])
+    return "\n".join(f"| {' | '.join(cells)} |" for cells in lines)
