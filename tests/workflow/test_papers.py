@@ -15,9 +15,11 @@ from workflow_helpers import ROOT, config_in
 
 SMALL = sorted(path.stem for path in (ROOT / "tests/config").glob("*.yaml") if path.stem not in ("smoke", "hub", "adapted"))
 CONFIGS = sorted(
-    path.stem for path in (ROOT / "configs").glob("*.yaml") if path.stem != "regions" and "cifar10" not in path.stem
+    path.stem
+    for path in (ROOT / "configs").glob("*.yaml")
+    if path.stem not in ("regions", "published-samples") and "cifar10" not in path.stem
 )
-"""test_region_audit.py and test_used_collection.py run audits like the two others."""
+"""test_region_audit.py and test_used_collection.py run audits like the others. test_published_samples.py plans its own."""
 PLACES = {"path", "revision"}
 """Keys that say where a model is: a folder here, a repository there."""
 ONLY_SMALL = {"plan", "steps"}
