@@ -1,0 +1,75 @@
+"""Training sources from a column of a list of files, or of a table in the folder, such as metadata.csv."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from pathlib import Path, PurePosixPath
+from typing import Any
+
+from ..base.list_cells import cell_text, find_columns
+from ..base.list_files import open_list, own_reader
+from ..errors import VidmemError
+from ._captions import ENDINGS, FILES, MOST, key_of
+from .files import walk_folder
+
+
+def tables_of(dataset: Mapping[str, Any]) -> list[Path]:
+    """The files that may have the column: the list itself, or the tables in the folder, the outermost first."""
+    root = Path(dataset["path"])
+    paths = [entry.path for entry in walk_folder(root) if not entry.problem] if root.is_dir() else [root]
+    tables = [path for path in paths if path.suffix.lower() in ENDINGS]
+    # A folder may have a JSON file beside each of its videos.
+    return sorted(tables, key=lambda path: (path.suffix.lower() == ".json", len(path.parts)))[:MOST]
+
+
+def column_values(files: Collection[str], column: str, dataset: Mapping[str, Any]) -> dict[str, str]:
+    """File -> its value in a column. A table may name a file by its path, or by a name or stem that only it has.
+
+    Args:
+        files: paths as the folder or the list of the data set states them.
+
+    Raises:
+        VidmemError: a file has two different values, or a table with the column has a row that cannot be read.
+    """
+    by_path = {key_of(file.replace("\\", "/")): file for file in files}
+    short_names = _short_names([*by_path])
+    root = Path(dataset["path"])
+    values: dict[str, str] = {}
+    for table in tables_of(dataset):
+        folder = table.parent.relative_to(root) if root.is_dir() else Path()
+        for where, stated, value in _rows(table, column):
+            paths = key_of(folder / stated), key_of(stated), short_names.get(key_of(PurePosixPath(stated).name), "")
+            file = next((by_path[path] for path in paths if path in by_path), None)
+            if file and values.setdefault(file, value) != value:
+                got = f"{values[file]!r} and {value!r}"
+                raise VidmemError(f"one {column} for {stated!r}", got, where, "a file belongs to one source")
+    return values
+
+
+def _short_names(paths: Sequence[str]) -> dict[str, str]:
+    """Name or stem -> the only path that has it."""
+    found = defaultdict[str, set[str]](set)
+    for path in paths:
+        found[Path(path).name].add(path)
+        found[Path(path).stem].add(path)
+    return {name: min(own) for name, own in found.items() if len(own) == 1}
+
+
+def _rows(table: Path, column: str) -> Iterator[tuple[str, str, str]]:
+    """Place, file and value of each row that has both; nothing for a table without the two columns."""
+    file_column = f"path|{FILES}"
+    try:
+        names, rows = open_list(table, lambda names: len(find_columns(names, [file_column])), own_reader(table))
+    except VidmemError:  # a side file of some tool
+        return
+    path_name = find_columns(names, [file_column]).get("path")
+    value_name = next((name for name in names if name.strip().casefold() == column.casefold()), None)
+    if path_name is None or value_name is None:
+        return
+    for line, row in rows([*dict.fromkeys((path_name, value_name))]):
+        where = f"{table}, line {line}"
+        stated = cell_text(row.get(path_name), where).strip().replace("\\", "/")
+        value = cell_text(row.get(value_name), where).strip()
+        if stated and value:
+            yield where, stated, value

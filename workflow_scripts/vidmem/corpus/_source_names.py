@@ -1,0 +1,175 @@
+"""Which files are of one training source: one recording, person, patient or episode. Names, folders or a column tell.
+
+The key `training_sources` of a configuration, or --sources, says which of them. Standard library only.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from pathlib import PurePosixPath
+from typing import Any, NamedTuple
+
+from ..errors import VidmemError
+from .item import IMAGE_SUFFIXES
+
+AUTO, FILES, FOLDERS, SCENES = "auto", "files", "folders", "scenes"
+"""Values of the setting. Any other value is a column or a pattern."""
+WHERE = "--sources (config key training_sources)"
+CHOICES = "state auto, files, folders, scenes, the name of a column, or a pattern such as '(.+)_take\\d+'"
+
+CONVENTIONS = {
+    "UCF-101's groups (_gNN_)": re.compile(r"(.+_g\d\d)_c\d\d"),
+    "PySceneDetect's names (-Scene-NNN)": re.compile(r"(.+)-Scene-\d{3}"),
+}
+"""Convention in words -> the start of a file's name. Its first group is the source."""
+TIMES = "an id with times"
+TIMED_NAMES = [
+    re.compile(rf"(?P<id>{name})[-_.](?P<start>{time})(?:[-_]|_?to_?)(?P<end>{time})")
+    for name, time in (
+        (r".+", r"0\d{5}"),  # Kinetics; the zero tells it from a date
+        (r".+", r"\d\d[.:]\d\d[.:]\d\d(?:\.\d+)?"),  # a clock, as LosslessCut writes it
+        (r".+", r"\d+\.\d+s?|\d+s"),
+        (r"(?=.{0,10}[a-z])(?=.{1,10}[A-Z])[\w-]{11}", r"\d+"),  # plain numbers are times only after an id of YouTube
+    )
+] + [re.compile(r"(?P<id>.+)_\d+_(?P<start>\d+)to(?P<end>\d+)")]  # OpenVid numbers the clips of a video, too
+
+
+class File(NamedTuple):
+    """An item of a corpus.
+
+    Attributes:
+        name: its path as its folder or list states it.
+        dataset: name of its entry among the `sources` of the corpus.
+        recording: its source, where the layout of a published data set knows it; else ''.
+    """
+
+    clip_id: str
+    name: str
+    dataset: str
+    recording: str = ""
+    is_held_out: bool = False
+
+
+class Source(NamedTuple):
+    """The name of a source, which is untrusted text, and how it was found, in words."""
+
+    name: str
+    found_by: str
+
+
+def setting_of(config: Mapping[str, Any]) -> str:
+    """What a configuration states about training sources."""
+    return config.get("training_sources", AUTO)
+
+
+def column_of(setting: str) -> str:
+    """The column that a setting names; '' if it names none.
+
+    >>> column_of("patient"), column_of("column:folders"), column_of("folders"), column_of("(.+)_")
+    ('patient', 'folders', '', '')
+    """
+    if setting.startswith("column:"):
+        return setting.removeprefix("column:")
+    is_word = re.fullmatch(r"[\w -]+", setting) and setting not in (AUTO, FILES, FOLDERS, SCENES)
+    return setting if is_word else ""
+
+
+def named_sources(files: Sequence[File], setting: str, datasets: Sequence[Mapping[str, Any]]) -> dict[str, Source]:
+    """Clip id -> its source. A file whose source is not known is absent, and so is every file with SCENES.
+
+    Args:
+        datasets: the entries of the corpus's key `sources`, whose lists may have the column.
+
+    Raises:
+        VidmemError: a wrong pattern, or a setting that gives no training file a source.
+    """
+    if setting == SCENES:
+        return {}
+    if setting == FILES:
+        return {file.clip_id: Source(_own_name(file, datasets), "their files") for file in files}
+    if setting == AUTO:
+        return _recognized(files)
+    if setting == FOLDERS:
+        names = {file.clip_id: file.name.rpartition("/")[0] for file in files}
+        found_by = "their folders"
+    elif column := column_of(setting):
+        names = _in_column(files, column, datasets)
+        found_by = f"the column {column}"
+    else:
+        pattern = _compiled(setting)
+        names = {file.clip_id: _matched(pattern, file.name) for file in files}
+        found_by = f"the pattern {pattern.pattern}"
+    training = [file for file in files if not file.is_held_out]
+    if training and not any(names.get(file.clip_id) for file in training):
+        got = f"none, not for {training[0].name!r} either"
+        raise VidmemError(f"sources of the training files by {found_by}", got, WHERE, CHOICES)
+    return {clip_id: Source(name, found_by) for clip_id, name in names.items() if name}
+
+
+def ways_in_words(found_by: Iterable[str]) -> str:
+    """How the sources of some files were found; '' if each file is its own."""
+    return " and ".join(sorted(set(found_by) - {""}))
+
+
+def _own_name(file: File, datasets: Sequence[Mapping[str, Any]]) -> str:
+    """Files of different folders may have one name. Segments that a list cuts from one file share theirs."""
+    return file.name if file.dataset == datasets[0]["name"] else f"{file.dataset}: {file.name}"
+
+
+def _in_column(files: Sequence[File], column: str, datasets: Sequence[Mapping[str, Any]]) -> dict[str, str]:
+    from ._source_column import column_values
+
+    names = {}
+    for dataset in datasets:
+        own = [file for file in files if file.dataset == dataset["name"]]
+        values = column_values({file.name for file in own}, column, dataset)
+        names |= {file.clip_id: values.get(file.name, "") for file in own}
+    return names
+
+
+def _compiled(setting: str) -> re.Pattern[str]:
+    try:
+        return re.compile(setting.removeprefix("pattern:"))
+    except re.error as error:
+        raise VidmemError("a regular expression", f"{setting} ({error})", WHERE, CHOICES) from None
+
+
+def _matched(pattern: re.Pattern[str], path: str) -> str:
+    """The groups of a pattern, or else all that it matches. Only a pattern with a slash sees the folders."""
+    found = pattern.search(path if "/" in pattern.pattern else path.rpartition("/")[2])
+    if not found:
+        return ""
+    return "_".join(filter(None, found.groups())) or found[0]
+
+
+def _recognized(files: Sequence[File]) -> dict[str, Source]:
+    """The sources by common conventions. If all training files are cut from one film, nothing would be left to compare."""
+    found = {file.clip_id: source for file in files if (source := _by_convention(file))}
+    of_training = {found.get(file.clip_id, file.clip_id) for file in files if not file.is_held_out}
+    return found if len(of_training) > 1 else {}
+
+
+def _by_convention(file: File) -> Source | None:
+    """The source that the name of a file gives away.
+
+    >>> _by_convention(File("", "a/v_Rowing_g04_c05.avi", "")).name, _by_convention(File("", "VID_20240101_120000.mp4", ""))
+    ('v_Rowing_g04', None)
+    """
+    path = PurePosixPath(file.name)
+    for words, pattern in CONVENTIONS.items():
+        if found := pattern.match(path.name):
+            return Source(found[1], words)
+    if file.recording:
+        return Source(file.recording, "the list of the data set")
+    if path.suffix.lower() in IMAGE_SUFFIXES:
+        return None
+    for pattern in TIMED_NAMES:
+        found = pattern.fullmatch(path.stem)
+        if found and _as_numbers(found["start"]) < _as_numbers(found["end"]):
+            return Source(found["id"], TIMES)
+    return None
+
+
+def _as_numbers(time: str) -> list[int]:
+    return [int(part) for part in re.findall(r"\d+", time)]
