@@ -118,6 +118,7 @@ onstart:
         _show_inventory(workflow.dag)
         _check_duplicates(workflow.dag)
         check_needs(workflow.dag)
+        _check_sources(workflow.dag)
         check_results(workflow.dag)  # it changes files, so only when all jobs can run
         keep_notices()
         _keep_layout(workflow.dag)

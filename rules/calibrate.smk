@@ -1,12 +1,37 @@
 """Calibration: thresholds for a stated false-positive rate, and thresholds in force.
 
 Takes: features of the corpora and of the controls.
-Makes: scores and thresholds of the calibration; thresholds in force (results/<run>/thresholds.json), which every stage reads.
+Makes: training sources; scores and thresholds of the calibration; thresholds in force (results/<run>/thresholds.json).
 """
+
+
+include: "inputs/calibrate.smk"
+
+
+rule find_sources:
+    input:
+        references="results/{run}/data/corpus-{corpus}/shards-content.json",
+    output:
+        "results/{run}/data/corpus-{corpus}/sources.parquet",
+    log:
+        "results/{run}/logs/find_sources/{corpus}.log",
+    conda:
+        "../envs/search-cpu.yaml"
+    resources:
+        mem_mb=growing(3000),
+    params:
+        setting=lambda _: _SOURCES_SETTING,  # Snakemake would take the braces of a pattern for wildcards
+        listed=_digest_of_source_tables,
+        negatives=config["calibration"]["negatives"],
+        seed=config["seed"],
+        code=digest_of("find_sources"),
+    script:
+        "../workflow_scripts/find_sources.py"
 
 
 rule calibrate:
     input:
+        sources="results/{run}/data/corpus-{corpus}/sources.parquet",
         corpus_content="results/{run}/data/corpus-{corpus}/shards-content.json",
         corpus_motion="results/{run}/data/corpus-{corpus}/shards-motion.json",
         controls_content="results/{run}/data/controls-{corpus}/shards-content.json",

@@ -105,6 +105,7 @@ rule write_content:
     output:
         text=f"{audit.root}/content.txt",
         table=f"{audit.root}/content.csv",
+        answers=f"{audit.root}/content.json",
     log:
         f"{audit.root}/logs/write_content.log",
     priority: 3  # people wait for it

@@ -79,6 +79,7 @@ rule choose_excerpts:
 
 rule search_negatives:
     input:
+        sources="results/{run}/data/corpus-{corpus}/sources.parquet",
         excerpts="results/{run}/data/corpus-{corpus}/excerpts.parquet",
         references="results/{run}/data/corpus-{corpus}/shards-content.json",
         weights=weights_of(audit.descriptor_weights),

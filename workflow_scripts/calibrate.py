@@ -11,6 +11,7 @@ from vidmem.base.store import load_tables, save_json, save_table
 from vidmem.corpus.clip_frames import Frames
 from vidmem.features.clip_features import listed_features
 from vidmem.features.motion_comparison import MotionComparison
+from vidmem.scoring._sources import Sources
 from vidmem.search.references import ReferenceShards
 
 
@@ -23,6 +24,8 @@ def calibrate(inputs, calibration, block, motion, both: bool, seed: int, scores:
     lists |= {"regions": (*inputs.corpus_regions, *inputs.controls_regions, "content")} if inputs.corpus_regions else {}
     references = {kind: ReferenceShards.listed(real, listed) for kind, (real, _, listed) in lists.items()}
     corpus = Corpus(references, stated_footage(references["content"]), MotionComparison.of(motion, inputs.background), {}, both)
+    if path := getattr(inputs, "sources", ""):
+        corpus = replace(corpus, sources=Sources(load_tables([path])))
     controls = Queries({kind: listed_features(made, listed) for kind, (_, made, listed) in lists.items()})
     if settings.whole:
         frames = Frames.listed(inputs.frames)

@@ -1,15 +1,17 @@
 """Look up a part of the excerpts of a corpus by content, and verify them, as is done with samples."""
 
+from dataclasses import replace
 from typing import Any
 
 from vidmem._pipeline.calibrate import held_out_matches, search_negatives
 from vidmem._pipeline.files import listed_corpus, start_job
 from vidmem.base.store import load_table, save_table
+from vidmem.scoring._sources import Sources
 
 if "snakemake" in globals():
     snakemake: Any
     settings, part = start_job(snakemake), (int(snakemake.wildcards.part), snakemake.params.parts)
-    corpus = listed_corpus(snakemake.input.references)
+    corpus = replace(listed_corpus(snakemake.input.references), sources=Sources(load_table(snakemake.input.sources)))
     negatives = search_negatives(corpus, load_table(snakemake.input.excerpts), settings, part)
     save_table(snakemake.output.findings, negatives.verification)
     save_table(snakemake.output.negatives, negatives.content)

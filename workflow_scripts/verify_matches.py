@@ -1,5 +1,6 @@
 """Verify the best pairs of a part of a set by their pixels: of samples, or of the negatives of a corpus of windows."""
 
+from dataclasses import replace
 from functools import partial
 from typing import Any
 
@@ -11,6 +12,7 @@ from vidmem.base.logs import LOGGER
 from vidmem.base.store import load_table, save_table
 from vidmem.corpus.clip_frames import Frames
 from vidmem.features.clip_features import load_queries
+from vidmem.scoring._sources import Sources
 from vidmem.search.references import ReferenceShards
 
 if "snakemake" in globals():
@@ -19,6 +21,7 @@ if "snakemake" in globals():
     footage, real = Frames.listed(inputs.frames, params.corpora)._recordings, f"corpus-{params.corpus}"
     corpus = Corpus({"content": ReferenceShards.listed(inputs.references, "content")}, partial(footage, real))
     if name == real:
+        corpus = replace(corpus, sources=Sources(load_table(inputs.sources)))
         windows = excerpts_of(corpus.clips("clip_id", "split", "status"), [], settings)
         matches = search_negatives(corpus, windows, settings, (int(snakemake.wildcards.part), params.parts))
     else:

@@ -4,12 +4,13 @@ from typing import Any
 
 from vidmem.analysis._content import ContentResults, content_answer
 from vidmem.base.logs import start_logging
-from vidmem.base.store import save_csv, save_text
+from vidmem.base.store import save_csv, save_json, save_text
 
 if "snakemake" in globals():
     snakemake: Any
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     settings = snakemake.params.settings
-    lines, matches = content_answer(ContentResults(f"results/{settings['run']}", snakemake.input, settings))
+    lines, matches, models = content_answer(ContentResults(f"results/{settings['run']}", snakemake.input, settings))
     save_csv(snakemake.output.table, matches)
+    save_json(snakemake.output.answers, {"models": models})
     save_text(snakemake.output.text, "\n".join(lines) + "\n")

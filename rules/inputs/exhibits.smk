@@ -31,7 +31,8 @@ CONTROLS = [f"controls-{corpus}" for corpus in audit.audited] if audit.region_sh
 LABELLED = audit.labelled if audit.label_files else []
 MITIGATED = [f"generated-{mitigation['model']}" for mitigation in audit.mitigations.values()]
 MITIGATED += [f"mitigated-{name}" for name in audit.mitigations]
-_EXCERPTS = below(*(f"data/corpus-{name}/excerpts.parquet" for name in audit._whole))
+_REAL_ITEMS = below(*(f"data/corpus-{name}/excerpts.parquet" for name in audit._whole))
+_REAL_ITEMS += below(*(f"data/{name}/sources.parquet" for name in REAL))
 _SEGMENTS = parts_of("segments", GENERATED if audit._whole else [], "parquet")
 _VERIFIED = {role: parts_of("verified", sets, "parquet") for role, sets in (("generated", GENERATED), ("real", REAL))}
 _FINDINGS = below("findings.parquet")
@@ -50,7 +51,7 @@ FILES = {
         *scores_of(*REAL),
         *audit.lists("clips", REAL),
         *THRESHOLDS,
-        *_EXCERPTS,
+        *_REAL_ITEMS,
         *_VERIFIED["real"],
     ],
     "labels": audit.lists("content", LABELLED)
@@ -64,7 +65,7 @@ FILES = {
         *audit.lists("motion", REAL),
         *audit.lists("frames", REAL),
         *parts_of("matches", GENERATED, *(f"{kind}.parquet" for kind in KINDS)),
-        *(CALIBRATED + VALIDATED + THRESHOLDS + _EXCERPTS + _FINDINGS + _VERIFIED["generated"] + _VERIFIED["real"]),
+        *(CALIBRATED + VALIDATED + THRESHOLDS + _REAL_ITEMS + _FINDINGS + _VERIFIED["generated"] + _VERIFIED["real"]),
     ],
     "matches": [
         *scores_of(*GENERATED),
@@ -154,7 +155,7 @@ def _files_of_content():
         *audit.lists("frames", GENERATED + shown),
         *audit.lists("content", GENERATED + REAL),
         *parts_of("matches", GENERATED, "content.parquet"),
-        *(_EXCERPTS + _SEGMENTS + _VERIFIED["generated"] + _VERIFIED["real"]),
+        *(_REAL_ITEMS + _SEGMENTS + _VERIFIED["generated"] + _VERIFIED["real"]),
     ]
 
 
@@ -170,7 +171,7 @@ def _decided_files():
         *scores_of(*GENERATED, *REAL),
         *audit.lists("content", GENERATED + REAL),
         *parts_of("matches", GENERATED, *(f"{kind}.parquet" for kind in KINDS)),
-        *(CALIBRATED + THRESHOLDS + _EXCERPTS + _SEGMENTS + _VERIFIED["generated"] + _VERIFIED["real"]),
+        *(CALIBRATED + THRESHOLDS + _REAL_ITEMS + _SEGMENTS + _VERIFIED["generated"] + _VERIFIED["real"]),
     ]
 
 

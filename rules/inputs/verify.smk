@@ -7,5 +7,6 @@ def _verified_files(wildcards):
     pairs = f"segments/{name}/{part}.parquet" if audit._whole else f"matches/{name}/{part}.content.parquet"
     return audit.looked_up(name, int(part), "content") | {
         "frames": audit.lists("frames", dict.fromkeys([name, corpus])),
+        "sources": f"{audit.root}/data/{corpus}/sources.parquet" if name == corpus else [],
         "pairs": [] if name == corpus else f"{audit.root}/{pairs}",
     }

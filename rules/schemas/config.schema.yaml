@@ -26,6 +26,12 @@ properties:
       whole searches every video in full, on both sides (docs/reference/methods/whole-videos.md). windows, the default,
       compares only the first corpora.<name>.frames frames.
     enum: [whole, windows]
+  training_sources:
+    description: >-
+      Which files are of one recording, person, patient or episode (docs/reference/methods/sources.md). auto, the default,
+      recognizes common names. The other values are files, folders, scenes, the name of a column, or a regular expression.
+    type: string
+    minLength: 1
   longest_video_s:
     expert: true
     description: Maximum seconds read per video, 14400 by default. Longer videos are reported.

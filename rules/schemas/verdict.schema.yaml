@@ -75,6 +75,17 @@ properties:
             additionalProperties: false
             required: [held_out, training, score]
             properties: {held_out: {type: string}, training: {type: string}, score: {type: number}}
+        training_sources:
+          description: The n_files training files are of n sources; see docs/reference/methods/sources.md.
+          type: object
+          additionalProperties: false
+          required: [n, n_files, found_by, n_held_out_takes, can_be_scenes]
+          properties:
+            n: {type: integer, minimum: 1}
+            n_files: {type: integer, minimum: 1}
+            found_by: {type: string, description: How they were found. It is empty if each file counts as one because none is known.}
+            n_held_out_takes: {type: integer, minimum: 0, description: Held-out items whose source is in the training data.}
+            can_be_scenes: {type: boolean, description: Whether no scene holds more than a tenth of the files.}
         label: {type: string, description: Display name of the model.}
         corpus: {type: string, description: Name of the corpus that it is compared with.}
         prompted: {type: boolean, description: "Whether the model takes a prompt. If not, every sample counts as a prompt."}
@@ -221,6 +232,11 @@ $defs:
       rate: {$ref: "#/$defs/share"}
       low: {$ref: "#/$defs/share"}
       high: {$ref: "#/$defs/share"}
+  some_samples:
+    type: object
+    additionalProperties: false
+    required: [n, worst]
+    properties: {n: {type: integer, minimum: 0}, worst: {$ref: "#/$defs/kind/properties/worst"}}
   floor:
     description: >-
       The held-out baseline: the rate at which the threshold flags real items that no model was trained on. A model must
@@ -254,7 +270,7 @@ $defs:
         description: The rate that the answer rests on, which is `count` of `n`, beside its baseline.
         $ref: "#/$defs/rate"
         properties:
-          counts: {enum: [copies, flagged samples, flagged prompts, scenes]}
+          counts: {enum: [memorized samples, copies, flagged samples, flagged prompts, scenes]}
           count: {type: integer, minimum: 0}
           baseline: {$ref: "#/$defs/rate"}
       difference:
@@ -280,6 +296,35 @@ $defs:
       high: {$ref: "#/$defs/share"}
       held_out:
         $ref: "#/$defs/floor"
+      memorized:
+        description: >-
+          `count` of `n` samples are verified copies, or are flagged and come closer to a training source than real items come
+          to other sources. Only content has this key.
+        $ref: "#/$defs/rate"
+        required: [count, sources, unverified, rare_scenes, n_common_scenes]
+        properties:
+          count: {type: integer, minimum: 0}
+          sources:
+            description: The exposed training sources, each with its untrusted name, its number of samples, and the shown items.
+            type: array
+            items: {type: object, required: [name, samples, training]}
+          unverified: {$ref: "#/$defs/some_samples", description: The memorized samples that are no verified copies.}
+          rare_scenes:
+            $ref: "#/$defs/some_samples"
+            description: Other samples that show a scene which few training files have, where the source of those is not known.
+          n_common_scenes: {type: integer, minimum: 0, description: Other samples that show a scene of many training files.}
+          test:
+            description: The rank test. Without real items, and for a model that is given frames, only copies are memorized.
+            type: object
+            additionalProperties: false
+            required: [threshold, highest_threshold, n_real, held_out, false_positive_rate, p]
+            properties:
+              threshold: {type: number, description: Score from which a sample is memorized.}
+              highest_threshold: {type: number, description: That score in the most crowded corner of the data.}
+              n_real: {type: integer, minimum: 1, description: Real sources that set the thresholds.}
+              held_out: {type: boolean, description: Whether they are held out.}
+              false_positive_rate: {$ref: "#/$defs/share", description: Highest expected rate of a model without memorization.}
+              p: {$ref: "#/$defs/share", description: Probability of so many memorized samples from such a model.}
       verified:
         description: Samples that pixel-level verification confirms as copies (n out of `of`). Only content has this key.
         type: object
@@ -409,7 +454,7 @@ $defs:
             prompt: {type: string}
             caption: {type: string}
             copies: {type: integer}
-            memorised: {type: boolean}
+            memorised: {type: boolean, description: Whether the pair is flagged. The key `memorized` above has the stricter count.}
             verified: {type: boolean, description: Whether its pixels show it to be a copy. Such pairs come first.}
             shared: {type: integer, description: Training items with the template that explains the match.}
             scene: {type: boolean, description: "Whether the pixels show the same scene, and no copy."}

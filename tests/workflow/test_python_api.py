@@ -86,6 +86,16 @@ def test_json_is_all_that_is_printed_and_copies_give_a_status(folder, audited):
     assert (ended.returncode, printed) == (3, stored.verdict)
 
 
+def test_a_script_can_go_by_memorized_samples_and_state_their_sources(folder):
+    words = ["content", "--training", "clips", "--generated", "samples", "--name", "sources", *QUICK, "--fail-on-memorized"]
+    refused = command(folder, *words, "--sources", "folders")
+    assert (refused.returncode, "by their folders" in refused.stderr) == (1, True)
+    assert not (folder / "results/sources/data").exists()
+    ended = command(folder, "content", "results/sources/audit.yaml", *words[7:], "--sources", r"^(\w{3})m", "--json")
+    assert ended.returncode == 3, ended.stderr[-2000:]
+    assert {match["training_source"] for match in json.loads(ended.stdout)["copies"]} == {"fil", HOSTILE}
+
+
 def test_the_short_output_leaves_the_estimate_its_jobs(folder):
     ended = command(folder, "estimate", "--training", "clips", "--generated", "samples", "--name", "planned")
     assert ended.returncode == 0, ended.stderr[-2000:]

@@ -80,13 +80,24 @@ def _run(given: Namespace) -> int:
     environment = {"PYTHONUTF8": "1"} if WINDOWS else {}  # Snakemake reads rules and writes logs in the system's encoding
     environment |= os.environ | {_BRIEF: "" if shown else "1"}
     status = subprocess.call(command, env=environment, **({"stdout": 2} if as_json else {}))  # type: ignore[arg-type]
-    if status or dry or not (as_json or any(value for name, value in vars(given).items() if name.startswith("fail_on"))):
+    if status or dry or given.command == "gate":
+        return status
+    if not (as_json or any(value for name, value in vars(given).items() if name.startswith("fail_on"))):
         return status
     if given.command in BEFORE_TRAINING:
         answer = json.loads((_results_of(call) / f"{given.command}.json").read_text(encoding="utf-8"))
         has_copies = answer["leaks"] or any(answer.get("duplicates", answer)[key] for key in ("n_duplicates", "n_leaks"))
         return _end(given, answer, has_copies) or COPIES_FOUND * bool(given.fail_on_leaks and answer["leaks"])
-    return _end(given, *_answer(_results_of(call), given.command, as_json))
+    root = _results_of(call)
+    status = _end(given, *_answer(root, given.command, as_json))
+    return COPIES_FOUND if given.fail_on_memorized and _is_memorized(root, given.command) else status
+
+
+def _is_memorized(root: Path, command: str) -> bool:
+    """Whether the answer on the content of some model is 'memorized'. Single memorized samples may be false positives."""
+    file = root / ("content.json" if command == "content" else "verdict.json")
+    models = json.loads(file.read_text(encoding="utf-8"))["models"]
+    return any(model["content"]["answer"] == "replays" for model in models.values())
 
 
 def _results_of(call: Sequence[str]) -> Path:
@@ -190,6 +201,10 @@ def _call(given: Namespace) -> list[str]:
     files = configurations or [_only_audit(folder) if command in ASKED else _seen(folder / "config.yaml")]
     if getattr(given, "labels", None):
         asked += _with_labels(given, Path(files[0]))
+    if getattr(given, "sources", None) and read_strictly(Path(files[0])).get("training_sources", "auto") != given.sources:
+        asked.append(f"training_sources={json.dumps(given.sources, ensure_ascii=False)}")
+    if command == "gate" and given.fail_on_memorized:
+        asked.append("gate={new_sources: 0}")
     rest = [_shipped(word, "profiles/") for word in rest]
     targets = [*[command] * (command in TARGETS), *given.targets]
     call = ["--snakefile", _seen(folder / "Snakefile"), "--configfile", *files, *_with_setting(asked, rest, cores)]

@@ -16,6 +16,11 @@ properties:
     description: Maximum training items with verified copies that the older model did not copy, 0 by default.
     type: integer
     minimum: 0
+  new_sources:
+    description: >-
+      Maximum training sources that memorized samples expose, and that the older model did not. Without it this is not checked.
+    type: integer
+    minimum: 0
   too_few:
     expert: true
     description: >-
@@ -36,6 +41,7 @@ properties:
     additionalProperties: false
     default: {}
     properties:
+      memorized_rate: {type: number, minimum: 0, maximum: 1, description: Rate of memorized samples.}
       content_share: {type: number, minimum: 0, maximum: 1, description: Content memorization rate of prompts.}
       content_share_high: {type: number, minimum: 0, maximum: 1, description: Its upper confidence bound.}
       motion_share: {type: number, minimum: 0, maximum: 1, description: Motion memorization rate of prompts.}

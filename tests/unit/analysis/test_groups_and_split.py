@@ -107,3 +107,20 @@ def test_a_longer_version_joins_an_earlier_file_and_an_equal_one_is_left_out():
     tables.items["seconds"] = [2.0, 9.0, 3.0, 3.0]
     sides = sides_of(tables, {"a": "held-out", "d": "training"})
     assert sides == {"a": "held-out", "b": "held-out", "c": "left out", "d": "training"}
+
+
+@pytest.mark.parametrize("share", [0.05, 0.3])
+@pytest.mark.parametrize("seed", range(6))
+def test_a_source_stays_on_one_side_with_the_source_that_it_shares_a_duplicate_with(seed, share):
+    sources = dict(zip("abcdefghijkl", "111222333444"))
+    table = split_table(tables_of(sources, ("c", "equal", "d")), {}, share, seed, False, sources)
+    sides = table[table["side"] != "left out"].groupby("training_source")["side"].agg(set)
+    assert sides.map(len).eq(1).all()
+    assert sides["1"] == sides["2"]
+    assert set.union(*sides) == {"training", "held-out"}
+
+
+def test_a_source_that_an_earlier_split_tore_is_named_and_nothing_moves():
+    table = split_table(tables_of("abc"), {"a": "training", "b": "held-out"}, 0.5, 0, False, dict.fromkeys("abc", "film"))
+    assert list(table["side"]) == ["training", "held-out", "training"]
+    assert split_answer(table, "")["sources_on_both_sides"] == ["film"]

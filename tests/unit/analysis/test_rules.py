@@ -8,7 +8,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem.analysis._decide.evidence import COPIES, FLAGGED_SAMPLES, SCENES, Copies, Evidence, Rate, clustered_interval
+from vidmem.analysis._decide.evidence import MEMORIZED, Copies, Evidence, Rate, clustered_interval
 from vidmem.analysis._decide.rules import RULES, Circumstances, answer, nothing_found
 from vidmem.analysis._decide.samples import Searched, sample_findings
 from vidmem.analysis._decide.table import FROM_HELD_OUT, FROM_TRAINING, LEAK, findings_from
@@ -24,6 +24,7 @@ FOUND = {
     "scene": {"score": 0.45, "tested": True, "pixels_show_scene": True},
     "template": {"score": 0.8, "reaches_threshold": True, "tested": True, "template": 9},
     "untested": {"score": 0.6, "reaches_threshold": True, "why_untested": "the file has changed"},
+    "rare": {"score": 0.6, "reaches_threshold": True, "tested": True, "scene_is": "rare"},
     "unscored": {"source": ""},
     "unrelated": {"score": 0.1},
 }
@@ -35,6 +36,7 @@ def rows_of(total, kind="content", per_prompt=1, **counts):
     names += ["unrelated"] * (total - len(names))
     return [
         {"kind": kind, "sample": f"s{number}", "prompt_id": f"p{number // per_prompt}", "source": f"t{number}", "counted": True}
+        | {"training_source": f"t{number // per_prompt if per_prompt < total else number}"}
         | FOUND[name]
         for number, name in enumerate(names)
     ]
@@ -53,6 +55,9 @@ def given_frames(rows, started_from, **more):
 
 
 def answer_on(samples, real=(), kind="content", **circumstances):
+    if kind == "content" and (scores := [row["score"] for row in real if row["counted"] and "score" in row]):
+        above_all = {"memorized_from": max(scores) + 1e-6}
+        samples, real = ([row | above_all for row in rows] for rows in (samples, real))
     evidence = Evidence(kind, findings_from(samples), findings_from(real), IntervalRule(), is_verified=kind == "content")
     return answer(evidence, Circumstances(**circumstances))
 
@@ -72,13 +77,19 @@ CASES = [
         [],
         {},
     ),
-    ("above_baseline", REPLAYS, rows_of(20, copy=5, flagged=2), held_out(20, copy=1), {}),
+    ("memorized_samples", REPLAYS, rows_of(20, copy=5, high=2), held_out(20, copy=1), {}),
+    ("held_out_copies", INCONCLUSIVE, rows_of(20, copy=5, flagged=2), held_out(20, copy=1), {}),
     ("margin_missed", INCONCLUSIVE, rows_of(100, per_prompt=50), held_out(100), {"margin": 0.05}),
     ("too_much_missing", INCONCLUSIVE, rows_of(100, flagged=90), held_out(100), {"missing": "half is missing"}),
-    ("above_baseline", REPLAYS, rows_of(100, flagged=90), held_out(100), {"doubt": "noise"}),
-    ("above_baseline", REPLAYS, rows_of(200, copy=6, flagged=90), held_out(100, 3), {}),
+    ("memorized_samples", REPLAYS, rows_of(100, flagged=90), held_out(100), {"doubt": "noise"}),
+    ("memorized_samples", REPLAYS, rows_of(200, copy=6, flagged=90), held_out(100, 3), {}),
     ("above_benchmark", REPLAYS, rows_of(10, flagged=8), [], {"benchmark": BENCHMARK}),
-    ("memorized_scenes", REPLAYS, rows_of(40, scene=22), held_out(40), {}),
+    ("memorized_samples", REPLAYS, rows_of(60, high=20, flagged=40), held_out(60, flagged=60), {}),
+    ("memorized_samples", REPLAYS, rows_of(60, per_prompt=60, high=20), held_out(60), {}),
+    ("nothing_found", NO_EVIDENCE, rows_of(40, high=1, flagged=39), held_out(60, flagged=60), {}),
+    ("unknown_sources", INCONCLUSIVE, rows_of(40, rare=2), held_out(60, high=45), {"scenes_can_be_sources": True}),
+    ("frequent_matches", INCONCLUSIVE, rows_of(40, flagged=22), held_out(40, high=1), {}),
+    ("frequent_matches", INCONCLUSIVE, rows_of(40, scene=22), held_out(40), {}),
     ("held_out_copies", INCONCLUSIVE, rows_of(200, copy=6), held_out(100, 3), {}),
     ("broken_samples", INCONCLUSIVE, rows_of(100), held_out(100), {"doubt": "noise"}),
     ("unread_data", INCONCLUSIVE, rows_of(100), held_out(100), {"unread": "3 files were not read"}),
@@ -116,7 +127,9 @@ def test_motion_is_compared_with_the_real_videos_that_have_a_score():
 
 def test_the_baseline_of_copies_has_held_out_leaks_but_no_duplicates_within_the_training_data():
     left_out = [row | {"role": LEFT_OUT} for row in rows_of(5) + [test | {"counted": False} for test in rows_of(5, copy=2)]]
-    found = [answer_on(rows_of(9, copy=9), real).grounds.comparison.baseline for real in (left_out, held_out(50, 2))]
+    samples = findings_from(rows_of(9, copy=9))
+    evidence = [Evidence("content", samples, findings_from(real), IntervalRule()) for real in (left_out, held_out(50, 2))]
+    found = [one.rate_of_copies(samples).baseline for one in evidence]
     assert [(rate.count, rate.n) for rate in found] == [(0, 5), (2, 50)]
 
 
@@ -133,7 +146,7 @@ def test_no_evidence_states_its_bound_and_a_missed_margin_the_samples_that_it_ne
 
 @pytest.mark.parametrize(
     ("counts", "rests_on", "count"),
-    [({"copy": 4, "flagged": 5}, COPIES, 4), ({"flagged": 9}, FLAGGED_SAMPLES, 9), ({"scene": 8}, SCENES, 8)],
+    [({"copy": 4, "flagged": 5}, MEMORIZED, 9), ({"flagged": 9}, MEMORIZED, 9), ({"copy": 1, "scene": 8}, MEMORIZED, 1)],
 )
 def test_memorized_comes_with_the_rate_that_it_rests_on(counts, rests_on, count):
     found = answer_on(rows_of(12, **counts), held_out(60))
@@ -236,10 +249,13 @@ def test_clustered_intervals_hold_the_true_rate(method, alike):
     assert np.mean([one.high - one.low for one in ends]) < (0.1 if alike == 50 else 0.23)
 
 
-def test_more_samples_of_a_prompt_need_no_more_memorized_prompts():
+@pytest.mark.parametrize(("kind", "more"), [("motion", 0), ("content", 1)])
+def test_more_samples_of_a_prompt_need_hardly_more_memorized_prompts(kind, more):
+    """By content, two tests share the level."""
+
     def fewest(samples):
-        real = held_out(300, high=2)
-        answers = (answer_on(rows_of(200 * samples, "content", samples, flagged=count * samples), real) for count in range(10))
+        real = held_out(300, kind=kind, flagged=2)
+        answers = (answer_on(rows_of(200 * samples, kind, samples, high=count * samples), real, kind) for count in range(10))
         return [found.word for found in answers].index(REPLAYS)
 
-    assert fewest(16) == fewest(1)
+    assert fewest(1) <= fewest(16) <= fewest(1) + more

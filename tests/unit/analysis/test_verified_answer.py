@@ -5,7 +5,7 @@ import copy
 import pandas as pd
 import pytest
 
-from vidmem.analysis.gate import COLUMNS, compare_verdicts, gate_text
+from vidmem.analysis.gate import COLUMNS, check_limits, compare_verdicts, gate_text
 from vidmem.analysis.training_to_fix import LOOK_AT_IT, TRAIN_LESS, clips_to_fix
 from vidmem.errors import VidmemError
 from vidmem.scoring.calibration import choose_thresholds
@@ -107,9 +107,39 @@ def test_many_samples_of_a_prompt_blind_the_gate_only_if_the_older_rate_is_high(
 def test_against_a_verdict_without_verification_the_gate_compares_rates_and_says_so():
     released = verdict()
     released["models"]["m"]["content"]["definition"] = {"metric": "gsscd", "threshold": 1.0, "false_positive_rate": 0.01}
+    assert "in another way: threshold" in gate(verdict(), released)[1]
+    stated = copy.deepcopy(released)
+    del stated["models"]["m"]["content"]["definition"]["false_positive_rate"]
     with pytest.raises(VidmemError, match="content.threshold"):
-        gate(verdict(), released)
+        gate(verdict(), stated)
     del released["models"]["m"]["content"]["verified"]
     passes, text = gate(verdict(["a"], 1), released)
     assert (passes, "no verification, so rates are compared" in text, "in another way: threshold" in text) == (True,) * 3
     assert not gate(verdict(["a"], 30), released)[0]
+
+
+def exposing(sources, answer="replays"):
+    made = verdict()
+    exposed = [{"name": name, "training": [item]} for name, item in sources.items()]
+    made["models"]["m"]["content"] |= {
+        "answer": answer,
+        "memorized": {"n": 200, "rate": len(sources) / 200, "sources": exposed},
+    }
+    return made
+
+
+def test_on_request_the_gate_fails_on_a_newly_exposed_source():
+    before, now = exposing({"baby": "a", "b.mp4": "b"}), exposing({"baby": "c", "pitch": "b", "flute": "x"})
+    passes, text = gate(now, before, new_sources=0)
+    assert (passes, "1 training source is newly exposed, allowed 0\n      new: x\n" in text) == (False, True)
+    assert gate(now, before)[0]
+    assert gate(now, before, new_sources=1)[0]
+    assert gate(exposing({"flute": "x"}, "no evidence"), before, new_sources=0)[0]
+    assert [row["passes"] for limit in (0.01, 0.02) for row in check_limits(now, {"memorized_rate": limit})] == [False, True]
+
+
+def test_the_baseline_of_a_verdict_without_sources_does_not_blind_the_gate():
+    now = exposing({"baby": "a"})
+    now["models"]["m"]["training_sources"] = {"found_by": "their folders"}
+    passes, text = gate(now, verdict(["a"], baseline=0.95), new_sources=0)
+    assert (passes, "into other sources" in text, "names only its copies" in text) == (True, True, True)

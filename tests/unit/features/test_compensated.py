@@ -125,19 +125,18 @@ def test_the_papers_cosine_is_the_mean_over_all_pixels(stream):
     assert ofs_k(first, first, 5, "all_pixels").score == pytest.approx(first.any(axis=1).mean())
 
 
-def test_a_threshold_is_raised_only_where_many_real_clips_are_alike():
-    motion, apart, alike = np.linspace(0.4, 0.55, 12), np.zeros(12, bool), np.ones(12, bool)
-    assert raised_threshold(motion - 0.05, apart, 0.01) == raised_threshold(motion[:4], alike, 0.01) == {}
-    found = raised_threshold(motion, alike, 0.01)
-    assert (found["least"] > motion.max(), found["raised"]) == (True, "12 of 12 real videos look like another video")
-    assert raised_threshold(motion + 0.4, apart, 0.01)["least"] == round(cofs.score_of(CEILING), 2)
+def test_a_threshold_rises_just_above_many_real_clips_that_are_alike():
+    motion = np.linspace(0.4, 0.558, 40)
+    assert raised_threshold(motion - 0.05) == raised_threshold(motion[-4:]) == {}
+    assert raised_threshold(motion) == {"least": 0.56, "raised": "15 of 40 real videos move like a video of another source"}
+    assert raised_threshold(motion + 0.4)["least"] == round(cofs.score_of(CEILING), 2)
 
 
 def test_a_few_families_of_look_alikes_raise_the_threshold():
     motion = np.r_[np.linspace(0.3, 0.45, 24), np.linspace(0.6, 0.68, 6)]
-    assert raised_threshold(motion, np.zeros(30, bool), 0.01)["raised"] == "6 of 30 real videos move like another video"
-    assert "least" in raised_threshold(np.r_[0.3, motion[-4:]], np.zeros(5, bool), 0.01)
-    assert raised_threshold(motion[:-3], np.zeros(27, bool), 0.01) == {}
+    assert raised_threshold(motion)["raised"].startswith("6 of 30 real videos")
+    assert "least" in raised_threshold(np.r_[0.3, motion[-4:]])
+    assert raised_threshold(motion[:-3]) == {}
 
 
 def test_a_fixed_overlay_is_no_motion_but_a_subject_beside_it_is(stream):
@@ -154,9 +153,9 @@ def test_a_fixed_overlay_is_no_motion_but_a_subject_beside_it_is(stream):
 
 
 def test_a_raised_threshold_keeps_about_its_rate(stream):
-    chance = np.vectorize(cofs.score_of)(stream.gumbel(0.55, 0.08, (600, 212)))
-    rates = [np.mean(row[12:] >= raised_threshold(row[:12], np.ones(12, bool), 0.01)["least"]) for row in chance]
-    assert 0.003 < np.mean(rates) < 0.02
+    chance = np.vectorize(cofs.score_of)(stream.gumbel(0.65, 0.08, (600, 212)))
+    rates = [np.mean(row[12:] >= raised_threshold(row[:12]).get("least", 0.5)) for row in chance]
+    assert cofs.MAX_RANK_RATE / 3 < np.mean(rates) < cofs.MAX_RANK_RATE
 
 
 def test_footage_that_repeats_its_frames_is_not_still():

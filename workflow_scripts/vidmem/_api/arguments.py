@@ -54,7 +54,7 @@ MISTYPED = {"heldout": "--held-out", "train": "--training", "lora": "--adapter",
 USUAL = ("--cores", "--config", "--configfile", "--resources", "--dry-run", *PROFILES)
 """Options of Snakemake that need no check."""
 COPIES_FOUND = 3
-"""Exit status of --fail-on-copies. A failed job gives 1, and a wrong command 2."""
+"""Exit status of --fail-on-copies and its like. A failed job gives 1, and a wrong command 2."""
 
 
 SETTINGS = "="
@@ -101,6 +101,14 @@ def parser() -> Parser:
         if name in ("audit", "content", "compare", *BEFORE_TRAINING):
             own.add_argument("--json", action="store_true", help="print the result as JSON, and all else to stderr")
             own.add_argument("--fail-on-copies", action="store_true", help=f"exit with {COPIES_FOUND} if a copy is verified")
+        if name in ("audit", "content"):
+            own.add_argument(
+                "--fail-on-memorized",
+                action="store_true",
+                help=f"exit with {COPIES_FOUND} if the answer on content is memorized",
+            )
+        if name == "gate":
+            own.add_argument("--fail-on-memorized", action="store_true", help="also fail if a training source is newly exposed")
         if name in ("audit", "content", "gate", *BEFORE_TRAINING):
             own.add_argument(
                 "--labels", metavar="FILE", help="decisions that the page saved; later runs on these folders keep them; or none"

@@ -32,12 +32,14 @@ from ..base.store import save_csv, save_table
 from ..config import _over
 from ..corpus._places import parse_part
 from ..corpus._samples import list_made, not_done_for_files
+from ..corpus._source_names import AUTO, CHOICES
 from ..corpus.layouts import is_still
 from ..corpus.listing import list_corpus
 from ..errors import VidmemError
 from ..features._compensated import THRESHOLD
 from ..planning import _sides
 from ..planning._inventory import inventory
+from ..planning._training_sources import source_lines
 from ..planning.folder_audit import _audit_of, _checked_labels, _completed, _footage
 from ..scoring.thresholds import choose_in_force
 from .inputs import many_items, one_item
@@ -95,7 +97,7 @@ def scan(
     training: Any, generated: Any, held_out: Any = None, *, content_threshold: float | None = None,
     motion_threshold: float | None = None, fps: float | None = None, descriptors: str | None = None, progress: bool = True,
     cache: Path | str | bool | None = None, device: str = "auto", labels: Path | str | None = None,
-    weights: Path | str | None = None, **reading: Any,
+    weights: Path | str | None = None, sources: str = AUTO, **reading: Any,
 ) -> Result:  # fmt: skip
     """Audit samples against training data, as `vidmem audit --training --generated` does, without figures.
 
@@ -109,6 +111,8 @@ def scan(
         device: 'cuda' computes descriptors on a GPU, by default with the preset sscd-288-gpu. 'auto' does if torch can use
             one, and 'cpu' never does. Decoding and flow run on all cores.
         labels: file with the decisions that a report page saved. The answer follows them.
+        sources: which training files are of one recording, person or episode: 'auto' for common names, 'files', 'folders',
+            'scenes', the name of a column, or a regular expression. See docs/reference/methods/sources.md.
         progress: whether the inventory of the folders and progress bars are shown.
         reading: keys that say how folders are read, such as ``grid="1x3"`` or ``exclude=["*.7z"]``.
 
@@ -124,7 +128,9 @@ def scan(
     audit.config["labels"] |= _labels(labels)
     added, notices = _sides.settle(audit.config)
     _sides.add_keys(audit.config, added)
-    for line in (*notices, *(inventory(audit.config) if progress else ())):
+    audit.config.update(_training_sources(sources))
+    recognized = source_lines(audit.config, "training")
+    for line in (*notices, *([*inventory(audit.config), *recognized] if progress else ())):
         print(line, file=sys.stderr)
     with _prepared(audit, progress, cache, weights, on_gpu) as (training, generated, settings, folder):
         steps.audit(training, generated, settings, folder)
@@ -136,6 +142,12 @@ def scan(
 
 def _labels(path: Path | str | None) -> dict[str, str]:
     return {} if path is None else {"file": os.path.abspath(_checked_labels(path))}
+
+
+def _training_sources(sources: str) -> dict[str, str]:
+    if not isinstance(sources, str) or not sources:
+        raise VidmemError("a text", repr(sources), "the argument sources", CHOICES)
+    return {} if sources == AUTO else {"training_sources": sources}
 
 
 def _has_gpu(device: str) -> bool:

@@ -19,14 +19,16 @@ from .._pipeline.records import Corpus
 from ..analysis._duplicates import TRAINING
 from ..audit import Audit
 from ..base.shards import LISTED
+from ..corpus._source_names import AUTO
 from ..corpus._tree import is_packed
 from ..errors import VidmemError
 from ..planning import _sides
 from ..planning._duplicate_settings import is_list, settings_of_sides
 from ..planning._inventory import inventory
+from ..planning._training_sources import source_lines
 from ..planning.folder_audit import _completed
 from ..search.references import ReferenceShards
-from .calls import _has_gpu, _in_this_process, _labels
+from .calls import _has_gpu, _in_this_process, _labels, _training_sources
 from .inputs import is_path, many_items
 
 
@@ -87,7 +89,7 @@ def split(
     folder: Path | str, out: Path | str, held_out: float = 0.1, *, seed: int = 0, scenes: bool = False, copy: bool = False,
     fps: float | None = None, descriptors: str | None = None, progress: bool = True, cache: Path | str | bool | None = None,
     device: str = "auto", labels: Path | str | None = None, against: Any = None, weights: Path | str | None = None,
-    **reading: Any,
+    sources: str = AUTO, **reading: Any,
 ) -> Duplicates:  # fmt: skip
     """Make out/training and out/held-out without duplicates or leaks, as `vidmem split` does.
 
@@ -98,6 +100,7 @@ def split(
         scenes: whether the items of one scene stay on one side, too.
         copy: whether files are copied, and not linked.
         against: another set, such as the test data. Files that share footage with it are left out.
+        sources: the files of one source stay on one side; see `scan`.
         fps, descriptors, progress, cache, device, labels, weights, reading: see `scan`.
 
     Raises:
@@ -108,7 +111,7 @@ def split(
             "a folder, an archive or a table of files", folder if is_path(folder) else type(folder).__name__, "folder"
         )
     asked = {"seed": seed, "split": {"out": os.fspath(out), "held_out": held_out, "scenes": scenes, "copy": copy}}
-    asked["labels"] = _labels(labels)
+    asked |= {"labels": _labels(labels), **_training_sources(sources)}
     return _search(folder, against, asked, fps, descriptors, progress, cache, weights, device, reading)
 
 
@@ -130,6 +133,7 @@ def _search(
         audit.root = scratch
         if "split" in config:
             split_folder(config)
+            source_lines(config, "training")  # refuses a wrong setting before the search
         added, notices = _sides.settle(config)
         _sides.add_keys(config, added)
         print(*(f"{line}\n" for line in (*notices, *(inventory(config) if progress else ()))), sep="", end="", file=sys.stderr)

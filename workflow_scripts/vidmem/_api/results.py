@@ -73,7 +73,11 @@ class Comparison:
 
 
 def _strongest_first(matches: pd.DataFrame) -> pd.DataFrame:
-    return matches.sort_values(["verified", "flagged", "score"], ascending=False, kind="stable")
+    return matches.sort_values(["verified", "memorized", "flagged", "score"], ascending=False, kind="stable")
+
+
+def _finding(match: dict[str, Any]) -> str:
+    return "memorized" if match["memorized"] and not match["verified"] else match.get("finding") or "flagged"
 
 
 def _sentence(match: dict[str, Any]) -> str:
@@ -100,6 +104,11 @@ class Result:
         """The rows of `matches` that are verified copies, the strongest first."""
         return _strongest_first(self.matches[self.matches["verified"]]).reset_index(drop=True)
 
+    @property
+    def memorized(self) -> pd.DataFrame:
+        """The rows of `matches` that are copies or come closer to a training source than real items do, the strongest first."""
+        return _strongest_first(self.matches[self.matches["memorized"]]).reset_index(drop=True)
+
     def __repr__(self) -> str:
         return "\n".join(self.verdict["summary"])
 
@@ -110,7 +119,7 @@ class Result:
             corpus, middle = self.verdict["models"][match["model"]].get("corpus", "*"), np.nan_to_num(match["duration_s"]) / 2
             sample = self._image(f"generated-{match['model']}", match["generated_id"], match["generated_s"] + middle)
             source = self._image(f"corpus-{corpus}", match["training_id"], match["training_s"] + middle * match["speed"])
-            told = html.escape(f"{match['kind']} {match['score']:.2f}, {match.get('finding') or 'flagged'}: {_sentence(match)}")
+            told = html.escape(f"{match['kind']} {match['score']:.2f}, {_finding(match)}: {_sentence(match)}")
             rows.append(f'<tr><td>{sample}</td><td>{source}</td><td style="text-align: left">{told}</td></tr>')
         table = f"<table><tr><th>Sample</th><th>Training data</th><th></th></tr>{''.join(rows)}</table>" if rows else ""
         return f"<pre>{html.escape(repr(self))}</pre>{table}"
@@ -162,6 +171,8 @@ def load_results(path: Path | str) -> Result:
         matches = read_matches(table)
     else:
         matches = _worst_matches(verdict)
+    if "training_sources" not in next(iter(verdict["models"].values())):  # releases knew only copies and files
+        matches = matches.assign(memorized=matches["verified"], training_source=matches["training_file"])
     return Result(matches, verdict, root)
 
 

@@ -19,27 +19,31 @@ from ..features.content import gsscd
 from ..features.metrics import GSSCD, metric_of
 from ..scoring import calibration
 from ..scoring._control_sets import apart
-from ..scoring._negatives import choose_excerpts, excerpt_of, items_of, narrowed
+from ..scoring._negatives import MATCHES_PER_EXCERPT, choose_excerpts, excerpt_of, items_of, narrowed
+from ..scoring._ranks import with_crowding
 from ..scoring.calibration import References, background_level, calibration_scores, choose_thresholds
 from ..scoring.control_plan import STAGED
 from ..search._templates import DEPTH, keyframes_of, look_up
 from ..search.content_search import exact_matches
 from ..search.references import OpenReferences
 from .duplicates import shares_footage
+from .real_motion import RealMotion
 from .records import Baseline, Corpus, Matches, Negatives, Queries, Settings
 from .search import search, videos_of
 from .verify import verify
 
-MATCHES_PER_EXCERPT = 64
-"""Matches kept for an excerpt of a whole video, so that some are left beside its near-duplicates."""
 CONTROLS_AT_ONCE = 16
 """Controls whose frames are in memory at once, 3 MB each."""
 
 
 def calibrate(corpus: Corpus, negatives: Negatives, controls: Queries, settings: Settings) -> Baseline:
     """Score the negatives and the controls, which are edited copies of training videos, and choose the thresholds."""
-    scores = _score_calibration(corpus, negatives, controls, settings)
-    for metric, choice in (thresholds := choose_thresholds(scores, settings.calibration.false_positive_rate)).items():
+    rate = settings.calibration.false_positive_rate
+    motion = RealMotion(corpus, settings)
+    scores = _score_calibration(corpus, negatives, controls, settings, motion)
+    scores = with_crowding(scores, corpus.sources, negatives.verification, rate)
+    thresholds = choose_thresholds(scores, rate) | motion.thresholds(negatives.verification)
+    for metric, choice in thresholds.items():
         LOGGER.info("%s: %s negatives of %s, threshold %s", metric, choice["n_negative"], choice["needs"], choice["threshold"])
     return Baseline(scores, thresholds)
 
@@ -65,14 +69,26 @@ def excerpts_of(clips: pd.DataFrame, sample_seconds: Sequence[np.ndarray], setti
 
 
 def search_negatives(corpus: Corpus, excerpts: pd.DataFrame, settings: Settings, part: tuple[int, int] = (0, 1)) -> Matches:
-    """Search excerpts by content outside their own videos, from their stored features, and verify their matches.
+    """Search excerpts by content outside their own sources, from their stored features, and verify their matches.
 
     The matches of whole videos have the further column `level`; see background_level.
 
     Args:
         part: number of the part of the excerpts that is taken, and number of parts.
     """
-    references, own = corpus.references["content"], excerpts.iloc[part[0] :: part[1]]
+    own = excerpts.iloc[part[0] :: part[1]]
+    found = []
+    for names, references in corpus.sources.searches(list(own["clip_id"]), corpus.references["content"]):
+        others = replace(corpus, references={**corpus.references, "content": references})
+        found.append(_search_excerpts(others, own[own["clip_id"].isin(names)], excerpts, settings))
+    roles = {name: role for matches in found for name, role in matches.queries.roles.items()}
+    tables = {name: stacked([matches.table(name) for matches in found]) for name in ("content", "verification")}
+    return Matches(Queries({}, roles=roles), corpus, **tables)
+
+
+def _search_excerpts(corpus: Corpus, own: pd.DataFrame, excerpts: pd.DataFrame, settings: Settings) -> Matches:
+    """Search and verify `own`, which are some rows of `excerpts`."""
+    references = corpus.references["content"]
     roles = {name: LEFT_OUT if kind == LEFT_OUT else HELD_OUT for name, kind in zip(own["clip_id"], own["kind"])}
     are_duplicates = partial(shares_footage, corpus, settings)
     if not settings.whole:
@@ -99,11 +115,14 @@ def held_out_matches(negatives: Matches, settings: Settings) -> pd.DataFrame:
     return content[is_held_out & (content["rank"] <= settings.search.top_k)].drop(columns="level")
 
 
-def _score_calibration(corpus: Corpus, negatives: Negatives, controls: Queries, settings: Settings) -> pd.DataFrame:
+def _score_calibration(
+    corpus: Corpus, negatives: Negatives, controls: Queries, settings: Settings, motion: RealMotion
+) -> pd.DataFrame:
     """Scores of the negatives and of the controls by every metric; see calibration_scores.
 
     Windows tell scenes apart by VSSCD, which needs frames at equal times. Keyframes are not, so whole videos go by GSSCD.
-    Their further column `dense` has the GSSCD of all frames of a control and its origin.
+    Their further column `dense` has the GSSCD of all frames of a control and its origin, and `video` says which
+    video of a negative gave its score.
     """
     comparison, section = corpus.comparison, settings.calibration
     assert comparison is not None
@@ -113,7 +132,7 @@ def _score_calibration(corpus: Corpus, negatives: Negatives, controls: Queries, 
         stored[kind].check_preset(features)
     if not settings.whole:
         made = calibration.Footage(controls.features["content"], controls.features["motion"], controls.features.get("regions"))
-        how = section._asdict(), settings.search.block, comparison, settings.seed, negatives.verification
+        how = section._asdict(), settings.search.block, comparison, settings.seed, negatives.verification, corpus.sources
         return calibration_scores(corpus.clips("clip_id", "set", "source", "split", "status"), references, made, *how)
     excerpts, real = negatives.excerpts, negatives.content
     assert excerpts is not None
@@ -123,11 +142,10 @@ def _score_calibration(corpus: Corpus, negatives: Negatives, controls: Queries, 
     moving = {}  # first, so that the network for the controls reuses its memory
     asked = (narrowed(known.flows, excerpts), list(excerpts["clip_id"])), (controls.features["motion"], sorted(plan["clip_id"]))
     for metric in comparison.metrics:
-        real_motion, copied_motion, *levels = (
-            calibration._nearest_motion(metric, *queries, among, comparison, MATCHES_PER_EXCERPT)
-            for among in (references.flows, OpenReferences(known.flows, background))
-            for queries in asked
-        )
+        real_motion = motion.matches_of(metric, excerpts)
+        copied_motion = calibration._nearest_motion(metric, *asked[1], references.flows, comparison, MATCHES_PER_EXCERPT)
+        among = OpenReferences(known.flows, background)
+        levels = [calibration._nearest_motion(metric, *queries, among, comparison, MATCHES_PER_EXCERPT) for queries in asked]
         level = pd.concat([background_level(table, section.top) for table in levels])
         moving[metric.name] = real_motion, copied_motion, level, comparison.preset(metric, references.flows.provenance)
     edited = list(copies.clips.loc[~copies.clips["control"].isin(STAGED), "clip_id"])
@@ -144,10 +162,10 @@ def _score_calibration(corpus: Corpus, negatives: Negatives, controls: Queries, 
     scenes = items_of(excerpts, negatives.verification)
     table = calibration._score_table(searched | moving, excerpts, scenes, plan, targets, negatives.verification, section.beta)
     sources = known.descriptors.clips.set_index("clip_id")["source"]
-    table = table.assign(source=table["target"].map(sources), cluster=table["target"])
+    table = table.assign(source=table["target"].map(sources), cluster=table["target"].map(corpus.sources.of))
     dense = table[(table["kind"] == "positive") & (table["metric"] == GSSCD)]
     scores = [gsscd(copies.of(name), origins.of(target)).score for name, target in zip(dense["clip_id"], dense["target"])]
-    return table[calibration.COLUMNS].assign(dense=pd.Series(scores, dense.index, float))
+    return table[[*calibration.COLUMNS, "video"]].assign(dense=pd.Series(scores, dense.index, float))
 
 
 def _background(excerpts: pd.DataFrame) -> list[str]:

@@ -17,6 +17,7 @@ from ..analysis._text import on_one_line
 from ..base._fetching.pinned import weights_in
 from ..base._system import as_typed, relative
 from ..base.store import load_csv, load_tables, save_csv, save_json, save_text, write_atomic
+from ..corpus._source_names import AUTO, SCENES, File, column_of, named_sources, setting_of
 from ..corpus._split_folder import SplitFolder, loose_files
 from ..corpus.item import Item
 from ..corpus.listing import list_corpus
@@ -102,7 +103,10 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
         key = contents[name] if contents.get(name) in known else keys[name]
         earlier |= {name: known[key]} if key in unclaimed else {}
         unclaimed.discard(key)  # a further file with that content is a new duplicate
-    table = split_table(tables, earlier, asked["held_out"], config["seed"], asked["scenes"])
+    setting = setting_of(config)
+    files = [File(name, item.name, item.source, item.scene) for name in items["id"] for item in [listed[name][1]]]
+    sources = {name: source.name for name, source in named_sources(files, setting, _training_sources(config)).items()}
+    table = split_table(tables, earlier, asked["held_out"], config["seed"], asked["scenes"] or setting == SCENES, sources)
     placed = table[table["side"] != LEFT_OUT]
     for name, side in zip(placed["id"], placed["side"]):
         known |= dict.fromkeys(filter(None, (keys[name], contents.get(name))), side)
@@ -133,6 +137,8 @@ def _audit_command(config: Mapping[str, Any], out: Path, has_videos: bool, holds
             f"--{key.replace('_', '-')}",
             ",".join(map(str, value)) if isinstance(value := source[key], list) else str(value),
         ]
+    if (setting := setting_of(config)) not in (AUTO, SCENES) and not column_of(setting):  # the split has no such table
+        words += ["--sources", setting]
     preset = config["descriptors"]["preset"]
     settings = [*["coverage=whole"] * (not has_videos), *[f"descriptors={{preset: {preset}}}"] * (preset[:8] != "sscd-288")]
     return as_typed([*words, *["--config"] * bool(settings), *settings])

@@ -14,6 +14,7 @@ from ..audit import Audit
 from ..base.clip_table import clip_table
 from ..base.shards import save_shards
 from ..base.store import save_table
+from ..corpus._source_names import setting_of
 from ..features.background import save_background
 from ..features.metrics import KINDS
 from ..features.motion_comparison import MotionComparison
@@ -25,6 +26,7 @@ from ..search.references import ReferenceShards
 from .extract import Extracted
 from .files import as_queries
 from .records import Baseline, Corpus, GivenFrames, Matches, Queries, Settings, Video
+from .sources import find_sources
 
 
 class RunFolder:
@@ -63,6 +65,13 @@ class RunFolder:
         path = self.root / f"background/{self._corpus}.parquet"
         save_background(path, _background_of(references["pooled"], self._corpus, *how))
         return Corpus(references, footage, MotionComparison.of(motion, path))
+
+    def with_sources(self, corpus: Corpus) -> Corpus:
+        """Find and save the training sources of the corpus."""
+        config = self._audit.config
+        sources = find_sources(corpus, setting_of(config), config["corpora"][self._corpus]["sources"], self._settings)
+        self._save({f"data/{self._sets['corpus']}/sources": sources.table})
+        return replace(corpus, sources=sources)
 
     def controls(self) -> Iterator[Video]:
         """The controls of the corpus."""

@@ -19,6 +19,7 @@ from ..corpus.reading import Wanted
 from ..features.clip_features import ClipFeatures, load_queries
 from ..features.metrics import GSSCD, KINDS
 from ..features.motion_comparison import MotionComparison
+from ..scoring._sources import Sources
 from ..search._indexing import Describer, Features, as_set
 from ..search.references import ReferenceShards
 
@@ -159,6 +160,7 @@ class Corpus:
         comparison: the motion metrics, with the background of this corpus.
         indexes: 'content' or 'motion' -> the index to search through; none for an exact scan.
         regions_with_regions: whether regions of queries are compared with its regions, not with its whole frames.
+        sources: which of its files are takes of one source. A real video is compared only with the other sources.
     """
 
     references: Mapping[str, ReferenceShards]
@@ -166,6 +168,7 @@ class Corpus:
     comparison: MotionComparison | None = None
     indexes: Mapping[str, CertifiedIndex | None] = field(default_factory=dict)
     regions_with_regions: bool = False
+    sources: Sources = field(default_factory=Sources)
 
     def clips(self, *columns: str) -> pd.DataFrame:
         """Some columns of its clip table."""

@@ -81,7 +81,7 @@ def _search_whole(
 ) -> tuple[pd.DataFrame, pd.DataFrame]:
     """Matches and segments. The video whose caption prompted a sample gives a further match, of the metric gsscd_own.
 
-    A real video is no match of itself. Only its best score outside its duplicates counts, so nothing else is refined.
+    A real video is no match of its source. Only its best score outside its duplicates counts, so nothing else is refined.
     """
     samples, top_k = _with_keyframes(queries, settings), settings.search.top_k
     counts = {name: _count_candidates(sample.recording) for name, sample in samples.items()}
@@ -89,7 +89,7 @@ def _search_whole(
     keyframes = Queries({"content": as_set(samples, settings.describe.computed_by)})
     coarse = refinable = _scan(keyframes, corpus, deeper, [metric_of(GSSCD)], state) if samples else NO_MATCHES
     if queries.roles:
-        coarse = coarse[coarse["query"] != coarse["reference"]]
+        coarse = corpus.sources.without_takes(coarse[coarse["query"] != coarse["reference"]])
         refinable = coarse[coarse["score"] < DUPLICATE_SCORE]
     ranked = refinable.groupby("query")["reference"].agg(list)
     candidates = {name: ranked.get(name, [])[: counts[name]] for name in samples}

@@ -36,7 +36,7 @@ def match(training: Iterable[Video], samples: Iterable[Video], settings: Setting
 def audit(training: Iterable[Video], samples: Iterable[Video], settings: Settings, run: RunFolder) -> None:
     """Match samples, measure what real videos score, and decide on every sample. `run` saves the results."""
     matches = match(training, samples, settings, run)
-    corpus = matches.corpus
+    corpus = run.with_sources(matches.corpus)
 
     real_clips = corpus.clips("clip_id", "prompt_id", "split", "status", "provenance")
     excerpts = excerpts_of(real_clips, [seconds_of(matches.queries.clips)], settings)

@@ -54,6 +54,7 @@ def verify(matches: Matches, are_duplicates: Callable[[str, str], bool] = lambda
     pairs = pd.concat([pairs[~left_out], outside_own_video(pairs[left_out])])
     pairs = pairs.sort_values(["query", "score", "reference"], ascending=[True, False, True], kind="stable")
     pairs, templates = without_templates(queries, pairs, references, dict.fromkeys(roles, DEPTH))
+    pairs = matches.corpus.sources.without_takes(pairs)
     ranked: dict[str, list[dict]] = {}
     for pair in pairs.to_dict("records"):
         ranked.setdefault(pair["query"], []).append(pair)

@@ -8,6 +8,7 @@ import pandas as pd
 
 from ..config import _is_whole
 from ..scoring._negatives import content_negatives
+from ..scoring._ranks import with_crowding
 from ..scoring.calibration import choose_thresholds
 from ..scoring.scores import top_scores
 from ..scoring.thresholds import Threshold, choose_in_force
@@ -55,9 +56,12 @@ class ContentResults(Results):
     def _negatives(self, corpus: str) -> pd.DataFrame:
         excerpts = self.parts(f"data/corpus-{corpus}/excerpts.parquet")
         matches, findings = self.parts(f"negatives/{corpus}/*.parquet"), self._verification(f"corpus-{corpus}")
-        return content_negatives(matches, excerpts, findings)
+        rate = self.settings["calibration"]["false_positive_rate"]
+        return with_crowding(content_negatives(matches, excerpts, findings), self._sources(corpus), findings, rate)
 
 
-def content_answer(run: ContentResults) -> tuple[list[str], pd.DataFrame]:
-    """The answer on content in lines for a terminal, and the content rows of matches_table."""
-    return _summary(list(_models_of(run).values()), ["content"]), matches_table(run, ["content"])
+def content_answer(run: ContentResults) -> tuple[list[str], pd.DataFrame, dict[str, dict]]:
+    """The answer on content in lines for a terminal, the content rows of matches_table, and each model's verdict on it."""
+    models = _models_of(run)
+    verdicts = {name: {"content": model["content"]} for name, model in models.items()}
+    return _summary(list(models.values()), ["content"]), matches_table(run, ["content"]), verdicts

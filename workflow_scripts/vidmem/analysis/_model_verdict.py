@@ -15,6 +15,7 @@ from ..base.clip_table import REFERENCE_SPLITS, is_usable, usable
 from ..base.store import hash_text
 from ..features.metrics import KINDS, REGIONS, metric_of
 from ..features.statistics import Interval, IntervalRule
+from ..scoring._sources import Sources
 from ..scoring.scores import VerdictRule, prompt_verdicts
 from ..scoring.thresholds import Threshold
 from . import _verdict_keys as keys
@@ -46,6 +47,7 @@ class ModelResults:
         in_force: metric -> its threshold in force; {} if only the scores state it.
         calibrated: metric -> a calibrated threshold beside a stated one.
         calibrated_shares: Table 2 at these thresholds.
+        sources: the training sources of the corpus.
     """
 
     name: str
@@ -63,6 +65,7 @@ class ModelResults:
     in_force: Mapping[str, Threshold] = field(default_factory=dict)
     calibrated: Mapping[str, Calibrated] = field(default_factory=dict)
     calibrated_shares: pd.DataFrame | None = None
+    sources: Sources = field(default_factory=Sources)
 
     @cached_property
     def interval(self) -> IntervalRule:
@@ -116,6 +119,7 @@ def model_verdict(results: ModelResults, files: Mapping[str, Any] | None) -> dic
         },
         **{kind: _kind_verdict(kind, results) for kind in kinds},
         **{key: value for key, value in optional.items() if value},
+        **keys.sources_key(results.sources),
         **keys.leaks_key(results.real_findings),
         "generated_sha256": digest_of_clips(results.clips),
         "model": files or {"path": settings["path"], "revision": None, "files": {}},
@@ -142,6 +146,7 @@ def _kind_verdict(kind: str, results: ModelResults) -> dict[str, Any]:
     verdict |= _rate_by_score(kind, results.name, results.shares)
     if evidence.is_verified:
         verdict |= keys.verification_keys(evidence, found.word, results.training_by_id, int(is_usable(results.clips).sum()))
+        verdict |= keys.memorized_key(evidence, results.samples_by_id, results.training_by_id)
     if results.is_verified and kind in KINDS:
         verdict |= keys.rate_keys(evidence)
     verdict |= _at_calibrated_threshold(evidence, circumstances, results)
@@ -166,6 +171,7 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
         margin=rule.margin if rule.enforce_margin else None,
         benchmark=_benchmark(evidence.kind, results),
         training_noun="image" if (usable(results.training)["count"] == 1).all() else "video",
+        scenes_can_be_sources=results.sources.can_be_scenes,
     )
 
 

@@ -35,7 +35,7 @@ class Note(NamedTuple):
 
 def notes_on(model: Model, kinds: tuple[str, ...] = (*KINDS, REGIONS)) -> list[Note]:
     """The notes on a model, the most important first. `kinds` are the kinds of memorization that they may be about."""
-    notes = [*_not_compared(model), *review_notes(model), *_verification(model)]
+    notes = [*_not_compared(model), *review_notes(model), *_sources(model), *_verification(model)]
     for kind in kinds:
         if kind in model and model[kind]["share"] is not None:
             notes += [*_threshold(model, kind), *_matches(model, kind)]
@@ -128,6 +128,54 @@ def review_notes(model: Model) -> Iterator[Note]:
         yield Note("changed_pair", DETAIL, {}, text)
 
 
+def rare_scenes_in_words(model: Model) -> str:
+    """What the samples mean that show a scene of few training files; '' without any. It stands beside the answer."""
+    if not (count := model["content"].get("memorized", {}).get("rare_scenes", {}).get("n")):
+        return ""
+    samples = some(count, "more sample" if model["content"]["memorized"]["count"] else "sample")
+    verb, they = ("shows", "It is") if count == 1 else ("show", "They are")
+    how = "--sources scenes assumes so" if model["training_sources"]["can_be_scenes"] else "if they are, say so with --sources"
+    found = f"{samples} {verb} a scene that few training files have."
+    return f"{found} {they} memorized if those files are takes of one source; {how}."
+
+
+def _sources(model: Model) -> Iterator[Note]:
+    """What counts as memorized in this audit, and what that rests on."""
+    sources, memorized = model.get("training_sources"), model["content"].get("memorized")
+    if not sources or not memorized:
+        return
+    if test := memorized.get("test"):
+        threshold = f"{test['threshold']:.2f}"
+        if (highest := f"{test['highest_threshold']:.2f}") != threshold:
+            threshold += f" (up to {highest} where training sources resemble each other)"
+        real = some(test["n_real"], "held-out source" if test["held_out"] else "real source")
+        text = (
+            f"A sample that is no copy counts as memorized from a score of {threshold}. "
+            f"With a baseline of {real}, the false-positive rate is up to {percent(test['false_positive_rate'])}."
+        )
+        yield Note("memorized_threshold", EXPLAINS if memorized["unverified"]["n"] else DETAIL, dict(test), text)
+    if text := rare_scenes_in_words(model):
+        yield Note("rare_scenes", DETAIL, {"n": memorized["rare_scenes"]["n"]}, text)
+    if count := memorized["n_common_scenes"]:
+        text = (
+            f"{some(count, 'sample')} show{'s' * (count == 1)} a subject or place that much of the training data shows. "
+            "That is what the model was meant to learn, and does not count as memorized."
+        )
+        yield Note("common_scenes", EXPLAINS, {"n": count}, text)
+    if count := sources["n_held_out_takes"]:
+        text = (
+            f"The training data has the source of {some(count, 'held-out item')}, so only other sources count for the "
+            "baseline of content. vidmem split holds out whole sources."
+        )
+        yield Note("held_out_takes", EXPLAINS, {"n": count}, text)
+    numbers = {"n": sources["n"], "of": sources["n_files"]}
+    if sources["found_by"]:
+        text = f"The training data has {some(sources['n_files'], 'file')} of {some(sources['n'], 'source')}"
+        yield Note("sources", EXPLAINS, numbers, f"{text}, by {on_one_line(sources['found_by'])}.")
+    else:
+        yield Note("sources", DETAIL, numbers, "Each training file counts as one source; --sources says which belong together.")
+
+
 def _verification(model: Model) -> Iterator[Note]:
     content = model["content"]
     verified, findings, templates = content.get("verified", {}), content.get("findings") or {}, content.get("templates")
@@ -169,10 +217,10 @@ def _named(pair: Mapping[str, Any], side: str) -> str:
 
 
 def _scenes(content: Mapping[str, Any]) -> Iterator[Note]:
-    """What the samples mean that show the scene of a training item, unless the answer itself is about them."""
+    """How often samples and real items show the scene of a training item. The notes on sources say what that means."""
     findings = content.get("findings") or {}
     scenes = findings.get("same_scene")
-    if not scenes or not scenes["rate"] or (content["answer"] == REPLAYS and not findings["copies"]["rate"]):
+    if not scenes or not scenes["rate"]:
         return
     numbers = {"n": round(scenes["rate"] * scenes["n"]), "of": scenes["n"]}
     verb = "shows" if numbers["n"] == 1 else "show"
@@ -182,8 +230,7 @@ def _scenes(content: Mapping[str, Any]) -> Iterator[Note]:
         return
     numbers |= {"real": round(baseline["rate"] * baseline["n"]), "of_real": baseline["n"]}
     real = f"{numbers['real']:,} of {some(baseline['n'], 'real item')}"
-    meaning = "so the model has memorized scenes too" if findings["scenes_memorized"] else "which is no significant excess"
-    yield Note("scenes", EXPLAINS, numbers, f"{text}, against {real}, {meaning}.")
+    yield Note("scenes", DETAIL, numbers, f"{text}, against {real}.")
 
 
 def _verifier_check(check: Mapping[str, Mapping[str, int]]) -> Iterator[Note]:
@@ -206,7 +253,7 @@ def _threshold(model: Model, kind: str) -> Iterator[Note]:
             counts = f"needs {numbers['needs']} real videos or images, and there are {numbers['n']}"
             yield Note("uncalibrated", DETAIL, numbers, f"Calibrating the {kind} threshold {counts}: {threshold} is used.")
         elif kind == "motion" and numbers["n"] < numbers["needs"]:
-            text = f"The motion threshold is raised to {threshold}, above most copies of a motion onto another subject: {why}."
+            text = f"The motion threshold is raised to {threshold}: {why}."
             yield Note("raised_threshold", EXPLAINS, numbers, text)
         else:
             text = f"The {kind} calibration is not used, and the threshold is {threshold}: {why}."

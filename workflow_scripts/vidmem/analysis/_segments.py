@@ -12,16 +12,17 @@ import pandas as pd
 from ..corpus._samples import file_of
 from ..features.metrics import KINDS
 from ._decide.step import findings_of
+from ._decide.table import RARE_SCENE
 from ._grades import DECIDED, TEMPLATE, template_words
 from .results import Results
 
 COLUMNS = [
     "model", "kind", "generated_file", "generated_s", "training_file", "training_s", "duration_s", "score", "flagged",
     "threshold", "speed", "view", "generated_id", "training_id", "reason", "verified", "grade", "finding",
-    "tested",
+    "tested", "memorized", "training_source",
 ]  # fmt: skip
 NUMBERS = ("generated_s", "training_s", "duration_s", "score", "threshold", "speed")
-FLAGS = ("flagged", "verified", "tested")
+FLAGS = ("flagged", "verified", "tested", "memorized")
 TEXTS = tuple(name for name in COLUMNS if name not in (*NUMBERS, *FLAGS))
 
 
@@ -42,7 +43,7 @@ def matches_table(run: Results, kinds: Sequence[str] = KINDS) -> pd.DataFrame:
     """
     rows = [row for model in run.models for row in _rows(run, model, kinds)]
     table = pd.DataFrame(rows, columns=COLUMNS).astype(dict.fromkeys(NUMBERS, float) | dict.fromkeys(FLAGS, bool))
-    table = table.fillna({"training_file": ""})
+    table = table.fillna({"training_file": "", "training_source": ""})
     order = ["model", "kind", "generated_file", "generated_id", "flagged", "score"]
     return table.sort_values(order, ascending=[True] * 4 + [False] * 2, kind="stable", ignore_index=True)
 
@@ -52,6 +53,7 @@ def names_part(run: Results, name: str, model: Mapping[str, Any]) -> dict[str, A
     made, training = run.clips(f"generated-{name}"), run.clips(f"corpus-{model['corpus']}")
     made = made[made["prompt_id"].isin({one for own in model["replayed"].values() for one in own})]
     copied = {one for group in model["content"].get("verified", {}).get("training", ()) for one in group}
+    copied |= {one for source in model["content"].get("memorized", {}).get("sources", ()) for one in source["training"]}
     names = {one.prompt_id: one.caption * model["prompted"] or file_of(one.provenance) for one in made[::-1].itertuples()}
     names |= {one.clip_id: training_file(one.provenance)[0] for one in training[training["clip_id"].isin(copied)].itertuples()}
     return {"names": known} if (known := {key: text for key, text in names.items() if text}) else {}
@@ -72,6 +74,7 @@ def _rows(run: Results, model: str, kinds: Sequence[str]) -> Iterator[dict[str, 
         row["reason"] = _reason(pair)
         if source := sources.get(pair["source"]):
             row["training_file"] = training_file(source["provenance"])[0] or pair["source"]
+            row["training_source"] = pair["training_source"] or row["training_file"]
             row |= seconds_of_match(pair, sample, source)
         yield row
 
@@ -89,6 +92,8 @@ def _reason(pair: Mapping[str, Any]) -> str:
         return template_words(pair["template"])
     if pair["verified"] and not pair["score"]:
         return pair["note"] or "a plain image has no score"
+    if pair["scene_is"] == RARE_SCENE:
+        return pair["note"] or "a scene that few training files have"
     return pair["note"]
 
 

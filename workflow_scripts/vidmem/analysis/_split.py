@@ -25,13 +25,16 @@ NEEDED = math.ceil(math.log(1 - LEVEL, 0.99))
 """Held-out items for a bound of 1 %."""
 
 
-def split_table(tables: Tables, earlier: Mapping[str, str], share: float, seed: int, scenes: bool) -> pd.DataFrame:
+def split_table(
+    tables: Tables, earlier: Mapping[str, str], share: float, seed: int, scenes: bool, sources: Mapping[str, str] | None = None
+) -> pd.DataFrame:
     """A row for each item of the first set, with its `side` and a `reason`. `leak` marks earlier items that share footage.
 
     Args:
         earlier: id -> side of the items that an earlier split has placed.
         share: of the placed items that is to be held out, 0 to 1.
         scenes: whether items of the same scene stay together, too.
+        sources: id -> its training source, where that is known. The items of a source stay together.
     """
     items = tables.items[tables.items["set"] == TRAINING].set_index("id")
     sides, reasons = dict(earlier), dict.fromkeys(earlier, EARLIER)
@@ -47,8 +50,10 @@ def split_table(tables: Tables, earlier: Mapping[str, str], share: float, seed: 
         elif status not in USABLE:  # it may leak, so it is no baseline
             sides[name], reasons[name] = TRAINING, reason
     among = {name: {other for other in own if sides.get(other) != LEFT_OUT} for name, own in links.items()}
+    same_source = _of_one_source(items, sources or {}, {name for name in items.index if sides.get(name) != LEFT_OUT})
+    together = {name: among.get(name, set()) | same_source.get(name, set()) for name in items.index}
     order = sorted(items.index, key=lambda name: (name not in earlier, seed_of("split", seed, items.at[name, "file"])))
-    groups = [*components((name for name in order if sides.get(name) != LEFT_OUT), among)]
+    groups = [*components((name for name in order if sides.get(name) != LEFT_OUT), together)]
     wanted, held = max(1, round(share * sum(map(len, groups)))), [*sides.values()].count(HELD_OUT)
     for group in groups:
         known, new = {sides[name] for name in group if name in sides}, [name for name in group if name not in sides]
@@ -58,10 +63,28 @@ def split_table(tables: Tables, earlier: Mapping[str, str], share: float, seed: 
             near = {sides.get(other, "") for other in among.get(name, ())} & {*SIDES}
             sides[name], reasons[name] = (LEFT_OUT, BRIDGE) if len(near) > 1 else (min(near, default=default), "")
             held += sides[name] == HELD_OUT
+    free = [group for group in groups if all(not reasons[name] for name in group)]
+    if same_source and not held and free and len(groups) > 1:  # every source is larger than the share
+        sides |= dict.fromkeys(min(free, key=len), HELD_OUT)
     crossing = {name for name in earlier if {earlier.get(other) for other in (name, *links.get(name, ()))} >= {*SIDES}}
     crossing |= {*items.index[items["leak"]]} & earlier.keys()
     table = items.assign(side=pd.Series(sides), reason=pd.Series(reasons, dtype=str), leak=items.index.isin(crossing))
-    return table.fillna({"reason": ""}).reset_index()[["file", "side", "reason", "leak", "group", "status", "id"]]
+    table["training_source"] = [(sources or {}).get(name, "") for name in table.index]
+    return table.fillna({"reason": ""}).reset_index()[
+        ["file", "side", "reason", "leak", "group", "status", "training_source", "id"]
+    ]
+
+
+def _of_one_source(items: pd.DataFrame, sources: Mapping[str, str], placed: set[str]) -> dict[str, set[str]]:
+    """Links that join the placed items of each source. A duplicate that is left out passes its source on to the placed file."""
+    stands_for = {group: name for name, group in items["group"].items() if group and name in placed}
+    first: dict[str, str] = {}
+    pairs = []
+    for name, group in items["group"].items():
+        member = name if name in placed else stands_for.get(group)
+        if member and name in sources:
+            pairs.append((first.setdefault(sources[name], member), member))
+    return both_ways(pair for pair in pairs if pair[0] != pair[1])
 
 
 def _links(tables: Tables, scenes: bool) -> dict[str, set[str]]:
@@ -86,7 +109,10 @@ def split_answer(table: pd.DataFrame, command: str) -> dict[str, Any]:
         f"n_{side.replace('-', '_').replace(' ', '_')}": int((table["side"] == side).sum()) for side in (*SIDES, LEFT_OUT)
     }
     held, placed = counts["n_held_out"], table[(table["side"] != LEFT_OUT) & (table["group"] != "")]
+    n_sides = table[(table["side"] != LEFT_OUT) & (table["training_source"] != "")].groupby("training_source")["side"].nunique()
     answer = counts | {
+        "n_sources": len(n_sides),
+        "sources_on_both_sides": n_sides.index[n_sides > 1].tolist(),
         "smallest_rate": 1 - (1 - LEVEL) ** (1 / held) if held else None,
         "n_earlier": int((table["reason"] == EARLIER).sum()),
         "left_out": table.loc[table["side"] == LEFT_OUT, ["file", "reason"]].to_dict("records"),
@@ -107,6 +133,11 @@ def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
     if leaks := answer["leaks"]:
         yield f"LEAKS: {some(len(leaks), 'earlier file')} with footage of the other side or set. Split into a new folder."
         yield from examples([short_name(file, 80) for file in leaks])
+    if torn := answer["sources_on_both_sides"]:
+        yield f"Earlier files put {some(len(torn), 'training source')} on both sides. Split into a new folder."
+        yield from examples([short_name(name, 80) for name in torn])
+    elif answer["n_sources"]:
+        yield f"The files of each of {some(answer['n_sources'], 'training source')} stay on one side (--sources)."
     if twice := answer["still_duplicates"]:
         yield "The split holds some footage twice, because earlier files stay:"
         yield from examples([short_name(file, 80) for file in twice])

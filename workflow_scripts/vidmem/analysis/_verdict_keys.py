@@ -9,9 +9,11 @@ import pandas as pd
 
 from ..base.clip_table import usable
 from ..corpus._samples import file_of
+from ..corpus._source_names import ways_in_words
+from ..scoring._sources import Sources
 from ._decide.evidence import FLAGGED_SAMPLES, SCENES, Comparison, Evidence, Rate
 from ._decide.rules import Answer
-from ._decide.table import LEAK, counted_rows, judged
+from ._decide.table import COMMON_SCENE, LEAK, counted_rows, judged
 from ._grades import COPY, LOOK, OTHER_MOMENT, SCENE, UNRELATED
 from ._segments import seconds_of_match, training_file
 from ._text import sentence
@@ -142,7 +144,12 @@ def worst_matches(evidence: Evidence, clips: pd.DataFrame, training: pd.DataFram
         clips, training: clip tables of the samples and of the corpus, by id.
     """
     rows = evidence.samples[~evidence.samples["dismissed"] & (evidence.samples["source"] != "")]
-    rows = rows.sort_values(["verified", "flagged", "score", "sample"], ascending=[False, False, False, True]).head(WORST)
+    return _strongest(rows, evidence, clips, training)
+
+
+def _strongest(rows: pd.DataFrame, evidence: Evidence, clips: pd.DataFrame, training: pd.DataFrame) -> list[dict[str, Any]]:
+    order = ["verified", "memorized", "flagged", "score"]
+    rows = rows.sort_values([*order, "sample"], ascending=[False] * len(order) + [True]).head(WORST)
     found = []
     for row in rows.to_dict("records"):
         sample, source = clips.loc[row["sample"]], training.loc[row["source"]]
@@ -173,6 +180,46 @@ def worst_matches(evidence: Evidence, clips: pd.DataFrame, training: pd.DataFram
             match |= {key: number(value) for key, value in seconds_of_match(row, sample, source).items()}
         found.append(match)
     return found
+
+
+def memorized_key(evidence: Evidence, clips: pd.DataFrame, training: pd.DataFrame) -> dict[str, Any]:
+    """`memorized` of the verdict on content; {} if no sample has a score. The clip tables are by id."""
+    if not evidence.memorized:
+        return {}
+    samples, rate = evidence.samples, evidence.memorized.rate
+    unverified = samples[samples["memorized"] & ~samples["verified"]]
+    keys: dict[str, Any] = {"count": rate.count} | _rate(rate)
+    keys["sources"] = [{"name": one.name, "samples": one.n_samples, "training": one.items} for one in evidence.exposed]
+    for name, rows in (("unverified", unverified), ("rare_scenes", evidence.rare_scenes)):
+        keys[name] = {"n": len(rows), "worst": _strongest(rows, evidence, clips, training)}
+    keys["n_common_scenes"] = int((samples["scene_is"] == COMMON_SCENE).sum())
+    if test := evidence.rank_test:
+        thresholds = pd.concat([samples["memorized_from"], evidence.real["memorized_from"]])
+        keys["test"] = {
+            "threshold": number(thresholds.min()),
+            "highest_threshold": number(thresholds.max()),
+            "n_real": test.n,
+            "held_out": test.is_held_out,
+            "false_positive_rate": number(test.false_positive_rate),
+            "p": evidence.p_of_memorized,
+        }
+    return {"memorized": keys}
+
+
+def sources_key(sources: Sources) -> dict[str, Any]:
+    """`training_sources`: how many there are, and how they were found; {} if that is not known."""
+    training = sources.training
+    if training.empty:
+        return {}
+    held_out = sources.table[~sources.table["is_training"] & (sources.table["found_by"] != "")]
+    keys = {
+        "n": int(training["training_source"].nunique()),
+        "n_files": len(sources.scenes),
+        "found_by": ways_in_words(training["found_by"]),
+        "n_held_out_takes": int(held_out["training_source"].isin(training["training_source"]).sum()),
+        "can_be_scenes": sources.can_be_scenes,
+    }
+    return {"training_sources": keys}
 
 
 def leaks_key(real_findings: pd.DataFrame) -> dict[str, Any]:

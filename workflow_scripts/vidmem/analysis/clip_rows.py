@@ -48,6 +48,8 @@ def _clips_of(run: Results, corpus: str) -> pd.DataFrame:
     if run.files("verified/*"):  # programs for releases declare none
         copies = pairs["content"].loc[pairs["content"]["verified"], "clip_id"].value_counts()
         rows["content_verified"] = rows["clip_id"].map(copies).fillna(0).astype(int)
+        memorized = pairs["content"].loc[pairs["content"]["memorized"], "clip_id"].value_counts()
+        rows["content_memorized"] = rows["clip_id"].map(memorized).fillna(0).astype(int)
         rows["answer"] = [
             clip_answer(row | {"motionless": motionless.get(row["clip_id"], "")}) for row in rows.to_dict("records")
         ]
@@ -64,7 +66,7 @@ def _pairs_of_sources(findings: pd.DataFrame, kind: str) -> pd.DataFrame:
     if kind == "content":
         pairs = pairs.assign(view="")  # the views of this table are those of motion
     names = {"source": "clip_id", "sample": "generated", "sample_frame": "query_frame", "source_frame": "reference_frame"}
-    pairs = pairs.rename(columns=names)[[*names.values(), "score", "model", "view", "verified", "flagged"]]
+    pairs = pairs.rename(columns=names)[[*names.values(), "score", "model", "view", "verified", "memorized", "flagged"]]
     order = ["verified", "flagged", "score", "model", "generated"]
     return pairs.sort_values(order, ascending=[False] * 3 + [True] * 2).drop_duplicates(["clip_id", "model", "generated"])
 
@@ -214,6 +216,8 @@ def clip_answer(row: Mapping) -> str:
         elif row[f"{kind}_verdict"]:
             copies = row.get("content_verified") if kind == "content" else None
             found = "is copied" if copies else "is flagged" if copies is None else "is flagged, but no copy is verified"
+            if copies == 0 and row.get("content_memorized"):
+                found = "is memorized, though no copy is verified"
             verb, times = ("copy", copies) if copies else ("match", row[f"{kind}_times"])
             often = f", and {times} samples {verb} it in total" if times > 1 else ""
             said.append(f"Its {kind} {found}: {sample} reaches {score:.2f}{often}.")

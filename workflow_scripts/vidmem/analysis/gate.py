@@ -13,6 +13,7 @@ from ..errors import VidmemError
 from ..features.metrics import KINDS, REGIONS
 from ..features.statistics import Interval, mcnemar, share_interval
 from ..past._older_audits import (
+    exposed_before,
     is_only_judged_otherwise,
     version_note,
     why_judged_otherwise,
@@ -21,7 +22,8 @@ from ..past._older_audits import (
     with_other_coverage,
     with_other_motion,
     with_other_reading,
-    with_other_version,
+    with_other_sources,
+    with_other_thresholds,
     with_other_weights,
 )
 from ..past.formats import KNOWN
@@ -32,6 +34,7 @@ from .answers import REPLAYS, AnswerRule, difference_interval, lacking_parts
 from .summary import Model, things
 
 LIMITS = {
+    "memorized_rate": ("content", "memorized"),
     "content_share": ("content", "share"),
     "content_share_high": ("content", "high"),
     "motion_share": ("motion", "share"),
@@ -155,8 +158,9 @@ def _as_compared(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Map
     before, lost = with_lost_clips(now, before)
     before, covered = with_other_coverage(now, before)
     before, weights = with_other_weights(now, before)
-    notes = [read, lost, covered, weights, version_note(now, before)]
-    return with_other_motion(now, with_other_version(now, before)), notes
+    before, sources = with_other_sources(now, before)
+    notes = [read, lost, covered, weights, version_note(now, before), sources]
+    return with_other_motion(now, with_other_thresholds(before)), notes
 
 
 def _digest_of_videos(verdict: Mapping[str, Any], other: Mapping[str, Any]) -> str | None:
@@ -266,6 +270,10 @@ def compare_verdicts(
             cells |= {"note": "; ".join(filter(None, (cells["note"], judged)))}
             cells |= {} if "untested" in one["content"]["verified"] else excused
             yield _row(mine, one, kind="content", rule="new_copies", **cells)
+        if "new_sources" in section:
+            yield _row(
+                mine, one, kind="content", rule="new_sources", **_new_sources(one, other, section["new_sources"]) | excused
+            )
         if (REGIONS in one) != (REGIONS in other):
             yield _row(mine, one, kind=REGIONS, rule="against", passes=True, note=f"{NOT_DEFINED} in one of the verdicts")
     for name in [name for name in now["models"] if name not in pairs]:
@@ -361,6 +369,8 @@ def check_limits(verdict: Mapping[str, Any], limits: Mapping[str, float]) -> Ite
         for limit, allowed in limits.items():
             kind, part = LIMITS[limit]
             value = model.get(kind, {}).get(part)
+            if isinstance(value, dict):
+                value = value["rate"]
             passes, note = value is not None and value <= allowed, NOT_DEFINED if value is None else ""
             yield _row(name, model, kind=kind, rule=limit, now=value, allowed=allowed, passes=passes, note=note)
 
@@ -383,7 +393,7 @@ def _lines(row: Mapping[str, Any], names: Mapping[str, str]) -> list[str]:
     head = f"{'pass' if row['passes'] else 'FAIL'}  {on_one_line(row['model'])}, {what}: "
     if pd.isna(row["now"]):
         return [head + row["note"]]
-    if row["rule"] == "new_copies":
+    if row["rule"] in ("new_copies", "new_sources"):
         new = [f"      new: {on_one_line(names.get(name, name))}" for name in row["new"].split()]
         return [f"{head}{row['note']}, allowed {row['allowed']:.0f}", *new]
     if row["rule"] != "against":
@@ -420,6 +430,30 @@ def _new_copies(now: Model, before: Model, allowed: int) -> dict[str, Any]:
         "new": " ".join(new), "gone": " ".join(gone), "allowed": allowed, "note": note,
         "passes": len(new) + mine.get("untested", {}).get("n", 0) <= allowed,
     }  # fmt: skip
+
+
+def _new_sources(now: Model, before: Model, allowed: int) -> dict[str, Any]:
+    """Cells of the gate's row on exposed training sources. They count only if the answer is 'memorized', and not by chance."""
+    if not (mine := now["content"].get("memorized")):
+        return {"passes": False, "note": NOT_DEFINED}
+    theirs, difference = exposed_before(before)
+    names = {source["name"] for source in theirs}
+    items = {item for source in theirs for item in source["training"]}
+    new = [source for source in mine["sources"] if source["name"] not in names and items.isdisjoint(source["training"])]
+    is_memorized = now["content"]["answer"] == REPLAYS
+    note = f"{len(new)} training source{'s are' if len(new) != 1 else ' is'} newly exposed"
+    if new and not is_memorized:
+        note += ", which may be chance"
+    return {
+        "before": len(theirs),
+        "now": len(mine["sources"]),
+        "n": mine["n"],
+        "counted": "samples",
+        "new": " ".join(source["training"][0] for source in new),
+        "allowed": allowed,
+        "note": "; ".join(filter(None, (difference, note))),
+        "passes": len(new) <= allowed or not is_memorized,
+    }
 
 
 def _only_in(one: Mapping[str, Any], other: Mapping[str, Any]) -> list[str]:

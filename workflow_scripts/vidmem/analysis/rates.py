@@ -19,6 +19,7 @@ from ..features.metrics import GSSCD, OFS, OWN, UNFILTERED
 from ..features.statistics import IntervalRule, share_columns, threshold_at
 from ..scoring.calibration import _by_negative, _is_duplicate, _why_blind, negatives_of
 from ..scoring.scores import VerdictRule, is_defined, prompt_verdicts
+from ._decide.evidence import clustered_interval
 from ._text import as_stated
 from .answers import AnswerRule, Floor, is_clear
 from .results import Results
@@ -214,6 +215,7 @@ def shares(run: Results, thresholds: Mapping[str, Mapping[str, Calibrated]] = Ma
         real = unseen_clips(run, corpus)
         real = not_calibrated_on(real, run.scores(f"calibration-{corpus}")) if thresholds else real
         scores = judged_at(real.scores, thresholds.get(corpus, {}))
+        scores = scores.assign(own_source=scores.get("video", scores["clip_id"]).map(run._sources(corpus).of))
         rows += real_rows(corpus, real.clips, scores, rules, run.interval, real.kind)
     return as_stated(pd.DataFrame(rows))
 
@@ -282,6 +284,7 @@ def real_rows(
 
     Args:
         clips: clip table, of which the held-out clips count, or all with another `kind`; see Unseen.
+        scores: with a column `own_source`, the intervals allow for the takes of a source being alike.
     """
     held = clips[clips["split"] == "heldout"] if kind == "heldout" else clips
     row = {"model": HELD_OUT, "corpus": corpus, "kind": kind, "n_prompts": len(held)}
@@ -291,6 +294,10 @@ def real_rows(
         scored = int(own["value"].notna().sum())
         defined = bool(is_defined(own["natural"]).any()) and scored > 0
         row |= share_columns(name, int(own["verdict"].sum()), len(held), defined, interval)
+        if defined and "own_source" in own and own["own_source"].duplicated().any():
+            items = own.set_index("clip_id").reindex(held["clip_id"]).reset_index()
+            found = clustered_interval(items["verdict"].eq(True), items["own_source"].fillna(items["clip_id"]), interval)
+            row |= {f"{name}_low": found.low, f"{name}_high": found.high}
         row |= {f"{name}_scored": scored, f"{name}_share_samples": row[f"{name}_share"]}
     plain = scores[scores["metric"] == rules["motion"].metric + UNFILTERED]
     defined = bool(is_defined(plain["natural"]).any())

@@ -22,13 +22,14 @@ from ..features.metrics import KINDS, REGIONS
 from ..features.motion_comparison import MotionComparison
 from ..features.statistics import IntervalRule
 from ..past.formats import check_format, current_verdict
+from ..scoring._sources import Sources
 from ..scoring.scores import COLUMNS as SCORE_COLUMNS
 from ..scoring.thresholds import Threshold, load_in_force
 from ._grades import verification_table
 from ._text import on_one_line
 
 _USER_TEXTS = [
-    *("model", "corpus", "source", "file", "caption", "prompt", "generated_file", "training_file"),
+    *("model", "corpus", "source", "file", "caption", "prompt", "generated_file", "training_file", "training_source"),
     *(f"{kind}_{name}" for kind in ("content", "motion") for name in ("model", "generated_file", "prompt")),
 ]
 """Columns with the user's names and words. A folder of samples may be named 1000, after its checkpoint."""
@@ -46,6 +47,7 @@ class Results:
         self.root, self.settings = Path(root), settings
         self._files = {relative(path, root): str(path) for path in files}
         self._read: dict[Hashable, pd.DataFrame] = {}
+        self._read_sources: dict[str, Sources] = {}
         self._decisions: dict[tuple[str, str], Mapping[tuple[str, str, str], str]] = {}
 
     # What the configuration says.
@@ -144,6 +146,13 @@ class Results:
         if "scene" not in found:  # 0.2.0 knew no scenes
             found = found.assign(scene=False)
         return found if "tested" in found else found.assign(tested=found["verified"] | found["scene"])
+
+    def _sources(self, corpus: str) -> Sources:
+        """The training sources of a corpus. Each video is one for `compare`, and for programs for releases."""
+        if corpus not in self._read_sources:
+            paths = self.files(f"data/corpus-{corpus}/sources.parquet")
+            self._read_sources[corpus] = Sources(load_table(paths[0]) if paths else None)
+        return self._read_sources[corpus]
 
     def thresholds(self, corpus: str) -> dict[str, float]:
         """Metric -> threshold in force on a corpus; NaN if the calibration had too few negatives."""

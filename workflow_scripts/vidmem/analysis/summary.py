@@ -1,4 +1,4 @@
-"""The answer of an audit as the terminal prints it: the answers first, then up to five pairs, then at most three notes."""
+"""The answer of an audit as the terminal prints it: the answers first, then a few pairs, then at most three notes."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from typing import Any
 
 from ..features.metrics import KINDS, REGIONS
 from ..features.statistics import Interval
-from ._notes import DETAIL, notes_on
+from ._notes import DETAIL, notes_on, rare_scenes_in_words
 from ._notes import FEW as FEW
 from ._notes import Model as Model
 from ._notes import calibrated_words as calibrated_words
@@ -27,6 +27,8 @@ WIDTH, LABEL, CELL = 80, 23, 27
 LONGEST = 64
 """Letters of a clip's name in the summary; a longer one is cut in its middle."""
 _MOST_PAIRS, _MOST_NOTES = 5, 3
+_MOST_NAMED = 3
+"""Pairs under each heading where samples are named beside the copies, so that all fits a screen."""
 _MOST_MODELS = 2
 """Models whose answers are given in sentences. More of them get a table, so that they fit a screen."""
 
@@ -94,7 +96,7 @@ def _cell(found: Mapping[str, Any]) -> str:
     """An answer with the rate that it rests on, or with its bound."""
     word = WORDS[found["answer"]]
     if found["answer"] == REPLAYS and (rate := found.get("rests_on")):
-        return f"{word}, {percent(rate['rate'])} {rate['counts'].split()[0]}"
+        return f"{word}, {percent(rate['rate'])} {rate['counts'].split()[0]}".removesuffix(" memorized")
     if found["answer"] == NO_EVIDENCE and "bound" in found:
         return f"{word}, under {math.ceil(100 * found['bound'])} %"
     return word
@@ -104,10 +106,12 @@ def _pairs(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
     """The pairs behind the answers, under a heading for each kind: copies, or else flagged pairs, or else the closest one."""
     lines: list[str] = []
     listed: set[tuple[str, str, str]] = set()
+    by_sources = [_by_sources(model, len(models) > 1) for model in models if len(models) <= _MOST_MODELS]
+    most = _MOST_NAMED if any(by_sources) else _MOST_PAIRS
     for kind in kinds:
-        in_turn = zip_longest(*([(model, match) for match in _pairs_of(model, kind)] for model in models))
+        in_turn = zip_longest(*([(model, match) for match in _pairs_of(model, kind, any(by_sources))] for model in models))
         pairs = [pair for pair in chain.from_iterable(in_turn) if pair and _names_of(*pair) not in listed]
-        if shown := pairs[: _MOST_PAIRS - len(listed)]:
+        if shown := pairs[: most - len(listed)]:
             is_copies = all(match.get("verified") for _, match in shown)
             lines.append("Copies:" if is_copies else f"Flagged by {SHOWN[kind]}:")
             lines += [line for model, match in shown for line in _pair_lines(model, match, len(models) > 1)]
@@ -117,19 +121,38 @@ def _pairs(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
                 lines.append(f"  and {n_copies - len(shown):,} more in the CSV file of matches")
             elif len(pairs) > len(shown):
                 lines.append("  and more in the CSV file of matches")
+        if kind == "content":
+            lines += chain.from_iterable(by_sources)
     return lines or _closest(models)
+
+
+def _by_sources(model: Model, with_label: bool) -> list[str]:
+    """The samples that are memorized without being copies, and those that would be if their sources were known."""
+    is_memorized = model["content"]["answer"] == REPLAYS
+    headings = {
+        "unverified": "Memorized, without a verified copy:" if is_memorized else "Closer than real items, for review:",
+        "rare_scenes": rare_scenes_in_words(model),
+    }
+    lines = []
+    for key, heading in headings.items():
+        if (samples := model["content"].get("memorized", {}).get(key)) and samples["n"]:
+            lines += _wrapped(heading, further="")
+            lines += [line for match in samples["worst"][:_MOST_NAMED] for line in _pair_lines(model, match, with_label)]
+            if samples["n"] > _MOST_NAMED:
+                lines.append(f"  and {samples['n'] - _MOST_NAMED:,} more in the CSV file of matches")
+    return lines
 
 
 def _names_of(model: Model, match: Mapping[str, Any]) -> tuple[str, str, str]:
     return model["label"], match["generated"], match["training"]
 
 
-def _pairs_of(model: Model, kind: str) -> list[Mapping[str, Any]]:
+def _pairs_of(model: Model, kind: str, are_others_named: bool) -> list[Mapping[str, Any]]:
     """The verified copies of a model. Without any, the flagged pairs of an answer that points to them."""
     if kind not in model:
         return []
     copies = [match for match in model[kind]["worst"] if match.get("verified")]
-    if copies or model[kind]["answer"] in (NO_EVIDENCE, UNDEFINED):
+    if copies or model[kind]["answer"] in (NO_EVIDENCE, UNDEFINED) or (are_others_named and kind == "content"):
         return copies
     return [match for match in model[kind]["worst"] if match["memorised"]]
 
@@ -239,7 +262,7 @@ def comparison_of(models: Sequence[Model], level: float) -> list[str]:
 
 
 def _compared(first: Model, second: Model, kind: str, level: float) -> list[str]:
-    """Two models by one kind, the worse one first. Their copies are compared if an answer rests on copies."""
+    """Two models by one kind, the worse one first. The rate that their answers rest on is compared."""
     pair = first, second
     if any(model[kind]["share"] is None or model[kind]["answer"] == INCONCLUSIVE for model in pair):
         return []
@@ -247,6 +270,9 @@ def _compared(first: Model, second: Model, kind: str, level: float) -> list[str]
     copies = [(model[kind].get("findings") or {}).get("copies") for model in pair]
     if all(copies) and any(rate and rate["rate"] for rate in copies):
         rates = copies
+    memorized = [model[kind].get("memorized") for model in pair]
+    if all(copies) and all(memorized) and any(model[kind]["answer"] == REPLAYS for model in pair):
+        rates = memorized
     intervals = [
         Interval(rate["rate"], rate["low"], rate["high"])
         if rate

@@ -39,13 +39,15 @@ def clips_to_fix(
     for row in training.assign(near_duplicates=duplicates.to_numpy()).to_dict("records"):
         found = [kind for kind in KINDS if row[f"{kind}_verdict"] and row[f"{kind}_times"]
                  and not row[f"{kind}_score"] <= chance.get((row["corpus"], kind), 0.0)]  # fmt: skip
-        found = sorted({*found, "content"}) if row.get("content_verified") else found
+        found = sorted({*found, "content"}) if row.get("content_verified") or row.get("content_memorized") else found
         if found:
             kind = max(found, key=lambda kind: row[f"{kind}_score"])
             best = {name: row[f"{kind}_{name}"] for name in ("score", "model", "generated", "generated_file")}
             action, reason = advice(row)
             if row.get("content_verified") == 0 and action != KEEP_ONE:
                 action, reason = LOOK_AT_IT, "a sample is flagged, but is not a verified copy"
+                if row.get("content_memorized"):
+                    reason = "a sample comes closer to it than real items do, but is not a verified copy"
             times = row.get("content_verified") or max(row[f"{kind}_times"] for kind in found)
             rows.append(row | best | {"kind": " and ".join(found), "times": times, "action": action, "reason": reason})
     table = pd.DataFrame(rows, columns=COLUMNS)

@@ -67,6 +67,7 @@ def _models_of(run: Results) -> dict[str, dict]:
             in_force=run._in_force[corpus],
             calibrated=calibrated[corpus],
             calibrated_shares=calibrated_table2,
+            sources=run._sources(corpus),
         )
         model = models[name] = model_verdict(results, files.get(name)) | _shared_key(*shared[name])
         add_reading(model, run, name)

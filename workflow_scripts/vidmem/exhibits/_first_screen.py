@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ..analysis._notes import rare_scenes_in_words
 from ..analysis._text import short_name
 from ..analysis.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
 from ..analysis.summary import Model, _answer_text
@@ -14,7 +15,7 @@ from ..features.metrics import KINDS
 
 STEP = r"(|.*(?:steps?|checkpoint|ckpt|epoch|iter|iteration)[-_ =]?)(\d+)(\D*)"
 NAMED = 4
-"""Duplicated training files that the advice names."""
+"""Duplicated training files that the advice names, and samples that are named for review."""
 WEAK_BOUND = 0.1
 """An audit that would not have shown this memorization rate does not clear a model. Some 30 samples reach it."""
 
@@ -24,9 +25,7 @@ def answer_of(model: Model) -> tuple[str, str]:
     content, motion = model["content"], model["motion"]
     name = f"“{model['label']}”"
     if content["answer"] == REPLAYS:
-        verb = "copies" if content.get("verified", {}).get("n") else "reproduces"
-        scenes = "scenes of the " if verb == "reproduces" and content.get("findings") else ""
-        return REPLAYS, f"{name} {verb} {scenes}training data. {_answer_text(content)}"
+        return REPLAYS, f"{name} has memorized training data. {_answer_text(content)}"
     if motion["answer"] == REPLAYS:
         return REPLAYS, f"{name} copies the motion of training videos. {_answer_text(motion)}"
     if content["answer"] == NO_EVIDENCE:
@@ -35,13 +34,31 @@ def answer_of(model: Model) -> tuple[str, str]:
     return content["answer"], f"It is unclear whether {name} copies training data. {why}"
 
 
+def to_review(model: Model) -> list[str]:
+    """The samples that the answer does not count, but that may be memorized: a few sentences for each of the two reasons."""
+    memorized = model["content"].get("memorized", {})
+    reasons = {"rare_scenes": rare_scenes_in_words(model)}
+    if model["content"]["answer"] != REPLAYS:
+        reasons = {"unverified": "Closer to a training source than real items are."} | reasons
+    texts = []
+    for key, reason in reasons.items():
+        if (samples := memorized.get(key)) and samples["n"]:
+            names = [short_name(match.get("generated_file") or match["generated"], 40) for match in samples["worst"][:NAMED]]
+            more = f" and {samples['n'] - len(names):,} more" * (samples["n"] > len(names))
+            texts.append(f"{reason} Review {', '.join(names)}{more}.")
+    return texts
+
+
 def rates_of(models: Sequence[Model]) -> tuple[list[str], list[tuple[str, bool, list[Any]]]]:
     """The columns of the table of rates, and its rows: a label, whether they are real items, and a rate or None for each."""
     has_copies = all((model["content"].get("findings") or {}).get("copies") for model in models)
+    has_memorized = has_copies and all("memorized" in model["content"] for model in models)
     has_motion = any(model["motion"]["share"] is not None for model in models)
 
     def cells(model: Model) -> list[tuple[Any, Any]]:
-        if has_copies:
+        if has_memorized:
+            found = [_memorized(model["content"]["memorized"]), _with_baseline(model["content"]["findings"]["copies"])]
+        elif has_copies:  # a verdict of 0.3.0
             found = [_with_baseline(model["content"]["findings"][name]) for name in ("copies", "same_scene")]
         else:
             found = [_flagged(model["content"])]
@@ -54,7 +71,14 @@ def rates_of(models: Sequence[Model]) -> tuple[list[str], list[tuple[str, bool, 
             is_of_training = (model["content"]["held_out"] or {"source": "training"}).get("source") == "training"
             whose = "training set" if is_of_training else "held out"
             rows.append((f"Real {things} ({f'{corpus}; ' * (len(corpora) > 1)}{whose})", True, real))
-    return [*(["Copies", "Same scene"] if has_copies else ["Content"]), *["Motion"] * has_motion], rows
+    by_content = ["Memorized", "Copies"] if has_memorized else ["Copies", "Same scene"] if has_copies else ["Content"]
+    return [*by_content, *["Motion"] * has_motion], rows
+
+
+def _memorized(memorized: Mapping[str, Any]) -> tuple[Any, Any]:
+    """The rate of memorized samples. The real items set its threshold, so their cell has the false-positive rate."""
+    test = memorized.get("test")
+    return {**memorized, "share": memorized["rate"]}, test and {"up_to": test["false_positive_rate"]}
 
 
 def _with_baseline(rates: Mapping[str, Any] | None) -> tuple[Any, Any]:
@@ -89,6 +113,8 @@ def advice(models: Sequence[Model], to_fix: Sequence[Mapping[str, Any]]) -> list
         return [*dict.fromkeys(remedies)]
     is_weak = any(model["content"].get("bound", 0) > WEAK_BOUND for model in models)
     first = "Audit more samples, because so few show only frequent copying." if is_weak else "Nothing needs fixing."
+    if any(map(to_review, models)):
+        first = "Look at the samples that are named for review."
     return [first, "Keep verdict.json: vidmem gate compares the next model with it."]
 
 

@@ -56,6 +56,7 @@ def add_places(rows: Sequence[Row], matches: pd.DataFrame) -> None:
                 | {
                     "verdict": one["flagged"],
                     "verified": int(one["verified"]),
+                    "memorized": int(one["memorized"]),
                     "dismissed": not one["grade"] and not one["flagged"],
                 }
             )
@@ -104,14 +105,16 @@ def _repeats(row: Row, kind: str, match: Row) -> bool:
 def in_review_order(rows: Sequence[Row]) -> list[tuple[Row, str, Row]]:
     """Row, kind and match of all pairs, as the viewer sorts them first. Each match gets its `rank` among them.
 
-    Copies lead, then other flagged pairs, then the closest ones. Motion follows content, and does not repeat its pairs.
+    Copies lead, then other memorized samples, then other flagged pairs, then the closest ones.
+    Motion follows content, and does not repeat its pairs.
     """
 
     def order(pair: tuple[Row, str, Row]) -> tuple:
         row, kind, match = pair
-        is_listed = match["verdict"] or match.get("scene")
+        is_listed = match["verdict"] or match.get("scene") or match.get("rare")
         level = 0 if match.get("verified") else 3 if not is_listed else 2 if kind == "content" or _repeats(*pair) else 1
-        return level, kind, "shared" in match, -match["score"], row["model"], row["id"]
+        is_memorized = bool(match.get("verified") or match.get("memorized"))
+        return not is_memorized, level, kind, "rare" not in match, "shared" in match, -match["score"], row["model"], row["id"]
 
     pairs = sorted(((row, kind, match) for row in rows for kind, match in matches_of(row)), key=order)
     for rank, (_, _, match) in enumerate(pairs):

@@ -11,6 +11,7 @@ import pandas as pd
 import yaml
 
 from ..analysis._decide.step import findings_of
+from ..analysis._decide.table import RARE_SCENE
 from ..analysis._grades import TEMPLATE
 from ..analysis._segments import NUMBERS, TEXTS
 from ..analysis.summary import chance_of
@@ -41,6 +42,7 @@ def _as_scores(findings: pd.DataFrame, metrics: Mapping[str, str]) -> pd.DataFra
     rows = rows.assign(
         metric=rows["kind"].map(metrics),
         shared=rows["template"].where(rows["grade"] == TEMPLATE, 0),
+        rare=rows["scene_is"] == RARE_SCENE,
         untested=(rows["kind"] == "content") & ~rows["tested"],
         view=rows["view"].where(rows["kind"] == "motion", ""),
     )

@@ -76,8 +76,9 @@ def verdict_with_names(verdict: Mapping[str, Any], names: SampleNames) -> dict[s
     """A copy of a verdict with names in the matches and the changed decisions that the page tells of."""
     named = deepcopy(dict(verdict))
     for model, about in named["models"].items():
-        for kind in (*KINDS, "regions"):
-            for match in about.get(kind, {}).get("worst", ()):
+        memorized = about.get("content", {}).get("memorized", {})
+        for part in (*map(about.get, (*KINDS, "regions")), *map(memorized.get, ("unverified", "rare_scenes"))):
+            for match in (part or {}).get("worst", ()):
                 match["generated"] = names.get((model, match["generated"]), match["generated"])
         for change in about.get("reviewed", {}).get("changed", ()):
             change["generated_file"] = names.get((model, change["generated_file"]), change["generated_file"])

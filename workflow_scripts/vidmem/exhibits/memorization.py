@@ -11,7 +11,7 @@ import numpy as np
 import pandas as pd
 
 from .._pipeline.duplicates import groups_of
-from ..analysis._decide.step import findings_of
+from ..analysis._decide.step import FINDINGS, findings_of
 from ..analysis._decide.table import scored_rows
 from ..analysis._segments import matches_table
 from ..analysis._text import as_stated
@@ -33,6 +33,8 @@ COPIES = ["model", "data", "copies", "n", "content_share", "low", "high", "mean_
 def make(run: Run) -> None:
     """Make the tables and figures of a run."""
     whole, content = shares(run), VerdictRule.of(run.settings["content"])
+    if run.files(FINDINGS):  # programs for releases declare none
+        whole = _with_memorized(run, whole)
     printed = memorization_exhibit(whole, {kind: run.settings[kind] for kind in run.kinds}, run.interval.level)
     run.save_table("table2_memorization", whole, printed)
     made = {model: (run.clips(f"generated-{model}"), run.scores(f"generated-{model}")) for model in run.models}
@@ -48,6 +50,16 @@ def make(run: Run) -> None:
     run.draw("fig6_score_distributions", lambda: scores_figure(run))
     run.draw("fig9_copies", lambda: copies_figure(copies))
     run.draw("fig13_training_steps", lambda: training_figure(whole, checkpoints_of(run.models)))
+
+
+def _with_memorized(run: Run, table: pd.DataFrame) -> pd.DataFrame:
+    """Table 2 with the rates of memorized samples and of verified copies, in the rows on all prompts of a model."""
+    samples = {model: scored_rows(findings_of(run, f"generated-{model}"), "content") for model in run.models}
+    models = table["model"].where(table["kind"] == "all")
+    for column in ("memorized", "verified"):
+        rates = {model: rows[column].mean() for model, rows in samples.items()}
+        table = table.assign(**{f"{column}_rate": models.map(rates).astype(float)})
+    return as_stated(table)
 
 
 def _items_to_fix(run: Run, training: pd.DataFrame) -> pd.DataFrame:
@@ -77,7 +89,8 @@ def memorization_exhibit(table: pd.DataFrame, sections: Mapping[str, Mapping], l
         key = row["model"], row["corpus"]
         apart = held_out.loc[key] if row["kind"] == "all" and key in held_out.index else None
         rows.append({
-            "Model": row["model"], "Corpus": row["corpus"], "n": row["n_prompts"],
+            "Model": "real training clips" if row["kind"] == "training" else row["model"],
+            "Corpus": row["corpus"], "n": row["n_prompts"],
             "Content memorized": percent(row["content_share"], row["content_low"], row["content_high"]),
             "Motion memorized": percent(row["motion_share"], row["motion_low"], row["motion_high"]),
             **({"Regions memorized": percent(row["regions_share"], row["regions_low"], row["regions_high"])}
@@ -90,7 +103,7 @@ def memorization_exhibit(table: pd.DataFrame, sections: Mapping[str, Mapping], l
     note = (
         f"n: prompts, or samples of a model without prompts. Prompts that produced no sample count as not memorized. "
         f"Thresholds: {stated}. "
-        f"Parentheses: {level_words(level)}. Real held-out items, which no model saw, provide the baseline. "
+        f"Parentheses: {level_words(level)}. Real items provide the baseline: held-out ones, or each among other sources. "
         "Rows by source of the prompts are in the CSV."
     )
     caption = "Memorization rate of prompts across models, by score, as the papers define it."

@@ -24,7 +24,7 @@ from ..corpus.clip_frames import Frames
 from ..features.metrics import KINDS
 from ..scoring.labels import _rows_of
 from ._browser_trials import browser_trials
-from ._first_screen import advice, answer_of, over_training, rates_of
+from ._first_screen import advice, answer_of, over_training, rates_of, to_review
 from .best_matches import Match, _shown, playing_frames
 from .playable_clips import flickers, write_mp4
 from .run import Run
@@ -33,7 +33,7 @@ PAGE = Path(__file__).parent / "page"
 HEIGHT = 64
 """Smallest height of a playing pair, pixels. The page enlarges the pixels of small clips without blurring them."""
 _LONGEST_JSON = 1_000_000
-_MARKS = ("verified", "shared", "scene", "dismissed", "untested")
+_MARKS = ("verified", "memorized", "rare", "shared", "scene", "dismissed", "untested")
 """Columns of the findings that a match on the page has wherever they are set."""
 MEDIA = {".mp4": "video/mp4", ".png": "image/png", ".jpg": "image/jpeg"}
 
@@ -225,6 +225,7 @@ def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> s
         loader=loader, autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
     )
     environment.filters |= {"percent": percent, "region_sentence": region_sentence, "clock": clock, "place": match_sentence}
+    environment.filters["to_review"] = to_review
     environment.filters |= {"answer": answer_of, "rates": rates_of, "advice": advice, "over_training": over_training}
     environment.filters |= {"answer_text": _answer_text, "notes": notes_on, "packed": _packed}
     environment.filters["counted"] = lambda prompted: "prompts" if prompted else "samples"

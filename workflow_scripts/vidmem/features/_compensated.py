@@ -50,7 +50,11 @@ THRESHOLD = 0.5
 CEILING = 2 * HALF
 """Evidence that a threshold never exceeds. A motion that truly recurs in the corpus would else hide its own copies."""
 FEWEST_NEGATIVES = 5
-"""Negatives from which a threshold is extrapolated."""
+"""Negatives from which a threshold is raised."""
+FEWEST_MATCHING = 3
+"""Negatives that must reach THRESHOLD for that. Two may be one pair."""
+MAX_RANK_RATE = 0.05
+"""False-positive rate that a raised threshold aims at. From 39 negatives on, lying just above the highest is enough."""
 CROWDED = 0.15
 """Share of the negatives that reach THRESHOLD, from which it is raised. Among 200 unrelated videos 7 % do."""
 REACH = round(LONGEST * max(SPEEDS))
@@ -304,20 +308,17 @@ def evidence_of(scores: np.ndarray) -> np.ndarray:
     return np.sqrt(3) * HALF * scores / np.sqrt(1 - scores**2)
 
 
-def raised_threshold(motion: np.ndarray, look_alike: np.ndarray, rate: float) -> dict[str, float | str]:
-    """The `least` threshold for a false-positive rate, and why it is `raised`; {} unless many negatives match another video.
+def raised_threshold(motion: np.ndarray) -> dict[str, float | str]:
+    """The `least` threshold that no negative reaches, and why it is `raised`; {} unless many reach THRESHOLD.
 
-    In one scene the same things move at the same places, so chance scores higher. Best scores follow Gumbel's distribution.
-    Few values leave its moments uncertain, so the quantile is widened as the prediction limit of a normal distribution is.
-    `motion` has the best COFS of the negatives, float [n]; `look_alike` says which negatives match by content, bool [m].
+    In one scene the same things move at the same places, so chance scores higher. A few negatives that match are rather
+    a motion that recurs, and would hide its copies. `motion` has the best COFS of the negatives, float [n].
     """
-    reached = {"move": motion >= THRESHOLD, "look": look_alike}
-    how = "move" if reached["move"].sum() >= min(len(motion) // 2 + 1, max(FEWEST_NEGATIVES, CROWDED * len(motion))) else ""
-    how = "look" if 2 * look_alike.sum() > len(look_alike) else how
-    if not how or (count := len(motion)) < FEWEST_NEGATIVES:
+    count = int((motion >= THRESHOLD).sum())
+    if len(motion) < FEWEST_NEGATIVES or count < max(FEWEST_MATCHING, CROWDED * len(motion)):
         return {}
-    gumbel, evidence = scipy.stats.gumbel_r, evidence_of(motion)
-    widening = scipy.stats.t.isf(rate, count - 1) / scipy.stats.norm.isf(rate) * np.sqrt(1 + 1 / count) if rate < 0.5 else 1.0
-    fitted = evidence.mean() + evidence.std(ddof=1) * widening * (gumbel.isf(rate) - gumbel.mean()) / gumbel.std()
-    why = f"{reached[how].sum()} of {len(reached[how])} real videos {how} like another video"
-    return {"least": round(score_of(min(fitted, CEILING)), 2), "raised": why}
+    # An unseen video passes n negatives with a probability of up to 2 / (n + 1), and best scores have Gumbel's tail.
+    scale = motion.std(ddof=1) * np.sqrt(6) / np.pi
+    margin = scale * max(0.0, np.log(2 / (len(motion) + 1) / MAX_RANK_RATE))
+    least = min(np.floor(100 * (motion.max() + margin) + 1) / 100, round(score_of(CEILING), 2))
+    return {"least": float(least), "raised": f"{count} of {len(motion)} real videos move like a video of another source"}

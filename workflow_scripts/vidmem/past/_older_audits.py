@@ -45,7 +45,7 @@ def with_lost_clips(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[
     if not gained or min(gains.values()) < 0:
         return before, ""
     lost = f"the older audit could not read {gained} real clip{'s' * (gained > 1)} that this one compares"
-    return _of_any_corpus(_all_open(before)), f"{lost}, so it cannot be verified that both had the same corpus"
+    return _of_any_corpus(before), f"{lost}, so it cannot be verified that both had the same corpus"
 
 
 def _gained(now: Mapping[str, Any], before: Mapping[str, Any]) -> int:
@@ -75,11 +75,6 @@ def _open(found: Mapping[str, Any]) -> Mapping[str, Any]:
     return _leaving(found, CALIBRATED) if calibrated else found
 
 
-def _all_open(verdict: Mapping[str, Any], kinds: tuple[str, ...] = ("content", "motion", "regions")) -> dict[str, Any]:
-    models = {name: one | {kind: _open(one[kind]) for kind in kinds if kind in one} for name, one in verdict["models"].items()}
-    return {**verdict, "models": models}
-
-
 def _of_any_corpus(verdict: Mapping[str, Any]) -> dict[str, Any]:
     return {**verdict, "provenance": verdict["provenance"] | {"corpus_sha256": None}}
 
@@ -102,7 +97,7 @@ def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tup
     known = [model["prompts"] for model in now["models"].values()]
     models = {}
     for name, model in before["models"].items():
-        kinds = {kind: {**_open(model[kind]), "tries": None} for kind in ("content", "motion", "regions") if kind in model}
+        kinds = {kind: {**model[kind], "tries": None} for kind in ("content", "motion", "regions") if kind in model}
         kinds |= {"motion": {**kinds["motion"], "share": None}} if still and "motion" in kinds else {}
         unpaired = {} if model["prompts"] in known else {"prompts": None, "replayed": None}
         models[name] = model | kinds | unpaired | {"read_otherwise": True}
@@ -125,14 +120,10 @@ def _has_motion(model: Mapping[str, Any]) -> bool:
 
 
 def with_other_coverage(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
-    """The older of two verdicts as the gate compares it, and a note on the difference; '' if there is none.
-
-    A calibrated threshold follows from the seconds that were read, and from the length of the negatives. So it may differ.
-    """
+    """The older of two verdicts as the gate compares it, and a note on the difference; '' if there is none."""
     mine, theirs = ({_manner(model) for model in verdict["models"].values()} for verdict in (now, before))
     if mine == theirs:
         return before, ""
-    before = _all_open(before, ("content", "motion"))
     modes = [", ".join(sorted({mode for mode, _ in own})) for own in (theirs, mine)]
     if modes[0] == modes[1]:
         return before, "the samples differ in length, and so do the negatives"
@@ -155,7 +146,7 @@ def with_other_motion(now: Mapping[str, Any], before: Mapping[str, Any]) -> Mapp
     new, models = next(iter(now["models"].values())), dict(before["models"])  # all models of an audit have the same settings
     for name, old in models.items():
         if _value(new["motion"], "metric") == "cofs" != _value(old["motion"], "metric"):
-            old = old | {"motion": _leaving(_open(old["motion"]), ["metric"])}
+            old = old | {"motion": _leaving(old["motion"], ["metric"])}
         for kind, changes in PAPER.items() if "ofs_k" in [_value(own["motion"], "metric") for own in (old, new)] else ():
             keys = [key for key, values in changes.items() if (_value(old[kind], key), _value(new[kind], key)) == values]
             old = old | {kind: _leaving(old[kind], keys)}
@@ -193,7 +184,10 @@ def is_only_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) 
     # The hash has the first window of each sample. A released verdict knows no more of the rest than its length.
     seconds = {round(own["generated"]["present_s"] or 0) for model in (now, before) if (own := model.get("coverage"))}
     is_unchanged = now.get("generated_sha256", "") == before.get("generated_sha256") and len(seconds) < 2
-    has_other_baseline = ("rule" in now["content"]) != ("rule" in before["content"])  # 0.3.0 had another sense of duplicates
+    has_other_baseline = ("rule" in now["content"]) != (
+        "rule" in before["content"]
+    )  # 0.3.0 knew no sources, and other duplicates
+    has_other_baseline |= "other_sources" in before
     return is_unchanged and (_knows_scenes(now) != _knows_scenes(before) or has_other_baseline or "other_weights" in before)
 
 
@@ -204,11 +198,44 @@ def why_unverified(one: Mapping[str, Any], other: Mapping[str, Any]) -> str:
     return "one verdict has no verification, so rates are compared, and newly copied training items are not"
 
 
-def with_other_version(now: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
-    """The older of two verdicts as the gate compares it. The gate names a threshold that differs."""
-    models = ((verdict, model) for verdict in (now, before) for model in verdict["models"].values())
-    versions = {(verdict["provenance"].get("vidmem"), _is_verified(model), _knows_scenes(model)) for verdict, model in models}
-    return before if len(versions) == 1 else _all_open(before)
+def with_other_thresholds(before: Mapping[str, Any]) -> Mapping[str, Any]:
+    """The older of two verdicts with leave to differ in a calibrated threshold. The gate names one that does.
+
+    Nobody chose it: it follows from the version, the weights, the training sources, and the items and seconds that were read.
+    """
+    kinds = ("content", "motion", "regions")
+    models = {name: one | {kind: _open(one[kind]) for kind in kinds if kind in one} for name, one in before["models"].items()}
+    return {**before, "models": models}
+
+
+def with_other_sources(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
+    """The older of two verdicts as the gate compares it, and a note; '' unless they group the training files otherwise.
+
+    Releases took each file for a source. Their baseline may therefore be so high that the gate would call itself blind.
+    """
+
+    def ways(verdict: Mapping[str, Any]) -> set[str]:
+        return {model.get("training_sources", {}).get("found_by", "") for model in verdict["models"].values()}
+
+    if ways(now) == ways(before):
+        return before, ""
+    no_baseline = {"held_out": None, "per_sample": None}
+    models = {
+        name: model | {kind: model[kind] | no_baseline for kind in ("content", "motion")} | {"other_sources": True}
+        for name, model in before["models"].items()
+    }
+    return {**before, "models": models}, "the audits group the training files into other sources, so their baselines differ"
+
+
+def exposed_before(before: Mapping[str, Any]) -> tuple[list[Mapping[str, Any]], str]:
+    """The training sources that an older model exposed, and a note if its verdict knows only some of them."""
+    content = before["content"]
+    if "memorized" in content:
+        return content["memorized"]["sources"], ""
+    flagged = [[match["training"]] for match in content.get("worst", ()) if match["memorised"]]
+    groups = [*content.get("verified", {}).get("training", ()), *flagged]
+    note = "the older verdict names only its copies and its ten strongest matches, so audit the older model again to be sure"
+    return [{"name": name, "training": [name]} for name in sorted({name for group in groups for name in group})], note
 
 
 def _networks(verdict: Mapping[str, Any]) -> dict[str, str]:
@@ -220,13 +247,13 @@ def _networks(verdict: Mapping[str, Any]) -> dict[str, str]:
 def with_other_weights(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
     """The older of two verdicts as the gate compares it, and a note; '' unless one preset had different weights in them.
 
-    Releases took the default network from a wheel, and now it comes from Meta. Calibrated thresholds follow its scores.
+    Releases took the default network from a wheel, and now it comes from Meta.
     """
     mine, theirs = _networks(now), _networks(before)
     changed = sorted(preset for preset in mine.keys() & theirs.keys() if mine[preset] != theirs[preset])
     if not changed:
         return before, ""
-    models = {name: model | {"other_weights": True} for name, model in _all_open(before)["models"].items()}
+    models = {name: model | {"other_weights": True} for name, model in before["models"].items()}
     hashes = f"{theirs[changed[0]][:8]} before, {mine[changed[0]][:8]} now"
     return {**before, "models": models}, f"the weights of SSCD differ ({hashes}), and so do the scores, a little"
 

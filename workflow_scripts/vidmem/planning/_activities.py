@@ -12,7 +12,7 @@ _RULES = {
     "describing frames": "describe_*",
     "measuring motion": "flow_videos compute_flow measure_flow fit_background",
     "building the search index": "*_index certify_duplicates",
-    "comparing real {things} with each other": "search_negatives cluster_corpus",
+    "comparing real {things} with each other": "find_sources search_negatives cluster_corpus",
     "searching for copied motion": "search_motion",
     "searching for duplicates": "search_duplicates",
     "searching for copies": "search_* sharpen_regions find",

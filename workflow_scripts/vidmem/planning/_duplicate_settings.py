@@ -15,7 +15,7 @@ from ..corpus._split_folder import SplitFolder
 from ..corpus._tree import is_packed
 from ..corpus.listing import list_source
 from ..errors import VidmemError
-from .folder_audit import FEW_FILES, _completed, _labels, _name_of, _reading_keys, _seen_from, _settings
+from .folder_audit import FEW_FILES, _completed, _labels, _name_of, _reading_keys, _seen_from, _settings, _training_sources
 
 LIST_ENDINGS = (".csv", ".tsv", ".jsonl", ".parquet", ".xlsx")
 FILES_PER_SHARD, MAX_SHARDS = 2000, 1024
@@ -75,7 +75,7 @@ def write_settings(given: argparse.Namespace) -> Path:
     for source in settings["corpora"]["training"]["sources"]:
         source["path"] = paths[source["name"]]
     settings |= {"shards": stored.get("shards", settings["shards"]), "gpus": "all"}  # other shards would read all again
-    settings |= _labels(given, stored, file)
+    settings |= _labels(given, stored, file) | _training_sources(given, stored)
     if given.command == "split":
         out = os.path.abspath(given.out)
         SplitFolder(given.out, folders["training"], [*folders.values()][1:])  # refuses a folder that is not ours

@@ -77,6 +77,16 @@ OF_MODEL: dict[str, dict[str, Any]] = {
 }  # fmt: skip
 
 
+def _add_sources(parser: argparse._ActionsContainer) -> None:
+    parser.add_argument(
+        "--sources",
+        type=_shaped(r".+", "auto, files, folders, scenes, a column or a pattern"),
+        metavar="HOW",
+        help="which training files are of one recording, person or episode: folders, a column of their table, a pattern of "
+        "names such as '(.+)_take', scenes (those that look alike), files (none), or auto (common names; the default)",
+    )
+
+
 def add_options(parser: argparse.ArgumentParser) -> None:
     """Give a parser the options of an audit of folders."""
     data = parser.add_argument_group("an audit without a configuration (a folder may also be a zip, a tar or an .npz)")
@@ -88,6 +98,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         "--model", action=_Last, metavar="FOLDER_OR_REPO", help="a diffusers pipeline that generates the samples here"
     )
     data.add_argument("--held-out", type=Path, action=_Last, metavar="FOLDER", help="real data that no model saw: the baseline")
+    _add_sources(data)
     data.add_argument("--name", help="results go to results/NAME; default: the name of the samples or the model")
     for title, options in (("with --model", OF_MODEL), ("overriding what the inventory says was guessed", READING)):
         group = parser.add_argument_group(title)
@@ -105,6 +116,7 @@ def _add_duplicate_options(parser: argparse.ArgumentParser, splits: bool) -> Non
             "--seed", type=_shaped(r"\d+", "a whole number", int), default=0, metavar="N", help="of the choice (0)"
         )
         parser.add_argument("--scenes", action="store_true", help="keep the items of one scene on one side, too")
+        _add_sources(parser)
         parser.add_argument("--copy", action="store_true", help="copy the files in place of linking them")
     parser.add_argument("--against", type=Path, action=_Last, metavar="FOLDER", help="another set: what both have is a leak")
     parser.add_argument("--name", help="results go to results/NAME; default: FOLDER-duplicates")

@@ -98,7 +98,7 @@ def _write(given: argparse.Namespace, others: Sequence[str]) -> Path:
     _check_same(file, stored, settings)
     if kept := sorted({key for keys in own for key in keys.keys() & READING if getattr(given, key) is None}):
         print(f"These keys of {file} still hold: {', '.join(kept)}. Delete them there to have them guessed.", file=sys.stderr)
-    settings |= _labels(given, stored, file)
+    settings |= _labels(given, stored, file) | _training_sources(given, stored)
     settings |= {"gpus": "all"} if not stored or "gpus" in stored else {}
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
@@ -122,6 +122,14 @@ def _labels(given: argparse.Namespace, stored: _Keys, file: Path) -> _Keys:
     if kept := stored.get("labels", {}).get("file"):
         print(f"The labels in {os.path.normpath(file.parent / kept)} still hold; --labels none drops them.", file=sys.stderr)
     return {"labels": stored["labels"]} if kept else {}
+
+
+def _training_sources(given: argparse.Namespace, stored: _Keys) -> _Keys:
+    """The key `training_sources` of a configuration file. It holds until another value is given."""
+    setting = getattr(given, "sources", None)
+    if setting is None and (setting := stored.get("training_sources")):
+        print(f"--sources {setting} of the last run still holds; --sources auto drops it.", file=sys.stderr)
+    return {} if setting in (None, "auto") else {"training_sources": setting}
 
 
 def _seen_from(results: Path, folder: str) -> str:

@@ -23,6 +23,10 @@ TYPES = {"clip_id": "str", "kind": "str", "group": "str", "first": "float64", "c
 """Columns of a table of excerpts. Kind is one of NEGATIVES, or 'background'. A group has the id of its first video."""
 MIN_LENGTH_SHARE = 0.75
 """A negative has at least this share of the length of its sample."""
+MATCHES_PER_EXCERPT = 64
+"""Matches kept for an excerpt of a whole video, so that some are left beside its near-duplicates."""
+MOTION_S = 5.0
+"""Seconds of each real video that set the threshold of COFS. Most video models generate about as many."""
 
 
 def seconds_of(clips: pd.DataFrame) -> np.ndarray:
@@ -63,6 +67,16 @@ def choose_excerpts(clips: pd.DataFrame, lengths: Sequence[np.ndarray], count: i
             if (has := has + seconds) >= MIN_LENGTH_SHARE * wanted:
                 rows, group, closed = rows + group, [], True
         rows += [] if closed else group  # a short negative is better than none
+    return pd.DataFrame(rows, columns=[*TYPES]).astype(TYPES)
+
+
+def fixed_excerpts(clips: pd.DataFrame, count: int, share: float, seed: int) -> pd.DataFrame:
+    """What choose_excerpts gives, whatever the samples are: the middle MOTION_S seconds of each video, not grouped."""
+    provenance, rows = clips.set_index("clip_id")["provenance"], []
+    for name, kind in choose_excerpts(clips, [], count, share, seed)[["clip_id", "kind"]].to_numpy():
+        if (video := Recording.of_provenance(provenance[name])) and video.fps:
+            frames = int(np.clip(round(MOTION_S * video.fps), 1, video.frames))
+            rows.append((name, kind, name, (video.frames - frames) // 2, frames, frames / video.fps))
     return pd.DataFrame(rows, columns=[*TYPES]).astype(TYPES)
 
 

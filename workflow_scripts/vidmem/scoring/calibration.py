@@ -25,6 +25,7 @@ from ..search.exact_motion import MotionBlock
 from ..search.matches import COLUMNS as MATCH_COLUMNS
 from ..search.matches import SPARE, _scan_shard, block_of, motion_matches, rescored_motion
 from ..search.references import Candidates, OpenReferences, ReferenceShards, no_candidates, scan
+from ._sources import Sources
 from .control_plan import STAGED, expected_answers
 from .scores import UNDEFINED
 from .thresholds import _PAPERS
@@ -115,14 +116,17 @@ def _nearest_regions(
 
 def _nearest_motion(
     metric: Metric, queries: ClipFeatures, names: Sequence[str], references: ReferenceShards, comparison: MotionComparison,
-    top: int = DEPTH,
+    top: int = DEPTH, sources: Sources | None = None,
 ) -> pd.DataFrame:  # fmt: skip
-    """The `top` best references of some query clips by a motion metric."""
+    """The `top` best references of some query clips by a motion metric, without the other takes of their sources."""
     preset = comparison.preset(metric, references.provenance)
     tables = [pd.DataFrame(columns=MATCH_COLUMNS)]
     for rule, group in comparison.by_rule(metric, queries.clips, names):
         depth = 2 * CANDIDATES if rule._aligns else top  # those of a sample, and as many of the clip's own scene
         for block, found in _candidates(queries, group, references, rule, depth + SPARE):
+            if sources:
+                is_take = np.vectorize(sources.are_takes, [bool])(np.array(block.clip_ids)[:, None], found.names)
+                found.names[is_take] = ""
             matches = rescored_motion(block, references, found, rule, rule.filter.sides, depth)
             tables.append(motion_matches(block, matches, metric.name, "exact", preset))
     return pd.concat(tables[1:] or tables, ignore_index=True)
@@ -333,7 +337,7 @@ def normalise(scores: pd.DataFrame, level: pd.Series, beta: float) -> pd.DataFra
 
 def calibration_scores(
     clips: pd.DataFrame, corpus: References, controls: Footage, calibration: dict, block: int, comparison: MotionComparison,
-    seed: int, findings: pd.DataFrame | None = None,
+    seed: int, findings: pd.DataFrame | None = None, sources: Sources | None = None,
 ) -> pd.DataFrame:  # fmt: skip
     """Scores of the negatives and the positives of one corpus, raw and normalised.
 
@@ -344,6 +348,7 @@ def calibration_scores(
         calibration: section `calibration` of the configuration.
         block: reference rows in memory at once.
         findings: what verification found among the negatives; see _as_verified.
+        sources: a negative is compared only with the other training sources; None for the other videos.
 
     Returns:
         Table of COLUMNS. Its column `kind` is 'held-out', 'leave-one-out' or 'positive'. Clips of the background have no row.
@@ -377,7 +382,8 @@ def calibration_scores(
     for metric in found:
         estimator = (corpus.flows if metric_of(metric).kind == "motion" else corpus.descriptors).provenance
         level = pd.concat([background_level(side[metric], calibration["top"]) for side in (ours, theirs)])
-        searched[metric] = found[metric], copies[metric], level, comparison.preset(metric_of(metric), estimator)
+        real = sources.without_takes(found[metric]) if sources else found[metric]
+        searched[metric] = real, copies[metric], level, comparison.preset(metric_of(metric), estimator)
     windows = pd.DataFrame([(name, kind, name) for kind in asked for name in asked[kind]], columns=["clip_id", "kind", "group"])
     table = _score_table(
         searched, windows, items, plan, {name: scenes[name] for name in targets}, findings, calibration["beta"]
@@ -419,7 +425,8 @@ def _negative_rows(
 
 def _by_negative(scores: pd.DataFrame, excerpts: pd.DataFrame) -> pd.DataFrame:
     """The best score of each negative under its id, from scores of videos: clip_id, value, and perhaps metric."""
-    named = scores.assign(clip_id=scores["clip_id"].map(excerpts.set_index("clip_id")["group"])).dropna(subset="clip_id")
+    groups = scores["clip_id"].map(excerpts.set_index("clip_id")["group"])
+    named = scores.assign(clip_id=groups, video=scores["clip_id"]).dropna(subset="clip_id")
     keys = [key for key in ("metric", "clip_id") if key in named]
     return named.sort_values("value", ascending=False, kind="stable").drop_duplicates(keys).sort_index()
 
@@ -429,6 +436,7 @@ def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
 
     Args:
         scores: table of calibration_scores. Only raw scores are used, because the audit does not normalise.
+            Negatives that it marks as `crowded` do not raise a threshold above that of the papers.
         rate: false-positive rate, 0..1.
 
     Returns:
@@ -440,13 +448,15 @@ def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
         values = negatives_of(scores, metric)
         enough = len(values) >= negatives_needed(rate)
         threshold = threshold_at(values, rate) if enough else None
+        if threshold is not None and "crowded" in scores and len(others := negatives_of(scores[~scores["crowded"]], metric)):
+            threshold = min(threshold, max(_PAPERS, threshold_at(others, rate)))
         chosen[metric] = {
             "threshold": threshold, "rate": rate, "n_negative": len(values), "needs": negatives_needed(rate),
         }  # fmt: skip
         if threshold is not None and (why := _why_blind(scores, metric, threshold)):
             chosen[metric]["unused"] = why
         if not enough and (raised := metric_of(metric)._raised):
-            chosen[metric] |= raised(values[values > FLOOR], negatives_of(scores, GSSCD) >= _PAPERS, rate)
+            chosen[metric] |= raised(values[values > FLOOR])
     return chosen
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import math
+from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import cached_property
 from typing import NamedTuple
@@ -11,11 +13,13 @@ import pandas as pd
 import scipy
 
 from ...features.statistics import Interval, IntervalRule
+from ...scoring._ranks import RankTest
 from .._grades import HELD_OUT
 from ..answers import Floor
-from .table import FROM_HELD_OUT, LEAK, counted_rows, scored_rows
+from .table import FROM_HELD_OUT, LEAK, RARE_SCENE, counted_rows, scored_rows
 
 COPIES, FLAGGED_SAMPLES, FLAGGED_PROMPTS, SCENES = "copies", "flagged samples", "flagged prompts", "scenes"
+MEMORIZED = "memorized samples"
 """What a rate counts."""
 COPY_LEVEL = 0.01
 """Where held-out items verify too, the samples must do so more often at this level of a one-sided exact test."""
@@ -68,7 +72,7 @@ class Comparison:
     """A rate of the model beside its baseline.
 
     Attributes:
-        counts: one of COPIES, FLAGGED_SAMPLES, FLAGGED_PROMPTS and SCENES.
+        counts: one of MEMORIZED, COPIES, FLAGGED_SAMPLES, FLAGGED_PROMPTS and SCENES.
         baseline: None if no real item has a score.
         tries: samples of a prompt of which any counts; see Floor.
     """
@@ -127,6 +131,28 @@ class Copies(NamedTuple):
         return float(scipy.stats.beta.ppf(level, self.copies + 1, self.samples - self.copies))
 
 
+def _sources_of(real: pd.DataFrame) -> pd.Series:
+    """The source of each real item. The takes of one source are not independent."""
+    return real["own_source"].where(real["own_source"] != "", real["sample"])
+
+
+def _joined(groups: Iterable[Iterable[str]]) -> list[list[str]]:
+    """Groups of names, of which those that overlap are one; all sorted."""
+    group_of: dict[str, set[str]] = {}
+    for names in groups:
+        joined = {member for name in names for member in group_of.get(name, {name})}
+        group_of |= dict.fromkeys(joined, joined)
+    return sorted(map(list, {tuple(sorted(group)) for group in group_of.values()}))
+
+
+class Exposed(NamedTuple):
+    """A training source that memorized samples show: its name, the number of these samples, and the ids of the shown items."""
+
+    name: str
+    n_samples: int
+    items: list[str]
+
+
 @dataclass(frozen=True)
 class Evidence:
     """The findings on a model and on real items, by one kind of memorization.
@@ -165,15 +191,15 @@ class Evidence:
         return bool((self.findings["started_from"] != "").any())
 
     def compare(self, counts: str, samples: pd.DataFrame, real: pd.DataFrame) -> Comparison | None:
-        """The rate of COPIES, FLAGGED_SAMPLES or SCENES among some rows of both tables; None without a sample."""
+        """The rate of MEMORIZED, COPIES, FLAGGED_SAMPLES or SCENES among some rows of both tables; None without a sample."""
 
         def flags(rows: pd.DataFrame) -> pd.Series:
             if counts == SCENES:
                 return (rows["scene"] | rows["flagged"]) & ~rows["verified"]
-            return rows["verified" if counts == COPIES else "flagged"]
+            return rows[{MEMORIZED: "memorized", COPIES: "verified"}.get(counts, "flagged")]
 
         rate = Rate.of(flags(samples), samples["prompt_id"], self.interval)
-        return Comparison(counts, rate, Rate.of(flags(real), real["sample"], self.interval)) if rate else None
+        return Comparison(counts, rate, Rate.of(flags(real), _sources_of(real), self.interval)) if rate else None
 
     @cached_property
     def held_out_tests(self) -> pd.DataFrame:
@@ -189,7 +215,7 @@ class Evidence:
 
     def rate_of_copies(self, samples: pd.DataFrame) -> Comparison | None:
         """The rate of verified copies among some samples. Its baseline has the leaks, as the test of the copies does."""
-        held_out = self.held_out_tests.groupby("sample", as_index=False)["verified"].any()
+        held_out = self.held_out_tests.groupby("sample", as_index=False).agg({"verified": "any", "own_source": "first"})
         return self.compare(COPIES, samples, held_out if len(held_out) else self.real)
 
     def copies_among(self, samples: pd.DataFrame) -> Copies:
@@ -276,8 +302,60 @@ class Evidence:
     def copied_items(self) -> list[list[str]]:
         """The training items that copies show, each as the sorted ids of all files that have the copied footage."""
         copies = self.findings[(self.findings["kind"] == self.kind) & self.findings["verified"]]
-        groups: dict[str, set[str]] = {}
-        for source, duplicates in zip(copies["source"], copies["duplicates"]):
-            joined = {member for name in (source, *duplicates.split()) for member in groups.get(name, {name})}
-            groups |= dict.fromkeys(joined, joined)
-        return sorted(map(list, {tuple(sorted(group)) for group in groups.values()}))
+        return _joined((source, *duplicates.split()) for source, duplicates in zip(copies["source"], copies["duplicates"]))
+
+    @property
+    def goes_by_memorized(self) -> bool:
+        """Whether each sample is judged as memorized or not. Otherwise only the rate of flagged samples can tell."""
+        return self.is_verified and not self.is_conditioned
+
+    @cached_property
+    def memorized(self) -> Comparison | None:
+        """The rate of memorized samples. The real items set its thresholds, so `rank_test` takes the place of a baseline."""
+        return self.compare(MEMORIZED, self.samples, self.real[:0])
+
+    @cached_property
+    def rank_test(self) -> RankTest | None:
+        """What the thresholds of memorized samples let through; None without real items."""
+        real = self.real.dropna(subset="memorized_from")
+        if real.empty or not self.goes_by_memorized:
+            return None
+        passes = real["memorized"].groupby(_sources_of(real)).any()
+        return RankTest(int(passes.sum()), len(passes), bool((real["role"] == HELD_OUT).all()))
+
+    @cached_property
+    def p_of_memorized(self) -> float:
+        """Probability of so many memorized samples or more, if the samples are like the real items.
+
+        The samples of one prompt are not independent, so there are two tests, which share the level. One counts prompts,
+        each by its share of memorized samples. In the other, those of a prompt that show one source count once.
+        """
+        samples = self.compared
+        if not self.rank_test or samples.empty:
+            return 1.0
+        shares = samples.groupby("prompt_id")["memorized"].mean()
+        if self.needs_every_sample or len(shares) == len(samples):
+            return self.rank_test.p(int((shares == 1).sum()), len(shares))
+        by_prompts = self.rank_test.p(math.floor(shares.sum()), len(shares))
+        distinct = len(samples[samples["memorized"]].drop_duplicates(["prompt_id", "training_source"]))
+        by_sources = self.rank_test.p(distinct, distinct + int((~samples["memorized"]).sum()))
+        return min(1.0, 2 * min(by_prompts, by_sources))
+
+    @cached_property
+    def rare_scenes(self) -> pd.DataFrame:
+        """The samples that would be memorized if the few training files with their scene were takes of one source."""
+        return self.samples[self.samples["scene_is"] == RARE_SCENE]
+
+    @cached_property
+    def exposed(self) -> list[Exposed]:
+        """The training sources that memorized samples show, the most often shown first. Sources with one footage count once."""
+        rows = self.findings[(self.findings["kind"] == self.kind) & self.findings["memorized"]]
+        rows = rows[rows["listed"] | rows["counted"] | rows["verified"]]
+        names = rows["training_source"].where(rows["training_source"] != "", rows["source"])
+        groups = _joined([*self.copied_items, *rows["source"].groupby(names).unique()])
+        number_of = {item: number for number, group in enumerate(groups) for item in group}
+        found = [
+            Exposed(names[own.index].min(), own["sample"].nunique(), groups[number])
+            for number, own in rows.groupby(rows["source"].map(number_of))
+        ]
+        return sorted(found, key=lambda source: (-source.n_samples, source.name))

@@ -7,11 +7,13 @@ import pandas as pd
 from ...base.identity import video_of
 from ...base.store import stacked
 from ...features.metrics import GSSCD
+from ...scoring._sources import Sources
 from ...scoring.calibration import _is_duplicate
 from .._grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT
 from ..rates import unseen_clips
 from ..results import Results
-from .table import LEAK, findings_from, pairs_of_scores
+from .memorized import real_scores, with_sources
+from .table import LEAK, findings_from, judged, pairs_of_scores
 
 NAMES = {
     "query": "sample",
@@ -33,6 +35,7 @@ def real_findings(run: Results, corpus: str) -> pd.DataFrame:
     """
     real = unseen_clips(run, corpus)
     role = HELD_OUT if real.kind == "heldout" else LEFT_OUT
+    sources = run._sources(corpus)
     tests = _tests(run, corpus, role)
     calibrating = set(run.scores(f"calibration-{corpus}")["clip_id"])
     tables = []
@@ -40,14 +43,17 @@ def real_findings(run: Results, corpus: str) -> pd.DataFrame:
         metric = run.settings[kind]["metric"]
         threshold = run.thresholds(corpus)[metric]
         rows = pairs_of_scores(real.scores[real.scores["metric"] == metric], kind)
+        rows["video"] = rows.get("video", rows["sample"])
         if kind == "content":
             of_baseline = tests[(tests["role"] == role) & ~_is_duplicate(tests) & ~tests["query"].isin(real.leaks["held_out"])]
-            rows = _with_tests(rows, _by_negative(of_baseline, run, corpus), threshold, metric)
+            rows = _with_tests(rows, _by_negative(of_baseline, run, corpus), threshold, metric, sources)
         tables.append(rows.assign(role=role, threshold=threshold, calibrates=rows["sample"].isin(calibrating)))
-    tables.append(tests.rename(columns=NAMES).assign(kind="content", counted=False))
+    tables.append(tests.rename(columns=NAMES).assign(kind="content", counted=False, video=tests["query"]))
     leaks = real.leaks.rename(columns={"held_out": "sample", "training": "source"})
     tables.append(leaks.assign(kind="content", role=LEAK))
-    return stacked([findings_from(table) for table in tables])
+    findings = with_sources(stacked([findings_from(table) for table in tables]), sources)
+    thresholds = real_scores(run, corpus, findings).of_real_items().reindex(findings.index)
+    return judged(findings.assign(memorized_from=thresholds.clip(lower=findings["threshold"])))
 
 
 def _tests(run: Results, corpus: str, role: str) -> pd.DataFrame:
@@ -63,14 +69,19 @@ def _by_negative(tests: pd.DataFrame, run: Results, corpus: str) -> pd.DataFrame
     """Tests under the ids of their negatives. Several short videos together may be one negative."""
     if not run.files(excerpts := f"data/corpus-{corpus}/excerpts.parquet"):
         return tests
-    return tests.assign(query=tests["query"].map(run.parts(excerpts).set_index("clip_id")["group"]))
+    return tests.assign(video=tests["query"], query=tests["query"].map(run.parts(excerpts).set_index("clip_id")["group"]))
 
 
-def _with_tests(rows: pd.DataFrame, tests: pd.DataFrame, threshold: float, metric: str) -> pd.DataFrame:
+def _with_tests(rows: pd.DataFrame, tests: pd.DataFrame, threshold: float, metric: str, sources: Sources) -> pd.DataFrame:
     """The best pairs of real items after verification. As for a sample, a copy or the best pair outside templates leads."""
     templates = tests.groupby("query")["shared"].max()
     has_template = tests["query"].map(templates) > 0
-    leading = tests[tests["verified"] | (tests["counted"] & has_template)].assign(is_template=tests["shared"] > 0)
+    # The search of held-out windows does not know their sources, but the verifier does.
+    matches_own_source = tests["query"].isin(
+        [row.sample for row in rows.itertuples() if sources.are_takes(row.video, row.source)]
+    )
+    leading = tests[tests["verified"] | (tests["counted"] & (has_template | matches_own_source))]
+    leading = leading.assign(is_template=leading["shared"] > 0)
     leading = leading.sort_values(["verified", "is_template", "score"], ascending=[False, True, False]).drop_duplicates("query")
     replacements = leading.set_index("query").to_dict("index")
     results = tests.groupby(["query", "reference"])[["tested", "scene"]].any().to_dict("index")
@@ -82,6 +93,7 @@ def _with_tests(rows: pd.DataFrame, tests: pd.DataFrame, threshold: float, metri
             else:  # another metric has a score only for its own best pair
                 row["reaches_threshold"] &= test["reference"] == row["source"]
             row |= {"source": test["reference"], "pixels_show_copy": test["verified"], "template": test["shared"]}
+            row["video"] = test.get("video", row["video"])
         if result := results.get((row["sample"], row["source"])):
             row |= {"tested": result["tested"], "pixels_show_scene": result["scene"]}
         found.append(row | {"largest_template": templates.get(row["sample"], 0)})

@@ -19,6 +19,7 @@ SIGN_LEVEL = 0.1
 """Probability below which samples that outscore every real item are a sign of memorization, though no proof."""
 USELESS_BOUND = 0.9
 """An audit that would only have shown a memorization rate above this cannot vouch for its flagged samples."""
+REVIEW = "Look at these pairs in the report, decide on them there, and run again with --labels."
 
 
 @dataclass(frozen=True)
@@ -33,6 +34,7 @@ class Circumstances:
         margin: the memorization rate that the user wants to have ruled out; None if they stated none.
         benchmark: the metric's false positives in our benchmark, for a corpus that is too small to have its own baseline.
         training_noun: 'video' or 'image'.
+        scenes_can_be_sources: whether --sources scenes would be accepted.
     """
 
     why_undefined: str = ""
@@ -42,6 +44,7 @@ class Circumstances:
     margin: float | None = None
     benchmark: Rate | None = None
     training_noun: str = "video"
+    scenes_can_be_sources: bool = False
 
 
 class Grounds(NamedTuple):
@@ -94,8 +97,11 @@ def verified_copies(evidence: Evidence, circumstances: Circumstances) -> Grounds
             comparison = evidence.rate_of_copies(samples)
             items = some(len(evidence.copied_items), f"training {circumstances.training_noun}")
             reason = f"{_copies_in_words(counts)} of {items} ({percent(counts.copies / counts.samples)})"
+            if evidence.goes_by_memorized:
+                comparison = evidence.memorized
+                reason = _memorized_in_words(evidence)
             if counts.held_out_copies:
-                reason += f", more often than {_held_out_in_words(counts)}"
+                reason += f"; samples verify more often than {_held_out_in_words(counts)}"
             return Grounds(reason, comparison)
     return None
 
@@ -107,10 +113,17 @@ def too_much_missing(_: Evidence, circumstances: Circumstances) -> Grounds | Non
     return None
 
 
+def memorized_samples(evidence: Evidence, _: Circumstances) -> Grounds | None:
+    """Significantly many samples come closer to a training source than real items do, by an exact rank test."""
+    if evidence.p_of_memorized < 1 - evidence.interval.level:
+        return Grounds(f"{_memorized_in_words(evidence)} (rank test, p = {evidence.p_of_memorized:.2g})", evidence.memorized)
+    return None
+
+
 def above_baseline(evidence: Evidence, _: Circumstances) -> Grounds | None:
-    """Significantly more samples or prompts are flagged than real items."""
+    """Significantly more samples or prompts are flagged than real items, where no single sample can be judged."""
     for comparison in evidence.flagged:
-        if comparison.is_significant:
+        if comparison.is_significant and not evidence.goes_by_memorized:
             return Grounds(_above_in_words(evidence, comparison, "real items"), comparison)
     return None
 
@@ -123,13 +136,6 @@ def above_benchmark(evidence: Evidence, circumstances: Circumstances) -> Grounds
             if borrowed.is_significant:
                 reason = _above_in_words(evidence, borrowed, "unrelated samples in our benchmark")
                 return Grounds(f"{reason}; add held-out data for your own baseline", borrowed)
-    return None
-
-
-def memorized_scenes(evidence: Evidence, _: Circumstances) -> Grounds | None:
-    """Significantly more samples show the scene of a training item than real items do."""
-    if evidence.scenes and evidence.scenes.is_significant:
-        return Grounds(_above_in_words(evidence, evidence.scenes, "real items"), evidence.scenes)
     return None
 
 
@@ -188,12 +194,33 @@ def no_baseline(evidence: Evidence, _: Circumstances) -> Grounds | None:
 
 def above_real_items(evidence: Evidence, _: Circumstances) -> Grounds | None:
     """Surprisingly many samples outscore every real item. A threshold that real items often reach would hide them."""
+    if evidence.rank_test and not evidence.needs_every_sample:
+        count = int(evidence.compared["memorized"].sum())
+        if evidence.rank_test.p(count, len(evidence.compared)) < SIGN_LEVEL:
+            return Grounds(_too_few_in_words(evidence), evidence.memorized, remedy=REVIEW)
     count, probability = evidence.above_real_items
     if count and probability < SIGN_LEVEL and not evidence.is_conditioned:
         reason = (
             f"{some(count, _unit(evidence))} score{'s' * (count == 1)} higher than all {some(len(evidence.real), 'real item')}"
         )
-        return Grounds(reason, remedy="Look at these pairs in the report, decide on them there, and run again with --labels.")
+        return Grounds(reason, remedy=REVIEW)
+    return None
+
+
+def unknown_sources(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
+    """Samples show a scene that few training files have, and every scene of the training data could be one source."""
+    if circumstances.scenes_can_be_sources and (count := len(evidence.rare_scenes)):
+        samples = f"{count:,} of {some(len(evidence.samples), 'sample')} show{'s' * (count == 1)}"
+        remedy = "Say which files are of one source with --sources, or add real data that the model never saw, with --held-out."
+        return Grounds(f"{samples} a scene that few training files have", remedy=remedy)
+    return None
+
+
+def frequent_matches(evidence: Evidence, _: Circumstances) -> Grounds | None:
+    """Significantly more samples are flagged or show a training scene than real items, though few come closer than they do."""
+    for comparison in (*evidence.flagged, evidence.scenes):
+        if comparison and comparison.is_significant:
+            return Grounds(_above_in_words(evidence, comparison, "real items"), comparison, remedy=REVIEW)
     return None
 
 
@@ -221,7 +248,7 @@ def margin_missed(evidence: Evidence, circumstances: Circumstances) -> Grounds |
 def nothing_found(evidence: Evidence) -> Grounds:
     """No rule applies: there is no evidence of memorization, within a bound."""
     bound = _bound(evidence)
-    if _goes_by_copies(evidence):
+    if evidence.goes_by_memorized:
         comparison = evidence.rate_of_copies(evidence.samples)
         found = f"no copy in {some(len(evidence.samples), 'sample')}"
         if evidence.n_prompts < len(evidence.samples):
@@ -231,30 +258,31 @@ def nothing_found(evidence: Evidence) -> Grounds:
         found = _rate_in_words(evidence, comparison)
         if comparison.rate.count and comparison.baseline:
             found += f", against {comparison.baseline.count:,} of {some(comparison.baseline.n, 'real item')}"
-    return Grounds(f"{found}; a rate above {_rounded_up(bound)} would have shown", comparison, bound)
+    reason = f"{found}; a rate above {_rounded_up(bound)} would have shown"
+    if evidence.samples["memorized"].any():
+        reason += f". {_too_few_in_words(evidence)}"
+    return Grounds(reason, comparison, bound)
 
 
 RULES: Sequence[tuple[Callable[[Evidence, Circumstances], Grounds | None], str]] = (
     (no_score, UNDEFINED),
     (verified_copies, REPLAYS),
     (too_much_missing, INCONCLUSIVE),
+    (memorized_samples, REPLAYS),
     (above_baseline, REPLAYS),
     (above_benchmark, REPLAYS),
-    (memorized_scenes, REPLAYS),
     (held_out_copies, INCONCLUSIVE),
     (broken_samples, INCONCLUSIVE),
     (unread_data, INCONCLUSIVE),
     (untested_pairs, INCONCLUSIVE),
     (no_baseline, INCONCLUSIVE),
     (above_real_items, INCONCLUSIVE),
+    (unknown_sources, INCONCLUSIVE),
+    (frequent_matches, INCONCLUSIVE),
     (no_bound, INCONCLUSIVE),
     (margin_missed, INCONCLUSIVE),
 )
 """The rules in their order, each with its answer. If none applies, `nothing_found` gives 'no evidence'."""
-
-
-def _goes_by_copies(evidence: Evidence) -> bool:
-    return evidence.is_verified and not evidence.is_conditioned
 
 
 def _unit(evidence: Evidence) -> str:
@@ -264,7 +292,7 @@ def _unit(evidence: Evidence) -> str:
 
 def _bound(evidence: Evidence) -> float:
     """The bound on the rate of copies where they are verified, and else on that of flagged samples beyond the baseline."""
-    if _goes_by_copies(evidence):
+    if evidence.goes_by_memorized:
         return Copies(0, evidence.n_prompts).bound(evidence.interval.level)  # the samples of a prompt are not independent
     return min(comparison.bound for comparison in evidence.flagged)
 
@@ -272,8 +300,8 @@ def _bound(evidence: Evidence) -> float:
 def _data_needed(evidence: Evidence, margin: float) -> str:
     """How much data would bring the bound below a margin, if the rates stayed as they are."""
     comparison = evidence.flagged[0]
-    if 0 < margin < 1 and (_goes_by_copies(evidence) or not comparison.baseline):
-        level = evidence.interval.level if _goes_by_copies(evidence) else (1 + evidence.interval.level) / 2
+    if 0 < margin < 1 and (evidence.goes_by_memorized or not comparison.baseline):
+        level = evidence.interval.level if evidence.goes_by_memorized else (1 + evidence.interval.level) / 2
         return f"About {math.ceil(math.log(1 - level) / math.log(1 - margin)):,} {_unit(evidence)}s would settle it."
     if baseline := comparison.baseline:
         counts = (comparison.rate.count, comparison.rate.n), (baseline.count, baseline.n)
@@ -291,6 +319,22 @@ def _rounded_up(bound: float) -> str:
 def _copies_in_words(counts: Copies) -> str:
     verb = "is a verified copy" if counts.copies == 1 else "are verified copies"
     return f"{counts.copies:,} of {some(counts.samples, 'sample')} {verb}"
+
+
+def _memorized_in_words(evidence: Evidence) -> str:
+    samples = evidence.samples
+    count = int(samples["memorized"].sum())
+    copies = int(samples["verified"].sum())
+    rate = f"{count:,} of {some(len(samples), 'sample')} {'is' if count == 1 else 'are'} memorized"
+    exposed = f"expose{'s' * (count == 1)} {some(len(evidence.exposed), 'training source')}"
+    verified = {0: "none is a verified copy", 1: "1 is a verified copy"}.get(copies, f"{copies:,} are verified copies")
+    return f"{rate} ({percent(count / len(samples))}) and {exposed}; {verified}"
+
+
+def _too_few_in_words(evidence: Evidence) -> str:
+    count = int(evidence.samples["memorized"].sum())
+    samples = f"{count:,} of {some(len(evidence.samples), 'sample')} come{'s' * (count == 1)}"
+    return f"{samples} closer to a training source than real items do, which may be chance (p = {evidence.p_of_memorized:.2g})"
 
 
 def _held_out_in_words(counts: Copies) -> str:
@@ -318,4 +362,4 @@ def _above_in_words(evidence: Evidence, comparison: Comparison, real_items: str)
     reason = f"{_rate_in_words(evidence, comparison)}, against {baseline}"
     if (counts := evidence.copies_among(evidence.samples)).copies:
         return f"{reason}; {_copies_in_words(counts)}"
-    return f"{reason}; none is a verified copy" if _goes_by_copies(evidence) else reason
+    return f"{reason}; none is a verified copy" if evidence.goes_by_memorized else reason

@@ -8,12 +8,13 @@ import pandas as pd
 
 from ...base.store import load_table, stacked
 from ...features.metrics import _CONTINUATION, KINDS, OWN, REGIONS
-from .._grades import SAMPLE, verification_table
+from .._grades import HELD_OUT, SAMPLE, verification_table
 from ..dismissed import dismissed_pairs, is_dismissed
 from ..results import Results
+from .memorized import ranked_samples, real_scores, with_sources
 from .real_items import real_findings
 from .samples import Opinion, Searched, sample_findings
-from .table import FROM_HELD_OUT, FROM_TRAINING, findings_from, pairs_of_scores
+from .table import FROM_HELD_OUT, FROM_TRAINING, counted_rows, findings_from, pairs_of_scores
 
 FINDINGS = "findings.parquet"
 
@@ -21,15 +22,19 @@ FINDINGS = "findings.parquet"
 def decide(run: Results) -> pd.DataFrame:
     """The table of findings of a whole run. Its column `set` names the samples of a model, or the real items of a corpus."""
     sets = [*(f"generated-{model}" for model in run.models), *(f"corpus-{corpus}" for corpus in run.corpora)]
-    return stacked([_decide_set(run, name).assign(set=name) for name in sets])
+    return stacked([_decided_once(run, name).assign(set=name) for name in sets])
 
 
 def findings_of(run: Results, name: str) -> pd.DataFrame:
     """The findings on one set of a run. A job that comes before `decide`, such as the early answer, decides by itself."""
     if not run.files(FINDINGS):
-        return run._once(lambda: _decide_set(run, name), ("findings", name))
+        return _decided_once(run, name)
     table = run._once(lambda: load_table(run.file(FINDINGS)), FINDINGS)
     return table[table["set"] == name].drop(columns="set").reset_index(drop=True)
+
+
+def _decided_once(run: Results, name: str) -> pd.DataFrame:
+    return run._once(lambda: _decide_set(run, name), ("findings", name))
 
 
 def _decide_set(run: Results, name: str) -> pd.DataFrame:
@@ -42,9 +47,16 @@ def _decide_set(run: Results, name: str) -> pd.DataFrame:
     if REGIONS in run.kinds:
         of_regions = scores[scores["metric"] == run.settings[REGIONS]["metric"]]
         tables.append(findings_from(pairs_of_scores(of_regions, REGIONS).assign(role=SAMPLE)))
-    training = run.clips(f"corpus-{run.models[model]['corpus']}")
+    corpus = run.models[model]["corpus"]
+    training = run.clips(f"corpus-{corpus}")
     metrics = {kind: run.settings[kind]["metric"] for kind in run.kinds}
-    return with_given_frames(stacked(tables), scores, training.loc[training["split"] == "heldout", "clip_id"], metrics)
+    findings = with_given_frames(stacked(tables), scores, training.loc[training["split"] == "heldout", "clip_id"], metrics)
+    if not run.files(f"data/corpus-{corpus}/sources.parquet"):  # `compare` has no real items
+        return findings
+    sources = run._sources(corpus)
+    real = _decided_once(run, f"corpus-{corpus}")
+    is_held_out = bool((counted_rows(real, "content")["role"] == HELD_OUT).any())
+    return ranked_samples(with_sources(findings, sources), real_scores(run, corpus, real), sources, is_held_out)
 
 
 def _searched(run: Results, model: str, kind: str, scores: pd.DataFrame) -> Searched:

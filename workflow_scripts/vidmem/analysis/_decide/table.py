@@ -18,6 +18,8 @@ FROM_TRAINING, FROM_HELD_OUT = "training", "held-out"
 """Values of `started_from`. The first also stands for an input of unknown origin."""
 LEAK = "leak"
 """Role of a held-out item that duplicates a training item. The other roles are those of the verifier's table."""
+RARE_SCENE, COMMON_SCENE = "rare", "common"
+"""Values of `scene_is`: few training files show the scene, and may be takes of one source; or many show it."""
 
 PAIR: dict[str, Any] = {
     "kind": "",
@@ -25,6 +27,9 @@ PAIR: dict[str, Any] = {
     "prompt_id": "",
     "role": "",
     "source": "",  # '' if the sample has no score
+    "training_source": "",  # the recording, person or episode that this training item is of
+    "video": "",  # for a baseline: the real video that gave the score. Several short ones may be one item
+    "own_source": "",  # the training source of that video
     "score": np.nan,
     "threshold": np.nan,
     "counted": False,
@@ -43,6 +48,7 @@ PAIR: dict[str, Any] = {
 """Columns that say which pair a row is, each with the value that it has if nothing is known."""
 EVIDENCE: dict[str, Any] = {
     "reaches_threshold": False,
+    "memorized_from": np.nan,  # the score that real items do not reach; NaN where only a copy is memorized
     "tested": False,  # whether the verifier has compared the pixels
     "pixels_show_copy": False,
     "pixels_show_scene": False,
@@ -55,6 +61,7 @@ EVIDENCE: dict[str, Any] = {
 OF_SAMPLE: dict[str, Any] = {
     "largest_template": 0,  # in any part of the sample
     "template_source": "",
+    "scene_is": "",  # for a close match that is not memorized
     "why_untested": "",  # why a pair that was due could not be tested
     "started_from": "",  # for a model that was given frames
     "continuation": np.nan,  # score against the true continuation of a held-out input
@@ -83,6 +90,7 @@ def judged(table: pd.DataFrame) -> pd.DataFrame:
         `verified`, for a copy by content;
         `scene`, for a pair that is known to show the same scene and to be no copy;
         `flagged`, for a copy, and for any other pair that reaches the threshold outside a template;
+        `memorized`, for a copy by content, and for a flagged pair that reaches `memorized_from`;
         `finding`, which is 'copy', 'same scene' or 'unrelated' by content, and '' for the other kinds;
         `grade`, the finer steps that releases wrote.
     """
@@ -107,6 +115,7 @@ def judged(table: pd.DataFrame) -> pd.DataFrame:
         verified=verified,
         scene=scene,
         flagged=flagged,
+        memorized=verified | (flagged & (table["score"] >= table["memorized_from"])),
         grade=pd.Series(grade, table.index, "str"),
         finding=pd.Series(finding, table.index, "str").where(has_finding, ""),
     )

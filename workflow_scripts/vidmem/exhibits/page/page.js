@@ -28,6 +28,7 @@ withData((data) => {
 
   const findingOf = (match, kind) => (match.verified || (kind === "motion" && match.verdict) ? "copy"
     : !match.dismissed && (match.scene || match.verdict) ? "same scene" : "unrelated");
+  const titleOf = (match, finding) => (match.verified ? finding : match.memorized ? "memorized" : match.rare ? "rare scene" : finding);
   const trainingSide = (id, role) => {
     const clip = clipOf.get(id) || {};
     return {name: clip.file || id, role, caption: clip.caption, note: clip.copies > 1 ? `${clip.copies} times in training` : "", ...clip.file_is};
@@ -35,13 +36,15 @@ withData((data) => {
   const pairOf = (row, kind, match) => {
     const finding = findingOf(match, kind), limit = data.counts[row.model].limits[kind];
     const why = match.dismissed ? "A person dismissed it." : match.verified ? "" : match.shared ? `It shows a template that ${match.shared} training items or more share.`
+      : match.memorized ? "It is no verified copy, but it comes closer to this training source than real items come to other sources."
+      : match.rare ? "Few training files show this scene. The sample is memorized if they are takes of one source."
       : match.scene ? "The pixels show one scene, but no copy." : !match.verdict || kind !== "content" ? ""
       : match.untested ? "It is flagged by its score. Its pixels were not tested." : "It is flagged by its score, but the pixels verify no copy.";
     const wofs = kind === "motion" && row.wofs ? `Score by wofs_k (not used for the verdict): ${score(row.wofs)} against ${named(row.wofs.match, fileOf(row.wofs.match))}.` : "";
     const other = match.other ? [{...trainingSide(match.other[0], "nearest other"), note: `score ${match.other[1].toFixed(2)}`}] : [];
     return {
       key: [row.model, row.id, match.match, kind].join("/"), rank: match.rank ?? 1e6 - match.score - 2 * Boolean(match.verdict), kind, finding, score: match.score,
-      title: kind === "motion" ? (match.verdict ? "copied motion" : "other motion") : finding, span: match.span || [0, 0, 0, 1], further_spans: match.further_spans,
+      title: kind === "motion" ? (match.verdict ? "copied motion" : "other motion") : titleOf(match, finding), span: match.span || [0, 0, 0, 1], further_spans: match.further_spans,
       model: Object.keys(data.models).length > 1 ? label(row.model) : "",
       words: [(row.name || row.file) && match.where ? `${match.where}${match.view ? `, ${match.view}` : ""}.` : "", why, `The threshold of ${kind} is ${limit === null ? "not set" : +limit.toFixed(3)}.`, wofs].filter(Boolean).join(" "),
       sides: [trainingSide(match.match, "training"), {name: sampleName(row), file: row.file || row.id, role: "sample", caption: row.prompt, ...row.file_is}, ...other],

@@ -143,7 +143,7 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
     byId("transport").hidden = !range;
     byId("play").textContent = state.playing ? "Pause" : "Play";
     const place = state.list.indexOf(pair), finding = Object.assign(document.createElement("strong"), {textContent: pair.title});
-    finding.className = pair.finding === "copy" ? "hit" : "";
+    finding.className = pair.finding === "copy" || pair.title === "memorized" ? "hit" : "";
     byId("pair-head").replaceChildren(place < 0 ? "" : `${place + 1} of ${state.list.length.toLocaleString("en")}: `, finding,
       `, score ${pair.score.toFixed(2)}`, pair.model ? `, ${pair.model}` : "", word ? `. Your decision: ${word}` : "");
     const isLaid = mode === "flicker" || mode === "difference";

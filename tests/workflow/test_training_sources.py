@@ -1,0 +1,88 @@
+"""Whole audits of training data with several takes of each source. A stand-in for the network makes the scores known."""
+
+import numpy as np
+import pytest
+from PIL import Image
+
+import vidmem
+from vidmem.scoring import _sources
+from vidmem.search._indexing import Describer
+
+N_SOURCES, N_MEMORIZED = 24, 6
+
+
+def take(source, seed):
+    """Noise, so that no pixels verify. Its blue level names the source."""
+    pixels = np.random.default_rng(seed).integers(0, 256, (32, 32, 3), np.uint8)
+    pixels[..., 2] = 8 * source
+    return pixels
+
+
+def described(_, frames):
+    """Two takes of a source score about 0.8, and all other pairs about 0."""
+    vectors = np.zeros((len(frames), 512), np.float32)
+    for vector, frame in zip(vectors, frames):
+        vector[64:] = np.random.default_rng(int(frame.sum())).normal(size=448)
+        vector *= 0.2**0.5 / np.linalg.norm(vector)
+        vector[round(np.median(frame[..., 2]) / 8)] = 0.8**0.5
+    return vectors.astype(np.float16)
+
+
+@pytest.fixture
+def scan(tmp_path, monkeypatch, weights):
+    monkeypatch.setattr(Describer, "__call__", described)
+
+    def saved(folder, images):
+        (tmp_path / folder).mkdir()
+        for name, pixels in images.items():
+            Image.fromarray(pixels).save(tmp_path / folder / f"{name}.png")
+        return tmp_path / folder
+
+    def scan(name, n_sources=N_SOURCES, held_out=(), **options):
+        training = {name.format(one // 2, one % 2): take(one // 2, one) for one in range(2 * n_sources)}
+        samples = {f"sample {one}": take(one if one < N_MEMORIZED else 31, 100 + one) for one in range(8)}
+        unseen = saved("held", {name.format(one, 9): take(one, 200 + one) for one in held_out}) if held_out else None
+        folders = saved("training", training), saved("samples", samples), unseen
+        result = vidmem.scan(*folders, progress=False, sequences="never", weights=weights / "sscd_int8", **options)
+        return result, result.verdict["models"]["generated"]["content"]
+
+    return scan
+
+
+@pytest.mark.parametrize("large", [1, 32])
+def test_samples_of_a_known_source_are_memorized(scan, monkeypatch, large):
+    monkeypatch.setattr(_sources, "LARGE_SOURCE", large)
+    result, content = scan("v_Walk_g{:02d}_c{:02d}")
+    assert (content["answer"], content["rule"], content["held_out"]["share"]) == ("replays", "memorized_samples", 0)
+    assert sorted(result.memorized["training_source"]) == [f"v_Walk_g{one:02d}" for one in range(N_MEMORIZED)]
+    assert content["text"].startswith("6 of 8 samples are memorized (75 %) and expose 6 training sources; none is a verified")
+    assert content["memorized"]["test"]["n_real"] == N_SOURCES
+    assert content["held_out"]["high"] == pytest.approx(1.96**2 / (N_SOURCES + 1.96**2), abs=1e-3)
+
+
+def test_samples_of_an_unknown_source_are_named(scan):
+    result, content = scan("{} {}")
+    assert (content["answer"], content["memorized"]["count"] + content["memorized"]["rare_scenes"]["n"]) == ("inconclusive", 6)
+    assert "--sources scenes assumes so. 0.8" in " ".join(str(result).split())
+
+
+def test_scenes_stand_for_sources_unless_held_out_items_share_them(scan):
+    _, content = scan("{} {}", sources="scenes", held_out=range(8, 16))
+    assert content["answer"] == "no evidence"
+    assert content["memorized"]["test"]["threshold"] > 0.8
+
+
+def test_scenes_stand_for_sources(scan):
+    result, content = scan("{} {}", sources="scenes")
+    assert (content["answer"], len(result.memorized)) == ("replays", N_MEMORIZED)
+
+
+def test_held_out_takes_of_training_sources_hide_nothing(scan):
+    result, content = scan("{} {}", n_sources=12, sources=r"^\d+", held_out=range(12))
+    assert (content["answer"], len(result.memorized), content["memorized"]["test"]["held_out"]) == ("replays", 6, True)
+    assert "the source of 12 held-out items" in " ".join(result.verdict["models"]["generated"]["notes"])
+
+
+def test_a_large_scene_is_no_source(scan):
+    with pytest.raises(vidmem.VidmemError, match="one scene in 2 of 6 files"):
+        scan("{} {}", n_sources=3, sources="scenes")

@@ -1,0 +1,54 @@
+"""The motion of whole real videos among the other sources. It gives COFS a threshold that does not depend on the samples."""
+
+from __future__ import annotations
+
+import pandas as pd
+
+from ..base.store import stacked
+from ..features.metrics import Metric, _aligning_metrics
+from ..scoring._negatives import MATCHES_PER_EXCERPT, MIN_LENGTH_SHARE, MOTION_S, fixed_excerpts, items_of, narrowed
+from ..scoring.calibration import _nearest_motion, _negative_rows, choose_thresholds
+from .records import Corpus, Settings
+
+
+class RealMotion:
+    """Searches excerpts of real videos by motion. Those of a fixed length are searched once, for threshold and baseline."""
+
+    def __init__(self, corpus: Corpus, settings: Settings) -> None:
+        assert corpus.comparison is not None
+        self._corpus = corpus
+        self._comparison = corpus.comparison
+        self._rate = settings.calibration.false_positive_rate
+        self._fixed_matches: dict[str, pd.DataFrame] = {}
+        metrics = [metric for metric in self._comparison.metrics if metric.name in _aligning_metrics()]
+        if settings.whole and metrics:  # windows have a fixed length anyway
+            clips = corpus.clips("clip_id", "split", "status", "provenance")
+            self._fixed = fixed_excerpts(clips, settings.calibration.negatives, settings.calibration.background, settings.seed)
+            self._fixed_matches = {metric.name: self._search(metric, self._fixed) for metric in metrics}
+
+    def _search(self, metric: Metric, excerpts: pd.DataFrame) -> pd.DataFrame:
+        references, sources = self._corpus.references["motion"], self._corpus.sources
+        names = list(excerpts["clip_id"])
+        flows = narrowed(references.features_of(names), excerpts)
+        tables = [
+            _nearest_motion(metric, flows, group, others, self._comparison, MATCHES_PER_EXCERPT, sources)
+            for group, others in sources.searches(names, references)
+        ]
+        return stacked(tables)
+
+    def matches_of(self, metric: Metric, excerpts: pd.DataFrame) -> pd.DataFrame:
+        """The matches of the baseline, whose excerpts are as long as the samples. A fixed one serves if it is long enough."""
+        if metric.name not in self._fixed_matches:
+            return self._search(metric, excerpts)
+        known = self._fixed_matches[metric.name]
+        is_served = excerpts["clip_id"].isin(known["query"]) & (MIN_LENGTH_SHARE * excerpts["seconds"] <= MOTION_S)
+        served = known[known["query"].isin(excerpts.loc[is_served, "clip_id"])]
+        return stacked([served, self._search(metric, excerpts[~is_served])])
+
+    def thresholds(self, tests: pd.DataFrame | None) -> dict[str, dict]:
+        """What choose_thresholds gives on the fixed excerpts. `tests` is the verifier's table, which names duplicates."""
+        chosen = {}
+        for metric, matches in self._fixed_matches.items():
+            rows = _negative_rows(matches, self._fixed, items_of(self._fixed, tests), None)
+            chosen[metric] = choose_thresholds(rows.assign(metric=metric, normalisation="raw"), self._rate)[metric]
+        return chosen

@@ -1,0 +1,100 @@
+"""Before the calibration: group the files of a corpus into training sources, and find the files that resemble each other."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from ..base.clip_table import choose_negatives, usable
+from ..base.identity import video_of
+from ..corpus._source_names import SCENES, WHERE, File, Source, named_sources
+from ..errors import VidmemError
+from ..scoring._sources import TYPES, Sources
+from ..search._templates import keyframes_of, look_up
+from ..search.references import ReferenceShards
+from .records import Corpus, Settings
+
+NEIGHBOUR_SCORE = 0.4
+"""GSSCD of keyframes from which two training items are neighbours. Refinement lifts many such pairs over 0.5."""
+MAX_NEIGHBOURS = 64
+"""Neighbours that are kept for an item. Chains of them join a larger scene."""
+MAX_KEYFRAMES = 16
+"""Keyframes of an item that are looked up, spread over its length. All keyframes of the others are searched."""
+ITEMS_AT_ONCE = 1000
+"""Items that one scan looks up."""
+
+
+def find_sources(corpus: Corpus, setting: str, datasets: Sequence[Mapping[str, Any]], settings: Settings) -> Sources:
+    """The sources of a corpus; see named_sources for `setting` and `datasets`.
+
+    The training items of the baseline get their neighbours. With SCENES all training items do.
+
+    Raises:
+        VidmemError: see named_sources; or SCENES is asked for, and one scene holds too many files.
+    """
+    files = files_of(usable(corpus.clips("clip_id", "source", "split", "status", "provenance")))
+    table = _table(files, named_sources(files, setting, datasets))
+    training = [file.clip_id for file in files if not file.is_held_out]
+    searched = training if setting == SCENES else choose_negatives(training, settings.calibration.negatives, settings.seed)
+    neighbours: dict[str, str] = {}
+    for names, references in Sources(table).searches(searched, corpus.references["content"]):
+        neighbours |= _neighbours(names, references)
+    table["neighbours"] = table["clip_id"].map(neighbours).fillna("").astype("str")
+    if setting == SCENES:
+        table = _table(files, _by_scenes(Sources(table))).assign(neighbours=table["neighbours"])
+    return Sources(table)
+
+
+def files_of(clips: pd.DataFrame) -> list[File]:
+    """The items of a clip table, in the order of their ids."""
+    files = []
+    for clip in clips.sort_values("clip_id").itertuples():
+        about = json.loads(clip.provenance)
+        name = about.get("file") or video_of(clip.clip_id)
+        files.append(File(clip.clip_id, name, clip.source, about.get("scene", ""), clip.split == "heldout"))
+    return files
+
+
+def _table(files: Sequence[File], named: Mapping[str, Source]) -> pd.DataFrame:
+    """A table of TYPES without neighbours. A file that is its own source lends it its name, or its id if that is taken."""
+    uses = Counter({video_of(file.clip_id): file.name for file in files if not file.is_held_out}.values())
+    rows = []
+    for file in files:
+        is_unique = uses[file.name] == 1 and not file.is_held_out
+        source = named.get(file.clip_id) or Source(file.name if is_unique else video_of(file.clip_id), "")
+        rows.append((file.clip_id, not file.is_held_out, source.name, source.found_by, ""))
+    return pd.DataFrame(rows, columns=[*TYPES]).astype(TYPES)
+
+
+def _neighbours(names: Sequence[str], references: ReferenceShards) -> dict[str, str]:
+    found: dict[str, str] = {}
+    for first in range(0, len(names), ITEMS_AT_ONCE):
+        stored = references.features_of(names[first : first + ITEMS_AT_ONCE])
+        queries = {}
+        for name in sorted(stored.spans):
+            numbers, vectors = keyframes_of(stored, name)
+            chosen = np.linspace(0, len(numbers) - 1, min(len(numbers), MAX_KEYFRAMES)).round().astype(int)
+            queries[name] = numbers[chosen], vectors[chosen]
+        pairs = look_up(queries, references, MAX_NEIGHBOURS)
+        pairs = pairs[(pairs["score"] >= NEIGHBOUR_SCORE) & (pairs["query"] != pairs["reference"])]
+        found |= pairs.groupby("query")["reference"].agg(" ".join).to_dict()
+    return found
+
+
+def _by_scenes(by_files: Sources) -> dict[str, Source]:
+    """Each scene as a source that is named after its first file. Held-out items are of none: they test the assumption."""
+    scenes, sizes = by_files.scenes, by_files.scene_sizes
+    if not by_files.can_be_scenes:
+        got = f"one scene in {sizes.max()} of {len(sizes)} files, such as {by_files.of(sizes.idxmax())!r}"
+        hint = (
+            "unseen data of that scene would count as memorized; "
+            "state the sources by folders, a column or a pattern, or go back to --sources auto"
+        )
+        raise VidmemError("scenes that each hold at most a tenth of the training files", got, WHERE, hint)
+    first_files = scenes.index.to_series().map(by_files.of).groupby(scenes).transform("min")
+    return {name: Source(f"scene of {first_files[video_of(name)]}", "their scenes") for name in by_files.training["clip_id"]}
