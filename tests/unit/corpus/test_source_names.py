@@ -25,6 +25,10 @@ def sources_of(names, setting="auto", path=""):
         ("talk_3_0to120.mp4", "talk"),
         ("VID_20240101_120000.mp4", None),
         ("VID_120101_130000.mp4", None),
+        ("talk_12.25-12.5.mp4", "talk"),
+        ("PickAndDrop_3_7.mp4", None),
+        ("cam_010224_093000.mp4", None),
+        ("rec_01.02.24_12.30.45.mp4", None),
         ("clip_01_05.mp4", None),
         ("Participant_1_2.mp4", None),
         ("talk_000020_000010.mp4", None),
@@ -39,6 +43,11 @@ def test_the_scenes_of_a_single_film_stay_apart_unless_the_user_joins_them():
     names = ["film-Scene-001.mp4", "film-Scene-002.mp4"]
     assert sources_of(names) == [None, None]
     assert sources_of(names, "(.+)-Scene") == ["film", "film"]
+    assert not any(sources_of([*(f"film-Scene-00{number}.mp4" for number in range(9)), "cover.jpg"]))
+
+
+def test_equal_names_in_two_folders_are_two_films():
+    assert sources_of(["a/v-Scene-001.mp4", "a/v-Scene-002.mp4", "b/v-Scene-001.mp4"]) == ["a/v", "a/v", "b/v"]
 
 
 @pytest.mark.parametrize(
@@ -59,7 +68,7 @@ def test_stated_sources(setting, sources):
 @pytest.mark.parametrize(
     ("table", "text"),
     [
-        ("metadata.csv", "file_name,patient\nv/a.mp4,007\nv/b.mp4,007\nv/c.mp4,\n"),
+        ("metadata.csv", "file_name,patient\nv/a.mp4,007\nv/b.mp4,007\nv/c.mp4,\nabsent/a.mp4,8\n"),
         ("v/metadata.jsonl", '{"file_name": "a.mp4", "patient": "007"}\n{"file_name": "b.mp4", "patient": "007"}\n'),
         ("FileList.csv", "FileName;Patient\na;007\nb;007\n"),
     ],

@@ -36,15 +36,17 @@ def column_values(files: Collection[str], column: str, dataset: Mapping[str, Any
     short_names = _short_names([*by_path])
     root = Path(dataset["path"])
     values: dict[str, str] = {}
+    by_short_name = defaultdict[str, set[str]](set)
     for table in tables_of(dataset):
         folder = table.parent.relative_to(root) if root.is_dir() else Path()
         for where, stated, value in _rows(table, column):
-            paths = key_of(folder / stated), key_of(stated), short_names.get(key_of(PurePosixPath(stated).name), "")
-            file = next((by_path[path] for path in paths if path in by_path), None)
-            if file and values.setdefault(file, value) != value:
-                got = f"{values[file]!r} and {value!r}"
-                raise VidmemError(f"one {column} for {stated!r}", got, where, "a file belongs to one source")
-    return values
+            if file := by_path.get(key_of(folder / stated)) or by_path.get(key_of(stated)):
+                if values.setdefault(file, value) != value:
+                    got = f"{values[file]!r} and {value!r}"
+                    raise VidmemError(f"one {column} for {stated!r}", got, where, "a file belongs to one source")
+            elif path := short_names.get(key_of(PurePosixPath(stated).name)):
+                by_short_name[by_path[path]].add(value)  # the row may also be of an absent file with the same name
+    return {file: min(found) for file, found in by_short_name.items() if len(found) == 1} | values
 
 
 def _short_names(paths: Sequence[str]) -> dict[str, str]:

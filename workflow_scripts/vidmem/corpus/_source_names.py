@@ -5,7 +5,9 @@ The key `training_sources` of a configuration, or --sources, says which of them.
 
 from __future__ import annotations
 
+import os
 import re
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import PurePosixPath
 from typing import Any, NamedTuple
@@ -23,6 +25,10 @@ CONVENTIONS = {
     "PySceneDetect's names (-Scene-NNN)": re.compile(r"(.+)-Scene-\d{3}"),
 }
 """Convention in words -> the start of a file's name. Its first group is the source."""
+MAX_RECOGNIZED_SHARE = 0.75
+"""Share of the training files above which a recognized source is not used: too little would be left to compare or hold out."""
+LONGEST_CLIP_S = 3600
+"""Two numbers that lie further apart are not the start and the end of a clip."""
 TIMES = "an id with times"
 TIMED_NAMES = [
     re.compile(rf"(?P<id>{name})[-_.](?P<start>{time})(?:[-_]|_?to_?)(?P<end>{time})")
@@ -30,7 +36,8 @@ TIMED_NAMES = [
         (r".+", r"0\d{5}"),  # Kinetics; the zero tells it from a date
         (r".+", r"\d\d[.:]\d\d[.:]\d\d(?:\.\d+)?"),  # a clock, as LosslessCut writes it
         (r".+", r"\d+\.\d+s?|\d+s"),
-        (r"(?=.{0,10}[a-z])(?=.{1,10}[A-Z])[\w-]{11}", r"\d+"),  # plain numbers are times only after an id of YouTube
+        # Plain numbers are times only after an id of YouTube: eleven characters in mixed case that are no words.
+        (r"(?=.{0,10}[a-z])(?=.{1,10}[A-Z])(?!.{0,5}[a-z]{3}[-_]?[A-Z][a-z]{2})[\w-]{11}", r"\d+"),
     )
 ] + [re.compile(r"(?P<id>.+)_\d+_(?P<start>\d+)to(?P<end>\d+)")]  # OpenVid numbers the clips of a video, too
 
@@ -120,7 +127,7 @@ def _own_name(file: File, datasets: Sequence[Mapping[str, Any]]) -> str:
 def _in_column(files: Sequence[File], column: str, datasets: Sequence[Mapping[str, Any]]) -> dict[str, str]:
     from ._source_column import column_values
 
-    names = {}
+    names: dict[str, str] = {}
     for dataset in datasets:
         own = [file for file in files if file.dataset == dataset["name"]]
         values = column_values({file.name for file in own}, column, dataset)
@@ -144,32 +151,46 @@ def _matched(pattern: re.Pattern[str], path: str) -> str:
 
 
 def _recognized(files: Sequence[File]) -> dict[str, Source]:
-    """The sources by common conventions. If all training files are cut from one film, nothing would be left to compare."""
-    found = {file.clip_id: source for file in files if (source := _by_convention(file))}
-    of_training = {found.get(file.clip_id, file.clip_id) for file in files if not file.is_held_out}
-    return found if len(of_training) > 1 else {}
+    """The sources by common conventions. One that holds nearly all training files is what the model was meant to learn."""
+    found = _by_times(files) | {file.clip_id: source for file in files if (source := _by_convention(file))}
+    paths = {(file.dataset, file.name, found[file.clip_id]) for file in files if file.clip_id in found}
+    uses = Counter((dataset, path.rpartition("/")[2], source) for dataset, path, source in paths)
+    ambiguous = {source for (_, _, source), count in uses.items() if count > 1}
+    for file in files:  # each of several folders may have its own video-Scene-001.mp4
+        if (source := found.get(file.clip_id)) and source in ambiguous:
+            found[file.clip_id] = source._replace(name=str(PurePosixPath(file.name).parent / source.name))
+    sizes = Counter(found.get(file.clip_id) for file in files if not file.is_held_out)
+    most = MAX_RECOGNIZED_SHARE * sizes.total()
+    return {clip_id: source for clip_id, source in found.items() if sizes[source] <= most}
 
 
 def _by_convention(file: File) -> Source | None:
-    """The source that the name of a file gives away.
-
-    >>> _by_convention(File("", "a/v_Rowing_g04_c05.avi", "")).name, _by_convention(File("", "VID_20240101_120000.mp4", ""))
-    ('v_Rowing_g04', None)
-    """
-    path = PurePosixPath(file.name)
     for words, pattern in CONVENTIONS.items():
-        if found := pattern.match(path.name):
+        if found := pattern.match(file.name.rpartition("/")[2]):
             return Source(found[1], words)
-    if file.recording:
-        return Source(file.recording, "the list of the data set")
-    if path.suffix.lower() in IMAGE_SUFFIXES:
-        return None
-    for pattern in TIMED_NAMES:
-        found = pattern.fullmatch(path.stem)
-        if found and _as_numbers(found["start"]) < _as_numbers(found["end"]):
-            return Source(found["id"], TIMES)
-    return None
+    return Source(file.recording, "the list of the data set") if file.recording else None
 
 
-def _as_numbers(time: str) -> list[int]:
-    return [int(part) for part in re.findall(r"\d+", time)]
+def _by_times(files: Sequence[File]) -> dict[str, Source]:
+    """The videos whose names are an id, a start and an end. If one name of an id is no such span, all are dates or counters."""
+    ids: dict[str, str] = {}
+    not_timed = set()
+    for file in files:
+        stem, ending = os.path.splitext(file.name.rpartition("/")[2])
+        found = next(filter(None, (pattern.fullmatch(stem) for pattern in TIMED_NAMES)), None)
+        if found and ending.lower() not in IMAGE_SUFFIXES:
+            ids[file.clip_id] = found["id"]
+            if not 0 < _seconds(found["end"]) - _seconds(found["start"]) <= LONGEST_CLIP_S:
+                not_timed.add(found["id"])
+    return {clip_id: Source(name, TIMES) for clip_id, name in ids.items() if name not in not_timed}
+
+
+def _seconds(time: str) -> float:
+    """A time in a name.
+
+    >>> _seconds("00.01.02.500"), _seconds("12.25s")
+    (62.5, 12.25)
+    """
+    if clock := re.fullmatch(r"(\d\d)[.:](\d\d)[.:](.+)", time):
+        return 3600 * int(clock[1]) + 60 * int(clock[2]) + float(clock[3])
+    return float(time.removesuffix("s"))
