@@ -75,6 +75,10 @@ properties:
             additionalProperties: false
             required: [held_out, training, score]
             properties: {held_out: {type: string}, training: {type: string}, score: {type: number}}
+        replayed_scores:
+          description: The best score of each prompt in `replayed`, by kind. With it the gate counts at another threshold.
+          type: object
+          additionalProperties: {type: object, additionalProperties: {type: [number, "null"]}}
         training_sources:
           description: The n_files training files are of n sources; see docs/reference/methods/sources.md.
           type: object

@@ -142,4 +142,21 @@ def test_the_baseline_of_a_verdict_without_sources_does_not_blind_the_gate():
     now = exposing({"baby": "a"})
     now["models"]["m"]["training_sources"] = {"found_by": "their folders"}
     passes, text = gate(now, verdict(["a"], baseline=0.95), new_sources=0)
-    assert (passes, "into other sources" in text, "names only its copies" in text) == (True, True, True)
+    assert (passes, "into other sources" in text) == (True, True)
+
+
+@pytest.mark.parametrize(("listed", "passes"), [(9, False), (10, True)])
+def test_a_source_is_new_only_if_a_released_verdict_lists_all_its_matches(listed, passes):
+    released = verdict()
+    released["models"]["m"]["content"]["worst"] = [{"training": "a", "memorised": True}] * listed
+    found, text = gate(exposing({"flute": "x"}), released, new_sources=0)
+    assert found == ("not enforced" in text) == passes
+
+
+@pytest.mark.parametrize(("score", "passes"), [(0.55, True), (0.65, False)])
+def test_a_lower_calibrated_threshold_is_no_rise(score, passes):
+    now = verdict(replayed=30)
+    model = now["models"]["m"]
+    model["content"]["definition"]["threshold"] = 0.5
+    model["replayed_scores"] = {"content": dict.fromkeys(model["replayed"]["content"], score)}
+    assert gate(now, verdict())[0] == passes

@@ -104,13 +104,15 @@ def model_verdict(results: ModelResults, files: Mapping[str, Any] | None) -> dic
     settings, counts = results.config["models"][results.name], results.training_counts
     kinds = [*KINDS, *([] if results.regions is None else [REGIONS])]
     row = _rows_of_table2(results.name, results.shares)[0]
+    flagged = {kind: _flagged_by_score(kind, results, results.scores) for kind in kinds}
     optional = {"unusable": results.unusable, "doubt": results.doubt, "coverage": dict(results.coverage)}
     return {
         "label": settings.get("label", results.name),
         "corpus": settings["corpus"],
         "prompted": is_prompted(settings),
         "prompts": sorted(set(results.clips["prompt_id"])),
-        "replayed": {kind: _flagged_by_score(kind, results, results.scores) for kind in kinds},
+        "replayed": {kind: sorted(scores) for kind, scores in flagged.items()},
+        "replayed_scores": flagged,
         **{name: int(row[name]) for name in ("n_prompts", "n_ok", "n_failed")},
         "training": {
             "n_clips": sum(counts.values()),
@@ -248,11 +250,12 @@ def _rate_by_score(kind: str, name: str, shares: pd.DataFrame) -> dict[str, Any]
     return rate(row) | {"held_out": counts | rate(baseline) | source}
 
 
-def _flagged_by_score(kind: str, results: ModelResults, scores: pd.DataFrame) -> list[str]:
-    """Ids of the prompts that reach the threshold, sorted."""
+def _flagged_by_score(kind: str, results: ModelResults, scores: pd.DataFrame) -> dict[str, float | None]:
+    """Id of each prompt that reaches the threshold -> its best score."""
     rule = VerdictRule.of(results.config[kind])
     verdicts = prompt_verdicts(results.clips, scores, rule.metric, rule.samples)
-    return sorted(verdicts.loc[verdicts["memorised"].astype(bool), "prompt_id"])
+    flagged = verdicts[verdicts["memorised"].astype(bool)]
+    return dict(zip(flagged["prompt_id"], map(keys.number, flagged["value"])))
 
 
 def _tries(kind: str, results: ModelResults) -> int:

@@ -299,6 +299,7 @@ def _compared(
         return {"passes": False, "note": NOT_DEFINED}
     if kind == "content":
         one, other = _without_templates(one, other)
+    one, other = _at_threshold_of(one, other, kind), _at_threshold_of(other, one, kind)
     cells = (_paired if _names_prompts(one, other) else _unpaired)(one, other, kind, level)
     rises, clear = cells["difference"] > section["margin"], cells["p"] < 1 - level
     unsure = rises and not clear and cells["high"] > notable
@@ -311,6 +312,18 @@ def _compared(
         holds, told = True, blind
     note = "; ".join(filter(None, (told, cells["note"], _unlike(one, other, kind))))
     return cells | {"allowed": section["margin"], "passes": not holds, "note": note}
+
+
+def _at_threshold_of(model: Model, other: Model, kind: str) -> Model:
+    """A model without the prompts that only its lower calibrated threshold flags. They would count as a rise."""
+    mine, theirs = model[kind]["definition"], other[kind]["definition"]
+    scores = model.get("replayed_scores", {}).get(kind)
+    threshold = theirs.get("threshold") or 0
+    if not scores or not model["replayed"] or mine["metric"] != theirs.get("metric") or mine["threshold"] >= threshold:
+        return model
+    kept = [name for name in model["replayed"][kind] if (scores.get(name) or threshold) >= threshold]
+    rate = {"share": len(kept) / model["n_prompts"]}
+    return {**model, "replayed": model["replayed"] | {kind: kept}, kind: model[kind] | rate}
 
 
 def _too_few(model: Mapping[str, Any], cells: Mapping[str, Any], holds: bool) -> str:
@@ -452,7 +465,7 @@ def _new_sources(now: Model, before: Model, allowed: int) -> dict[str, Any]:
         "new": " ".join(source["training"][0] for source in new),
         "allowed": allowed,
         "note": "; ".join(filter(None, (difference, note))),
-        "passes": len(new) <= allowed or not is_memorized,
+        "passes": len(new) <= allowed or not is_memorized or bool(difference),
     }
 
 

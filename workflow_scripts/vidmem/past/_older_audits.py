@@ -9,6 +9,8 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
+LISTED_MATCHES = 10
+"""Matches that a released verdict lists."""
 CALIBRATED = ["threshold", "uncalibrated.n"]
 """Parts of a calibrated definition that follow from the clips that were read."""
 NOTED = ("frames: read as a still", "transparent parts: read with the colours")
@@ -234,7 +236,9 @@ def exposed_before(before: Mapping[str, Any]) -> tuple[list[Mapping[str, Any]], 
         return content["memorized"]["sources"], ""
     flagged = [[match["training"]] for match in content.get("worst", ()) if match["memorised"]]
     groups = [*content.get("verified", {}).get("training", ()), *flagged]
-    note = "the older verdict names only its copies and its ten strongest matches, so audit the older model again to be sure"
+    note = "not enforced: the older verdict names only its copies and its ten strongest matches, so audit that model again"
+    if len(flagged) < LISTED_MATCHES:
+        note = ""
     return [{"name": name, "training": [name]} for name in sorted({name for group in groups for name in group})], note
 
 
