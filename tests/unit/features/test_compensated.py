@@ -129,6 +129,7 @@ def test_a_threshold_rises_just_above_many_real_clips_that_are_alike():
     motion = np.linspace(0.4, 0.558, 40)
     assert raised_threshold(motion - 0.05) == raised_threshold(motion[-4:]) == {}
     assert raised_threshold(motion) == {"least": 0.56, "raised": "15 of 40 real videos move like a video of another source"}
+    assert raised_threshold(np.r_[np.linspace(0.25, 0.48, 9), 0.52, 0.555, 0.555])["least"] == 0.6
     assert raised_threshold(motion + 0.4)["least"] == round(cofs.score_of(CEILING), 2)
 
 
@@ -152,10 +153,10 @@ def test_a_fixed_overlay_is_no_motion_but_a_subject_beside_it_is(stream):
     assert aligned(behind_overlay(turning() + subject), behind_overlay(turning() + subject)).score > 0.7
 
 
-def test_a_raised_threshold_keeps_about_its_rate(stream):
+def test_a_raised_threshold_keeps_the_rate_of_its_rank(stream):
     chance = np.vectorize(cofs.score_of)(stream.gumbel(0.65, 0.08, (600, 212)))
     rates = [np.mean(row[12:] >= raised_threshold(row[:12]).get("least", 0.5)) for row in chance]
-    assert cofs.MAX_RANK_RATE / 3 < np.mean(rates) < cofs.MAX_RANK_RATE
+    assert 0.01 < np.mean(rates) < 1 / 13
 
 
 def test_footage_that_repeats_its_frames_is_not_still():

@@ -32,9 +32,11 @@ def corpus(count, close):
         (40, {(0, 1): 0.9}, 0.9, 0.5),
         (40, ARENA, 0.72, 0.5),
         (40, ARENA | {(5, 6): 0.55}, 0.72, 0.55),
-        (40, ARENA | {(5, 6): 0.7}, 0.72, 0.72),  # the corner would gain too little
+        (30, ARENA | {(5, 6): 0.7}, 0.72, 0.72),  # the corner would gain too little
         (40, {(one, one + 1): 0.7 for one in range(25)}, 0.7, 0.7),  # a narrow domain
         (40, {(one, one + 1): 0.9 for one in range(0, 10, 2)}, 0.9, 0.9),  # too many false positives
+        (40, {(one, one + 1): 0.7 for one in range(39)} | {(0, 1): 0.97}, 0.97, 0.7),  # one patient under two names
+        (300, {(one, one + 1): 0.8 for one in range(0, 30, 2)}, 0.8, 0.8),  # no corner covers another real item
         (200, {(0, 1): 0.6}, 0.5, 0.5),  # one in 100 may pass
     ],
 )
@@ -53,6 +55,13 @@ def test_sources_that_share_a_duplicate_demand_no_threshold():
     tests = pd.DataFrame([{"query": "0", "reference": "1", "verified": True, "counted": False, "duplicates": ""}])
     real = RealScores(*corpus(6, {(0, 1): 0.7}), tests, 0.01, 0.5)
     assert (real.threshold("0"), len(real.of_real_items())) == (0.5, 4)
+
+
+def test_one_shared_clip_does_not_make_two_episodes_one():
+    pairs, sources = corpus(20, {(one, one + 10): 0.7 for one in range(10)})
+    episodes = Sources(sources.table.assign(training_source=["a"] * 10 + ["b"] * 10))
+    tests = pd.DataFrame([{"query": "0", "reference": "10", "verified": True, "counted": False, "duplicates": ""}])
+    assert RealScores(pairs, episodes, tests, 0.01, 0.5).threshold("a") == pytest.approx(0.7)
 
 
 def test_a_corner_does_not_raise_the_calibrated_threshold():

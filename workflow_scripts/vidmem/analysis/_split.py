@@ -65,7 +65,8 @@ def split_table(
             held += sides[name] == HELD_OUT
     free = [group for group in groups if all(not reasons[name] for name in group)]
     if same_source and not held and free and len(groups) > 1:  # every source is larger than the share
-        sides |= dict.fromkeys(min(free, key=len), HELD_OUT)
+        smallest = min(free, key=len)
+        sides |= dict.fromkeys(smallest, HELD_OUT)
     crossing = {name for name in earlier if {earlier.get(other) for other in (name, *links.get(name, ()))} >= {*SIDES}}
     crossing |= {*items.index[items["leak"]]} & earlier.keys()
     table = items.assign(side=pd.Series(sides), reason=pd.Series(reasons, dtype=str), leak=items.index.isin(crossing))

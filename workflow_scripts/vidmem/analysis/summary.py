@@ -85,6 +85,8 @@ def _answer_table(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
             if kind == REGIONS or model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"]:
                 text = f"{SHOWN[kind]}: {WORDS[model[kind]['answer']]}. {on_one_line(_answer_text(model[kind]), 1000)}"
                 reasons.setdefault(text, []).append(on_one_line(model["label"]))
+        if model["content"]["answer"] != REPLAYS and (rare := rare_scenes_in_words(model)):
+            reasons.setdefault(f"content: {rare} The report names them.", []).append(on_one_line(model["label"]))
     return lines + [line for text, labels in reasons.items() for line in _wrapped(f"{', '.join(labels)}, {text}")]
 
 
@@ -109,7 +111,7 @@ def _pairs(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
     by_sources = [_by_sources(model, len(models) > 1) for model in models if len(models) <= _MOST_MODELS]
     most = _MOST_NAMED if any(by_sources) else _MOST_PAIRS
     for kind in kinds:
-        in_turn = zip_longest(*([(model, match) for match in _pairs_of(model, kind, any(by_sources))] for model in models))
+        in_turn = zip_longest(*([(model, match) for match in _pairs_of(model, kind, bool(by_sources))] for model in models))
         pairs = [pair for pair in chain.from_iterable(in_turn) if pair and _names_of(*pair) not in listed]
         if shown := pairs[: most - len(listed)]:
             is_copies = all(match.get("verified") for _, match in shown)
@@ -147,12 +149,13 @@ def _names_of(model: Model, match: Mapping[str, Any]) -> tuple[str, str, str]:
     return model["label"], match["generated"], match["training"]
 
 
-def _pairs_of(model: Model, kind: str, are_others_named: bool) -> list[Mapping[str, Any]]:
+def _pairs_of(model: Model, kind: str, names_by_sources: bool) -> list[Mapping[str, Any]]:
     """The verified copies of a model. Without any, the flagged pairs of an answer that points to them."""
     if kind not in model:
         return []
     copies = [match for match in model[kind]["worst"] if match.get("verified")]
-    if copies or model[kind]["answer"] in (NO_EVIDENCE, UNDEFINED) or (are_others_named and kind == "content"):
+    are_others_named = names_by_sources and kind == "content" and _by_sources(model, False)
+    if copies or model[kind]["answer"] in (NO_EVIDENCE, UNDEFINED) or are_others_named:
         return copies
     return [match for match in model[kind]["worst"] if match["memorised"]]
 

@@ -53,8 +53,10 @@ FEWEST_NEGATIVES = 5
 """Negatives from which a threshold is raised."""
 FEWEST_MATCHING = 3
 """Negatives that must reach THRESHOLD for that. Two may be one pair."""
-MAX_RANK_RATE = 0.05
-"""False-positive rate that a raised threshold aims at. From 39 negatives on, lying just above the highest is enough."""
+ENOUGH_NEGATIVES = 20
+"""With fewer negatives, a tenth of unseen videos or more would outscore them all."""
+SMALL_SET_MARGIN = 0.04
+"""By so much a raised threshold then lies above the highest. Other gestures before one camera passed twelve by as much."""
 CROWDED = 0.15
 """Share of the negatives that reach THRESHOLD, from which it is raised. Among 200 unrelated videos 7 % do."""
 REACH = round(LONGEST * max(SPEEDS))
@@ -317,8 +319,6 @@ def raised_threshold(motion: np.ndarray) -> dict[str, float | str]:
     count = int((motion >= THRESHOLD).sum())
     if len(motion) < FEWEST_NEGATIVES or count < max(FEWEST_MATCHING, CROWDED * len(motion)):
         return {}
-    # An unseen video passes n negatives with a probability of up to 2 / (n + 1), and best scores have Gumbel's tail.
-    scale = motion.std(ddof=1) * np.sqrt(6) / np.pi
-    margin = scale * max(0.0, np.log(2 / (len(motion) + 1) / MAX_RANK_RATE))
+    margin = SMALL_SET_MARGIN if len(motion) < ENOUGH_NEGATIVES else 0.0
     least = min(np.floor(100 * (motion.max() + margin) + 1) / 100, round(score_of(CEILING), 2))
     return {"least": float(least), "raised": f"{count} of {len(motion)} real videos move like a video of another source"}

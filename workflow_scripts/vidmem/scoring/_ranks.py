@@ -5,7 +5,7 @@ docs/reference/methods/sources.md explains the thresholds and the test.
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from typing import NamedTuple
 
 import numpy as np
@@ -24,6 +24,14 @@ MAX_CORNER_SHARE = 0.5
 """If this share of the real sources matches another source, the whole domain is narrow, and has one threshold."""
 MAX_CORNER_RATE = 0.15
 """Each corner lets its closest pair through. If that makes a higher false-positive rate, one threshold holds for all."""
+FEW_FALSE_POSITIVES = 10
+"""Real sources that may pass their thresholds in any case: the closest pairs of five corners."""
+MAX_UNCOVERED = 0.75
+"""If more of the crowded sources pass, each is alone in its corner, and samples will mostly hit corners that are not known."""
+OUTLIER_GAP = 0.1
+"""Gap in the real scores above which the few highest are no part of their distribution."""
+MIN_DUPLICATED = 1 / 3
+"""Share of a source's files that duplicate another source, from which both are one. A recap or a stock shot is less."""
 MIN_CORNER_GAIN = 0.05
 """Corners must lower the threshold of the other data by so much, to be worth these false positives."""
 
@@ -33,7 +41,7 @@ class RealScores:
 
     Args:
         pairs: a row for each real item that has a score, with its id `query`, its best match `reference`, and the `score`.
-        tests: the verifier's table on real items. Two sources that share a duplicate are one, so their pairs do not count.
+        tests: the verifier's table on real items. Pairs of two sources that duplicate each other do not count.
         rate: share of the real sources that may reach the general threshold, 0 to 1.
         least: the lowest threshold.
 
@@ -50,30 +58,43 @@ class RealScores:
         self.counts = pd.Series([frozenset(pair) not in joined for pair in named.to_numpy()], pairs.index, bool)
         self._rows = named.assign(score=pairs["score"])[self.counts]
         matching = self._rows[self._rows["score"] >= least]
-        self._set_corners(matching[:0], rate, least)
+        self._rate = rate
+        self._least = least
+        outliers = self._outliers(matching)
+        self._set_corners(outliers, with_neighbours=False)
         for_all = self.general
-        self._set_corners(matching.loc[[self._is_in_corner(*row) for row in matching.to_numpy()]], rate, least)
-        false_positives = self._rows[self._rows["score"] >= self.of_real_items()]
+        crowded = matching.loc[[self._is_in_corner(*row) for row in matching.to_numpy()]]
+        self._set_corners(crowded, with_neighbours=True)
+        n_false = self._rows.loc[self._rows["score"] >= self.of_real_items(), "own"].nunique()
         n_sources = self._rows["own"].nunique()
         are_corners_useful = (
             matching["own"].nunique() < MAX_CORNER_SHARE * n_sources
-            and false_positives["own"].nunique() <= MAX_CORNER_RATE * n_sources
+            and n_false <= MAX_CORNER_RATE * n_sources
+            and n_false <= max(FEW_FALSE_POSITIVES, MAX_UNCOVERED * crowded["own"].nunique())
             and for_all - self.general >= MIN_CORNER_GAIN
         )
         if not are_corners_useful:
-            self._set_corners(matching[:0], rate, least)
+            self._set_corners(outliers, with_neighbours=False)
+
+    def _outliers(self, matching: pd.DataFrame) -> pd.DataFrame:
+        """The few pairs that stand far above all others, such as one patient under two names."""
+        best = np.sort(self._rows.groupby("own")["score"].max().to_numpy(float).clip(self._least))[::-1]
+        highest = best[: min(FEW_FALSE_POSITIVES, int(MAX_CORNER_RATE * len(best))) + 1]
+        above_gaps = highest[:-1][-np.diff(highest) > OUTLIER_GAP]
+        return matching[matching["score"] >= above_gaps.min(initial=np.inf)]
 
     def _is_in_corner(self, own: str, match: str, score: float) -> bool:
         further = (self._sources.similar_to(own) | self._sources.similar_to(match)) - {own, match}
         return bool(further) or score >= SAME_PLACE_SCORE
 
-    def _set_corners(self, crowded: pd.DataFrame, rate: float, least: float) -> None:
+    def _set_corners(self, crowded: pd.DataFrame, with_neighbours: bool) -> None:
         self.is_crowded = pd.Series(self.counts.index.isin(crowded.index), self.counts.index)
         best = self._rows.drop(index=crowded.index).groupby("own")["score"].max().to_numpy(float)
-        self.general = max(least, threshold_at(best, rate)) if len(best) else np.nan
+        self.general = max(self._least, threshold_at(best, self._rate)) if len(best) else np.nan
         self._pairs_near = defaultdict[str, list[tuple[float, str, str]]](list)
         for own, match, score in crowded.sort_values("score", ascending=False).to_numpy():
-            for source in {own, match} | self._sources.similar_to(own) | self._sources.similar_to(match):
+            neighbours = self._sources.similar_to(own) | self._sources.similar_to(match) if with_neighbours else set()
+            for source in {own, match} | neighbours:
                 self._pairs_near[source].append((score, own, match))
 
     def threshold(self, source: str, without: str = "") -> float:
@@ -88,8 +109,10 @@ class RealScores:
 
 def _joined_by_duplicates(tests: pd.DataFrame | None, sources: Sources) -> set[frozenset[str]]:
     duplicates = () if tests is None else tests[_is_duplicate(tests)].itertuples()
-    pairs = ((row.query, other) for row in duplicates for other in (row.reference, *row.duplicates.split()))
-    return {frozenset(map(sources.of, pair)) for pair in pairs}
+    found = {(row.query, sources.of(other)) for row in duplicates for other in (row.reference, *row.duplicates.split())}
+    counts = Counter((sources.of(name), other) for name, other in found)
+    sizes = Counter(sources.table["training_source"])
+    return {frozenset(pair) for pair, count in counts.items() if count >= MIN_DUPLICATED * sizes[pair[0]]}
 
 
 def with_crowding(scores: pd.DataFrame, sources: Sources, tests: pd.DataFrame | None, rate: float) -> pd.DataFrame:

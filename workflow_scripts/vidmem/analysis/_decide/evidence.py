@@ -337,6 +337,8 @@ class Evidence:
         if self.needs_every_sample or len(shares) == len(samples):
             return self.rank_test.p(int((shares == 1).sum()), len(shares))
         by_prompts = self.rank_test.p(math.floor(shares.sum()), len(shares))
+        if (shares > 0).sum() < min(2, len(shares)):  # one prompt among several may just ask for a crowded subject
+            return min(1.0, 2 * by_prompts)
         distinct = len(samples[samples["memorized"]].drop_duplicates(["prompt_id", "training_source"]))
         by_sources = self.rank_test.p(distinct, distinct + int((~samples["memorized"]).sum()))
         return min(1.0, 2 * min(by_prompts, by_sources))

@@ -114,7 +114,7 @@ def too_much_missing(_: Evidence, circumstances: Circumstances) -> Grounds | Non
 
 
 def memorized_samples(evidence: Evidence, _: Circumstances) -> Grounds | None:
-    """Significantly many samples come closer to a training source than real items do, by an exact rank test."""
+    """Significantly many samples come closer to a training source than real items do, by the rank test."""
     if evidence.p_of_memorized < 1 - evidence.interval.level:
         return Grounds(f"{_memorized_in_words(evidence)} (rank test, p = {evidence.p_of_memorized:.2g})", evidence.memorized)
     return None
@@ -208,8 +208,14 @@ def above_real_items(evidence: Evidence, _: Circumstances) -> Grounds | None:
 
 
 def unknown_sources(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
-    """Samples show a scene that few training files have, and every scene of the training data could be one source."""
-    if circumstances.scenes_can_be_sources and (count := len(evidence.rare_scenes)):
+    """So many samples show a scene of few training files that they would matter if each scene were one source."""
+    count = len(evidence.rare_scenes)
+    if not count or not circumstances.scenes_can_be_sources or not evidence.rank_test:
+        return None
+    if (
+        evidence.rank_test._replace(n_above=0).p(count + int(evidence.samples["memorized"].sum()), len(evidence.samples))
+        < SIGN_LEVEL
+    ):
         samples = f"{count:,} of {some(len(evidence.samples), 'sample')} show{'s' * (count == 1)}"
         remedy = "Say which files are of one source with --sources, or add real data that the model never saw, with --held-out."
         return Grounds(f"{samples} a scene that few training files have", remedy=remedy)
@@ -260,7 +266,7 @@ def nothing_found(evidence: Evidence) -> Grounds:
             found += f", against {comparison.baseline.count:,} of {some(comparison.baseline.n, 'real item')}"
     reason = f"{found}; a rate above {_rounded_up(bound)} would have shown"
     if evidence.samples["memorized"].any():
-        reason += f". {_too_few_in_words(evidence)}"
+        reason = f"{found}; a rate of copies above {_rounded_up(bound)} would have shown. {_too_few_in_words(evidence)}"
     return Grounds(reason, comparison, bound)
 
 
