@@ -17,7 +17,7 @@ import numpy as np
 import pandas as pd
 from PIL import Image
 
-from vidmem._pipeline.records import Corpus, Matches, Queries
+from vidmem._pipeline.records import Corpus, Matches, Queries, Settings
 from vidmem._pipeline.verify import verify
 from vidmem.analysis._decide.evidence import Copies
 from vidmem.base._weights import fetch_weights
@@ -47,7 +47,8 @@ def verified(samples, training):
     pairs = look_up({name: (one.keyframes, one.descriptors) for name, one in samples.items()}, references, COMPARED_ITEMS)
     footage = [lambda names, side=side: {name: side[name].recording for name in names} for side in (samples, training)]
     queries, corpus = Queries({"content": as_set(samples, PRESET)}, footage[0]), Corpus({"content": references}, footage[1])
-    return verify(Matches(queries, corpus, pairs)).verification.query("verified")
+    settings = Settings(describe=Describer(PRESET, ""))  # images of this size are verified without a network
+    return verify(Matches(queries, corpus, pairs), settings).verification.query("verified")
 
 
 def save_sheets(pairs, images, work):

@@ -11,6 +11,7 @@ include: "inputs/verify.smk"
 rule verify_matches:
     input:
         unpack(_verified_files),
+        weights=weights_of(audit.descriptor_weights),
     output:
         "results/{run}/verified/{set}/{part}.parquet",
     log:
@@ -21,7 +22,7 @@ rule verify_matches:
         set="generated-[a-z0-9-]+" if audit._whole else "(corpus|generated)-[a-z0-9-]+",
     priority: 3  # people wait for the answer on content
     conda:
-        "../envs/search-cpu.yaml"
+        "../envs/media.yaml"
     resources:
         mem_mb=growing(3000),
     params:

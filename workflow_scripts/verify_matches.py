@@ -24,7 +24,7 @@ if "snakemake" in globals():
     else:
         samples = load_queries(inputs.query_clips, inputs.query_arrays, inputs.query_rows)
         pairs = {"segments" if settings.whole else "content": load_table(inputs.pairs)}
-        matches = verify(Matches(Queries({"content": samples}, partial(footage, name)), corpus, **pairs))
+        matches = verify(Matches(Queries({"content": samples}, partial(footage, name)), corpus, **pairs), settings)
     tests = matches.table("verification")
     LOGGER.info("%d verified pairs of %d clips", tests["verified"].sum(), tests["query"].nunique())
     save_table(snakemake.output[0], tests)

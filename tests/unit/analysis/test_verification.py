@@ -73,7 +73,7 @@ def findings(weights):
         queries = replace(queries, roles=dict.fromkeys(samples, role) if role else {})
         queries = replace(queries, footage=gone) if lost == "sample" else queries
         kept = replace(corpus, footage=lambda names: (gone if lost in names else corpus.footage)(names))
-        return verify(replace(found, queries=queries, corpus=kept), are_duplicates).verification
+        return verify(replace(found, queries=queries, corpus=kept), settings, are_duplicates).verification
 
     return of
 

@@ -78,7 +78,7 @@ def search_negatives(corpus: Corpus, excerpts: pd.DataFrame, settings: Settings,
     if not settings.whole:
         stored = references.features_of(roles.keys())
         pairs = look_up({name: keyframes_of(stored, name) for name in sorted(stored.spans)}, references, DEPTH)
-        return verify(Matches(Queries({"content": stored}, corpus.footage, roles), corpus, pairs), are_duplicates)
+        return verify(Matches(Queries({"content": stored}, corpus.footage, roles), corpus, pairs), settings, are_duplicates)
     videos, cut = videos_of(corpus, {*roles}, settings), {}
     for name, first, count in zip(own["clip_id"], own["first"], own["count"]):
         try:
@@ -89,7 +89,8 @@ def search_negatives(corpus: Corpus, excerpts: pd.DataFrame, settings: Settings,
     matches = search(queries, corpus, replace(settings, search=settings.search._replace(top_k=MATCHES_PER_EXCERPT)))
     settings.describe.unload()
     content, level = matches.table("content"), _content_level(queries.features["content"], corpus, excerpts, settings)
-    return verify(replace(matches, content=content.assign(level=content["query"].map(level).astype(float))), are_duplicates)
+    matches = replace(matches, content=content.assign(level=content["query"].map(level).astype(float)))
+    return verify(matches, settings, are_duplicates)
 
 
 def held_out_matches(negatives: Matches, settings: Settings) -> pd.DataFrame:

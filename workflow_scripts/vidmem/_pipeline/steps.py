@@ -30,7 +30,7 @@ def match(training: Iterable[Video], samples: Iterable[Video], settings: Setting
     """Find where samples resemble training videos, and which of these pairs are copies. `run` holds the features."""
     corpus = run.as_corpus(extract(training, settings))
     queries = run.as_queries("generated", extract(samples, settings))
-    return verify(search(queries, corpus, settings))
+    return verify(search(queries, corpus, settings), settings)
 
 
 def audit(training: Iterable[Video], samples: Iterable[Video], settings: Settings, run: RunFolder) -> None:

@@ -20,8 +20,9 @@ from ..errors import ClipError, VidmemError
 from ..features.metrics import GSSCD
 from ..search._alignment import SURE_CORRELATION
 from ..search._copies import COMPARED_ITEMS, REACH_S, TEMPLATE_ITEMS, Finding, Moment, Pair, Rival, judge_pair
+from ..search._layout import LayoutMatcher
 from ..search._templates import CROWD, DEPTH, LOOK, PAIR, keyframes_of, outside_own_video, with_rivals, without_templates
-from .records import Matches
+from .records import Matches, Settings
 
 MIN_DUPLICATE_SCORE = 0.5
 """Score from which two training clips are tested for being one item."""
@@ -39,10 +40,11 @@ Row = Mapping[str, Any]
 """A pair of frames, with the keys of search._templates.PAIR."""
 
 
-def verify(matches: Matches, are_duplicates: Callable[[str, str], bool] = lambda *_: False) -> Matches:
+def verify(matches: Matches, settings: Settings, are_duplicates: Callable[[str, str], bool] = lambda *_: False) -> Matches:
     """The matches with the verifier's table. A sample is tested segment by segment, and a real video by its best pairs.
 
     Args:
+        settings: those of the search. Their network compares the layouts of images.
         are_duplicates: whether two clips of the corpus are one item. A real video then counts by its best other pair.
     """
     queries, roles = matches.queries.features["content"], matches.queries.roles
@@ -62,8 +64,11 @@ def verify(matches: Matches, are_duplicates: Callable[[str, str], bool] = lambda
 
         ranked |= plain_pairs(sorted(plain), queries, references, (matches.queries.footage, matches.corpus.footage))
     rows, names = list[dict](), sorted(ranked)
+    weights = settings.describe.layout_weights
+    layouts = LayoutMatcher(weights) if weights else None
     for first in progress(range(0, len(names), QUERIES_AT_ONCE), "verify", unit=f"x {QUERIES_AT_ONCE} samples"):
-        batch = _Batch({name: ranked[name] for name in names[first : first + QUERIES_AT_ONCE]}, matches, plain, are_duplicates)
+        batch_pairs = {name: ranked[name] for name in names[first : first + QUERIES_AT_ONCE]}
+        batch = _Batch(batch_pairs, matches, plain, are_duplicates, layouts)
         rows += [row for name in batch.ranked for row in (*batch.findings(name), *batch.halves(name))]
         batch.release()
     # A sample that shows nothing else is counted by its template.
@@ -84,7 +89,9 @@ class _Batch:
         matches: Matches,
         plain: Collection[str],
         are_duplicates: Callable[[str, str], bool],
+        layouts: LayoutMatcher | None = None,
     ) -> None:
+        self._layouts = layouts
         self._are_duplicates = are_duplicates
         self.ranked, self._roles, self._plain = ranked, matches.queries.roles, plain
         self._matches, self._footage = matches, (matches.queries.footage, matches.corpus.footage)
@@ -215,9 +222,8 @@ class _Batch:
 
         def against(count: int) -> Entry:
             others = [(self._key(SOURCE_SIDE, one), one["score"]) for one in rivals[:count]]
-            return self._entry(
-                pair, self._matches.queries.features["content"].provenance, pair["query"] in self._roles, least, count, others
-            )
+            network = self._matches.queries.features["content"].provenance
+            return self._entry(pair, network, pair["query"] in self._roles, pair["score"], count, others)
 
         def heard_in_turn(measured: Pair) -> Iterator[Rival]:
             nonlocal heard
@@ -229,7 +235,9 @@ class _Batch:
 
         if heard is None or (found := against(heard).load()) is None:
             heard = 0
-            found = judge_pair(measured := self._pair(pair), heard_in_turn(measured), self._other_moments(pair), least)
+            measured = self._pair(pair)
+            moments = self._other_moments(pair)
+            found = judge_pair(measured, heard_in_turn(measured), moments, least, pair["score"], self._layouts)
             if self._faults == faults:
                 count.save(heard)
                 against(heard).save(found)

@@ -297,5 +297,5 @@ class TrainingClips:
         found = extract((Video({"set": "generated"}, one) for one in held), settings, ["content"])
         samples = {name: video for name, (_, video) in zip(names, found) if video}
         matches = search(Queries.of(samples, settings), self._corpus, settings)
-        found_in = verify(matches) if verified else matches
+        found_in = verify(matches, settings) if verified else matches
         return decide_on(found_in, self._clips, "content", GSSCD, threshold).set_index("sample").loc[names].reset_index()

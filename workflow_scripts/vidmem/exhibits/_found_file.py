@@ -67,7 +67,8 @@ def find_in_corpus(
         queries = as_queries(found, settings, Path(folder, FILE_SET), None if settings.whole else settings.size)
         for about in searched_sets(run, name):
             searched, footage = searched_set(about, lookup, threads), partial(run.frames._recordings, about["set"])
-            matches = verify(search(queries, Corpus(searched.references, footage, comparison, searched.indexes), settings))
+            matches = search(queries, Corpus(searched.references, footage, comparison, searched.indexes), settings)
+            matches = verify(matches, settings)
             segments[about["role"], about["where"]] = matches.segments
             tables.append(_rows_of_set(matches, settings.metrics, run.clips(about["set"]), about, limits))
         rows = pd.concat(tables, ignore_index=True)

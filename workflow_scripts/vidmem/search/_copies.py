@@ -1,4 +1,4 @@
-"""Is a moment of a sample a copy of a moment of a training clip, the same scene, or unrelated? Pixels decide; see `judge_pair`.
+"""Is a moment of a sample a copy of a moment of a training clip, the same scene, or unrelated? See `judge_pair`.
 
 A rival is another training clip that the search found for the sample, or another moment of the same training video.
 docs/reference/methods/verification.md has the measurements behind the numbers.
@@ -21,6 +21,7 @@ from ..corpus._recording import Recording
 from ..errors import ClipError, VidmemError
 from ._alignment import OTHER_SPEED_COST, SEGMENT_S, Change, Thumbnail, shared_change
 from ._indexing import kept_thumbnails
+from ._layout import Layout, LayoutMatcher
 from ._overlay import DETAIL_SIGMAS, EQUAL_CORRELATION, MIN_DIFFERING_DISTANCE, MIN_INLIERS, Image, distances, overlay
 
 MIN_CHANGE = 0.31
@@ -43,6 +44,12 @@ REACH_S = (SEGMENT_S, 1.5 * SEGMENT_S)
 """Seconds on either side of the matching frame that are compared in the sample, and searched in the training clip."""
 COARSE_SIGMAS = (1.5, 7.0)
 """The band of detail in which changes are compared; see DETAIL_SIGMAS. A model redraws a movement some pixels off."""
+MIN_PIXEL_AGREEMENT = 0.8
+"""Fraction of their detail in which two registered images agree, from which their layout is not asked."""
+MIN_REDRAWN_SCORE = 0.5
+"""Score that a copy needs if only its layout shows it. Any two portraits are laid out alike, and a layout costs two passes."""
+MIN_RIVAL_SCORE = 0.3
+"""Score from which the layout of a rival is compared. A lower one shows something else."""
 
 
 class Moment:
@@ -189,6 +196,17 @@ class Pair:
         return found.shows_one_scene and found.has_one_source
 
     @property
+    def needs_layout(self) -> bool:
+        """Whether one side is an image, and the pixels leave open if the sample is a copy.
+
+        A coarse image has no detail for the cells: at 32 pixels, two like cars have one layout.
+        """
+        found = self.overlay
+        if min(len(self.sample.span), len(self.source.span)) > 1 or found.sample.is_coarse or found.source.is_coarse:
+            return False
+        return not (self.agrees and found.agreement >= MIN_PIXEL_AGREEMENT)
+
+    @property
     def is_same_footage(self) -> bool:
         """Whether two real clips are one item: they agree everywhere, and either both move or neither does."""
         if self.moving == 1 or not self.agrees:
@@ -254,18 +272,35 @@ class Rival(NamedTuple):
     read: Callable[[], Moment]
 
 
-def judge_pair(pair: Pair, rivals: Iterable[Rival], moments: Iterable[Rival], least: float) -> Finding:
+def judge_pair(pair: Pair, rivals: Iterable[Rival], moments: Iterable[Rival], least: float, score: float, layouts: LayoutMatcher | None) -> Finding:
     """A copy agrees with its source, and is far closer to it than to any other take that agrees nearly as well.
 
     Args:
         rivals: other training clips, ordered by their scores.
         moments: other moments of the source. They matter only where the changes do not tell.
         least: score below which a rival is neither a duplicate of the source nor another take of its scene.
+        score: that of the pair.
+        layouts: None if the network has no suitable feature map. Pixels alone then decide.
     """
-    if not pair.overlay.shows_one_scene:
+    agrees = pair.overlay.shows_one_scene and pair.agrees
+    layout: Layout | None = None
+    if layouts and pair.needs_layout and (agrees or score >= MIN_REDRAWN_SCORE):
+        layout = layouts.compare(pair.overlay)
+        agrees = layout.agrees
+
+    def is_other_take(rival: Rival, other: Pair) -> bool:
+        if not pair.change and other.overlay.is_broad:
+            return True
+        if layouts is None or layout is None:
+            return other.evidence >= RIVAL_SHARE * pair.evidence
+        if rival.name and rival.score < MIN_RIVAL_SCORE:
+            return False
+        return 1 - layout.in_place >= MAX_DISTANCE_RATIO * (1 - layouts.compare(other.overlay).in_place)
+
+    if not agrees and not pair.overlay.shows_one_scene:
         shared = _sharing(pair, rivals) if pair.overlay.inliers >= MIN_INLIERS else 0
         return Finding(False, shared, scene=pair.overlay.is_broad and not shared)
-    if not pair.agrees:
+    if not agrees:
         return Finding(False, scene=True)
     duplicates, idle, heard = list[str](), 0, 0
     least = least if pair.change or pair.overlay.differs_nowhere else 0.0  # another pose may score far lower
@@ -275,7 +310,7 @@ def judge_pair(pair: Pair, rivals: Iterable[Rival], moments: Iterable[Rival], le
         return Finding(True, 0, tuple(rival.name for rival, _ in same))
     for rival, moment in chain(_read(clips), _read(() if pair.change else moments)):
         other = Pair(pair.sample, moment)
-        is_close = other.evidence >= RIVAL_SHARE * pair.evidence or (not pair.change and other.overlay.is_broad)
+        is_close = is_other_take(rival, other)
         if is_close and Pair(pair.source, other.source).is_same_footage:
             duplicates += [rival.name] * bool(rival.name)
             # Videos in which nothing happens are duplicates only if they are equal. Else a camera may have been idle.

@@ -69,6 +69,14 @@ class Describer:
         """What determines its descriptors, for an Entry of the cache."""
         return self.computed_by, "cpu" if self._preset.backend == "onnx" else self._network[2]
 
+    @property
+    def layout_weights(self) -> Path | None:
+        """Its weights, if the verifier can compare layouts by them.
+
+        The cells of the distilled network do not tell copies from other takes, and a TorchScript file has no such output.
+        """
+        return self._network[0] if self._preset.weights == "sscd_int8" else None
+
     @cached_property
     def _embed(self) -> Callable[[np.ndarray], np.ndarray]:
         encode, reusable = load_encoder(self._preset, *self._network), self._preset.backend == "onnx"
