@@ -38,6 +38,8 @@ MOVING_LEVELS, MOVING_SHARE = 2.5, 0.003
 """A video moves if this share of its pixels has a standard deviation of so many grey levels."""
 TEMPLATE_ITEMS = 3
 """Training items from which what they share is a template."""
+MAX_TEMPLATE_SHIFT = 0.05
+"""Fraction of the frame by which a template may move between training items, as with their aspect ratios. A subject moves more."""
 COMPARED_ITEMS = 5
 """Training items that are compared with a sample: its source and the rivals."""
 REACH_S = (SEGMENT_S, 1.5 * SEGMENT_S)
@@ -331,10 +333,11 @@ def _read(rivals: Iterable[Rival]) -> Iterator[tuple[Rival, Moment]]:
 
 
 def _sharing(pair: Pair, rivals: Iterable[Rival]) -> int:
-    """Training items of different scenes that match the sample in a part, as its source does; 0 if too few for a template."""
+    """Training items of different scenes that show a part of the sample where its source does; 0 if too few for a template."""
     items, misses = [pair.source.image], 0
     for _, moment in _read(islice(rivals, 3 * COMPARED_ITEMS)):
-        if overlay(pair.sample.image, moment.image).inliers < MIN_INLIERS:
+        other = overlay(pair.sample.image, moment.image)
+        if other.inliers < MIN_INLIERS or pair.overlay.shift_to(other) > MAX_TEMPLATE_SHIFT:
             misses += 1
         elif not any(overlay(item, moment.image).shows_one_scene for item in items):
             items.append(moment.image)

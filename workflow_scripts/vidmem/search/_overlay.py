@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, NamedTuple
 
@@ -160,13 +160,27 @@ class Overlay:
 
     Attributes:
         warp: affine map float [2, 3] from pixels of the sample to pixels of the training frame, both as in Image.grey.
-        inliers: matching points that fit this map.
+        matched: the keypoints of the training frame that fit this map, float [n, 2].
     """
 
     sample: Image
     source: Image
     warp: np.ndarray
-    inliers: int = 0
+    matched: np.ndarray = field(default_factory=lambda: np.zeros((0, 2)))
+
+    @property
+    def inliers(self) -> int:
+        """The number of matched keypoints."""
+        return len(self.matched)
+
+    def shift_to(self, other: Overlay) -> float:
+        """How far its matched keypoints lie from their places in the training frame of another overlay of the same sample.
+
+        It is their median distance, as a fraction of the frames' sides. There must be matched keypoints.
+        """
+        in_sample = cv2.transform(self.matched[None], cv2.invertAffineTransform(self.warp))
+        in_other = cv2.transform(in_sample, other.warp)[0]
+        return float(np.median(np.linalg.norm(self.matched / self.source.size - in_other / other.source.size, axis=1)))
 
     def warped(self, grey: np.ndarray, border: int = cv2.BORDER_REPLICATE) -> np.ndarray:
         """A grey frame of the training clip in the place of the sample."""
@@ -332,7 +346,7 @@ def _by_keypoints(sample: Image, source: Image) -> Iterator[Overlay]:
         if warp is not None:
             wide, narrow = np.linalg.svd(warp[:, :2], compute_uv=False)
             if narrow > 0.15 and wide < min(6, 4.5 * narrow) and (np.linalg.det(warp[:, :2]) < 0) == mirrored:
-                yield Overlay(sample, source, warp, len(inliers))
+                yield Overlay(sample, source, warp, inliers)
 
 
 def _polished(found: Overlay) -> Overlay:
@@ -344,5 +358,5 @@ def _polished(found: Overlay) -> Overlay:
         until = (cv2.TERM_CRITERIA_COUNT | cv2.TERM_CRITERIA_EPS, 15, 1e-3)
         moved = np.vstack([cv2.findTransformECC(sample, source, step, cv2.MOTION_AFFINE, until)[1], (0, 0, 1)])
         if np.abs(moved[:2, :2] - np.eye(2)).max() < 0.25:
-            return Overlay(found.sample, found.source, found.warp @ to_pixels @ moved @ np.linalg.inv(to_pixels), found.inliers)
+            return replace(found, warp=found.warp @ to_pixels @ moved @ np.linalg.inv(to_pixels))
     return found
