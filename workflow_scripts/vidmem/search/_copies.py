@@ -39,7 +39,7 @@ MOVING_LEVELS, MOVING_SHARE = 2.5, 0.003
 TEMPLATE_ITEMS = 3
 """Training items from which what they share is a template."""
 MAX_TEMPLATE_SHIFT = 0.05
-"""Fraction of the frame by which a template may move between training items, as with their aspect ratios. A subject moves more."""
+"""Fraction of the frame by which a template may move between items, as with their aspect ratios. A subject moves more."""
 COMPARED_ITEMS = 5
 """Training items that are compared with a sample: its source and the rivals."""
 REACH_S = (SEGMENT_S, 1.5 * SEGMENT_S)
@@ -274,7 +274,9 @@ class Rival(NamedTuple):
     read: Callable[[], Moment]
 
 
-def judge_pair(pair: Pair, rivals: Iterable[Rival], moments: Iterable[Rival], least: float, score: float, layouts: LayoutMatcher | None) -> Finding:
+def judge_pair(
+    pair: Pair, rivals: Iterable[Rival], moments: Iterable[Rival], least: float, score: float, layouts: LayoutMatcher | None
+) -> Finding:
     """A copy agrees with its source, and is far closer to it than to any other take that agrees nearly as well.
 
     Args:
@@ -284,17 +286,19 @@ def judge_pair(pair: Pair, rivals: Iterable[Rival], moments: Iterable[Rival], le
         score: that of the pair.
         layouts: None if the network has no suitable feature map. Pixels alone then decide.
     """
-    agrees = pair.overlay.shows_one_scene and pair.agrees
-    layout: Layout | None = None
-    if layouts and pair.needs_layout and (agrees or score >= MIN_REDRAWN_SCORE):
+    pixels_agree = pair.overlay.shows_one_scene and pair.agrees
+    agrees = pixels_agree
+    layout = Layout()
+    if layouts and pair.needs_layout and (pixels_agree or score >= MIN_REDRAWN_SCORE):
         layout = layouts.compare(pair.overlay)
         agrees = layout.agrees
 
     def is_other_take(rival: Rival, other: Pair) -> bool:
         if not pair.change and other.overlay.is_broad:
             return True
-        if layouts is None or layout is None:
+        if layouts is None or pixels_agree:
             return other.evidence >= RIVAL_SHARE * pair.evidence
+        # The pixels of a redrawn image correlate too little to rank its rivals, so the cells out of place do.
         if rival.name and rival.score < MIN_RIVAL_SCORE:
             return False
         return 1 - layout.in_place >= MAX_DISTANCE_RATIO * (1 - layouts.compare(other.overlay).in_place)

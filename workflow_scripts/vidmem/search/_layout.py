@@ -46,7 +46,7 @@ KEPT_MAPS = 64
 
 
 class Layout(NamedTuple):
-    """Fractions of the cells whose best match lies where one affine map puts it, 0..1: of all shared cells, and of the centre."""
+    """Fractions of the cells whose best match lies where one affine map puts it, 0..1: overall, and in the centre."""
 
     in_place: float = 0.0
     centre_in_place: float = 0.0
