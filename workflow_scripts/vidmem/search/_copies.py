@@ -50,8 +50,10 @@ MIN_PIXEL_AGREEMENT = 0.8
 """Fraction of their detail in which two registered images agree, from which their layout is not asked."""
 MIN_REDRAWN_SCORE = 0.5
 """Score that a copy needs if only its layout shows it. Any two portraits are laid out alike, and a layout costs two passes."""
-MIN_RIVAL_SCORE = 0.3
-"""Score from which the layout of a rival is compared. A lower one shows something else."""
+MIN_RIVAL_SCORE = 0.2
+"""Score from which a rival is compared once the layout agrees. A lower one shows something else, and only costs time."""
+MIN_RIVAL_LAYOUT_SCORE = 0.3
+"""Score from which the layout of a rival is compared, too. Images of one style reach the lower limit."""
 
 
 class Moment:
@@ -299,7 +301,7 @@ def judge_pair(
         if layouts is None or pixels_agree:
             return other.evidence >= RIVAL_SHARE * pair.evidence
         # The pixels of a redrawn image correlate too little to rank its rivals, so the cells out of place do.
-        if rival.name and rival.score < MIN_RIVAL_SCORE:
+        if rival.name and rival.score < MIN_RIVAL_LAYOUT_SCORE:
             return False
         return 1 - layout.in_place >= MAX_DISTANCE_RATIO * (1 - layouts.compare(other.overlay).in_place)
 
@@ -309,7 +311,8 @@ def judge_pair(
     if not agrees:
         return Finding(False, scene=True)
     duplicates, idle, heard = list[str](), 0, 0
-    least = least if pair.change or pair.overlay.differs_nowhere else 0.0  # another pose may score far lower
+    if not pair.change and not pair.overlay.differs_nowhere:  # another pose may score far lower
+        least = MIN_RIVAL_SCORE if layout.agrees else 0.0
     clips = takewhile(lambda rival: rival.score >= least and heard < COMPARED_ITEMS - 1, rivals)
     if pair.change and pair.is_same_footage:  # no rival can be closer
         same = takewhile(lambda one: Pair(pair.sample, one[1]).is_same_footage, _read(clips))
