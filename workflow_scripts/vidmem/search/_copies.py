@@ -303,7 +303,8 @@ def judge_pair(
         # The pixels of a redrawn image correlate too little to rank its rivals, so the cells out of place do.
         if rival.name and rival.score < MIN_RIVAL_LAYOUT_SCORE:
             return False
-        return 1 - layout.in_place >= MAX_DISTANCE_RATIO * (1 - layouts.compare(other.overlay).in_place)
+        rival_layout = layouts.compare(other.overlay)
+        return rival_layout.agrees or 1 - layout.in_place >= MAX_DISTANCE_RATIO * (1 - rival_layout.in_place)
 
     if not agrees and not pair.overlay.shows_one_scene:
         shared = _sharing(pair, rivals) if pair.overlay.inliers >= MIN_INLIERS else 0
