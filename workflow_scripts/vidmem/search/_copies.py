@@ -1,4 +1,4 @@
-"""Is a moment of a sample a copy of a moment of a training clip, the same scene, or unrelated? Pixels decide; see `judge_pair`.
+"""Is a moment of a sample a copy of a moment of a training clip, the same scene, or unrelated? See `judge_pair`.
 
 A rival is another training clip that the search found for the sample, or another moment of the same training video.
 docs/reference/methods/verification.md has the measurements behind the numbers.
@@ -21,6 +21,7 @@ from ..corpus._recording import Recording
 from ..errors import ClipError, VidmemError
 from ._alignment import OTHER_SPEED_COST, SEGMENT_S, Change, Thumbnail, shared_change
 from ._indexing import kept_thumbnails
+from ._layout import Layout, LayoutMatcher
 from ._overlay import DETAIL_SIGMAS, EQUAL_CORRELATION, MIN_DIFFERING_DISTANCE, MIN_INLIERS, Image, distances, overlay
 
 MIN_CHANGE = 0.31
@@ -37,12 +38,22 @@ MOVING_LEVELS, MOVING_SHARE = 2.5, 0.003
 """A video moves if this share of its pixels has a standard deviation of so many grey levels."""
 TEMPLATE_ITEMS = 3
 """Training items from which what they share is a template."""
+MAX_TEMPLATE_SHIFT = 0.05
+"""Fraction of the frame by which a template may move between items, as with their aspect ratios. A subject moves more."""
 COMPARED_ITEMS = 5
 """Training items that are compared with a sample: its source and the rivals."""
 REACH_S = (SEGMENT_S, 1.5 * SEGMENT_S)
 """Seconds on either side of the matching frame that are compared in the sample, and searched in the training clip."""
 COARSE_SIGMAS = (1.5, 7.0)
 """The band of detail in which changes are compared; see DETAIL_SIGMAS. A model redraws a movement some pixels off."""
+MIN_PIXEL_AGREEMENT = 0.8
+"""Fraction of their detail in which two registered images agree, from which their layout is not asked."""
+MIN_REDRAWN_SCORE = 0.5
+"""Score that a copy needs if only its layout shows it. Any two portraits are laid out alike, and a layout costs two passes."""
+MIN_RIVAL_SCORE = 0.2
+"""Score from which a rival is compared once the layout agrees. A lower one shows something else, and only costs time."""
+MIN_RIVAL_LAYOUT_SCORE = 0.3
+"""Score from which the layout of a rival is compared, too. Images of one style reach the lower limit."""
 
 
 class Moment:
@@ -189,6 +200,17 @@ class Pair:
         return found.shows_one_scene and found.has_one_source
 
     @property
+    def needs_layout(self) -> bool:
+        """Whether one side is an image, and the pixels leave open if the sample is a copy.
+
+        A coarse image has no detail for the cells: at 32 pixels, two like cars have one layout.
+        """
+        found = self.overlay
+        if min(len(self.sample.span), len(self.source.span)) > 1 or found.sample.is_coarse or found.source.is_coarse:
+            return False
+        return not (self.agrees and found.agreement >= MIN_PIXEL_AGREEMENT)
+
+    @property
     def is_same_footage(self) -> bool:
         """Whether two real clips are one item: they agree everywhere, and either both move or neither does."""
         if self.moving == 1 or not self.agrees:
@@ -254,28 +276,51 @@ class Rival(NamedTuple):
     read: Callable[[], Moment]
 
 
-def judge_pair(pair: Pair, rivals: Iterable[Rival], moments: Iterable[Rival], least: float) -> Finding:
+def judge_pair(
+    pair: Pair, rivals: Iterable[Rival], moments: Iterable[Rival], least: float, score: float, layouts: LayoutMatcher | None
+) -> Finding:
     """A copy agrees with its source, and is far closer to it than to any other take that agrees nearly as well.
 
     Args:
         rivals: other training clips, ordered by their scores.
         moments: other moments of the source. They matter only where the changes do not tell.
         least: score below which a rival is neither a duplicate of the source nor another take of its scene.
+        score: that of the pair.
+        layouts: None if the network has no suitable feature map. Pixels alone then decide.
     """
-    if not pair.overlay.shows_one_scene:
+    pixels_agree = pair.overlay.shows_one_scene and pair.agrees
+    agrees = pixels_agree
+    layout = Layout()
+    if layouts and pair.needs_layout and (pixels_agree or score >= MIN_REDRAWN_SCORE):
+        layout = layouts.compare(pair.overlay)
+        agrees = layout.agrees
+
+    def is_other_take(rival: Rival, other: Pair) -> bool:
+        if not pair.change and other.overlay.is_broad:
+            return True
+        if layouts is None or pixels_agree:
+            return other.evidence >= RIVAL_SHARE * pair.evidence
+        # The pixels of a redrawn image correlate too little to rank its rivals, so the cells out of place do.
+        if rival.name and rival.score < MIN_RIVAL_LAYOUT_SCORE:
+            return False
+        rival_layout = layouts.compare(other.overlay)
+        return rival_layout.agrees or 1 - layout.in_place >= MAX_DISTANCE_RATIO * (1 - rival_layout.in_place)
+
+    if not agrees and not pair.overlay.shows_one_scene:
         shared = _sharing(pair, rivals) if pair.overlay.inliers >= MIN_INLIERS else 0
         return Finding(False, shared, scene=pair.overlay.is_broad and not shared)
-    if not pair.agrees:
+    if not agrees:
         return Finding(False, scene=True)
     duplicates, idle, heard = list[str](), 0, 0
-    least = least if pair.change or pair.overlay.differs_nowhere else 0.0  # another pose may score far lower
+    if not pair.change and not pair.overlay.differs_nowhere:  # another pose may score far lower
+        least = MIN_RIVAL_SCORE if layout.agrees else 0.0
     clips = takewhile(lambda rival: rival.score >= least and heard < COMPARED_ITEMS - 1, rivals)
     if pair.change and pair.is_same_footage:  # no rival can be closer
         same = takewhile(lambda one: Pair(pair.sample, one[1]).is_same_footage, _read(clips))
         return Finding(True, 0, tuple(rival.name for rival, _ in same))
     for rival, moment in chain(_read(clips), _read(() if pair.change else moments)):
         other = Pair(pair.sample, moment)
-        is_close = other.evidence >= RIVAL_SHARE * pair.evidence or (not pair.change and other.overlay.is_broad)
+        is_close = is_other_take(rival, other)
         if is_close and Pair(pair.source, other.source).is_same_footage:
             duplicates += [rival.name] * bool(rival.name)
             # Videos in which nothing happens are duplicates only if they are equal. Else a camera may have been idle.
@@ -296,10 +341,11 @@ def _read(rivals: Iterable[Rival]) -> Iterator[tuple[Rival, Moment]]:
 
 
 def _sharing(pair: Pair, rivals: Iterable[Rival]) -> int:
-    """Training items of different scenes that match the sample in a part, as its source does; 0 if too few for a template."""
+    """Training items of different scenes that show a part of the sample where its source does; 0 if too few for a template."""
     items, misses = [pair.source.image], 0
     for _, moment in _read(islice(rivals, 3 * COMPARED_ITEMS)):
-        if overlay(pair.sample.image, moment.image).inliers < MIN_INLIERS:
+        other = overlay(pair.sample.image, moment.image)
+        if other.inliers < MIN_INLIERS or pair.overlay.shift_to(other) > MAX_TEMPLATE_SHIFT:
             misses += 1
         elif not any(overlay(item, moment.image).shows_one_scene for item in items):
             items.append(moment.image)
