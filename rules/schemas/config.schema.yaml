@@ -27,6 +27,7 @@ properties:
       compares only the first corpora.<name>.frames frames.
     enum: [whole, windows]
   training_sources:
+    expert: true
     description: >-
       Which files are of one recording, person, patient or episode (docs/reference/methods/sources.md). auto, the default,
       recognizes common names. The other values are files, folders, scenes, the name of a column, or a regular expression.

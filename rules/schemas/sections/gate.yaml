@@ -17,6 +17,7 @@ properties:
     type: integer
     minimum: 0
   new_sources:
+    expert: true
     description: >-
       Maximum training sources that memorized samples expose, and that the older model did not. Without it this is not checked.
     type: integer
@@ -41,7 +42,7 @@ properties:
     additionalProperties: false
     default: {}
     properties:
-      memorized_rate: {type: number, minimum: 0, maximum: 1, description: Rate of memorized samples.}
+      memorized_rate: {expert: true, type: number, minimum: 0, maximum: 1, description: Rate of memorized samples.}
       content_share: {type: number, minimum: 0, maximum: 1, description: Content memorization rate of prompts.}
       content_share_high: {type: number, minimum: 0, maximum: 1, description: Its upper confidence bound.}
       motion_share: {type: number, minimum: 0, maximum: 1, description: Motion memorization rate of prompts.}

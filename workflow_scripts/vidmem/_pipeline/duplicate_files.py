@@ -17,8 +17,9 @@ from ..analysis._text import on_one_line
 from ..base._fetching.pinned import weights_in
 from ..base._system import as_typed, relative
 from ..base.store import load_csv, load_tables, save_csv, save_json, save_text, write_atomic
-from ..corpus._source_names import AUTO, SCENES, File, column_of, named_sources, setting_of
+from ..corpus._source_names import AUTO, SCENES, File, named_sources, setting_of
 from ..corpus._split_folder import SplitFolder, loose_files
+from ..corpus.files import walk_folder
 from ..corpus.item import Item
 from ..corpus.listing import list_corpus
 from ..errors import VidmemError
@@ -124,6 +125,16 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
     return table
 
 
+def _holds_in(folder: Path, setting: str) -> bool:
+    """Whether a setting of sources still finds any in a side of the split, which may lack the table with their column."""
+    dataset = {"name": TRAINING, "path": str(folder)}
+    names = [relative(entry.path, folder) for entry in walk_folder(folder)]
+    try:
+        return bool(named_sources([File(name, name, TRAINING) for name in names], setting, [dataset]))
+    except VidmemError:
+        return False
+
+
 def _audit_command(config: Mapping[str, Any], out: Path, has_videos: bool, holds_out: bool) -> str:
     """The audit that reads a split as it was read here, and so finds its features in the cache."""
     (source,) = _training_sources(config)
@@ -137,7 +148,7 @@ def _audit_command(config: Mapping[str, Any], out: Path, has_videos: bool, holds
             f"--{key.replace('_', '-')}",
             ",".join(map(str, value)) if isinstance(value := source[key], list) else str(value),
         ]
-    if (setting := setting_of(config)) not in (AUTO, SCENES) and not column_of(setting):  # the split has no such table
+    if (setting := setting_of(config)) not in (AUTO, SCENES) and _holds_in(out / TRAINING, setting):
         words += ["--sources", setting]
     preset = config["descriptors"]["preset"]
     settings = [*["coverage=whole"] * (not has_videos), *[f"descriptors={{preset: {preset}}}"] * (preset[:8] != "sscd-288")]

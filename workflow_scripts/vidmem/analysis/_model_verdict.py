@@ -173,7 +173,6 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
         margin=rule.margin if rule.enforce_margin else None,
         benchmark=_benchmark(evidence.kind, results),
         training_noun="image" if (usable(results.training)["count"] == 1).all() else "video",
-        scenes_can_be_sources=results.sources.can_be_scenes,
     )
 
 

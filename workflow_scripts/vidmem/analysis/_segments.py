@@ -53,9 +53,10 @@ def names_part(run: Results, name: str, model: Mapping[str, Any]) -> dict[str, A
     made, training = run.clips(f"generated-{name}"), run.clips(f"corpus-{model['corpus']}")
     made = made[made["prompt_id"].isin({one for own in model["replayed"].values() for one in own})]
     copied = {one for group in model["content"].get("verified", {}).get("training", ()) for one in group}
-    copied |= {one for source in model["content"].get("memorized", {}).get("sources", ()) for one in source["training"]}
     names = {one.prompt_id: one.caption * model["prompted"] or file_of(one.provenance) for one in made[::-1].itertuples()}
     names |= {one.clip_id: training_file(one.provenance)[0] for one in training[training["clip_id"].isin(copied)].itertuples()}
+    exposed = model["content"].get("memorized", {}).get("sources", ())
+    names = {source["training"][0]: source["name"] for source in exposed} | names
     return {"names": known} if (known := {key: text for key, text in names.items() if text}) else {}
 
 

@@ -111,10 +111,13 @@ def split_answer(table: pd.DataFrame, command: str) -> dict[str, Any]:
     }
     held, placed = counts["n_held_out"], table[(table["side"] != LEFT_OUT) & (table["group"] != "")]
     n_sides = table[(table["side"] != LEFT_OUT) & (table["training_source"] != "")].groupby("training_source")["side"].nunique()
+    held_sources = table.loc[table["side"] == HELD_OUT, "training_source"]
+    independent = held - int(held_sources[held_sources != ""].duplicated().sum())
     answer = counts | {
+        "n_held_out_sources": independent,
         "n_sources": len(n_sides),
         "sources_on_both_sides": n_sides.index[n_sides > 1].tolist(),
-        "smallest_rate": 1 - (1 - LEVEL) ** (1 / held) if held else None,
+        "smallest_rate": 1 - (1 - LEVEL) ** (1 / independent) if held else None,
         "n_earlier": int((table["reason"] == EARLIER).sum()),
         "left_out": table.loc[table["side"] == LEFT_OUT, ["file", "reason"]].to_dict("records"),
         "leaks": table.loc[table["leak"], "file"].tolist(),
@@ -144,7 +147,8 @@ def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
         yield from examples([short_name(file, 80) for file in twice])
     if held:
         bound = percent(answer["smallest_rate"])
-        yield f"{some(held, 'held-out item')} can show that a baseline rate is below {bound}, with 95 % confidence."
+        of_sources = f" of {some(answer['n_held_out_sources'], 'source')}" * (answer["n_held_out_sources"] < held)
+        yield f"{some(held, 'held-out item')}{of_sources} can show that a baseline rate is below {bound}, with 95 % confidence."
         yield from [f"Showing that it is below 1 % takes {NEEDED}."] * (answer["smallest_rate"] > 0.01)
     else:
         yield "Nothing is held out: there are too few items that are independent of the others."

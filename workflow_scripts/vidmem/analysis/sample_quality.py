@@ -43,12 +43,12 @@ def doubts_of(run: Results) -> dict[str, str]:
 
 
 def shared_matches(run: Results) -> dict[str, tuple[int, int]]:
-    """Model -> how many of its clips match SHARED training clips or more by content, and how many match any."""
+    """Model -> how many of its clips match SHARED training sources or more by content, and how many match any."""
     metric, found = run.settings["content"]["metric"], {}
     for name, about in run.models.items():
         matches = run.parts(f"matches/generated-{name}/*.content.parquet")
         fires = matches[(matches["metric"] == metric) & (matches["score"] >= run.thresholds(about["corpus"])[metric])]
-        counts = fires.groupby("query")["reference"].nunique()
+        counts = fires["reference"].map(run._sources(about["corpus"]).of).groupby(fires["query"]).nunique()
         found[name] = int((counts >= SHARED).sum()), len(counts)
     return found
 

@@ -142,6 +142,10 @@ def _by_sources(model: Model, with_label: bool) -> list[str]:
             lines += [line for match in samples["worst"][:_MOST_NAMED] for line in _pair_lines(model, match, with_label)]
             if samples["n"] > _MOST_NAMED:
                 lines.append(f"  and {samples['n'] - _MOST_NAMED:,} more in the CSV file of matches")
+    if is_memorized and lines and model["training_sources"]["found_by"]:  # else the pairs have named them
+        names = [on_one_line(source["name"], 40) for source in model["content"]["memorized"]["sources"]]
+        more = f" and {len(names) - _MOST_NAMED:,} more" * (len(names) > _MOST_NAMED)
+        lines += _wrapped(f"Exposed sources: {', '.join(names[:_MOST_NAMED])}{more}")
     return lines
 
 

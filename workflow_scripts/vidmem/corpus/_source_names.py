@@ -109,7 +109,7 @@ def named_sources(files: Sequence[File], setting: str, datasets: Sequence[Mappin
         found_by = f"the pattern {pattern.pattern}"
     training = [file for file in files if not file.is_held_out]
     if training and not any(names.get(file.clip_id) for file in training):
-        got = f"none, not for {training[0].name!r} either"
+        got = f"no source for {training[0].name!r}, nor for any other file"
         raise VidmemError(f"sources of the training files by {found_by}", got, WHERE, CHOICES)
     return {clip_id: Source(name, found_by) for clip_id, name in names.items() if name}
 

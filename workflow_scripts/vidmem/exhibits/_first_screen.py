@@ -39,7 +39,9 @@ def to_review(model: Model) -> list[str]:
     memorized = model["content"].get("memorized", {})
     reasons = {"rare_scenes": rare_scenes_in_words(model)}
     if model["content"]["answer"] != REPLAYS:
-        reasons = {"unverified": "Closer to a training source than real items are."} | reasons
+        reasons = {
+            "unverified": "A sample that comes closer than real items is marked as memorized, but may be a false positive."
+        } | reasons
     texts = []
     for key, reason in reasons.items():
         if (samples := memorized.get(key)) and samples["n"]:

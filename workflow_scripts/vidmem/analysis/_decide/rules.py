@@ -14,6 +14,7 @@ from .._text import percent, some
 from ..answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, AnswerRule
 from ..rates import enough_clips
 from .evidence import FLAGGED_PROMPTS, SCENES, Comparison, Copies, Evidence, Rate
+from .table import COMMON_SCENE
 
 SIGN_LEVEL = 0.1
 """Probability below which samples that outscore every real item are a sign of memorization, though no proof."""
@@ -34,7 +35,6 @@ class Circumstances:
         margin: the memorization rate that the user wants to have ruled out; None if they stated none.
         benchmark: the metric's false positives in our benchmark, for a corpus that is too small to have its own baseline.
         training_noun: 'video' or 'image'.
-        scenes_can_be_sources: whether --sources scenes would be accepted.
     """
 
     why_undefined: str = ""
@@ -44,7 +44,6 @@ class Circumstances:
     margin: float | None = None
     benchmark: Rate | None = None
     training_noun: str = "video"
-    scenes_can_be_sources: bool = False
 
 
 class Grounds(NamedTuple):
@@ -197,7 +196,8 @@ def above_real_items(evidence: Evidence, _: Circumstances) -> Grounds | None:
     if evidence.rank_test and not evidence.needs_every_sample:
         count = int(evidence.compared["memorized"].sum())
         if evidence.rank_test.p(count, len(evidence.compared)) < SIGN_LEVEL:
-            return Grounds(_too_few_in_words(evidence), evidence.memorized, remedy=REVIEW)
+            remedy = "Look at these pairs. More samples, or 20 or more real sources in the baseline, would settle it."
+            return Grounds(_too_few_in_words(evidence), evidence.memorized, remedy=remedy)
     count, probability = evidence.above_real_items
     if count and probability < SIGN_LEVEL and not evidence.is_conditioned:
         reason = (
@@ -207,15 +207,13 @@ def above_real_items(evidence: Evidence, _: Circumstances) -> Grounds | None:
     return None
 
 
-def unknown_sources(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
+def unknown_sources(evidence: Evidence, _: Circumstances) -> Grounds | None:
     """So many samples show a scene of few training files that they would matter if each scene were one source."""
     count = len(evidence.rare_scenes)
-    if not count or not circumstances.scenes_can_be_sources or not evidence.rank_test:
-        return None
-    if (
-        evidence.rank_test._replace(n_above=0).p(count + int(evidence.samples["memorized"].sum()), len(evidence.samples))
-        < SIGN_LEVEL
-    ):
+    if count <= (evidence.samples["scene_is"] == COMMON_SCENE).sum() or not evidence.rank_test:
+        return None  # where most matches show a common scene, the domain is narrow, and the small scenes are parts of it
+    if_memorized = count + int(evidence.samples["memorized"].sum())
+    if evidence.rank_test._replace(n_above=0).p(if_memorized, len(evidence.samples)) < SIGN_LEVEL:
         samples = f"{count:,} of {some(len(evidence.samples), 'sample')} show{'s' * (count == 1)}"
         remedy = "Say which files are of one source with --sources, or add real data that the model never saw, with --held-out."
         return Grounds(f"{samples} a scene that few training files have", remedy=remedy)
