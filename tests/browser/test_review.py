@@ -78,7 +78,7 @@ def test_the_terminal_names_no_job_and_json_lists_the_copies(first):
 def test_a_mirrored_copy_cancels_out_after_registration_from_sources_and_from_previews(opened, folder, first, tmp_path, moved):
     file = folder / "results/samples/first.html"
     page = opened(shutil.copy(file, tmp_path / "mailed.html") if moved else file, reduced_motion="reduce")
-    assert "copies training data. 2 of 3 samples are verified copies" in page.inner_text(".copies")
+    assert "has memorized training data. 2 of 3 samples are memorized" in page.inner_text(".copies")
     assert not [
         word
         for word in ("Table 2", "Self-test", "Held-out", "nversion")

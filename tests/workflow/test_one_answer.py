@@ -88,8 +88,10 @@ def test_all_outputs_count_alike(audit, seed, monkeypatch):
     assert round(scenes["rate"] * scenes["n"]) == (listed["finding"] == "same scene").sum()
     assert (content["verified"]["n"], content["rule"] == "verified_copies") == (n_copies, n_copies > 0)
     if n_copies:
-        assert re.match(rf"{n_copies} of {len(rows)} samples \D+ {n_sources} training ", content["text"])
-        assert (content["rests_on"]["count"], content["rests_on"]["n"]) == (n_copies, len(rows))
+        count, exposed = listed["memorized"].sum(), listed.loc[listed["memorized"], "training_source"].nunique()
+        assert count == rows["memorized"].sum()
+        assert re.match(rf"{count} of {len(rows)} samples .+ {exposed} training sources?; {n_copies} ", content["text"])
+        assert (content["rests_on"]["count"], content["rests_on"]["n"]) == (count, len(rows))
         gate = compare_verdicts(verdict, verdict, config["gate"], 0.95)
         assert [row["now"] for row in gate if (row["model"], row["rule"]) == (MODEL, "new_copies")] == [n_sources]
     terminal = " ".join(" ".join(verdict["summary"]).split())

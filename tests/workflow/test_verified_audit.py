@@ -73,15 +73,14 @@ def test_mirrored_duplicates_do_not_raise_the_threshold_and_a_no_states_its_boun
     content = content_of(audit.fresh)
     assert content["definition"]["threshold"] < 0.75
     assert "uncalibrated" not in content["definition"]
-    assert (content["answer"], content["text"]) == (
-        "no evidence",
-        "No copy in 30 samples; a rate above 9.6 % would have shown.",
-    )
+    assert content["answer"] == "no evidence"
+    assert content["text"].startswith("No copy in 30 samples; a rate ")
+    assert "above 9.6 % would have shown." in content["text"]
 
 
 def test_a_few_copies_lead_the_verdict_and_the_statement(audit):
-    content, told = content_of(audit.copied), "3 of 30 samples are verified copies of 2 training images (10 %)."
-    assert (content["answer"], content["text"]) == ("replays", told)
+    content, told = content_of(audit.copied), "training sources; 3 are verified copies."
+    assert (content["answer"], content["text"].endswith(told), len(content["verified"]["training"])) == ("replays", True, 2)
     assert [(one["verified"], one["memorised"]) for one in content["worst"][:3]] == [(True, True)] * 3
     statement = (audit.folder / "results/own/statement.md").read_text()
     assert told in statement

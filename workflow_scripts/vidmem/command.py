@@ -202,7 +202,8 @@ def _call(given: Namespace) -> list[str]:
     if getattr(given, "labels", None):
         asked += _with_labels(given, Path(files[0]))
     if getattr(given, "sources", None) and read_strictly(Path(files[0])).get("training_sources", "auto") != given.sources:
-        asked.append(f"training_sources={json.dumps(given.sources, ensure_ascii=False)}")
+        # Without the blanks, Snakemake would strip the quotes before it reads the value as YAML.
+        asked.append(f"training_sources= {json.dumps(given.sources, ensure_ascii=False)} ")
     if command == "gate" and given.fail_on_memorized:
         asked.append("gate={new_sources: 0}")
     rest = [_shipped(word, "profiles/") for word in rest]

@@ -137,7 +137,8 @@ def test_a_few_families_of_look_alikes_raise_the_threshold():
     motion = np.r_[np.linspace(0.3, 0.45, 24), np.linspace(0.6, 0.68, 6)]
     assert raised_threshold(motion)["raised"].startswith("6 of 30 real videos")
     assert "least" in raised_threshold(np.r_[0.3, motion[-4:]])
-    assert raised_threshold(motion[:-3]) == {}
+    assert raised_threshold(motion[:-4]) == {}
+    assert raised_threshold(np.r_[np.full(12, 0.3), motion])["least"] == 0.69
 
 
 def test_a_fixed_overlay_is_no_motion_but_a_subject_beside_it_is(stream):

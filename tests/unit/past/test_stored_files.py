@@ -178,7 +178,7 @@ def test_a_threshold_that_another_version_calibrated_is_compared_and_named(root)
     for verdict, threshold in ((before, 0.41), (now, 0.43)):
         del verdict["models"]["elsewhere"]
         verdict["models"]["text"]["content"]["definition"] |= {"threshold": threshold, "false_positive_rate": 0.01}
-    refused(lambda: compared(now, before), "one definition", "0.43 and 0.41")
+    assert compared(now, before)["note"].str.contains("measured in another way: threshold").any()
     now["provenance"]["vidmem"] = vidmem.__version__
     assert (
         "measured in another way: threshold; the older verdict is of vidmem 0.2.0"

@@ -57,7 +57,7 @@ ENOUGH_NEGATIVES = 20
 """With fewer negatives, a tenth of unseen videos or more would outscore them all."""
 SMALL_SET_MARGIN = 0.04
 """By so much a raised threshold then lies above the highest. Other gestures before one camera passed twelve by as much."""
-CROWDED = 0.15
+CROWDED = 0.1
 """Share of the negatives that reach THRESHOLD, from which it is raised. Among 200 unrelated videos 7 % do."""
 REACH = round(LONGEST * max(SPEEDS))
 """Most fields of the reference in one segment."""
