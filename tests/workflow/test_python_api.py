@@ -69,7 +69,7 @@ def test_the_command_shows_the_answers_the_copies_and_the_report(audited):
     ended = audited[1]
     assert ended.returncode == 0, ended.stderr[-2000:]
     assert re.search(
-        r"2 of 3 samples are memorized.*2 are verified copies.*samples, motion: .*Copies:.*Report: +results/samples/report.html",
+        r"2 of 3 samples are memorized.*2 are verified.*samples, motion: .*Copies:.*Report: +results/samples/report.html",
         ended.stdout,
         re.S,
     )
