@@ -44,7 +44,7 @@ def find_sources(corpus: Corpus, setting: str, datasets: Sequence[Mapping[str, A
     neighbours: dict[str, str] = {}
     for names, references in Sources(table).searches(searched, corpus.references["content"]):
         neighbours |= _neighbours(names, references)
-    table["neighbours"] = table["clip_id"].map(neighbours).fillna("").astype("str")
+    table["neighbours"] = pd.Series([neighbours.get(name, "") for name in table["clip_id"]], dtype="str")
     if setting == SCENES:
         table = _table(files, _by_scenes(Sources(table))).assign(neighbours=table["neighbours"])
     return Sources(table)

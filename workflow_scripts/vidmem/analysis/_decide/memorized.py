@@ -50,7 +50,7 @@ def ranked_samples(findings: pd.DataFrame, real: RealScores, sources: Sources, i
     # Unknown takes raise a calibrated threshold too, so the papers' threshold says what is close.
     is_close = findings["flagged"] | ((findings["score"] >= _PAPERS) & ~findings["grade"].isin(["", TEMPLATE]))
     shown = findings.loc[is_content & is_close & ~findings["memorized"], "source"].map(video_of)
-    scene_is = shown.map(_kinds_of_scenes(sources)).reindex(findings.index)
+    scene_is = shown.map(_kinds_of_scenes(sources)).astype(object).reindex(findings.index)
     if is_held_out:
         scene_is = scene_is.mask((scene_is == RARE_SCENE) & (findings["score"] < thresholds))
     return findings.assign(scene_is=scene_is.fillna("").astype("str"))
