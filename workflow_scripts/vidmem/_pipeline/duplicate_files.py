@@ -17,6 +17,7 @@ from ..analysis._text import on_one_line
 from ..base._fetching.pinned import weights_in
 from ..base._system import as_typed, relative
 from ..base.store import load_csv, load_tables, save_csv, save_json, save_text, write_atomic
+from ..corpus._examples import parts_of
 from ..corpus._source_names import AUTO, SCENES, File, named_sources, setting_of
 from ..corpus._split_folder import SplitFolder, loose_files
 from ..corpus.files import walk_folder
@@ -39,10 +40,12 @@ def corpus_name(config: Mapping[str, Any]) -> str:
 def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found: pd.DataFrame, search: str) -> Tables:
     """Save the tables, the list to keep, and the answer as JSON and as text; see duplicate_tables and answer_of."""
     clips = load_tables([clips for clips, *_ in corpus.references["content"].files])
-    tables = duplicate_tables(clips, found, corpus.footage, decided_pairs(config["labels"]["file"], clips, clips))
+    listed = _listed(config)
+    decided = decided_pairs(config["labels"]["file"], clips, clips)
+    tables = duplicate_tables(clips, found, corpus.footage, decided, parts_of(listed.values()))
     for name, table in zip(NAMES, tables):
         save_csv(root / name, table)
-    listed, lines = _listed(config), list[str]()
+    lines = list[str]()
     for name in tables.items.query("keep and set == @TRAINING")["id"]:
         source, item = listed[name]
         folder = Path(source["path"]) if os.path.isdir(source["path"]) else Path(source["path"]).parent

@@ -11,6 +11,7 @@ import numpy as np
 import pandas as pd
 
 from ..base.clip_table import is_usable
+from ..corpus._examples import Part
 from ..corpus._folders import SIDE_FILES
 from ..corpus._recording import Recordings
 from ..search._shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
@@ -21,10 +22,13 @@ from ._text import clock, on_one_line, short_name, some
 
 TRAINING, AGAINST = "training", "against"
 ITEM_COLUMNS = ["file", "set", "keep", "group", "reason", "leak", "seconds", "repeats", "caption", "status", "id"]
+ITEM_COLUMNS += ["example", "label"]
 SPAN = ["start_s", "end_s", "other_start_s", "other_end_s"]
 PAIR_COLUMNS = ["file", "set", "other_file", "other_set", "relation", "leak", "score", *SPAN, "reason", "id", "other_id"]
 RELATIONS = DUPLICATE, OVERLAP, INTRO, NOT_COMPARED, SCENE, UNRELATED
 """In the order of the table."""
+ON_ONE_SIDE = DUPLICATE, OVERLAP, NOT_COMPARED
+"""Relations of the pairs that a split must not part."""
 MIN_SHARING_ITEMS = 3
 """Different items from which their caption is listed."""
 EXAMPLES = 5
@@ -39,9 +43,18 @@ class Tables(NamedTuple):
     captions: pd.DataFrame
 
 
-def duplicate_tables(clips: pd.DataFrame, found: pd.DataFrame, footage: Recordings, decided: Decided | None = None) -> Tables:
+def duplicate_tables(
+    clips: pd.DataFrame,
+    found: pd.DataFrame,
+    footage: Recordings,
+    decided: Decided | None = None,
+    parts: Mapping[str, Part] | None = None,
+) -> Tables:
     """What to keep of a corpus, given its clip table and a table of PAIR_TYPES. Its held-out items are the other set."""
     items = _items(clips)
+    parts = {name: (parts or {}).get(name, Part(file)) for name, file in items["file"].items()}
+    items["example"] = [part.example for part in parts.values()]
+    items["label"] = [part.label for part in parts.values()]
     found = _as_decided(found, decided or {}, items["seconds"])
     pairs, groups = _pairs(found, items), Groups(found, footage, items["file"].__getitem__)
     files, against = items["file"], {*items.index[items["set"] == AGAINST]}

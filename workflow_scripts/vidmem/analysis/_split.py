@@ -10,9 +10,9 @@ import pandas as pd
 
 from ..base.seeding import seed_of
 from ..errors import USABLE
-from ..search._shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
-from ._duplicates import TRAINING, Tables, examples
-from ._groups import MAX_LOST_S, NOT_COMPARED, both_ways, components
+from ..search._shared_footage import INTRO, SCENE
+from ._duplicates import ON_ONE_SIDE, TRAINING, Tables, examples
+from ._groups import MAX_LOST_S, both_ways, components
 from ._text import on_one_line, percent, short_name, some
 
 HELD_OUT, LEFT_OUT = "held-out", "left out"
@@ -95,7 +95,7 @@ def _links(tables: Tables, scenes: bool) -> dict[str, set[str]]:
     intros = {frozenset(pair) for pair in pairs.loc[pairs["relation"] == INTRO, ["id", "other_id"]].to_numpy()}
     with_intro = {name for pair in intros for name in pair}
     linked = pairs.loc[
-        pairs["relation"].isin([DUPLICATE, OVERLAP, NOT_COMPARED, *[SCENE] * scenes]), ["id", "other_id"]
+        pairs["relation"].isin([*ON_ONE_SIDE, *[SCENE] * scenes]), ["id", "other_id"]
     ].to_numpy()
     grouped = items[items["group"] != ""]
     best = dict(zip(grouped["id"], grouped.sort_values("keep", kind="stable").groupby("group")["id"].last()[grouped["group"]]))

@@ -117,6 +117,7 @@ class Item:
         noticed: what its row says although the item is read; '' for nothing.
         name: file as the list or the folder names it; hostile text that exhibits show.
         _read_as: the conventions of trainers by which a folder was understood here, such as 'frames' or 'repeats'.
+        example, role, label: see corpus._examples.Part; '' unless the format states them, as a row of a table does.
     """
 
     clip_id: str
@@ -141,6 +142,9 @@ class Item:
     noticed: str = ""
     name: str = ""
     _read_as: tuple[str, ...] = ()
+    example: str = ""
+    role: str = ""
+    label: str = ""
 
     @property
     def path(self) -> str:
@@ -167,7 +171,8 @@ class Item:
 
 LATER = ("endings", "noticed")
 """Fields that a digest has only if they say something: earlier items had none of them."""
-SHOWN = [(name, "path" if name == "place" else name) for name in Item.__slots__ if name not in ("name", "_read_as")]
+_NOT_SHOWN = ("name", "_read_as", "example", "role", "label")
+SHOWN = [(name, "path" if name == "place" else name) for name in Item.__slots__ if name not in _NOT_SHOWN]
 """Fields in the text of an item, with their names there."""
 
 
