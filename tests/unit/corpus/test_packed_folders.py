@@ -88,7 +88,7 @@ UNREADABLE = {
     "flat.npy": (lambda: saved(np.ones((9, 3072), np.uint8)), "shape (9, 3072)"),
     "header.npy": (lambda: saved(view(0)).replace(b"}", b"("), "a damaged array"),
     "download": (lambda: encoded(view(0)), "correct its ending"),
-    "table.parquet": (lambda: pd.DataFrame({"image": [b"x"]}).to_parquet(), "kind: parquet"),
+    "table.parquet": (lambda: pd.DataFrame({"pixels": [b"x"]}).to_parquet(), "unknown format"),
     "objects.npy": (lambda: saved(np.array([{}]), allow_pickle=True), "pickle"),
     "normalised.npy": (lambda: saved(np.stack([view(0) / 50 - 2.5] * 2)), "not 0 to 1"),
 }

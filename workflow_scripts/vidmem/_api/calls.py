@@ -42,7 +42,7 @@ from ..planning._inventory import inventory
 from ..planning._training_sources import source_lines
 from ..planning.folder_audit import _audit_of, _checked_labels, _completed, _footage
 from ..scoring.thresholds import choose_in_force
-from .inputs import many_items, one_item
+from .inputs import many_items, one_item, real_items
 from .results import Comparison, Result, load_results
 
 CONTENT_THRESHOLD = 0.5
@@ -105,6 +105,7 @@ def scan(
         training, generated: each a folder, an archive, a batch as an array, or the output of a diffusers pipeline.
             Any iterable of what `compare` takes does as well, such as a generator, a Series of paths or a DataLoader.
             The keys of a dictionary name its items. A list of PIL images is so many images.
+            Training data may also be a Parquet file, or a list of files, segments or episodes.
         held_out: real videos or images that the model never saw, in the same forms. They give the baseline.
         content_threshold, motion_threshold: None to calibrate them on real clips.
         fps, descriptors, cache, weights: see `compare`.
@@ -123,7 +124,10 @@ def scan(
     owner = tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True)  # Windows keeps mapped files
     descriptors = descriptors or ("sscd-288-gpu" if on_gpu else None)
     given = {"training": training, "generated": generated} | ({} if held_out is None else {"held-out": held_out})
-    sides = {name: many_items(value, Path(owner.name, name)) | reading for name, value in given.items()}
+    sides = {}
+    for name, value in given.items():
+        keys_of = many_items if name == "generated" else real_items
+        sides[name] = keys_of(value, Path(owner.name, name)) | reading
     audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold)
     audit.config["labels"] |= _labels(labels)
     added, notices = _sides.settle(audit.config)

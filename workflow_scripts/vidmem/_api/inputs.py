@@ -22,6 +22,7 @@ from ..corpus._pictures import is_deep
 from ..corpus._tree import is_hidden, is_packed
 from ..corpus.item import IMAGE_SUFFIXES
 from ..errors import VidmemError
+from ..planning._given_paths import is_dataset
 
 FORMS = "a path, an array, a PIL image, a list of frames, or the output of a diffusers pipeline"
 FIELDS = ("pixel_values", "video", "videos", "frames", "image", "images", "path", "file", "file_name")
@@ -296,6 +297,11 @@ def one_item(value: Any, folder: Path) -> dict[str, Any]:
     if not is_path(value):
         _save(value, folder / folder.name, folder.name)
     return _link([_existing(value, folder.name)] if is_path(value) else [], folder)
+
+
+def real_items(value: Any, folder: Path) -> dict[str, Any]:
+    """Keys of the training or held-out data: what many_items takes, or a list of files, segments or episodes."""
+    return {"path": os.path.abspath(value)} if is_path(value) and is_dataset(Path(value)) else many_items(value, folder)
 
 
 def many_items(value: Any, folder: Path) -> dict[str, Any]:

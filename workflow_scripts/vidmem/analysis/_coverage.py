@@ -72,12 +72,14 @@ def coverage_of(run: Results, name: str) -> dict[str, Any]:
 
 
 def _of_videos(clips: pd.DataFrame) -> dict[str, Any]:
-    """Coverage of clips that were read whole. A file that is listed with several starts counts once."""
+    """Coverage of clips that were read whole. A file that is listed with several starts, and no ends, counts once."""
     files: dict[Any, dict] = {}
     for clip in clips[clips["fps"] > 0].sort_values("clip_id").itertuples():
         about, held = json.loads(clip.provenance), (clip.count > 1) * clip.count / clip.fps
         own = about.get("seconds", {"compared": held, "present": held, "lost": 0.0, "why": ""})
         key = (about["recording"]["file"], about["recording"]["part"]) if "recording" in about else clip.clip_id
+        if "end_s" in about:
+            key = clip.clip_id
         if key not in files or own["present"] > files[key]["present"]:
             files[key] = own | {"file": about.get("file") or clip.clip_id}
     partial = [own for own in files.values() if own["why"]]
@@ -107,7 +109,8 @@ def _of_windows(clips: pd.DataFrame, items_of: Callable[[set[str]], Iterable[Ite
         for item in items_of(set(chosen.index)) if len(chosen) else ():
             clip = chosen.loc[item.clip_id]
             start = float(json.loads(clip["provenance"]).get("start_s") or 0.0)
-            files.setdefault(item.place, []).append((item, start, start + clip["count"] / clip["fps"]))
+            key = item.place if item.end_s is None else video_of(item.clip_id)
+            files.setdefault(key, []).append((item, start, start + clip["count"] / clip["fps"]))
     measured = list(_measured(files.values(), chosen))
     read = float((clips["count"] / clips["fps"]).sum())
     if len(clips) and not measured:

@@ -9,9 +9,10 @@ import numpy as np
 
 from ..base._machine_faults import raise_if_machine_fault
 from ..errors import ClipError
+from ._cells import cell_bytes
 from ._guesses import spread, state_of
 from ._pictures import USUAL, Look, on_background, scaled
-from ._places import ARRAY, FRAMES, MEMBER, Runs, files_of, frames_from, parse_part, runs_of
+from ._places import ARRAY, CELL, CELL_FRAMES, FRAMES, MEMBER, Runs, files_of, frames_from, parse_part, runs_of
 from ._reels import Reel, digest_of, open_footage
 from .decode import _Painter, is_picture, read_image
 from .files import File, check_file, open_content
@@ -30,6 +31,10 @@ def content_at(place: Place, look: Look = USUAL) -> Content:
         from ._archives import read_member
 
         return read_member(path, values[0])
+    if kind == CELL:
+        return cell_bytes(path, *values[1:])
+    if kind == CELL_FRAMES:
+        return _of_cells(path, look, *values)
     if kind == FRAMES:
         return _frames(place, look, *values)
     return _of_array(path, look, *values) if kind == ARRAY else path
@@ -68,6 +73,21 @@ def _frames(place: Place, look: Look, rate: float, last: int, skipped: list[int]
         return digest_of([str(len(names)).encode(), *map(start, spread(range(len(names)), MARKED))])
 
     return Reel([1 / rate] * len(names), frame, mark, [f"numbered frames: read as a video of {rate:g} Hz"])
+
+
+def _of_cells(path: Path, look: Look, rate: float, column: str, first: int, count: int) -> Reel:
+    def content(number: int) -> bytes:
+        return cell_bytes(path, first + number, [column])
+
+    def frame(number: int) -> tuple[np.ndarray, list[str]]:
+        still = read_image(content(number), look)
+        return still.frames[0], [still.reason] if still.reason else []
+
+    def mark() -> bytes:
+        return digest_of([str(count).encode(), *map(content, spread(range(count), MARKED))])
+
+    content(0)  # a table without the images gets that reason, and not one of damaged frames
+    return Reel([1 / rate] * count, frame, mark)
 
 
 def _of_array(path: Path, look: Look, rate: float, key: str, item: int, low: int, high: int) -> np.ndarray | Reel:

@@ -11,6 +11,7 @@ import os
 import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from functools import cache, cached_property
 from itertools import groupby
 from pathlib import Path
@@ -22,7 +23,10 @@ from ..errors import ClipError
 from ._captions import FolderCaptions, _Caption
 from ._guesses import Guesses, spread
 from ._headers import is_animated
+from ._lerobot import Episodes
+from ._media_tables import MediaTables
 from ._places import ARRAY, FRAMES, numbered, parse_part, part_text
+from ._segments import FolderSegments
 from ._tree import (
     ARRAYS,
     CACHES,
@@ -106,7 +110,7 @@ def _numbered(path: Path) -> tuple[tuple[str, str], int]:
 
 
 class Folder:
-    """A source of the configuration whose path is a folder, an archive or an array.
+    """A source of the configuration whose path is a folder, an archive, an array or a Parquet file with images or videos.
 
     Args:
         wanted: endings of its footage. Without those of videos, no frames become a video.
@@ -131,12 +135,20 @@ class Folder:
         self._preview_of = {video: path for path, video in self._video_of.items()}
         found = (entry.path for entry in self.tree.entries if not entry.problem and entry.path.suffix.lower() in wanted)
         visible = [path for path in found if not self.tree.is_hidden(path) and path not in self._video_of]
+        loose = self.tree.loose_files()
+        # A sample is a whole file, whatever the metadata that was saved with it says.
+        described = loose if moves and not source.get("of_samples") else []
+        self._episodes = Episodes(source, self.tree, described)
+        self._segments = FolderSegments(described)
         self._kept_apart = dict[Path, str]()
         with Guesses("folder", self.tree.root / Path(source["path"]).name) as guesses:
             self._masks = masks_among(self.tree, visible, guesses)
             self._footage = [path for path in visible if path not in self._masks]
             self.videos = {frames.paths[0]: frames for frames in self._videos(guesses)}
             self._batches = self._arrays(guesses)
+            self._tables = MediaTables(
+                source, self.tree, (path for path in loose if path not in self._episodes.tables), guesses
+            )
 
     def _matters(self, name: str, member: Member) -> bool:
         return Path(name).suffix.lower() in self.wanted or may_hold_footage(name, member)
@@ -157,8 +169,26 @@ class Folder:
                 yield made[entry.path]
             elif entry.path in self._batches and not entry.problem:
                 yield from self._of_arrays(entry, captions.get(entry.path, _Caption()))
+            elif entry.path in self._tables.paths:
+                yield from self._tables.items(entry.path)
+            elif entry.path in self._episodes.items and entry.path not in self._masks:
+                yield from self._of_episodes(entry)
             elif entry.path not in joined and entry.path not in self.captions.files:
-                yield self._of_file(entry)
+                item = self._of_file(entry)
+                if not item.problem and self._segments.lists_of(entry.path) and not self.tree.included(item.name):
+                    yield from self._segments.items(item, self.captions.how == "sidecar")
+                else:
+                    yield item
+        for absent in sorted(self._episodes.items.keys() - (entry.path for entry in self.tree.entries)):
+            yield from self._episodes.items[absent]
+
+    def _of_episodes(self, entry: Entry) -> Iterator[Item]:
+        """The episodes in a file. A caption that somebody gave the file of a single episode comes before the task."""
+        whole = self._of_file(entry) if entry.path.suffix.lower() in self.wanted else None
+        for item in self._episodes.items[entry.path]:
+            if whole and whole.name == item.name and whole.caption:
+                item = replace(item, caption=whole.caption, noticed=whole.noticed, _read_as=whole._read_as + item._read_as)
+            yield item
 
     def _item(self, path: Path, name: str, place: Place, caption: _Caption, *read_as: str, **about: Any) -> Item:
         """An item that lies at a path, or that has the path as its folder of frames."""

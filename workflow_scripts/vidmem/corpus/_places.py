@@ -1,4 +1,4 @@
-"""How a place names a member of an archive, a folder of frames, or an item of an array. Standard library only."""
+"""How a place names a member of an archive, a folder of frames, or an item of an array or a table. Standard library only."""
 
 from __future__ import annotations
 
@@ -8,14 +8,30 @@ import re
 from collections.abc import Iterable
 from functools import lru_cache
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from ..base._machine_faults import suppress_file_faults
 
 MEMBER, FRAMES, ARRAY = "member", "frames", "array"
+CELL = "cell"
+CELL_FRAMES = "cell frames"
 NUMBERED = re.compile(r"(.*?)([0-9]+)((?:[^0-9/]+[0-9]+x[0-9]+)?[^0-9/]*\.[^./]+)", re.S)
 """A path with a number in its file name: what stands before the last number, the number, and the rest."""
 Runs = dict[tuple[str, str], list[tuple[int, str]]]
+
+
+class Row(NamedTuple):
+    """A row of a list or a Parquet file, with its number as open_list gives it."""
+
+    table: str
+    line: int
+
+
+class Episode(NamedTuple):
+    """An episode of the LeRobot data set in a folder."""
+
+    root: str
+    number: int
 
 
 def part_text(kind: str, *values: Any) -> str:
@@ -25,6 +41,8 @@ def part_text(kind: str, *values: Any) -> str:
         kind, values: MEMBER has the name of the member.
             FRAMES has the rate in Hz, the last number, the excluded numbers, and the first frame's name in its archive or ''.
             ARRAY has the rate (0 for an image), the array's name, the item (-1 for all as one video), black and white.
+            CELL has whether it is a video, its row in a Parquet file from 0, and its address; see _cells.
+            CELL_FRAMES has the rate, the column with the frames, their first row and their number.
     """
     return json.dumps([kind, *values])
 

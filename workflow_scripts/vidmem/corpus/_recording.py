@@ -19,11 +19,13 @@ from av.video.reformatter import VideoReformatter
 
 from ..base._cache import PIECES_TOGETHER, Entry, array_hash, load_all, save_all
 from ..base.devices import _while_awaited
+from ..base.identity import hash_text
 from ..errors import ClipError
 from ._contents import Content
 from ._headers import is_animated
 from ._pictures import USUAL, Look
 from ._reels import Reel, ReelVideo, open_footage
+from ._sampling import delay_s, frames_until
 from .availability import locate_item
 from .container import main_stream, open_container
 from .decode import _converted, is_picture, read_image
@@ -56,6 +58,7 @@ class Recording:
         look: how transparency and levels of more than 8 bits are read.
         held: frames uint8 [T, H, W, 3] that stand for the source, such as those of a model that ran here.
         offset: frames before an excerpt.
+        end_s: as in Item.
     """
 
     file: str
@@ -71,6 +74,7 @@ class Recording:
     look: Look = USUAL
     held: np.ndarray | None = field(default=None, compare=False, repr=False)
     offset: float = 0
+    end_s: float | None = None
 
     @classmethod
     def of_item(cls, item: Item, wanted: Wanted) -> Recording:
@@ -81,9 +85,9 @@ class Recording:
             from .gameplay import FRAMES_PER_SECOND
 
             return replace(found, fps=FRAMES_PER_SECOND / found._skip)
-        found = replace(found, look=wanted._look)
+        found = replace(found, look=wanted._look, end_s=item.end_s)
         content = found._content()
-        found = replace(found, fingerprint=_fingerprint(content))
+        found = replace(found, fingerprint=found.fingerprint_of(content))
         if isinstance(content, np.ndarray):
             return replace(found, frames=len(content), fps=0.0)
         return (
@@ -108,8 +112,15 @@ class Recording:
 
     def stated(self) -> dict[str, Any]:
         """What of_provenance reads, under the key 'recording'."""
-        names = (one.name for one in fields(self) if one.name not in ("held", "offset"))
+        names = [one.name for one in fields(self) if one.name not in ("held", "offset")]
+        if self.end_s is None:
+            names.remove("end_s")
         return {name: getattr(self, name) for name in names} | {"look": self.look._asdict()}
+
+    def fingerprint_of(self, content: Content) -> str:
+        """Its fingerprint if its source has this content. Each segment of a file has its own."""
+        whole = _fingerprint(content)
+        return whole if self.end_s is None else hash_text(whole, self.start_s, self.end_s)[:16]
 
     def source_key(self) -> tuple:
         """What determines the frames of the whole video, for an Entry of the cache. Its path does not."""
@@ -208,14 +219,17 @@ class Recording:
                     yield number, self._shaped(np.asarray(source[number]), 1.0), False, source[number].size // 3
                 return
             asked, reformatter = [], VideoReformatter()
+            first_s = self.start_s + self.offset / self.fps if self.fps else self.start_s
+            count = frames_until(first_s, self.end_s, self.fps)
+            delay = delay_s(self.end_s)
 
             def times() -> Iterator[float]:
-                for number in numbers:
+                for number in takewhile(lambda number: number < count, numbers):
                     asked.append(number)
-                    yield self.start_s + (self.offset + number) / self.fps
+                    yield self.start_s + (self.offset + number) / self.fps + delay
 
             before, picture = None, np.zeros(0)
-            for shown, _ in source.shown_at(times(), (self.start_s + self.offset / self.fps, self.fps) if self.fps else None):
+            for shown, _ in source.shown_at(times(), (first_s + delay, self.fps) if self.fps else None):
                 if shown is not before:  # a video with a low frame rate repeats its frames
                     before, picture = shown, self._painted(source, shown, reformatter)
                 yield asked.pop(), picture, shown.damaged, shown.frame.height * shown.frame.width
@@ -250,7 +264,11 @@ class Recording:
         if length is None and not stated:
             return None
         length = stated if length is None else length
-        return max(0.0, length - self.start_s), max(0.0, (stated if stated > length + SLACK_S else length) - self.start_s)
+        return self._seconds_within(length), self._seconds_within(stated if stated > length + SLACK_S else length)
+
+    def _seconds_within(self, length: float) -> float:
+        """How long it lasts in a file of so many seconds."""
+        return max(0.0, min(length, self.end_s or length) - self.start_s)
 
     def by_header(self) -> tuple[float, float] | None:
         """Seconds from start_s on, and pixels that a second has in the source, 0 if not known. It decodes less than `seconds`.
@@ -264,7 +282,7 @@ class Recording:
                 stream = main_stream(container)
                 pixels = stream.width * stream.height * float(stream.average_rate or stream.guessed_rate or 25)
                 if stated := _stated_seconds(stream):
-                    return max(0.0, stated - self.start_s), pixels
+                    return self._seconds_within(stated), pixels
         return (seconds := self.seconds()) and (seconds[0], pixels)
 
     @property
@@ -288,7 +306,7 @@ class Recording:
             yield self.held
         elif LAYOUTS[self.kind].recorded:
             yield _record_footage(self.kind, self.file, self.frames, self._skip)[0]
-        elif _fingerprint(content := self._content()) != self.fingerprint:
+        elif self.fingerprint_of(content := self._content()) != self.fingerprint:
             raise ClipError("mismatch", CHANGED)
         elif isinstance(content, np.ndarray):
             yield content

@@ -168,7 +168,7 @@ def _folder_items(name: str, model: dict) -> Iterator[tuple[str, Item]]:
 
 def _as_source(name: str, model: Mapping[str, Any]) -> dict[str, Any]:
     """The folder of a model as the source of a corpus."""
-    return {**model, "name": name, "kind": "folder", "split": "member", "repeats": False}
+    return {**model, "name": name, "kind": "folder", "split": "member", "repeats": False, "of_samples": True}
 
 
 def _made(name: str, where: str, row: Mapping[str, str], item: Item, known: dict[int, str]) -> Made:

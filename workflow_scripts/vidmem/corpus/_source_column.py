@@ -3,15 +3,20 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from pathlib import Path, PurePosixPath
 from typing import Any
 
 from ..base.list_cells import cell_text, find_columns
-from ..base.list_files import open_list, own_reader
+from ..base.list_files import Rows, open_list, own_reader
 from ..errors import VidmemError
 from ._captions import ENDINGS, FILES, MOST, key_of
+from ._cells import holds_media
+from ._places import Row
 from .files import walk_folder
+from .layouts import LAYOUTS
+
+FILE_COLUMN = f"path|{FILES}"
 
 
 def tables_of(dataset: Mapping[str, Any]) -> list[Path]:
@@ -32,6 +37,36 @@ def column_values(files: Collection[str], column: str, dataset: Mapping[str, Any
     Raises:
         VidmemError: a file has two different values, or a table with the column has a row that cannot be read.
     """
+    parts = _parts(dataset)
+    values = _in_own_rows({name: parts[name] for name in files if name in parts}, column)
+    return values | _by_file([file for file in files if file not in values], column, dataset)
+
+
+def _parts(dataset: Mapping[str, Any]) -> dict[str, Row]:
+    """Name -> row of the segments and the items of Parquet files, which no table names by their names."""
+    if dataset.get("kind") not in ("folder", "images", "list") or dataset.get("repository"):
+        return {}
+    return {item.name: item.row for item in LAYOUTS[dataset["kind"]].items(dict(dataset)) if item.row and item.example}
+
+
+def _in_own_rows(rows: Mapping[str, Row], column: str) -> dict[str, str]:
+    cells: dict[Row, str] = {}
+    for table in {row.table for row in rows.values()}:
+        names, read = _opened(Path(table))
+        if name := _named(column, names):
+            cells |= {Row(table, line): cell_text(row.get(name), f"{table}, line {line}").strip() for line, row in read([name])}
+    return {name: cells[row] for name, row in rows.items() if row in cells}
+
+
+def _opened(table: Path) -> tuple[list[str], Callable[[Sequence[str]], Rows]]:
+    return open_list(table, lambda names: len(find_columns(names, [FILE_COLUMN])), own_reader(table))
+
+
+def _named(column: str, names: Sequence[str]) -> str | None:
+    return next((name for name in names if name.strip().casefold() == column.casefold()), None)
+
+
+def _by_file(files: Collection[str], column: str, dataset: Mapping[str, Any]) -> dict[str, str]:
     by_path = {key_of(file.replace("\\", "/")): file for file in files}
     short_names = _short_names([*by_path])
     root = Path(dataset["path"])
@@ -60,14 +95,13 @@ def _short_names(paths: Sequence[str]) -> dict[str, str]:
 
 def _rows(table: Path, column: str) -> Iterator[tuple[str, str, str]]:
     """Place, file and value of each row that has both; nothing for a table without the two columns."""
-    file_column = f"path|{FILES}"
     try:
-        names, rows = open_list(table, lambda names: len(find_columns(names, [file_column])), own_reader(table))
+        names, rows = _opened(table)
     except VidmemError:  # a side file of some tool
         return
-    path_name = find_columns(names, [file_column]).get("path")
-    value_name = next((name for name in names if name.strip().casefold() == column.casefold()), None)
-    if path_name is None or value_name is None:
+    path_name = find_columns(names, [FILE_COLUMN]).get("path")
+    value_name = _named(column, names)
+    if path_name is None or value_name is None or holds_media(table):
         return
     for line, row in rows([*dict.fromkeys((path_name, value_name))]):
         where = f"{table}, line {line}"

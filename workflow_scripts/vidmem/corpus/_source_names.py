@@ -29,6 +29,7 @@ MAX_RECOGNIZED_SHARE = 0.75
 """Share of the training files above which a recognized source is not used: too little would be left to compare or hold out."""
 LONGEST_CLIP_S = 3600
 """Two numbers that lie further apart are not the start and the end of a clip."""
+LISTED = "the list of the data set"
 TIMES = "an id with times"
 TIMED_NAMES = [
     re.compile(rf"(?P<id>{name})[-_.](?P<start>{time})(?:[-_]|_?to_?)(?P<end>{time})")
@@ -120,7 +121,7 @@ def ways_in_words(found_by: Iterable[str]) -> str:
 
 
 def _own_name(file: File, datasets: Sequence[Mapping[str, Any]]) -> str:
-    """Files of different folders may have one name. Segments that a list cuts from one file share theirs."""
+    """Files of different folders may have one name. Rows that differ only in start_s share theirs."""
     return file.name if file.dataset == datasets[0]["name"] else f"{file.dataset}: {file.name}"
 
 
@@ -154,6 +155,7 @@ def _recognized(files: Sequence[File]) -> dict[str, Source]:
     """The sources by common conventions. One that holds nearly all training files is what the model was meant to learn."""
     found = _by_times(files) | {file.clip_id: source for file in files if (source := _by_convention(file))}
     paths = {(file.dataset, file.name, found[file.clip_id]) for file in files if file.clip_id in found}
+    paths = {path for path in paths if path[2].found_by != LISTED}  # the cameras of an episode have one file name
     uses = Counter((dataset, path.rpartition("/")[2], source) for dataset, path, source in paths)
     ambiguous = {source for (_, _, source), count in uses.items() if count > 1}
     for file in files:  # each of several folders may have its own video-Scene-001.mp4
@@ -168,7 +170,7 @@ def _by_convention(file: File) -> Source | None:
     for words, pattern in CONVENTIONS.items():
         if found := pattern.match(file.name.rpartition("/")[2]):
             return Source(found[1], words)
-    return Source(file.recording, "the list of the data set") if file.recording else None
+    return Source(file.recording, LISTED) if file.recording else None
 
 
 def _by_times(files: Sequence[File]) -> dict[str, Source]:

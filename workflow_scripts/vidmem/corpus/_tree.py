@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 from ..base._machine_faults import suppress_file_faults
 from ..errors import ClipError, VidmemError
+from ._cells import holds_media
 from ._guesses import Guesses, spread
 from ._places import MEMBER, part_text
 from .files import _POINTER, _POINTER_START, ATTRIBUTES, Entry, File, check_file, open_content, walk_folder
@@ -83,8 +84,8 @@ def is_archive(name: str) -> bool:
 
 
 def is_packed(path: Path | str) -> bool:
-    """Whether a file holds many samples, by its name. It may stand for a folder."""
-    return is_archive(Path(path).name) or Path(path).suffix.lower() in ARRAYS
+    """Whether a file holds many samples: an archive, an array, or a Parquet file of them. It may stand for a folder."""
+    return is_archive(Path(path).name) or Path(path).suffix.lower() in ARRAYS or holds_media(Path(path))
 
 
 def matcher(patterns: Iterable[str]) -> Callable[[str], bool]:
@@ -117,7 +118,7 @@ class Tree:
         entries: files, members and problems, sorted by the parts of their paths.
         excluded: the files that `exclude` names.
         most_gb: the key max_unpacked_gb.
-        included: whether the key `include` names a relative path.
+        included, is_excluded: whether the key `include`, or `exclude`, names a relative path.
 
     Raises:
         VidmemError: the path is no folder, archive or array, or may not be entered.
@@ -131,6 +132,7 @@ class Tree:
         found = [Entry(path)] if packed else list(walk_folder(path))
         if not packed and found and found[0].path == path:
             raise VidmemError("a folder", found[0].problem or "a file", f"{path} (source {source['name']})")
+        self.is_excluded = excluded
         self._skipped, self._joined = len(self.root.parts), set[Path]()
         self.entries, self.excluded = list[Entry](), list[Path]()
         for entry in found:
@@ -147,6 +149,11 @@ class Tree:
     def is_hidden(self, path: Path) -> bool:
         """Whether a file is hidden, and not asked for."""
         return is_hidden(name := self.name(path)) and not self.included(name)
+
+    def loose_files(self) -> list[Path]:
+        """The files that are neither hidden nor inside an archive."""
+        paths = (entry.path for entry in self.entries if not entry.problem)
+        return [path for path in paths if not self.is_member(path) and not self.is_hidden(path)]
 
     def is_member(self, path: Path) -> bool:
         """Whether a path lies in an archive."""
@@ -263,7 +270,9 @@ def why_unread(tree: Tree, path: Path, stems: Container[Path]) -> str:
             if ending == ".parquet" and start.startswith(_POINTER_START):
                 return _POINTER
             if ending == ".parquet" and _holds_bytes(tree, path):
-                return "a table with files in it: read it with kind: parquet"
+                if tree.is_member(path):
+                    return "a table inside an archive: unpack the archive"
+                return "a table with bytes of an unknown format: save its images or videos as files"
             if FOOTAGE.match(start):
                 return "it begins like an image, a video or an archive: correct its ending, or unpack it"
     return ""

@@ -19,6 +19,7 @@ from ..errors import ClipError
 from ._headers import is_animated
 from ._pictures import FORMATS, MAX_IMAGE_PIXELS, USUAL, Look, on_background, open_picture, still_of, too_large
 from ._reels import Reel, ReelVideo, open_footage
+from ._sampling import delay_s, frames_until
 from .container import short_text
 from .display import _has_alpha, pixel_aspect, traits_of, upright
 from .files import File, check_file, open_content
@@ -54,12 +55,14 @@ class Window:
         start_s: where the windows of the video begin, seconds from its first frame.
         fit: what brings each of its frames to the stored size.
         number, most: it is window `number` of at most `most`, counted from 1; see window_start.
+        end_s: where the windows end; None for the end of the video.
     """
 
     start_s: float
     fit: Fit
     number: int = 1
     most: int = 1
+    end_s: float | None = None
 
 
 PICTURE_FORMATS = FORMATS
@@ -142,7 +145,8 @@ def read_windows(
     with open_footage(file, _look) as video:
         clips = [_begin(video, window, frames, fps) for window in windows]
         begun = [clip for clip in clips if isinstance(clip, _Clip)]
-        wanted = sorted(((clip.start_s + n / fps, clip) for clip in begun for n in range(frames)), key=lambda pair: pair[0])
+        times = ((clip.start_s + n / fps + clip.delay_s, clip) for clip in begun for n in range(clip.frames))
+        wanted = sorted(times, key=lambda pair: pair[0])
         painter = _Painter(video, _look)
         for (_, clip), (shown, until) in zip(wanted, video.shown_at(target for target, _ in wanted)):
             clip.add(painter.paint(shown, clip.fit), shown, until)
@@ -152,7 +156,8 @@ def read_windows(
 
 def _begin(video: Video | ReelVideo, window: Window, frames: int, fps: float) -> _Clip | ClipError:
     try:
-        return _Clip(window.fit, window_start(video, window, frames / fps), frames)
+        start = window_start(video, window, frames / fps)
+        return _Clip(window.fit, start, int(min(frames, frames_until(start, window.end_s, fps))), delay_s(window.end_s))
     except ClipError as error:
         return error
 
@@ -160,7 +165,7 @@ def _begin(video: Video | ReelVideo, window: Window, frames: int, fps: float) ->
 def window_start(video: Video | ReelVideo, window: Window, span_s: float) -> float:
     """Time in seconds at which a window of a video begins.
 
-    The windows lie evenly between window.start_s and the end of the video. There are as many as it takes to cover that time.
+    The windows lie evenly between window.start_s and the end of the video or segment, and are as many as cover that time.
 
     Args:
         span_s: length of a window in seconds.
@@ -170,12 +175,13 @@ def window_start(video: Video | ReelVideo, window: Window, span_s: float) -> flo
     """
     if window.number == 1:
         return window.start_s
-    if video.length is None:
+    end = min((time for time in (video.length, window.end_s) if time is not None), default=None)
+    if end is None:
         raise ClipError("skipped", FIRST_ONLY)
-    count = min(window.most, math.ceil((video.length - window.start_s) / span_s - WORTH))
+    count = min(window.most, math.ceil((end - window.start_s) / span_s - WORTH))
     if window.number > count:
         raise ClipError("skipped", FEWER)
-    return window.start_s + (window.number - 1) * (video.length - window.start_s - span_s) / (count - 1)
+    return window.start_s + (window.number - 1) * (end - window.start_s - span_s) / (count - 1)
 
 
 @dataclass
@@ -185,6 +191,7 @@ class _Clip:
     fit: Fit
     start_s: float
     frames: int  # wanted
+    delay_s: float = 0.0
     count: int = 0
     damaged: int = 0
     longest: tuple[float, float] = (0.0, 0.0)  # how long the longest repeated frame is shown, and from when, seconds

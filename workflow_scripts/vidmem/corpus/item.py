@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 from ..base.caption_text import checked_text, no_caption
 from ..base.file_faults import file_fault
 from ..base.identity import hash_text, shard_of, slug, video_of
-from ._places import MEMBER, files_of, parse_part
+from ._places import MEMBER, Episode, Row, files_of, parse_part
 
 USUAL_IMAGES = frozenset({".png", ".jpg", ".jpeg", ".bmp", ".webp", ".tif", ".tiff"})
 USUAL_VIDEOS = frozenset({".mp4", ".m4v", ".mov", ".mkv", ".webm", ".avi", ".gif", ".mpg", ".mpeg", ".ts", ".wmv"})
@@ -118,6 +118,9 @@ class Item:
         name: file as the list or the folder names it; hostile text that exhibits show.
         _read_as: the conventions of trainers by which a folder was understood here, such as 'frames' or 'repeats'.
         example, role, label: see corpus._examples.Part; '' unless the format states them, as a row of a table does.
+        end_s: where a segment ends in its video, seconds; None for the end of the video.
+        row: the row that lists or holds the item; None for a file of a folder.
+        episode: the episode of which the item is one camera, or None.
     """
 
     clip_id: str
@@ -145,6 +148,9 @@ class Item:
     example: str = ""
     role: str = ""
     label: str = ""
+    end_s: float | None = None
+    row: Row | None = None
+    episode: Episode | None = None
 
     @property
     def path(self) -> str:
@@ -169,9 +175,9 @@ class Item:
         return f"Item({', '.join(shown)})"
 
 
-LATER = ("endings", "noticed")
+LATER = ("endings", "noticed", "end_s")
 """Fields that a digest has only if they say something: earlier items had none of them."""
-_NOT_SHOWN = ("name", "_read_as", "example", "role", "label")
+_NOT_SHOWN = ("name", "_read_as", "example", "role", "label", "row", "episode")
 SHOWN = [(name, "path" if name == "place" else name) for name in Item.__slots__ if name not in _NOT_SHOWN]
 """Fields in the text of an item, with their names there."""
 
@@ -213,6 +219,11 @@ def make_item(
     fields.setdefault("recover", source.get("recover") or "")
     return Item(f"{source['name']}-{identity}", source["name"], source["kind"], place, split=split, start_s=start, crop=crop,
                 name=readable(name), **fields)  # fmt: skip
+
+
+def _scene_of(source: dict, example: str) -> str:
+    """The training source of the parts of an example. Other entries of a corpus may have an 'episode 0', too."""
+    return example if source["name"] == "training" else f"{source['name']}: {example}"
 
 
 def stem_of(name: str) -> str:

@@ -18,6 +18,8 @@ from pathlib import Path
 from ..base._machine_faults import suppress_file_faults
 from ..base.code_digest import digest_files
 from ..base.identity import hash_text
+from ._episode_lists import folder_of
+from ._places import Episode, Row
 from .files import walk_folder
 from .item import Item, Place
 from .layouts import LAYOUTS
@@ -54,7 +56,7 @@ class KeptListing:
         yield digest_files(*(str(path) for room in READERS for path in sorted(room.glob("*.py"))))
         for source in (source for source in self.sources if not source.get("repository")):  # the others have a pin
             path, layout = Path(source["path"]), LAYOUTS[source["kind"]]
-            parts = list_parts(source, LISTS) if layout.columns else [entry.path for entry in walk_folder(path)]
+            parts = list_parts(source, LISTS) if layout.columns else [entry.path for entry in walk_folder(folder_of(path))]
             beside = layout.beside(path) if layout.beside else None
             if source.get("recover"):
                 yield str(folder_state(source["recover"]))
@@ -126,4 +128,6 @@ def _item(values: list) -> Item:
     about["crop"] = about["crop"] and tuple(about["crop"])
     about["expect"] = tuple(map(tuple, about["expect"]))
     about |= {name: tuple(about[name]) for name in ("window", "endings", "_read_as")}
+    about["row"] = about["row"] and Row(*about["row"])
+    about["episode"] = about["episode"] and Episode(*about["episode"])
     return Item(**about)

@@ -8,18 +8,21 @@ from __future__ import annotations
 
 import importlib.util
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path, PurePath
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ..base._installed import install_command
-from ..base.list_cells import Faults, each_made, not_negative, real_number, whole_number
+from ..base.list_cells import Faults, count_columns, each_made, find_columns, not_negative, real_number, whole_number
 from ..errors import VidmemError
 from ._captions import CAPTION
+from ._episode_lists import chosen_items, is_episode_list
 from ._folders import Folder
 from ._headers import ANIMATED, is_animated
-from ._places import parse_part
+from ._media_tables import LABEL
+from ._places import Row, parse_part
+from ._segments import ALREADY_CUT, TimeColumns, segment_of
 from .item import DOWNLOAD_COLUMNS, HASHES, IMAGE_SUFFIXES, OWN, VIDEO_SUFFIXES, Item, Place, _names_image, make_item, stem_of
 
 if TYPE_CHECKING:
@@ -41,7 +44,10 @@ def list_folder(source: dict, wanted: frozenset[str] = VIDEO_SUFFIXES | IMAGE_SU
     Raises:
         VidmemError: no such folder, or it may not be entered.
     """
-    yield from Folder(source, wanted).items()
+    if is_episode_list(Path(source["path"])):
+        yield from chosen_items(source, lambda whole: Folder(whole, wanted).items())
+    else:
+        yield from Folder(source, wanted).items()
 
 
 def list_images(source: dict) -> Iterator[Item]:
@@ -50,7 +56,7 @@ def list_images(source: dict) -> Iterator[Item]:
 
 
 def list_csv(source: dict) -> Iterator[Item]:
-    """Lines of a list with the column path and any further ones of COLUMNS.
+    """Lines of a list with the column path and any further ones of COLUMNS. With a start and an end they are segments.
 
     Raises:
         VidmemError: no such file, no path, or misspelt columns. At the end: all values that do not fit their columns.
@@ -70,17 +76,34 @@ def list_games(source: dict) -> Iterator[Item]:
 
 def _listed(source: dict, placed: Callable[[str], tuple[str, str]]) -> Iterator[Item]:
     """Items of a list; `placed` takes a listed path, and gives the place and the second half of the clip id or ''."""
-    from ..base.list_files import read_list
+    from ..base.list_files import open_list, own_reader, read_list
 
     path = source["path"]
+    optional = [*CAPTION, *COLUMNS[2:]]
+    names = open_list(path, lambda names: count_columns(names, PATH, optional), own_reader(Path(path)))[0]
+    optional += [f"label|{name}" for name in find_columns(names, [LABEL]).values()]
+    times = TimeColumns(names)
+    is_cut = False
+    if times.wanted:
+        optional = [column for column in optional if column != "start_s"] + times.wanted
+        is_cut = not times.are_ours and times.evidence(read_list(path, PATH, optional), lambda name: Path(placed(name)[0])) < 0
 
-    def make(row: tuple[int, dict[str, str]]) -> Item:
-        return _row_item(source, row[1], f"{path}, line {row[0]}", *placed(row[1]["path"]))
+    def make(listed: tuple[int, dict[str, str]]) -> Item:
+        line, row = listed
+        file, identity = placed(row["path"])
+        if not times.wanted:
+            return _row_item(source, row, line, file, identity)
+        whole = _row_item(source, row | {"start_s": ""}, line, file, identity)
+        if is_cut:
+            return replace(whole, _read_as=(*whole._read_as, ALREADY_CUT))
+        span = times.span(row, Path(file), f"{path}, line {line}")
+        return segment_of(whole, span) if span else whole
 
-    return each_made(read_list(path, PATH, CAPTION + COLUMNS[2:]), make, path)
+    return each_made(read_list(path, PATH, optional), make, path)
 
 
-def _row_item(source: dict, row: dict, where: str, path: str, identity: str) -> Item:
+def _row_item(source: dict, row: dict, line: int, path: str, identity: str) -> Item:
+    where = f"{source['path']}, line {line}"
     faults = Faults()
 
     def cell(column: str, expected: str, read: Callable[[str], Any], otherwise: Any) -> Any:
@@ -99,6 +122,8 @@ def _row_item(source: dict, row: dict, where: str, path: str, identity: str) -> 
         "url": row["url"],
         "expect": expect,
         "copies": copies,
+        "label": row.get("label", ""),
+        "row": Row(str(source["path"]), line),
         "noticed": row.get("noticed", ""),
     }
     about["_read_as"] = (row["_further"],) if "_further" in row else ()

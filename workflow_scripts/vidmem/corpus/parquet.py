@@ -10,16 +10,15 @@ import json
 import os
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from functools import lru_cache
 from pathlib import Path
 
 from ..base.list_cells import caption_text
 from ..base.list_files import Rows, open_list
-from ..errors import ClipError, VidmemError
-from .files import _LOADING, check_file, known_files, walk_folder
+from ..errors import VidmemError
+from ._cells import PICTURE_COLUMNS, cell_bytes
+from .files import known_files, walk_folder
 from .item import Item, make_item
 
-PICTURE_COLUMNS = ("image", "img", "jpg", "png", "webp", "video", "mp4")
 CAPTION_COLUMNS = ("caption", "text", "prompt", "label", "fine_label")
 
 
@@ -106,41 +105,8 @@ def read_cell(path: Path, part: str) -> bytes:
     Raises:
         ClipError: no such file, no such row, or a cell without bytes.
     """
-    check_file(path)
     row, _, column = part.partition(":")
-    first, cells = _row_group(str(path), column, int(row), path.stat().st_mtime_ns)
-    value = cells[int(row) - first]
-    value = value.get("bytes") if isinstance(value, dict) else value
-    if not isinstance(value, bytes):
-        raise ClipError("missing", "the row has no bytes")
-    return value
-
-
-def _row_group(path: str, column: str, row: int, state: int) -> tuple[int, list]:
-    """Find the row group with a row: its first row, and its cells of a column. A change of `state` empties the caches."""
-    first = 0
-    for group, rows in enumerate(_group_sizes(path, state)):
-        if row < first + rows:
-            with _LOADING:
-                return first, _cells(path, column, group, state)
-        first += rows
-    raise ClipError("missing", "no such row")
-
-
-@lru_cache(maxsize=4)
-def _group_sizes(path: str, state: int) -> list[int]:
-    import pyarrow.parquet
-
-    about = pyarrow.parquet.ParquetFile(path).metadata
-    return [about.row_group(group).num_rows for group in range(about.num_row_groups)]
-
-
-@lru_cache(maxsize=1)
-def _cells(path: str, column: str, group: int, state: int) -> list:
-    """Cells of a column in a row group. A shard reads its rows in the order of the file, so one group in memory is enough."""
-    import pyarrow.parquet
-
-    return pyarrow.parquet.ParquetFile(path).read_row_group(group, columns=[column]).column(column).to_pylist()
+    return cell_bytes(path, int(row), [column])
 
 
 def is_picture(part: str) -> bool:

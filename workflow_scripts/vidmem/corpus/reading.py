@@ -22,7 +22,7 @@ from ..errors import USABLE, ClipError, VidmemError
 from ._contents import Content, content_at
 from ._internal_errors import InternalErrors, as_failure, is_internal
 from ._pictures import MAX_FRAME_PIXELS, USUAL, Look, check_size
-from ._places import files_of, parse_part
+from ._places import CELL, files_of, parse_part
 from ._reels import Reel
 from .availability import locate_item
 from .decode import Fit, Footage, Window, is_picture, read_image, read_windows
@@ -147,7 +147,7 @@ def _kept_records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
     if wanted._with_frames and wanted.frames > 1 and not is_still(first):
         return read()
     source = partial(_content_key, first.kind, first.place, wanted._look)
-    windows = [(item.start_s, item.crop, item.window) for item in items]
+    windows = [(item.start_s, item.end_s, item.crop, item.window) for item in items]
     entry = Entry(source, is_still(first), windows, vars(wanted), are_frames=wanted._with_frames)
     if kept := entry.load():
         return [ClipRecord(**one) for one in kept]
@@ -228,7 +228,7 @@ def read_clips(
 
 def _own_file(item: Item) -> str:
     """The file of an item. A member of a tar or a row of a table is a file of its own; a picture of a stack is not."""
-    return str(item.place) if LAYOUTS[item.kind].container else item.place.file
+    return str(item.place) if LAYOUTS[item.kind].container or parse_part(item.place.part)[0] == CELL else item.place.file
 
 
 def wanted_of(corpus: dict, source: dict) -> Wanted:
@@ -256,6 +256,7 @@ def _provenance(item: Item, record: ClipRecord) -> dict:
     known: dict[str, object] = {
         "file": item.name,
         "scene": item.scene,
+        "end_s": item.end_s,
         "url": item.url,
         "listed": dict(item.expect),
         "found": record.found,
@@ -282,7 +283,7 @@ def _read(items: Sequence[Item], wanted: Wanted) -> list[Footage | ClipError]:
     if isinstance(content, np.ndarray) or (not isinstance(content, Reel) and is_picture(content, is_still(items[0]))):
         still = Footage(content, 0.0) if isinstance(content, np.ndarray) else read_image(content, wanted._look)
         return [_fitted(still, fits[item.crop]) for item in items]
-    windows = [Window(item.start_s, fits[item.crop], *item.window) for item in items]
+    windows = [Window(item.start_s, fits[item.crop], *item.window, item.end_s) for item in items]
     return read_windows(content, windows, wanted.frames, wanted.fps, wanted.max_damaged, wanted._look)
 
 

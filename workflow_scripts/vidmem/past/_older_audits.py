@@ -23,6 +23,7 @@ AFTER_0_2 = ("alpha_tracks", "joined_tars", "photographs", "size_limits", "unrea
 """Conventions that 0.2.0 did not know."""
 UNCHANGED = "the samples begin alike and last as long, so they pass as unchanged"
 UNKNOWN_UNTIL = dict.fromkeys(AFTER_0_2, (0, 2, 0)) | {"few_numbered_images": (0, 3, 0)}
+UNKNOWN_UNTIL |= dict.fromkeys(("episodes", "segments", "tables"), (0, 3, 0))
 """Convention -> the last version that did not know it."""
 PAPER: dict[str, dict[str, tuple[Any, Any]]] = {
     "content": {"threshold": (0.5, 0.4)},

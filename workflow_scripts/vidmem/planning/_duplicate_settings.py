@@ -12,12 +12,12 @@ from typing import Any
 import yaml
 
 from ..corpus._split_folder import SplitFolder
-from ..corpus._tree import is_packed
 from ..corpus.listing import list_source
 from ..errors import VidmemError
+from ._given_paths import is_dataset
+from ._given_paths import is_list as is_list
 from .folder_audit import FEW_FILES, _completed, _labels, _name_of, _reading_keys, _seen_from, _settings, _training_sources
 
-LIST_ENDINGS = (".csv", ".tsv", ".jsonl", ".parquet", ".xlsx")
 FILES_PER_SHARD, MAX_SHARDS = 2000, 1024
 MAX_EXACT_FILES = 20_000
 """Files up to which an exact scan costs less than a few percent of their descriptors."""
@@ -31,8 +31,6 @@ def settings_of_sides(run: str, sides: Mapping[str, dict[str, Any]]) -> dict[str
     """
     settings = {key: value for key, value in _settings(run, sides, {}).items() if key in ("run", "preset", "corpora")}
     settings |= {"coverage": "whole", "duplicates": "training"}
-    for source in settings["corpora"]["training"]["sources"]:
-        source |= {"kind": "list"} if is_list(Path(source["path"])) else {}
     counts = []
     for source in _completed(settings)["corpora"]["training"]["sources"]:
         counts.append(sum(not item.problem for item in list_source(source)))
@@ -45,11 +43,6 @@ def settings_of_sides(run: str, sides: Mapping[str, dict[str, Any]]) -> dict[str
     return settings
 
 
-def is_list(path: Path) -> bool:
-    """Whether a path is a table of files."""
-    return path.suffix.lower() in LIST_ENDINGS and path.is_file()
-
-
 def write_settings(given: argparse.Namespace) -> Path:
     """Write the configuration of a command to results/<name>/duplicates.yaml, and return that file.
 
@@ -58,7 +51,7 @@ def write_settings(given: argparse.Namespace) -> Path:
     """
     folders = {name: Path(one) for name, one in (("training", given.subject), ("held-out", given.against)) if one}
     for folder in folders.values():
-        if not (folder.is_dir() or is_list(folder) or (is_packed(folder) and folder.is_file())):
+        if not is_dataset(folder):
             got = f"{folder}, which {'is another file' if folder.exists() else 'does not exist'}"
             raise VidmemError("a folder, an archive or a list of videos or images", got, os.getcwd())
     name = given.name or "-".join([*(folder.resolve().name for folder in folders.values()), "duplicates"])

@@ -89,9 +89,15 @@ def _add_sources(parser: argparse._ActionsContainer) -> None:
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     """Give a parser the options of an audit of folders."""
-    data = parser.add_argument_group("an audit without a configuration (a folder may also be a zip, a tar or an .npz)")
+    data = parser.add_argument_group(
+        "an audit without a configuration (a folder may also be a zip, a tar, an .npz or a .parquet)"
+    )
     data.add_argument(
-        "--training", type=Path, action=_Last, metavar="FOLDER", help="videos and images that the model was trained on"
+        "--training",
+        type=Path,
+        action=_Last,
+        metavar="FOLDER",
+        help="videos and images that the model was trained on, or a list of them",
     )
     data.add_argument("--generated", type=Path, metavar="FOLDER", action="append", help="its samples; one folder per model")
     data.add_argument(

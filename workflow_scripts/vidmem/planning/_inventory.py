@@ -16,10 +16,13 @@ from ..config import Config
 from ..corpus._contents import content_at
 from ..corpus._folders import FEW_IMAGES, FORKED, NO_FOOTAGE, PHOTOGRAPHS, PREVIEW, SIDE_FILES
 from ..corpus._guesses import spread
+from ..corpus._lerobot import EPISODES
+from ..corpus._media_tables import MASK_COLUMNS, TABLES, TEST_TABLES
 from ..corpus._pictures import COMPOSITED, SCALED, Look
 from ..corpus._places import MEMBER, parse_part
 from ..corpus._recording import Recording
 from ..corpus._samples import _as_source, _is_folder, list_made
+from ..corpus._segments import ALREADY_CUT, SEGMENTS
 from ..corpus._tree import HIDDEN, MASK, UNREAD, is_hidden
 from ..corpus.decode import read_image
 from ..corpus.files import check_file
@@ -44,10 +47,11 @@ def inventory(config: Config) -> list[str]:
     used = {entry["corpus"] for kind in ("models", "inversions") for entry in config[kind].values()}
     used |= {config.get("duplicates")}
     for source in (source for name, corpus in config["corpora"].items() if name in used for source in corpus["sources"]):
-        if source["kind"] in ("folder", "images") and not source["repository"]:
+        if source["kind"] in ("folder", "images", "list") and not source["repository"]:
             with suppress(VidmemError):  # the checks before the first job say what is wrong
                 title = "Held-out data" if source["split"] == "heldout" else "Training data"
-                lines += _folder(title, source, list(islice(listed_items(source), LISTED_FILES)), "caption")
+                if source["kind"] != "list" or _has_times(source):
+                    lines += _folder(title, source, list(islice(listed_items(source), LISTED_FILES)), "caption")
     for name, model in config["models"].items():
         if model["kind"] == "files":
             with suppress(VidmemError):
@@ -61,6 +65,11 @@ def inventory(config: Config) -> list[str]:
             told = f"comments and options such as --n and --w are left out of {some(changed, 'line')} (prompts.columns)"
             lines.append(f"Prompts {_path(model['prompts']['file'])}: {told}")
     return lines
+
+
+def _has_times(source: Config) -> bool:
+    """Whether a list has starts and ends, by its first rows. Nothing is guessed of any other list."""
+    return any({SEGMENTS, ALREADY_CUT} & {*item._read_as} for item in islice(listed_items(source), TIMED))
 
 
 def _path(path: str) -> str:
@@ -141,6 +150,7 @@ def _guesses(read: Sequence[Item], videos: Sequence[Item], caption: str) -> Iter
     if tiles := marked["grids"]:
         grids = some(len({item.place for item in tiles}), "grid")
         yield f"{some(len(tiles), 'tile')} of {grids}{_such_as(tiles[0].name.rpartition(' (')[0], 'grid')}"
+    yield from _parts_of_files(marked)
     for kind in ("archive", "array"):
         if inside := marked[f"{kind}s"]:
             yield f"{some(len(inside), 'item')} in {some(len({item.place.file for item in inside}), kind)}"
@@ -148,6 +158,30 @@ def _guesses(read: Sequence[Item], videos: Sequence[Item], caption: str) -> Iter
     if named := marked["folder_names"]:
         example = _such_as(f"{named[0].copies} for {named[0].name}", "repeats")
         yield f"repeats of {some(len(named), 'item')} from the names of folders{example}"
+
+
+def _parts_of_files(marked: defaultdict[str, list[Item]]) -> Iterator[str]:
+    """What was understood of Parquet files, episodes and segments, from the items by their marks."""
+
+    def files(items: Sequence[Item], noun: str) -> str:
+        return some(len({item.place.file for item in items}), noun)
+
+    def examples(items: Sequence[Item], noun: str) -> str:
+        return some(len({item.example for item in items}), noun)
+
+    if rows := marked[TABLES]:
+        yield f"{examples(rows, 'row')} of {files(rows, 'Parquet file')}"
+    if rows := marked[TEST_TABLES]:
+        yield f"{examples(rows, 'row')} of test or validation files as held out{_such_as(rows[0].name, 'include')}"
+    if rows := marked[MASK_COLUMNS]:
+        yield f"{examples(rows, 'row')} without their masks (include)"
+    if cameras := marked[EPISODES]:
+        yield f"{examples(cameras, 'LeRobot episode')} with {some(len({item.role for item in cameras}), 'camera')}"
+    if segments := marked[SEGMENTS]:
+        key = "include" if segments[0].kind == "folder" else ""
+        yield f"{some(len(segments), 'segment')} of {files(segments, 'file')}{_such_as(segments[0].name, key)}"
+    if clips := marked[ALREADY_CUT]:
+        yield f"{files(clips, 'whole file')}, because the listed times lie outside them (a column start_s always counts)"
 
 
 def _looks(images: Sequence[Item], look: Look) -> Iterator[str]:

@@ -61,12 +61,12 @@ def is_replaced(table: str) -> bool:
     """Whether a video that was searched whole has another fingerprint now. Only files with a later ctime are opened."""
     from ..base.store import load_table
     from ..corpus._places import files_of
-    from ..corpus._recording import Recording, _fingerprint
+    from ..corpus._recording import Recording
 
     for video in filter(None, map(Recording.of_provenance, load_table(table).get("provenance", ()))):
         with suppress_file_faults(OSError, ClipError):  # a file that is gone changes the digest of its shard
             if max(map(os.path.getctime, files_of(video.file, video.part))) > os.path.getmtime(table):
-                if _fingerprint(video._content()) != video.fingerprint:
+                if video.fingerprint_of(video._content()) != video.fingerprint:
                     return True
     return False
 

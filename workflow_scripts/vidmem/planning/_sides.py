@@ -17,9 +17,11 @@ from pathlib import Path, PurePosixPath
 from typing import Any
 
 from ..config import Config, _is_whole
+from ..corpus._episode_lists import is_episode_list
 from ..corpus._folders import Folder
 from ..corpus._guesses import Guesses
 from ..corpus._samples import _as_source, _is_folder, list_made
+from ..corpus._segments import FolderSegments
 from ..corpus._tree import is_packed, matcher
 from ..corpus.files import walk_folder
 from ..corpus.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Place, _names_image
@@ -80,6 +82,22 @@ class _Side:
         excluded = matcher(self.keys.get("exclude", ()))
         return {name: path for name, path in resolved.items() if not excluded(name)}
 
+    @cached_property
+    def cut(self) -> dict[str, set[str]]:
+        """Resolved path of each video of which a folder has only segments -> those of the lists that name these."""
+        found: dict[str, set[str]] = {}
+        with suppress(VidmemError):  # the checks before the first job say what is wrong
+            segments = FolderSegments(self.path / name for name in self.files)
+            for name, file in self.files.items():
+                if lists := segments.lists_of(self.path / name):
+                    found[file] = {*map(os.path.realpath, lists)}
+        return found
+
+    def is_footage(self, name: str) -> bool:
+        """Whether one of `files` is an image or a video, or holds some."""
+        path = self.path / name if self.path.name != name or self.path.is_dir() else self.path
+        return path.suffix.lower() in FOOTAGE or is_packed(path) or (path == self.path and is_episode_list(path))
+
     def claim(self, file: str) -> tuple[int, int]:
         """A file belongs to the innermost folder in which it really lies."""
         return len(self.root.parts) if Path(file).is_relative_to(self.root) else 0, -self.rank
@@ -89,6 +107,8 @@ class _Side:
         if self.rank == other.rank or ((self.is_list or other.is_list) and 2 not in (self.rank, other.rank)):
             return set()
         theirs = set(other.files.values())
+        if 2 not in (self.rank, other.rank) and not theirs.isdisjoint(self.files.values()):
+            theirs -= {file for file, lists in self.cut.items() if file in other.cut and lists.isdisjoint(other.cut[file])}
         return {name for name, file in self.files.items() if file in theirs}
 
     def lost_to(self, other: _Side) -> set[str]:
@@ -99,19 +119,15 @@ class _Side:
         if other.rank != 2 or not shared:
             return shared
         # A list of samples takes the folders that hold nothing else. A single training file in it is a known copy.
-        mixed = {"", *(os.path.dirname(name) for name in self.files.keys() - shared if _is_footage(name))}
+        mixed = {"", *(os.path.dirname(name) for name in self.files.keys() - shared if self.is_footage(name))}
         return {name for name in shared if os.path.dirname(name) not in mixed}
-
-
-def _is_footage(name: str) -> bool:
-    return os.path.splitext(name)[1].lower() in FOOTAGE or is_packed(name)
 
 
 def _shortest(lost: set[str], side: _Side) -> list[str]:
     """The lost images and videos. A folder that has only lost files stands for them, so that it may grow."""
     kept = {parent for name in side.files.keys() - lost for parent in PurePosixPath(name).parents}
     found = set()
-    for name in filter(_is_footage, lost):
+    for name in filter(side.is_footage, lost):
         folders = [str(one) for one in PurePosixPath(name).parents[:-1] if one not in kept]
         found.add(folders[-1] if folders else name)
     return sorted(found)
@@ -129,16 +145,16 @@ def settle(config: Config) -> tuple[Added, list[str]]:
         losses = {other: side.lost_to(other) for own, other in sides.values() if own == corpus}
         lost = set[str]().union(*losses.values())
         if names := _shortest(lost, side) if lost else []:
-            counts = Counter({other: sum(map(_is_footage, own)) for other, own in losses.items()})
+            counts = Counter({other: sum(map(side.is_footage, own)) for other, own in losses.items()})
             keeper = f"the {SIDES[(most := counts.most_common(1)[0][0]).rank]} ({most.path})"
-            if not any(map(_is_footage, side.files.keys() - lost)):
+            if not any(map(side.is_footage, side.files.keys() - lost)):
                 hint = "give each side a folder of its own; to try the audit on known copies, copy the files"
                 raise VidmemError(
                     f"{SIDES[side.rank]} with files of their own", f"only files of {keeper}", str(side.path), hint
                 )
             added[name] = {"exclude": [*side.keys.get("exclude", ()), *(f"/{glob.escape(one)}" for one in names)]}
             where = repr(names[0]) + f" and {len(names) - 1:,} more" * (len(names) > 1)
-            count = sum(map(_is_footage, lost))
+            count = sum(map(side.is_footage, lost))
             notices.append(f"Left out of the {SIDES[side.rank]} ({side.path}): {where}. {count:,} files there are {keeper}.")
         for other in losses if side.is_list and side.rank == 2 else ():
             if both := sorted(other.shared_with(side) - other.lost_to(side)):

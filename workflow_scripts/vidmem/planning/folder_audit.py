@@ -16,12 +16,12 @@ import yaml
 from ..base._system import DEVICE, WINDOWS, relative
 from ..base.code_digest import workflow_folder
 from ..base.identity import slug
-from ..config import Config, complete_config, load_schema
+from ..config import _OF_FOLDERS, Config, complete_config, load_schema
 from ..corpus._samples import _as_source
-from ..corpus._tree import is_packed
 from ..corpus.item import VIDEO_SUFFIXES, Item, readable
-from ..corpus.layouts import is_still, list_folder
+from ..corpus.layouts import LAYOUTS, is_still
 from ..errors import VidmemError
+from ._given_paths import is_dataset, is_folder, is_list
 
 FEW_FILES = 200
 """Training clips up to which one job of each kind reads and describes them all: more would cost more than they save."""
@@ -153,7 +153,7 @@ def _check_given(given: argparse.Namespace) -> None:
     if stated := [] if given.model else [key for key in OF_MODEL if getattr(given, key)]:
         raise VidmemError(f"--model with --{stated[0]}", "no --model", "vidmem audit")
     for folder in filter(None, (given.training, *(given.generated or ()), given.held_out)):
-        if not folder.is_dir() and not (is_packed(folder) and folder.is_file()):
+        if not (is_folder(folder) if folder in (given.generated or ()) else is_dataset(folder)):
             raise VidmemError(
                 "a folder of videos or images",
                 f"{folder}, which {'is a file' if folder.exists() else 'does not exist'}",
@@ -220,6 +220,12 @@ def _settings(run: str, sources: Mapping[str, _Keys], models: Mapping[str, _Keys
         | {key: value for key, value in keys.items() if key != "grid"}
         for name, keys in sources.items()
     ]
+    lists = [source for source in real if is_list(Path(source["path"]))]
+    for source in lists:
+        source["kind"] = "list"
+        # An option holds for all folders. Where there is none, the check of the configuration refuses it.
+        for key in _OF_FOLDERS if models or len(lists) < len(real) else ():
+            source.pop(key, None)
     made = {
         _name_of(label): {"kind": "files", "label": _shown(label), "corpus": "training", "path": "", "captions": "sidecar"}
         | {key: value for key, value in keys.items() if key != "repeats"}
@@ -304,7 +310,7 @@ def _training_items(settings: _Keys) -> list[Item]:
 
 
 def _footage(source: _Keys) -> list[Item]:
-    return [item for item in list_folder(source) if not item.problem]
+    return [item for item in LAYOUTS[source["kind"]].items(source) if not item.problem]
 
 
 def _check_same(file: Path, stored: _Keys, settings: _Keys) -> None:

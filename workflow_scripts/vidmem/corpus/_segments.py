@@ -1,0 +1,236 @@
+"""Lists with a start and an end: each row is a segment of a video. Standard library only, until a video is opened."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import lru_cache
+from itertools import islice
+from pathlib import Path
+from typing import NamedTuple
+
+from ..base._machine_faults import suppress_file_faults
+from ..base.caption_text import checked_text, no_caption
+from ..base.identity import hash_text
+from ..base.list_cells import each_made, find_columns, real_number
+from ..errors import VidmemError
+from ._captions import CAPTION, FILES, LISTS, key_of
+from ._guesses import spread, state_of
+from ._places import Row
+from .item import IMAGE_SUFFIXES, Item, stem_of
+
+SEGMENTS = "segments"
+ALREADY_CUT = "already_cut"
+"""Marks in Item._read_as: of a segment, and of a file that is read whole because its times are those of another video."""
+TIME_NAMES = (
+    "{}_s|{}_sec|{}_secs|{}_second|{}_seconds|{}_time_s|{}_time_sec|{}_time_seconds|{} time (seconds)|{}_time|{}time|time_{}|"
+    "{}_timestamp|timestamp_{}|{}_timecode|{}|clip_{}|segment_{}|t_{}|{}_ms|{}_time_ms|{}_frame|frame_{}"
+)
+"""Names of columns, with a gap for a word such as 'start'. The first that a list has counts."""
+START = "|".join(name.format(word) for name in TIME_NAMES.split("|") for word in ("start", "begin")) + "|from_timestamp"
+END = "|".join(name.format(word) for name in TIME_NAMES.split("|") for word in ("end", "stop")) + "|to_timestamp"
+DURATION = "duration|duration_s|duration_sec|duration_seconds|duration_ms"
+RATE = "fps|frame_rate"
+CLOCK = re.compile(r"(?:0 days )?(?:(\d+):)?(\d+):([0-5]?\d(?:[.,]\d+)?)")
+DATE = re.compile(r"\d{4}[-/]\d\d[-/]\d\d")
+TO_THE_END = ("", "-1", "-1.0", "inf")
+FIRST_ROWS = 1000
+PROBED_ROWS = 16
+"""So many of the first rows of a list are compared with the lengths of their files."""
+SLACK_S = 0.5
+"""Lists round their times to whole seconds."""
+
+Cells = Mapping[str, str]
+
+
+class Span(NamedTuple):
+    """Seconds from the first frame of a file. The end is not part of it; None stands for the end of the file."""
+
+    start_s: float
+    end_s: float | None
+
+
+class TimeColumns:
+    """The columns of a list that say where its segments start and end.
+
+    Attributes:
+        wanted: these columns as read_list takes them; none if the list has no start or no end.
+    """
+
+    def __init__(self, names: Sequence[str]) -> None:
+        self._names = find_columns(names, (START, END, DURATION, RATE))
+        # The column start_s is older than segments, and a duration beside it may be that of the file.
+        has_duration = "duration" in self._names and self._names.get("start_s") != "start_s"
+        self._end = "end_s" if "end_s" in self._names else "duration"
+        has_times = "start_s" in self._names and ("end_s" in self._names or has_duration)
+        self.wanted = [f"{key}|{name}" for key, name in self._names.items()] if has_times else []
+
+    def span(self, row: Cells, file: Path, where: str) -> Span | None:
+        """The segment of a row; None for an image, and for a row without times.
+
+        Raises:
+            VidmemError: a cell is no time, or the end is not after the start.
+        """
+        if file.suffix.lower() in IMAGE_SUFFIXES or DATE.match(row["start_s"]):
+            return None
+        start = self._seconds(row, "start_s", file, where) if row["start_s"] else 0.0
+        if row[self._end] in TO_THE_END:
+            return Span(start, None) if start else None
+        end = self._seconds(row, self._end, file, where)
+        if start is None or end is None:  # reading says what is wrong with the file
+            return None
+        if self._end == "duration":
+            end = round(start + end, 6)
+        if end <= start:
+            raise VidmemError("an end after the start", f"{start:g} to {end:g} s", where)
+        return Span(start, end)
+
+    def _seconds(self, row: Cells, key: str, file: Path, where: str) -> float | None:
+        """A cell in seconds; None for the number of a frame in a file that cannot be opened."""
+        name = self._names[key]
+        try:
+            number = parse_time(row[key])
+            if "frame" in name.lower():
+                rate = parse_time(row["fps"]) if row.get("fps") else _header(file).rate
+                return round(number / rate, 6) if rate else None
+        except ValueError as error:
+            expected = f"a number >= 0 or a time such as 00:01:02.5 in column {name}"
+            raise VidmemError(expected, repr(row[key][:40]), where, str(error)) from None
+        return number / 1000 if name.lower().endswith("ms") else number
+
+    def evidence(self, rows: Iterable[tuple[int, Cells]], file_of: Callable[[str], Path]) -> int:
+        """How many more of some rows lie within a longer file than are times in another video.
+
+        Many data sets come as clips, with the times at which these were cut from their originals.
+        """
+        first = [row for _, row in islice(rows, FIRST_ROWS)]
+        uses = Counter(row["path"] for row in first)
+        votes = 0
+        for row in spread(first, PROBED_ROWS):
+            with suppress(VidmemError):  # listing names all such rows
+                file = file_of(row["path"])
+                span = self.span(row, file, "")
+                if span is None or not (length := _header(file).seconds):
+                    continue
+                end = span.end_s or length
+                lasts_as_long = abs(end - span.start_s - length) <= SLACK_S
+                if span.start_s < length and end <= length + SLACK_S:
+                    votes += not lasts_as_long
+                elif uses[row["path"]] == 1 and (lasts_as_long or span.start_s >= length):
+                    votes -= 1
+        return votes
+
+    @property
+    def are_ours(self) -> bool:
+        """Whether the list has vidmem's own name for the start, which always counts within the listed file."""
+        return self._names.get("start_s") == "start_s"
+
+
+def parse_time(text: str) -> float:
+    """A number, or the time of a clock in seconds. Raises ValueError for anything else, and for a negative number.
+
+    >>> [*map(parse_time, ("2.5", "2.5s", "1:02", "01:00:02,500"))]
+    [2.5, 2.5, 62.0, 3602.5]
+    """
+    if clock := CLOCK.fullmatch(text):
+        return round(3600 * int(clock[1] or 0) + 60 * int(clock[2]) + float(clock[3].replace(",", ".")), 6)
+    number = real_number(text.removesuffix("s").strip())
+    if number < 0:
+        raise ValueError("")
+    return number
+
+
+class Header(NamedTuple):
+    """Length and frame rate of a video; 0 for what is not known."""
+
+    seconds: float = 0.0
+    rate: float = 0.0
+
+
+def _header(file: Path) -> Header:
+    with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
+        return _read_header(file.absolute(), state_of(file))
+    return Header()
+
+
+@lru_cache(maxsize=1024)
+def _read_header(file: Path, state: tuple[int, ...]) -> Header:
+    from .video import open_video
+
+    with open_video(file) as video:
+        return Header(video.length or 0.0, float(video.stream.average_rate or video.stream.guessed_rate or 0))
+
+
+def segment_of(whole: Item, span: Span) -> Item:
+    """A segment of the item of a whole file. The segments of one file are of one training source."""
+    start = _number(span.start_s)
+    name = f"{whole.name} (from {start} s)" if span.end_s is None else f"{whole.name} ({start} to {_number(span.end_s)} s)"
+    return replace(
+        whole,
+        clip_id=f"{whole.source}-{stem_of(whole.name)}-{hash_text(whole.name, *span, whole.crop)[:12]}",
+        name=name,
+        example=name,
+        start_s=span.start_s,
+        end_s=span.end_s,
+        scene=whole.name,
+        _read_as=(*whole._read_as, SEGMENTS),
+    )
+
+
+def _number(seconds: float) -> str:
+    return f"{seconds:.3f}".rstrip("0").rstrip(".")
+
+
+class FolderSegments:
+    """The segments that lists such as metadata.csv cut from the videos of a folder.
+
+    A list counts only if its times clearly lie within these videos. Otherwise all of each video is compared.
+
+    Raises:
+        VidmemError: a list that counts has rows with wrong times.
+    """
+
+    def __init__(self, files: Iterable[Path]) -> None:
+        self._rows = defaultdict[str, list[tuple[Span | None, str, Row]]](list)
+        for path in files:
+            if path.name.lower() in LISTS:
+                self._read(path)
+
+    def _read(self, path: Path) -> None:
+        from ..base.list_files import open_list, read_list
+
+        def file_of(name: str) -> Path:
+            return path.parent / name.replace("\\", "/")
+
+        try:
+            names = open_list(path)[0]
+            times = TimeColumns(names)
+            found = find_columns(names, [FILES])
+            if not times.wanted or not found:
+                return
+            rows = [*read_list(path, [f"path|{found['file_name']}"], [*CAPTION, *times.wanted])]
+        except VidmemError:  # a side file of some tool
+            return
+        if times.evidence(spread(rows, FIRST_ROWS), file_of) <= 0:
+            return
+        spans = [*each_made(rows, lambda one: times.span(one[1], file_of(one[1]["path"]), f"{path}, line {one[0]}"), path)]
+        for (line, row), span in zip(rows, spans):
+            self._rows[key_of(file_of(row["path"]))].append((span, row["caption"], Row(str(path), line)))
+
+    def lists_of(self, path: Path) -> set[str]:
+        """The lists that cut segments from a file; none if it is read whole."""
+        return {row.table for span, _, row in self._rows.get(key_of(path), ()) if span}
+
+    def items(self, whole: Item, with_captions: bool) -> list[Item]:
+        """An item for each row that names the file of an item."""
+        found = []
+        for span, caption, row in self._rows[key_of(whole.place.file)]:
+            item = replace(whole, row=row)
+            if with_captions and (caption or "metadata" in whole._read_as):
+                text, fault = checked_text(caption)
+                item = replace(item, caption=text, noticed=no_caption(fault))
+            found.append(segment_of(item, span or Span(0.0, None)))
+        return found
