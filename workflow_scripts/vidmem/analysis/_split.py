@@ -94,9 +94,7 @@ def _links(tables: Tables, scenes: bool) -> dict[str, set[str]]:
     pairs = pairs[pairs["other_set"] == TRAINING]
     intros = {frozenset(pair) for pair in pairs.loc[pairs["relation"] == INTRO, ["id", "other_id"]].to_numpy()}
     with_intro = {name for pair in intros for name in pair}
-    linked = pairs.loc[
-        pairs["relation"].isin([*ON_ONE_SIDE, *[SCENE] * scenes]), ["id", "other_id"]
-    ].to_numpy()
+    linked = pairs.loc[pairs["relation"].isin([*ON_ONE_SIDE, *[SCENE] * scenes]), ["id", "other_id"]].to_numpy()
     grouped = items[items["group"] != ""]
     best = dict(zip(grouped["id"], grouped.sort_values("keep", kind="stable").groupby("group")["id"].last()[grouped["group"]]))
     lifted = [(best.get(one, one), best.get(other, other)) for one, other in linked]

@@ -2,10 +2,41 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+import os
+import posixpath
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import cache
+from itertools import takewhile
+from typing import Any
 
-from .item import Item, Place
+from ..base.caption_text import decode_text
+from ..base.list_cells import find_columns
+from ._captions import CAPTIONS, FILES, LISTS, PATH_LISTS, PROMPT_LISTS
+from ._file_lists import FileList, ListReader, Mention
+from ._folders import PREVIEW
+from ._namesakes import MAX_PARTS, Namesakes
+from ._roles import INPUTS, MAIN, MASKS, class_folders, ending_of, of_folder, of_stem, role_words
+from ._set_files import SetFiles, is_footage
+from ._trainer_folders import TrainerFolders
+from .item import Item, Place, readable
+
+OF_FILES = ("folder", "images", "list")
+"""Kinds of sources whose files a user has arranged."""
+LABEL_COLUMNS = "label|class|class_name|class_label|category|concept"
+MAX_LABEL_BYTES = 256
+CAPTION = "caption"
+CACHE = "cache"
+MASK = "mask"
+THUMBNAIL = "preview"
+KINDS = {
+    "subtitles": (".srt", ".vtt", ".ass"),
+    "sound": (".wav", ".mp3", ".flac", ".m4a", ".aac", ".ogg", ".opus"),
+    "labels": (".xml", ".cls"),
+    CAPTION: (".txt", ".caption"),
+}
+"""Kind of a sidecar -> its endings."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,6 +59,279 @@ class Part:
     set_aside: str = ""
 
 
-def parts_of(listed: Iterable[tuple[dict, Item]]) -> dict[str, Part]:
-    """Clip id -> its part, for the items of a corpus, each with its source of the configuration."""
-    return {item.clip_id: Part(item.example or item.name, item.role, item.label) for _, item in listed}
+class Examples:
+    """The examples of one source of the configuration, and what each of its files belongs to.
+
+    Args:
+        items: all that the source lists.
+        foreign: absolute paths of the files of other sources. They belong to no example of this one.
+
+    Attributes:
+        parts: clip id -> its part, for the images and videos.
+        owners: name of a sidecar -> clip ids of the items that it belongs to; none if its footage is not compared.
+        lists: the lists that name files, by their names.
+        uncompared: the images and videos that are excluded, or that a list leaves out.
+    """
+
+    def __init__(self, source: Mapping[str, Any], items: Sequence[Item], foreign: Collection[str] = ()) -> None:
+        self.files = files = SetFiles(source, items)
+        unlisted = files.places if files.is_list else files.excluded
+        self.uncompared = {name for name in unlisted if is_footage(name) and name not in files.footage}
+        self.owners: dict[str, set[str]] = {}
+        self.lists: dict[str, FileList] = {}
+        self._previews = {item.name for item in items if item.problem.startswith(PREVIEW)}
+        self._together = {clip_id: [clip_id] for clip_id in files.items}
+        self._columns: dict[str, str] = {}
+        self._listed_labels: dict[str, str] = {}
+        self._rows = defaultdict[str, dict[int, set[str]]](dict)
+        folders = TrainerFolders(files)
+        self._aside = folders.set_aside()
+        footage = sorted({*files.footage, *self.uncompared})
+        self._namesakes = Namesakes(files, footage, folders.controls)
+        self._join_stated()
+        self._join_namesakes({name for name in self.uncompared if files.places[name].file in foreign})
+        self._find_sidecars(ListReader(files, footage))
+        self.parts = self._parts()
+
+    def items_of(self, names: Iterable[str]) -> set[str]:
+        """Clip ids of the items that some files hold or belong to."""
+        found: set[str] = set()
+        for name in names:
+            found.update(self.files.footage.get(name) or self.owners.get(name, ()))
+            if name in self.files.videos_of_frames:
+                found.add(self.files.videos_of_frames[name])
+        return found
+
+    def needed_by_row(self, name: str, number: int) -> list[set[str]]:
+        """For each file that a row of a list names, the items of which one must be there; [] if it is about no example."""
+        listed = self.lists[name]
+        if stated := self._stated_by_row(name, number):
+            return [stated]
+        if number in listed.stale:
+            return [set()]
+        mentioned = (mention.names for mention in listed.mentions[number])
+        return [self.items_of(names) for names in mentioned if any(map(self._is_of_footage, names))]
+
+    def kind_of(self, name: str) -> str:
+        """What a sidecar is, in a word. Of a part of an example, it tells whether that is a MASK."""
+        words = self._words_of(name)
+        ending = ending_of(name)
+        if readable(name) in self._previews:
+            return THUMBNAIL
+        if is_footage(name):
+            return MASK if words & MASKS else "control"
+        if self._namesakes.is_cache(name):
+            return CACHE
+        if words & MASKS:
+            return "labels"
+        return next((kind for kind, endings in KINDS.items() if ending in endings), readable(f"{ending} file".strip()))
+
+    def _words_of(self, name: str) -> frozenset[str]:
+        return self._namesakes.role(name).words | role_words(self._columns.get(name, ""))
+
+    def _is_of_footage(self, name: str) -> bool:
+        return any(name in known for known in (self.files.footage, self.owners, self.uncompared, self.files.videos_of_frames))
+
+    def _stated_by_row(self, name: str, number: int) -> set[str]:
+        """The items that were made of a row. Its file alone does not tell a segment."""
+        return self._rows.get(name, {}).get(self.lists[name].table.lines[number], set())
+
+    def _join(self, clip_ids: Iterable[str]) -> None:
+        groups = {id(self._together[clip_id]): self._together[clip_id] for clip_id in clip_ids}
+        if len({self._aside.get(group[0]) for group in groups.values()}) != 1:
+            return
+        largest = max(groups.values(), key=len)
+        for group in groups.values():
+            if group is not largest:
+                largest += group
+                self._together |= dict.fromkeys(group, largest)
+
+    def _join_stated(self) -> None:
+        first: dict[str, str] = {}
+        for clip_id, item in self.files.items.items():
+            if item.example:
+                self._join([first.setdefault(item.example, clip_id), clip_id])
+            if row := getattr(item, "row", None):
+                self._rows[self.files.name_of(row.table)].setdefault(row.line, set()).add(clip_id)
+
+    def _join_namesakes(self, foreign: Collection[str]) -> None:
+        for one, other in self._namesakes.pairs():
+            if one in foreign or other in foreign:
+                continue
+            if one in self.uncompared or other in self.uncompared:  # such a part follows its example as a sidecar does
+                sidecar, owner = (one, other) if one in self.uncompared else (other, one)
+                self.owners.setdefault(sidecar, set()).update(self.items_of([owner]))
+            else:
+                self._join_files([one, other])
+
+    def _join_files(self, names: Sequence[str]) -> None:
+        """Join the items of some files. Files of many items, such as two arrays, are joined item by item."""
+        held = [self.files.footage.get(name) or sorted(self.items_of([name])) for name in names]
+        if any(getattr(self.files.items[own[0]], "episode", None) for own in held):
+            return
+        if len({len(own) for own in held}) == 1:
+            for clip_ids in zip(*held):
+                self._join(clip_ids)
+        elif min(map(len, held)) == 1:  # the segments of a video share its control
+            self._join(clip_id for own in held for clip_id in own)
+
+    def _find_sidecars(self, reader: ListReader) -> None:
+        """A namesake nearby is the surest sign, then a row of a list, and then a namesake anywhere."""
+        files = self.files
+        others = [name for name in files.places if not self._is_of_footage(name) and name not in files.own_results]
+        for name in others:
+            is_list = name in self._rows or posixpath.basename(name).lower() in (*LISTS, *PATH_LISTS, *PROMPT_LISTS)
+            if not is_list and name != files.subject:
+                self._attach(name, self._namesakes.near(name))
+        candidates = [name for name in others if name not in self.owners and (name in self._rows or not files.is_hidden(name))]
+        if files.is_list:
+            candidates = [name for name in candidates if name == files.subject or posixpath.basename(name) in LISTS]
+        self.lists = reader.lists_among(candidates)
+        for name in self.lists:
+            self._follow_list(name)
+        for name in others:
+            if name not in self.owners and name not in self.lists and not files.is_hidden(name):
+                self._attach(name, self._namesakes.near(name) or self._namesakes.around(name))
+        left = [name for name in others if name not in self.owners and name not in self.lists]
+        for name, footage in self._namesakes.far(left, self.owners).items():
+            self._attach(name, footage)
+        for name, listed in list(self.lists.items()):
+            needed = [own for number in range(len(listed.mentions)) for own in self.needed_by_row(name, number)]
+            clip_ids = set[str]().union(*needed)
+            is_of_one = len({id(self._together[clip_id]) for clip_id in clip_ids}) == 1 and all(needed)
+            if is_of_one and self._namesakes.around(name):  # it lies in the folder of its example
+                self.owners[name] = clip_ids
+            if not needed or name in self.owners:
+                del self.lists[name]
+
+    def _attach(self, name: str, footage: Sequence[str]) -> None:
+        if footage:
+            self.owners[name] = self.items_of(footage)
+
+    def _follow_list(self, name: str) -> None:
+        """Join the files that a row names, and take its label."""
+        listed = self.lists[name]
+        columns = list(dict.fromkeys(column for row in listed.table.rows for column, _ in row))
+        known = find_columns(columns, [LABEL_COLUMNS, CAPTIONS])
+        is_for_training = name in self._rows or name == self.files.subject or posixpath.basename(name).lower() in LISTS
+        for number, (row, mentions) in enumerate(zip(listed.table.rows, listed.mentions)):
+            sure = [mention for mention in mentions if len(mention.names) == 1]
+            footage = [mention for mention in sure if mention.names[0] in self.files.footage]
+            stated = self._stated_by_row(name, number)
+            clip_ids = stated or self.items_of(mention.names[0] for mention in footage or sure)
+            parts = footage if is_for_training else _parts_of_row(footage, "caption" in known)
+            if len(names := list(dict.fromkeys(mention.names[0] for mention in parts))) > 1:
+                self._join_files(names)
+                self._columns |= {mention.names[0]: mention.column for mention in parts}
+            for column, _, (file,) in sure if stated or footage else ():
+                if file not in self.files.footage and file not in self.lists:
+                    self.owners.setdefault(file, set()).update(clip_ids)
+                    self._columns[file] = column
+                    if is_footage(file) and self.kind_of(file) != MASK:  # on both sides, it would leak
+                        self._join([next(iter(self.owners[file] - clip_ids), min(clip_ids)), *clip_ids])
+            if "label" in known and (label := dict(row).get(known["label"])):
+                self._listed_labels |= dict.fromkeys(clip_ids, label)
+
+    def _parts(self) -> dict[str, Part]:
+        annotations = self._annotations()
+        groups = [sorted(group, key=self._rank) for group in {id(group): group for group in self._together.values()}.values()]
+        folder_labels = self._folder_labels(groups)
+        parts = {}
+        uses = Counter[str]()
+        for group in groups:
+            main = self.files.items[group[0]]
+            example = _numbered(main.example or main.name, uses)
+            stated = (self.files.items[one].label or self._listed_labels.get(one) for one in group)
+            label = readable(next(filter(None, stated), folder_labels.get(group[0], "")))
+            roles = Counter[str]()
+            for clip_id in group:
+                role = _numbered(self._role(clip_id, group), roles) if len(group) > 1 else self.files.items[clip_id].role
+                parts[clip_id] = Part(example, role, label, annotations.get(clip_id, {}), self._aside.get(clip_id, ""))
+        return parts
+
+    def _rank(self, clip_id: str) -> tuple[bool, bool, str]:
+        """An example is named after its part with a caption, and not after an input."""
+        item = self.files.items[clip_id]
+        name = self.files.names[clip_id][0]
+        return not item.caption, bool(self._words_of(name) & INPUTS), item.name
+
+    def _role(self, clip_id: str, group: Sequence[str]) -> str:
+        name = self.files.names[clip_id][0]
+        words = self._namesakes.role_among(name, (self.files.names[one][0] for one in group[:MAX_PARTS]))
+        named = self._columns.get(name) or self._namesakes.sample_role(name) or "_".join(words)
+        return readable(self.files.items[clip_id].role or named or "main")
+
+    def _annotations(self) -> dict[str, dict[str, Place]]:
+        found = defaultdict[str, dict[str, Place]](dict)
+        for name, clip_ids in sorted(self.owners.items()):
+            kind = self.kind_of(name)
+            if ending_of(name) == ".cls":  # the class of a sample of WebDataset
+                self._listed_labels |= dict.fromkeys(clip_ids, decode_text(self.files.read(name, MAX_LABEL_BYTES))[0].strip())
+            for clip_id in clip_ids if kind not in (CACHE, THUMBNAIL) else ():
+                if kind != CAPTION or not self.files.items[clip_id].caption:
+                    found[clip_id].setdefault(kind, self.files.places[name])
+        return found
+
+    def _folder_labels(self, groups: Sequence[Sequence[str]]) -> dict[str, str]:
+        """Clip id of the first part of an example -> its class by its folders, if the set has several classes."""
+        videos = {clip_id: name for name, clip_id in self.files.videos_of_frames.items()}
+        found = {}
+        for first, *others in groups:
+            if first in self._aside or getattr(self.files.items[first], "episode", None):
+                continue
+            folder, file = posixpath.split(videos.get(first, self.files.names[first][0]))
+            if not of_stem(posixpath.splitext(file)[0]).rest and others:  # 7/source.png lies in the folder of its example
+                folder = posixpath.dirname(folder)
+            if names := [name for name in class_folders(folder) if not (others and of_folder(name).role)]:
+                found[first] = names
+        if len({tuple(names) for names in found.values()}) < 2:
+            return {}
+        shared = sum(1 for _ in takewhile(lambda level: len(set(level)) == 1, zip(*found.values())))
+        return {clip_id: "/".join(names[shared:]) for clip_id, names in found.items()}
+
+
+def _numbered(name: str, uses: Counter[str]) -> str:
+    """A name that is new among `uses`, which counts it."""
+    uses[name] += 1
+    return name if uses[name] == 1 else f"{name} ({uses[name]})"
+
+
+@cache
+def _is_file_column(column: str) -> bool:
+    return bool(role_words(column) or find_columns([column], [FILES]) or column.endswith("_file_name"))
+
+
+def _parts_of_row(footage: Sequence[Mention], has_captions: bool) -> list[Mention]:
+    """The parts of an example in a row of any list. The report of a search for duplicates names two files in a row, too."""
+    if [mention.column for mention in footage] == ["", "rest"]:
+        return list(footage) if len({posixpath.dirname(mention.names[0]) for mention in footage}) > 1 else []
+    named = [mention for mention in footage if _is_file_column(mention.column)]
+    return named if has_captions or any(role_words(mention.column) - MAIN for mention in named) else []
+
+
+def examples_of(listed: Iterable[tuple[dict, Item]]) -> dict[str, Examples]:
+    """Name of a source -> its examples, for the sources OF_FILES among the items of a corpus."""
+    sources = {}
+    items = defaultdict[str, list[Item]](list)
+    for source, item in listed:
+        if source["kind"] in OF_FILES and not source.get("repository"):
+            sources[source["name"]] = source
+            items[source["name"]].append(item)
+    found = {}
+    for name, source in sources.items():
+        foreign = {os.path.abspath(item.place.file) for other in items if other != name for item in items[other]}
+        found[name] = Examples(source, items[name], foreign)
+    return found
+
+
+def parts_of(listed: Iterable[tuple[dict, Item]], examples: Mapping[str, Examples] | None = None) -> dict[str, Part]:
+    """Clip id -> its part, for the items of a corpus, each with its source of the configuration.
+
+    Args:
+        examples: the examples_of these items, if they are known already.
+    """
+    listed = list(listed)
+    parts = {item.clip_id: Part(item.example or item.name, item.role, item.label) for _, item in listed}
+    for own in (examples_of(listed) if examples is None else examples).values():
+        parts |= own.parts
+    return parts
