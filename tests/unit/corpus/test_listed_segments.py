@@ -94,3 +94,13 @@ def test_two_sides_may_have_segments_of_one_file_but_not_one_list(root, tmp_path
     assert settled(str(other)) == ({}, [])
     with pytest.raises(VidmemError, match="files of their own"):
         settled(str(root))
+
+
+@pytest.mark.parametrize(
+    ("name", "times", "item"),
+    [("train.csv", ",", "a.mp4"), ("metadata.csv", ",", "a.mp4"), ("metadata.csv", "1,2", "a.mp4 (1 to 2 s)")],
+)
+def test_an_absolute_path_names_the_link_to_its_file(root, tmp_path, name, times, item):
+    side = fill(tmp_path / "side", {name: f"file_name,text,start_time,end_time\n{root / 'a.mp4'},dawn,{times}"})
+    (side / "a.mp4").symlink_to(root / "a.mp4")
+    assert footage(side)[item].caption == "dawn"

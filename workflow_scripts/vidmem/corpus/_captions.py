@@ -54,6 +54,11 @@ def key_of(path: Path | str) -> str:
     return unicodedata.normalize("NFC", os.path.normpath(path))
 
 
+def target_of(stated: str) -> str:
+    """The key of the file to which an absolute path leads; '' for a relative one. A split has links to such files."""
+    return key_of(os.path.realpath(stated)) if os.path.isabs(stated) and "\0" not in stated else ""
+
+
 def text_of(file: File) -> str:
     """All of a text; '' if it cannot be read or decoded."""
     from ..base.list_files import ARRAY
@@ -160,6 +165,10 @@ class CaptionLists:
         return {key_of(os.path.abspath(path)): path for path in self._footage}
 
     @cached_property
+    def _by_target(self) -> dict[str, Path]:
+        return {key_of(os.path.realpath(path)): path for path in self._by_path.values()}
+
+    @cached_property
     def _by_name(self) -> Mapping[str, list[Path]]:
         """The files by their names and stems, with and without their folders. A folder's name ends in a slash."""
         found = defaultdict[str, list[Path]](list)
@@ -177,8 +186,8 @@ class CaptionLists:
         for start in (folder, self._root) if inside else (folder,):
             if found := self._by_path.get(key_of(os.path.abspath(start / stated))):
                 return found
-        if os.path.isfile(folder / stated):  # another file of the same name
-            return None
+        if os.path.isfile(folder / stated):  # the target of a link, or another file of the same name
+            return self._by_target.get(key_of(os.path.realpath(folder / stated)))
         named = Path(key_of(stated))
         renamed = bool(re.match(r"/|\w:/", stated)) and f"{named.parent.name}/" not in self._by_name
         bare = inside and (renamed or not named.parent.name)
@@ -220,7 +229,7 @@ class FolderCaptions:
             texts = sorted((path for path in self._all if path.suffix.lower() == ending), reverse=True)  # .txt replaces .TXT
             self.texts |= {path.with_suffix(""): path for path in texts}
         self.lists = [path for path in self._all if path.name.lower() in LISTS and _names_files(path)]
-        self.listed = _listed(self.lists)
+        self.listed = _listed(self.lists, self._footage)
         self.files = {*filter(None, map(self._text_beside, self._footage)), *self.lists}
         """Files that only hold captions."""
         self._has_prompts = cache(self._probe)
@@ -375,12 +384,19 @@ def _names_files(path: Path) -> bool:
     return False
 
 
-def _listed(lists: Iterable[Path]) -> Mapping[str, list[str]]:
+def _listed(lists: Iterable[Path], footage: Iterable[Path]) -> Mapping[str, list[str]]:
     """Captions by the path of their file."""
     captions = defaultdict[str, list[str]](list)
+    by_target = defaultdict[str, list[str]](list)
     for path in lists:
         from ..base.list_files import read_list
 
         for _, row in read_list(path, FILE, CAPTION):
-            captions[key_of(path.parent / row["file_name"].replace("\\", "/"))].append(row["caption"])
+            stated = row["file_name"].replace("\\", "/")
+            captions[key_of(path.parent / stated)].append(row["caption"])
+            if target := target_of(stated):
+                by_target[target].append(row["caption"])
+    for path in footage if by_target else ():
+        if texts := by_target.get(key_of(os.path.realpath(path))):
+            captions.setdefault(key_of(path), texts)
     return captions

@@ -142,7 +142,7 @@ def _group_starts(path: Path, state: tuple[int, ...]) -> list[int]:
 
 
 def _cells(path: Path, state: tuple[int, ...], group: int, column: str) -> Any:
-    """A column of a row group as an Arrow array. Those that were used last are kept."""
+    """A column of a row group as an Arrow array. The latest arrays stay in memory."""
     key = path, state, group, column
     with _LOADING:
         if key not in _kept:

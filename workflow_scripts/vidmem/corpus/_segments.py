@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -17,7 +18,7 @@ from ..base.caption_text import checked_text, no_caption
 from ..base.identity import hash_text
 from ..base.list_cells import each_made, find_columns, real_number
 from ..errors import VidmemError
-from ._captions import CAPTION, FILES, LISTS, key_of
+from ._captions import CAPTION, FILES, LISTS, key_of, target_of
 from ._guesses import spread, state_of
 from ._places import Row
 from .item import IMAGE_SUFFIXES, Item, stem_of
@@ -218,16 +219,23 @@ class FolderSegments:
             return
         spans = [*each_made(rows, lambda one: times.span(one[1], file_of(one[1]["path"]), f"{path}, line {one[0]}"), path)]
         for (line, row), span in zip(rows, spans):
-            self._rows[key_of(file_of(row["path"]))].append((span, row["caption"], Row(str(path), line)))
+            self._rows[target_of(row["path"]) or key_of(file_of(row["path"]))].append(
+                (span, row["caption"], Row(str(path), line))
+            )
+
+    def _rows_of(self, path: Path) -> list[tuple[Span | None, str, Row]]:
+        if not self._rows:
+            return []
+        return self._rows.get(key_of(path)) or self._rows.get(key_of(os.path.realpath(path)), [])
 
     def lists_of(self, path: Path) -> set[str]:
         """The lists that cut segments from a file; none if it is read whole."""
-        return {row.table for span, _, row in self._rows.get(key_of(path), ()) if span}
+        return {row.table for span, _, row in self._rows_of(path) if span}
 
     def items(self, whole: Item, with_captions: bool) -> list[Item]:
         """An item for each row that names the file of an item."""
         found = []
-        for span, caption, row in self._rows[key_of(whole.place.file)]:
+        for span, caption, row in self._rows_of(Path(whole.place.file)):
             item = replace(whole, row=row)
             if with_captions and (caption or "metadata" in whole._read_as):
                 text, fault = checked_text(caption)
