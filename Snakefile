@@ -79,6 +79,8 @@ rule duplicates:
         f"{audit.root}/duplicates.json",
         f"{audit.root}/duplicates.html",
         f"{audit.root}/keep.txt",
+        f"{audit.root}/keep-all.txt",
+        f"{audit.root}/delete.txt",
 
 
 rule tables:

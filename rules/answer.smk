@@ -58,7 +58,12 @@ def page_of(targets):
     if name not in PAGES or stale or not page.exists():
         return ""
     beside = PAGES[name]
-    more = f"\nFiles to keep: {audit.root}/keep.txt" * (name == "duplicates")  # it has the held-out files of a split, too
+    more = ""
+    if name == "duplicates":  # these lists have the held-out files of a split, too
+        more += f"\nFiles to keep: {audit.root}/keep-all.txt (keep.txt has only the videos and images)"
+        more += f"\nSafe to delete: {audit.root}/delete.txt"
+        if Path(audit.root, "kept-lists").is_dir():
+            more += f"\nYour lists without the dropped rows: {audit.root}/kept-lists"
     more += f"\nThe page: {audit.root}/duplicates.html" * (name in ("duplicates", "split"))
     return f"\n{page.read_text(encoding='utf-8')}\nThe same as {beside[0]}: {page.with_suffix(beside[1])}{more}"
 

@@ -1,7 +1,7 @@
 """Before training: duplicates and leaks in a corpus, and a split without them. Its held-out sources are the other set.
 
 Takes: descriptors of the keyframes of one corpus that is searched whole; its index, if the search uses one.
-Makes: the pairs that share footage, by part; tables, a list to keep and a page; the folders of a split.
+Makes: the pairs that share footage, by part; tables, lists to keep and to delete, and a page; the folders of a split.
 """
 
 
@@ -72,6 +72,9 @@ rule write_duplicates:
         "results/{run}/pairs.csv",
         "results/{run}/captions.csv",
         "results/{run}/keep.txt",
+        "results/{run}/keep-all.txt",
+        "results/{run}/delete.txt",
+        "results/{run}/files.csv",
     log:
         "results/{run}/logs/write_duplicates.log",
     conda:
@@ -80,6 +83,7 @@ rule write_duplicates:
         mem_mb=growing(3000),
     params:
         listed=digest_files(*audit.label_files),
+        files=_digest_of_all_files,
         code=digest_of("write_duplicates"),
     script:
         "../workflow_scripts/write_duplicates.py"

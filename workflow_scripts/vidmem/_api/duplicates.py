@@ -6,19 +6,21 @@ import json
 import os
 import sys
 import tempfile
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
 import pandas as pd
 
-from .._pipeline.duplicate_files import save_duplicates, save_split, split_folder
+from .._pipeline.duplicate_files import SPLIT_FILES, save_duplicates, save_split, split_folder
 from .._pipeline.duplicates import pairs_of_part
 from .._pipeline.files import extract_shard, stated_footage
+from .._pipeline.kept_files import FILES
 from .._pipeline.records import Corpus
 from ..analysis._duplicates import TRAINING
 from ..audit import Audit
 from ..base.shards import LISTED
+from ..base.store import load_csv
 from ..corpus._source_names import AUTO
 from ..corpus._tree import is_packed
 from ..errors import VidmemError
@@ -41,16 +43,19 @@ class Duplicates:
         pairs: a row for each span that two files share, with their `relation` and the seconds of both.
         captions: the captions that many different items share.
         answer: what `--json` prints.
+        files: a row for every file of the first set, also for captions, masks and lists. It says whether to `keep` the file,
+            or in a split its `side`, and the `reason`.
     """
 
     items: pd.DataFrame
     pairs: pd.DataFrame
     captions: pd.DataFrame
     answer: dict[str, Any]
+    files: pd.DataFrame = field(default_factory=pd.DataFrame)
 
     @property
     def keep(self) -> list[str]:
-        """The files of the first set that are neither duplicates nor leaks."""
+        """The videos and images of the first set that are neither duplicates nor leaks. `files` has their sidecars, too."""
         return self.items.loc[self.items["keep"] & (self.items["set"] == TRAINING), "file"].tolist()
 
     @property
@@ -96,9 +101,9 @@ def split(
     Args:
         folder: a folder, an archive or a table of files. It is only read.
         out: a new or empty folder, or an earlier split of `folder`, whose files keep their sides.
-        held_out: share of the items that is held out, 0 to 1.
+        held_out: share of the examples of each class that is held out, 0 to 1.
         scenes: whether the items of one scene stay on one side, too.
-        copy: whether files are copied, and not linked.
+        copy: whether videos and images are copied, and not linked. All other files are copies anyway.
         against: another set, such as the test data. Files that share footage with it are left out.
         sources: the files of one source stay on one side; see `scan`.
         fps, descriptors, progress, cache, device, labels, weights, reading: see `scan`.
@@ -153,4 +158,6 @@ def _search(
                     reason=table["reason"].where(table["reason"] != "", items["reason"].to_numpy()).to_numpy(),
                 )
         answer = json.loads((root / ("split.json" if "split" in config else "duplicates.json")).read_text(encoding="utf-8"))
-        return Duplicates(items, pairs, captions, answer)
+        texts = dict.fromkeys(("file", "example", "reason"), str)
+        files = load_csv(root / (SPLIT_FILES if "split" in config else FILES), dtype=texts)
+        return Duplicates(items, pairs, captions, answer, files)

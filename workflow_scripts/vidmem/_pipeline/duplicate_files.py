@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -11,22 +10,28 @@ from typing import Any
 import pandas as pd
 
 from ..analysis._decisions import decided_pairs
-from ..analysis._duplicates import TRAINING, Tables, answer_of, duplicate_tables, examples
+from ..analysis._duplicates import TRAINING, Tables, answer_of, duplicate_tables
+from ..analysis._set_summary import change_lines, example_lines, recognized
 from ..analysis._split import HELD_OUT, LEFT_OUT, SIDES, split_answer, split_table
-from ..analysis._text import on_one_line
 from ..base._fetching.pinned import weights_in
 from ..base._system import as_typed, relative
-from ..base.store import load_csv, load_tables, save_csv, save_json, save_text, write_atomic
-from ..corpus._examples import parts_of
+from ..base.store import load_csv, load_tables, save_csv, save_json, save_text
+from ..corpus._episode_lists import save_episode_lists
+from ..corpus._examples import Examples, examples_of, parts_of
+from ..corpus._segments import SEGMENTS
 from ..corpus._source_names import AUTO, SCENES, File, named_sources, setting_of
-from ..corpus._split_folder import SplitFolder, loose_files
+from ..corpus._split_folder import SplitFolder
+from ..corpus._split_sides import Sides
 from ..corpus.files import walk_folder
-from ..corpus.item import Item
+from ..corpus.item import Item, readable
 from ..corpus.listing import list_corpus
 from ..errors import VidmemError
+from .kept_files import save_kept_files
 from .records import Corpus
 
 NAMES = Tables("duplicates.csv", "pairs.csv", "captions.csv")
+SPLIT_FILES = "split-files.csv"
+BOTH = "both"
 NUMBERS = ("seconds", "score", "start_s", "end_s", "other_start_s", "other_end_s")
 OTHERS = {"keep": bool, "leak": bool, "repeats": int, "items": int}
 """Columns of those files that are neither text nor NUMBERS."""
@@ -38,22 +43,19 @@ def corpus_name(config: Mapping[str, Any]) -> str:
 
 
 def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found: pd.DataFrame, search: str) -> Tables:
-    """Save the tables, the list to keep, and the answer as JSON and as text; see duplicate_tables and answer_of."""
+    """Save the tables, the lists to keep and to delete, and the answer as JSON and as text; see duplicate_tables and answer_of."""
     clips = load_tables([clips for clips, *_ in corpus.references["content"].files])
     listed = _listed(config)
     decided = decided_pairs(config["labels"]["file"], clips, clips)
-    tables = duplicate_tables(clips, found, corpus.footage, decided, parts_of(listed.values()))
+    sets = examples_of(listed.values())
+    tables = duplicate_tables(clips, found, corpus.footage, decided, parts_of(listed.values(), sets))
     for name, table in zip(NAMES, tables):
         save_csv(root / name, table)
-    lines = list[str]()
-    for name in tables.items.query("keep and set == @TRAINING")["id"]:
-        source, item = listed[name]
-        folder = Path(source["path"]) if os.path.isdir(source["path"]) else Path(source["path"]).parent
-        lines += [relative(file, folder) for file in loose_files(item)] or [item.name]
-    # A line break in a name would let the list name another file.
-    text = "".join(f"{json.dumps(line) if {*line} & {chr(10), chr(13)} else line}\n" for line in dict.fromkeys(lines))
-    write_atomic(root / "keep.txt", lambda file: file.write(os.fsencode(text)))
+    cleaned = [sets[source["name"]] for source in _training_sources(config) if source["name"] in sets]
     answer = answer_of(tables, search) | {"weights": weights_in([corpus.references["content"].provenance])}
+    answer |= save_kept_files(root, tables.items, listed, cleaned)
+    answer["examples"] = recognized(cleaned)
+    answer["summary"] += example_lines(answer["examples"])
     save_json(root / "duplicates.json", answer)
     save_text(root / "duplicates.txt", "\n".join(answer["summary"]) + "\n")
     return tables
@@ -73,7 +75,7 @@ def load_duplicates(root: Path) -> Tables:
 
 def _listed(config: Mapping[str, Any]) -> dict[str, tuple[dict, Item]]:
     sources = config["corpora"][corpus_name(config)]["sources"]
-    return {item.clip_id: (source, item) for source, item in reversed(list_corpus(sources))}
+    return {item.clip_id: (source, item) for source, item in list_corpus(sources)}
 
 
 def _training_sources(config: Mapping[str, Any]) -> list[dict[str, Any]]:
@@ -96,36 +98,97 @@ def split_folder(config: Mapping[str, Any]) -> SplitFolder:
 
 def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.DataFrame:
     """Fill the folder of the split from the files of save_duplicates, and save its table and its answer beside these."""
-    tables, folder, listed, asked = load_duplicates(root), split_folder(config), _listed(config), config["split"]
+    tables = load_duplicates(root)
+    folder = split_folder(config)
+    listed = _listed(config)
+    asked = config["split"]
+    (source,) = _training_sources(config)
+    examples = examples_of(listed.values())[source["name"]]
     items = tables.items[tables.items["set"] == TRAINING]
-    # An item keeps its side under another name. Its name counts only if its content is new.
-    keys = {name: f"name {file}" for name, file in zip(items["id"], items["file"])}
-    known = folder.sides
-    contents = {name: f"content {video.fingerprint} {video.part}" for name, video in corpus.footage(keys.keys()).items()}
-    earlier, unclaimed = dict[str, str](), {*known}
-    for name in sorted(items.sort_values("keep", ascending=False)["id"], key=lambda name: keys[name] not in known):
-        key = contents[name] if contents.get(name) in known else keys[name]
-        earlier |= {name: known[key]} if key in unclaimed else {}
-        unclaimed.discard(key)  # a further file with that content is a new duplicate
+    keys = _record_keys(items, corpus)
+    earlier = _earlier_sides(items, keys, folder.sides)
     setting = setting_of(config)
     files = [File(name, item.name, item.source, item.scene) for name in items["id"] for item in [listed[name][1]]]
-    sources = {name: source.name for name, source in named_sources(files, setting, _training_sources(config)).items()}
-    table = split_table(tables, earlier, asked["held_out"], config["seed"], asked["scenes"] or setting == SCENES, sources)
-    placed = table[table["side"] != LEFT_OUT]
-    for name, side in zip(placed["id"], placed["side"]):
-        known |= dict.fromkeys(filter(None, (keys[name], contents.get(name))), side)
-    sides = {side: [listed[name][1] for name in placed.loc[placed["side"] == side, "id"]] for side in SIDES}
-    failed = folder.fill(sides, [listed[name][1] for name in tables.items["id"]], asked["copy"])
-    answer = split_answer(table, _audit_command(config, folder.out, items["seconds"].notna().any(), bool(sides[HELD_OUT])))
-    answer["not_placed"] = failed
-    answer["summary"][1:1] = ["NOT PLACED, or no longer compared:", *examples([*map(on_one_line, failed)])] if failed else []
+    sources = {name: found.name for name, found in named_sources(files, setting, [source]).items()}
+    set_aside = {name: part.set_aside for name, part in examples.parts.items() if part.set_aside}
+    scenes = asked["scenes"] or setting == SCENES
+    table = split_table(tables, earlier, asked["held_out"], config["seed"], scenes, sources, set_aside)
+
+    placed = {side: [listed[name][1] for name in table.loc[table["side"] == side, "id"]] for side in SIDES}
+    for side, own in placed.items():
+        folder.sides |= {key: side for item in own for key in keys[item.clip_id]}
+    sides = Sides(examples, placed, dict(zip(table["id"], table["reason"])))
+    sides.fill(folder, asked["copy"])
+    episodes = save_episode_lists(folder.out, Path(source["path"]), placed)
+
+    has_segments = examples.files.is_list and any(SEGMENTS in item._read_as for item in examples.files.listed)
+    paths = {side: folder.out / side / (examples.files.subject if has_segments else "") for side in SIDES}
+    command = _audit_command(
+        config, episodes.paths if episodes else paths, items["seconds"].notna().any(), bool(placed[HELD_OUT])
+    )
+    answer = split_answer(table, command) | _changes(examples, sides, folder)
+    answer["summary"][-1:-1] = change_lines(answer)
+    if episodes:
+        answer["episodes"] = episodes.answer
+        answer["summary"][-1:-1] = episodes.lines
     duplicates = json.loads((root / "duplicates.json").read_text(encoding="utf-8"))
     answer = answer | {"summary": [*duplicates["summary"], *answer["summary"]], "duplicates": duplicates}
+    every_file = _file_table(examples, sides)
     for place in (root, folder.out):
         save_csv(place / "split.csv", table.drop(columns="id"))
+        save_csv(place / SPLIT_FILES, every_file)
     save_json(root / "split.json", answer)
     save_text(root / "split.txt", "\n".join(answer["summary"]) + "\n")
     return table
+
+
+def _record_keys(items: pd.DataFrame, corpus: Corpus) -> dict[str, list[str]]:
+    """Id -> the keys under which a split records its side, the surest first.
+
+    An item keeps its side under another name. Its name alone counts only if its content is new.
+    """
+    keys = {name: [f"name {file}"] for name, file in zip(items["id"], items["file"])}
+    for name, video in corpus.footage(keys.keys()).items():
+        content = f"content {video.fingerprint} {video.part}"
+        keys[name][:0] = [f"{content} {keys[name][0]}", content]  # two examples may have equal parts
+    return keys
+
+
+def _earlier_sides(items: pd.DataFrame, keys: Mapping[str, list[str]], recorded: Mapping[str, str]) -> dict[str, str]:
+    """Id -> side, for the items that an earlier split has placed. A further file with such a content is a new duplicate."""
+    kept = dict(zip(items["id"], items["keep"]))
+    earlier = {}
+    claimed: set[str] = set()
+    for name in sorted(keys, key=lambda name: (keys[name][0] not in recorded, keys[name][-1] not in recorded, not kept[name])):
+        key = next((key for key in keys[name] if key in recorded), None)
+        if key in claimed and kept[name]:  # 22ea0ed recorded one side for equal files, such as blank controls
+            key = keys[name][-1]
+        if key in recorded and key not in claimed:
+            earlier[name] = recorded[key]
+            claimed.update([key, *keys[name][:-1]])
+    return earlier
+
+
+def _changes(examples: Examples, sides: Sides, folder: SplitFolder) -> dict[str, Any]:
+    """What split.json says of the filled folder."""
+    gone = [f"{name}: its source is gone, so it may leak" for name in folder.orphans]
+    lines = {
+        "not_placed": [*sides.failed, *gone],
+        "warnings": list(sides.warnings()),
+        "removed": folder.removed,
+        "links_replaced": folder.unlinked,
+        "edited": folder.edited,
+    }
+    left_out = sum(not own.sides for name, own in sides.destinations.items() if name not in examples.files.footage)
+    return {"n_other_files_left_out": left_out} | {key: [*map(readable, own)] for key, own in lines.items()}
+
+
+def _file_table(examples: Examples, sides: Sides) -> pd.DataFrame:
+    rows = []
+    for name, destination in sorted(sides.destinations.items()):
+        side = BOTH if len(destination.sides) > 1 else min(destination.sides, default=LEFT_OUT)
+        rows.append((readable(name), side, examples.example_of(name), destination.reason))
+    return pd.DataFrame(rows, columns=["file", "side", "example", "reason"])
 
 
 def _holds_in(folder: Path, setting: str) -> bool:
@@ -138,12 +201,12 @@ def _holds_in(folder: Path, setting: str) -> bool:
         return False
 
 
-def _audit_command(config: Mapping[str, Any], out: Path, has_videos: bool, holds_out: bool) -> str:
+def _audit_command(config: Mapping[str, Any], paths: Mapping[str, Path], has_videos: bool, holds_out: bool) -> str:
     """The audit that reads a split as it was read here, and so finds its features in the cache."""
     (source,) = _training_sources(config)
-    out = out.relative_to(Path.cwd()) if out.is_relative_to(Path.cwd()) else out
-    held_out = ["--held-out", str(out / HELD_OUT)] * holds_out
-    words = ["vidmem", "audit", "--training", str(out / TRAINING), *held_out, "--generated", "SAMPLES"]
+    paths = {side: path.relative_to(Path.cwd()) if path.is_relative_to(Path.cwd()) else path for side, path in paths.items()}
+    held_out = ["--held-out", str(paths[HELD_OUT])] * holds_out
+    words = ["vidmem", "audit", "--training", str(paths[TRAINING]), *held_out, "--generated", "SAMPLES"]
     for key in sorted(
         source.keys() & {"sequences", "frame_rate", "transparency", "levels", "caption_lines", "caption_extension"}
     ):
@@ -151,7 +214,9 @@ def _audit_command(config: Mapping[str, Any], out: Path, has_videos: bool, holds
             f"--{key.replace('_', '-')}",
             ",".join(map(str, value)) if isinstance(value := source[key], list) else str(value),
         ]
-    if (setting := setting_of(config)) not in (AUTO, SCENES) and _holds_in(out / TRAINING, setting):
+    if (setting := setting_of(config)) not in (AUTO, SCENES) and (
+        paths[TRAINING].is_file() or _holds_in(paths[TRAINING], setting)
+    ):
         words += ["--sources", setting]
     preset = config["descriptors"]["preset"]
     settings = [*["coverage=whole"] * (not has_videos), *[f"descriptors={{preset: {preset}}}"] * (preset[:8] != "sscd-288")]

@@ -3,22 +3,26 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 import pandas as pd
 
 from ..base.seeding import seed_of
+from ..corpus._trainer_folders import SAMPLE
 from ..errors import USABLE
 from ..search._shared_footage import INTRO, SCENE
 from ._duplicates import ON_ONE_SIDE, TRAINING, Tables, examples
 from ._groups import MAX_LOST_S, both_ways, components
+from ._holding_out import Labels, held_out_groups, smallest_group
 from ._text import on_one_line, percent, short_name, some
 
 HELD_OUT, LEFT_OUT = "held-out", "left out"
 SIDES = TRAINING, HELD_OUT
 BRIDGE = "it shares footage or a scene with both sides"
 EARLIER = "placed earlier"
+COLUMNS = ["file", "side", "reason", "leak", "group", "status", "training_source", "example", "label", "set_aside", "id"]
 LEVEL = 0.95
 """Confidence of the one-sided exact bound on a rate, where no held-out item is flagged."""
 NEEDED = math.ceil(math.log(1 - LEVEL, 0.99))
@@ -26,54 +30,106 @@ NEEDED = math.ceil(math.log(1 - LEVEL, 0.99))
 
 
 def split_table(
-    tables: Tables, earlier: Mapping[str, str], share: float, seed: int, scenes: bool, sources: Mapping[str, str] | None = None
+    tables: Tables,
+    earlier: Mapping[str, str],
+    share: float,
+    seed: int,
+    scenes: bool,
+    sources: Mapping[str, str] | None = None,
+    set_aside: Mapping[str, str] | None = None,
 ) -> pd.DataFrame:
     """A row for each item of the first set, with its `side` and a `reason`. `leak` marks earlier items that share footage.
 
     Args:
         earlier: id -> side of the items that an earlier split has placed.
-        share: of the placed items that is to be held out, 0 to 1.
+        share: of the placed examples that is to be held out, 0 to 1.
         scenes: whether items of the same scene stay together, too.
         sources: id -> its training source, where that is known. The items of a source stay together.
+        set_aside: id -> REGULARIZATION or SAMPLE, for the items that are no training examples.
     """
     items = tables.items[tables.items["set"] == TRAINING].set_index("id")
-    sides, reasons = dict(earlier), dict.fromkeys(earlier, EARLIER)
-    links, seconds = _links(tables, scenes), items["seconds"].fillna(0)
-    placed = {group: name for name, group in items["group"][seconds[[*earlier]].sort_values().index].items() if group}
-    for name, group, keep, reason, status in items.drop(index=[*earlier])[["group", "keep", "reason", "status"]].itertuples():
-        if {earlier.get(other) for other in links.get(name, ())} >= {*SIDES}:
-            sides[name], reasons[name] = LEFT_OUT, BRIDGE
-        elif not keep:
-            sides[name], reasons[name] = LEFT_OUT, reason
-        elif group in placed and seconds[name] <= seconds[placed[group]] + MAX_LOST_S:
-            sides[name], reasons[name] = LEFT_OUT, f"a duplicate of {items.at[placed[group], 'file']}, which was placed earlier"
-        elif status not in USABLE:  # it may leak, so it is no baseline
-            sides[name], reasons[name] = TRAINING, reason
-    among = {name: {other for other in own if sides.get(other) != LEFT_OUT} for name, own in links.items()}
-    same_source = _of_one_source(items, sources or {}, {name for name in items.index if sides.get(name) != LEFT_OUT})
-    together = {name: among.get(name, set()) | same_source.get(name, set()) for name in items.index}
-    order = sorted(items.index, key=lambda name: (name not in earlier, seed_of("split", seed, items.at[name, "file"])))
-    groups = [*components((name for name in order if sides.get(name) != LEFT_OUT), together)]
-    wanted, held = max(1, round(share * sum(map(len, groups)))), [*sides.values()].count(HELD_OUT)
+    rows = {row.Index: row for row in items.itertuples()}
+    sources = sources or {}
+    set_aside = set_aside or {}
+    parts = defaultdict[str, list[str]](list)
+    for name, row in rows.items():
+        parts[row.example].append(name)
+    links = _links(tables, scenes, parts.values())
+    settled = _settled(rows, parts.values(), earlier, links, set_aside)
+    sides = {name: side for name, (side, _) in settled.items()}
+    reasons = {name: reason for name, (_, reason) in settled.items()}
+
+    placed = {name for name in rows if sides.get(name) != LEFT_OUT}
+    same_source = _of_one_source(items, sources, placed)
+    together = {name: (links.get(name, set()) & placed) | same_source.get(name, set()) for name in placed}
+    order = sorted(placed, key=lambda name: (name not in earlier, seed_of("split", seed, rows[name].file), name))
+    groups = [*components(order, together)]
+    free = [group for group in groups if not any(name in sides for name in group)]
     for group in groups:
-        known, new = {sides[name] for name in group if name in sides}, [name for name in group if name not in sides]
-        fits = abs(held + len(new) - wanted) < abs(held - wanted) and len(groups) > 1
-        default = min(known, key=SIDES.index, default=HELD_OUT if fits else TRAINING)
-        for name in new:
-            near = {sides.get(other, "") for other in among.get(name, ())} & {*SIDES}
-            sides[name], reasons[name] = (LEFT_OUT, BRIDGE) if len(near) > 1 else (min(near, default=default), "")
-            held += sides[name] == HELD_OUT
-    free = [group for group in groups if all(not reasons[name] for name in group)]
-    if same_source and not held and free and len(groups) > 1:  # every source is larger than the share
-        smallest = min(free, key=len)
-        sides |= dict.fromkeys(smallest, HELD_OUT)
-    crossing = {name for name in earlier if {earlier.get(other) for other in (name, *links.get(name, ()))} >= {*SIDES}}
-    crossing |= {*items.index[items["leak"]]} & earlier.keys()
+        if known := {sides[name] for name in group if name in sides}:
+            for example in dict.fromkeys(rows[name].example for name in group if name not in sides):
+                near = _sides_near(parts[example], links, sides)
+                side = LEFT_OUT if len(near) > 1 else min(near or known, key=SIDES.index)
+                sides |= dict.fromkeys(parts[example], side)
+                reasons |= dict.fromkeys(parts[example], BRIDGE if side == LEFT_OUT else "")
+
+    def labels(names: Iterable[str]) -> Labels:
+        return Counter({rows[name].example: rows[name].label for name in names if name not in set_aside}.values())
+
+    training, held = (labels(name for name in sides if sides[name] == side) for side in SIDES)
+    sizes = [labels(group) for group in free]
+    chosen = held_out_groups(sizes, training, held, share, seed)
+    if free and not chosen and not held and (same_source or scenes) and (training or len(free) > 1):
+        chosen = {smallest_group(sizes, training)}  # every source is larger than the share
+    for number, group in enumerate(free):
+        sides |= dict.fromkeys(group, HELD_OUT if number in chosen else TRAINING)
+
+    crossing = {name for name in earlier if _sides_near([name], links, sides) >= {*SIDES} or rows[name].leak}
     table = items.assign(side=pd.Series(sides), reason=pd.Series(reasons, dtype=str), leak=items.index.isin(crossing))
-    table["training_source"] = [(sources or {}).get(name, "") for name in table.index]
-    return table.fillna({"reason": ""}).reset_index()[
-        ["file", "side", "reason", "leak", "group", "status", "training_source", "id"]
-    ]
+    table["training_source"] = [sources.get(name, "") for name in table.index]
+    table["set_aside"] = [set_aside.get(name, "") for name in table.index]
+    return table.fillna({"reason": ""}).reset_index()[COLUMNS]
+
+
+def _sides_near(names: Iterable[str], links: Mapping[str, set[str]], sides: Mapping[str, str]) -> set[str]:
+    """The sides of some items, and of all that are linked to them."""
+    return {sides.get(other, "") for name in names for other in (name, *links.get(name, ()))} & {*SIDES}
+
+
+def _settled(
+    rows: Mapping[str, Any],
+    parts: Iterable[list[str]],
+    earlier: Mapping[str, str],
+    links: Mapping[str, set[str]],
+    set_aside: Mapping[str, str],
+) -> dict[str, tuple[str, str]]:
+    """Id -> side and reason, for the examples whose side is no matter of choice. `parts` has the ids of each example."""
+    seconds = {name: 0 if pd.isna(row.seconds) else row.seconds for name, row in rows.items()}
+    longest = {rows[name].group: name for name in sorted(earlier, key=seconds.__getitem__) if rows[name].group}
+
+    def is_there(row: Any) -> bool:
+        return row.group in longest and seconds[row.Index] <= seconds[longest[row.group]] + MAX_LOST_S
+
+    found = {}
+    for names in parts:
+        own = [rows[name] for name in names]
+        unread = [row for row in own if row.status not in USABLE]
+        if known := {earlier[name] for name in names if name in earlier}:
+            found |= dict.fromkeys(names, (min(known, key=SIDES.index), ""))
+        elif why := set_aside.get(names[0]):
+            found |= dict.fromkeys(names, (LEFT_OUT if why == SAMPLE else TRAINING, why))
+        elif len(_sides_near(names, links, earlier)) > 1:
+            found |= dict.fromkeys(names, (LEFT_OUT, BRIDGE))
+        elif not any(row.keep for row in own):
+            found |= {row.Index: (LEFT_OUT, row.reason) for row in own}
+        elif all(map(is_there, own)):
+            for row in own:
+                found[row.Index] = LEFT_OUT, f"a duplicate of {rows[longest[row.group]].file}, which was {EARLIER}"
+        elif len(unread) == len(own) or any(row.status != "skipped" for row in unread):
+            # It may leak, so it is no baseline. A depth map in a format that is not read does not speak against its image.
+            is_tied = HELD_OUT in _sides_near(names, links, earlier)
+            found |= dict.fromkeys(names, (LEFT_OUT, BRIDGE) if is_tied else (TRAINING, unread[0].reason))
+    return found | {name: (side, EARLIER) for name, side in earlier.items()}
 
 
 def _of_one_source(items: pd.DataFrame, sources: Mapping[str, str], placed: set[str]) -> dict[str, set[str]]:
@@ -88,7 +144,7 @@ def _of_one_source(items: pd.DataFrame, sources: Mapping[str, str], placed: set[
     return both_ways(pair for pair in pairs if pair[0] != pair[1])
 
 
-def _links(tables: Tables, scenes: bool) -> dict[str, set[str]]:
+def _links(tables: Tables, scenes: bool, parts: Iterable[list[str]]) -> dict[str, set[str]]:
     """Items that belong on one side. The best item of a group shares what the others do, unless that is an intro."""
     items, pairs = tables.items[tables.items["set"] == TRAINING], tables.pairs
     pairs = pairs[pairs["other_set"] == TRAINING]
@@ -99,6 +155,7 @@ def _links(tables: Tables, scenes: bool) -> dict[str, set[str]]:
     best = dict(zip(grouped["id"], grouped.sort_values("keep", kind="stable").groupby("group")["id"].last()[grouped["group"]]))
     lifted = [(best.get(one, one), best.get(other, other)) for one, other in linked]
     found = [*map(tuple, linked), *best.items(), *(pair for pair in lifted if not with_intro.issuperset(pair))]
+    found += [(names[0], name) for names in parts for name in names[1:]]
     return both_ways(pair for pair in found if pair[0] != pair[1])
 
 
@@ -109,10 +166,17 @@ def split_answer(table: pd.DataFrame, command: str) -> dict[str, Any]:
     }
     held, placed = counts["n_held_out"], table[(table["side"] != LEFT_OUT) & (table["group"] != "")]
     n_sides = table[(table["side"] != LEFT_OUT) & (table["training_source"] != "")].groupby("training_source")["side"].nunique()
-    held_sources = table.loc[table["side"] == HELD_OUT, "training_source"]
-    independent = held - int(held_sources[held_sources != ""].duplicated().sum())
+    held_sources = table[table["side"] == HELD_OUT].drop_duplicates("example")["training_source"]
+    whole = table[(table["side"] != LEFT_OUT) & (table["set_aside"] == "")].drop_duplicates(["example", "side"])
+    classes = whole[whole["label"] != ""].groupby("label")["side"]
+    proper_side = table["set_aside"].map({SAMPLE: LEFT_OUT}).fillna(TRAINING)
+    independent = len(held_sources) - int(held_sources[held_sources != ""].duplicated().sum())
     answer = counts | {
         "n_held_out_sources": independent,
+        "examples": {side: int((whole["side"] == side).sum()) for side in SIDES},
+        "classes": {label: {side: int((own == side).sum()) for side in SIDES} for label, own in classes},
+        "examples_on_both_sides": whole.loc[whole["example"].duplicated(), "example"].tolist(),
+        "not_set_aside": table.loc[(table["set_aside"] != "") & (table["side"] != proper_side), "file"].tolist(),
         "n_sources": len(n_sides),
         "sources_on_both_sides": n_sides.index[n_sides > 1].tolist(),
         "smallest_rate": 1 - (1 - LEVEL) ** (1 / independent) if held else None,
@@ -125,11 +189,27 @@ def split_answer(table: pd.DataFrame, command: str) -> dict[str, Any]:
     return {"summary": [*_sentences(answer)]} | answer
 
 
+def _example_sentences(answer: Mapping[str, Any]) -> Iterator[str]:
+    counts = answer["examples"]
+    if counts[TRAINING] != answer["n_training"] or counts[HELD_OUT] != answer["n_held_out"]:
+        yield f"In whole examples: {counts[TRAINING]:,} for training, {counts[HELD_OUT]:,} held out."
+    if classes := sorted(answer["classes"].items(), key=lambda entry: entry[1][TRAINING] > 0):
+        yield "Held out of each class:"
+        yield from examples([f"{on_one_line(label, 50)}: {own[HELD_OUT]:,} of {sum(own.values()):,}" for label, own in classes])
+    if torn := answer["examples_on_both_sides"]:
+        yield f"Earlier files put {some(len(torn), 'example')} on both sides. Split into a new folder."
+        yield from examples([short_name(name, 80) for name in torn])
+    if misplaced := answer["not_set_aside"]:
+        yield "An earlier split took regularization images or a trainer's samples for examples. Split into a new folder."
+        yield from examples([short_name(name, 80) for name in misplaced])
+
+
 def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
     held = answer["n_held_out"]
     yield f"Split: {answer['n_training']:,} for training, {held:,} held out, {answer['n_left_out']:,} left out."
     if others := [one for one in answer["left_out"] if one["reason"] == BRIDGE or one["reason"].endswith(EARLIER)]:
         yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 120)}" for one in others])
+    yield from _example_sentences(answer)
     if earlier := answer["n_earlier"]:
         yield f"{some(earlier, 'earlier file')} stayed in place. Split into a new folder to choose all anew."
     if leaks := answer["leaks"]:

@@ -18,12 +18,10 @@ from ._file_lists import FileList, ListReader, Mention
 from ._folders import PREVIEW
 from ._namesakes import MAX_PARTS, Namesakes
 from ._roles import INPUTS, MAIN, MASKS, class_folders, ending_of, of_folder, of_stem, role_words
-from ._set_files import SetFiles, is_footage
+from ._set_files import SetFiles, has_own_files, is_footage
 from ._trainer_folders import TrainerFolders
 from .item import Item, Place, readable
 
-OF_FILES = ("folder", "images", "list")
-"""Kinds of sources whose files a user has arranged."""
 LABEL_COLUMNS = "label|class|class_name|class_label|category|concept"
 MAX_LABEL_BYTES = 256
 CAPTION = "caption"
@@ -70,6 +68,7 @@ class Examples:
         parts: clip id -> its part, for the images and videos.
         owners: name of a sidecar -> clip ids of the items that it belongs to; none if its footage is not compared.
         lists: the lists that name files, by their names.
+        rows: name of a table -> line -> clip ids of the items that were made of that row.
         uncompared: the images and videos that are excluded, or that a list leaves out.
     """
 
@@ -83,7 +82,7 @@ class Examples:
         self._together = {clip_id: [clip_id] for clip_id in files.items}
         self._columns: dict[str, str] = {}
         self._listed_labels: dict[str, str] = {}
-        self._rows = defaultdict[str, dict[int, set[str]]](dict)
+        self.rows = defaultdict[str, dict[int, set[str]]](dict)
         folders = TrainerFolders(files)
         self._aside = folders.set_aside()
         footage = sorted({*files.footage, *self.uncompared})
@@ -102,7 +101,31 @@ class Examples:
                 found.add(self.files.videos_of_frames[name])
         return found
 
-    def needed_by_row(self, name: str, number: int) -> list[set[str]]:
+    def rows_about(self, name: str, clip_ids: set[str]) -> set[int]:
+        """Numbers of the rows of a list whose files are all there in a set with only some items."""
+        needs = (self._needed_by_row(name, number) for number in range(len(self.lists[name].mentions)))
+        return {number for number, needed in enumerate(needs) if needed and not any(map(clip_ids.isdisjoint, needed))}
+
+    def general_rows(self, name: str) -> set[int]:
+        """Numbers of the rows of a list that are about no example, such as comments or COCO's categories."""
+        return {number for number in range(len(self.lists[name].mentions)) if not self._needed_by_row(name, number)}
+
+    def example_of(self, name: str) -> str:
+        """The example of a file; '' if it is of none, or of several."""
+        found = {self.parts[clip_id].example for clip_id in self.items_of([name])}
+        return found.pop() if len(found) == 1 else ""
+
+    def described(self, name: str) -> str:
+        """What a file is that holds no item, in a few words."""
+        if self.owners.get(name):
+            return f"{self.kind_of(name)} of {self.example_of(name) or 'several examples'}"
+        if name in self.lists:
+            return "a list of files"
+        if name in self.files.excluded:
+            return "it is excluded, or of the other set"
+        return "its footage is not in the set" if name in self.owners else "a file of no example"
+
+    def _needed_by_row(self, name: str, number: int) -> list[set[str]]:
         """For each file that a row of a list names, the items of which one must be there; [] if it is about no example."""
         listed = self.lists[name]
         if stated := self._stated_by_row(name, number):
@@ -134,7 +157,7 @@ class Examples:
 
     def _stated_by_row(self, name: str, number: int) -> set[str]:
         """The items that were made of a row. Its file alone does not tell a segment."""
-        return self._rows.get(name, {}).get(self.lists[name].table.lines[number], set())
+        return self.rows.get(name, {}).get(self.lists[name].table.lines[number], set())
 
     def _join(self, clip_ids: Iterable[str]) -> None:
         groups = {id(self._together[clip_id]): self._together[clip_id] for clip_id in clip_ids}
@@ -151,8 +174,8 @@ class Examples:
         for clip_id, item in self.files.items.items():
             if item.example:
                 self._join([first.setdefault(item.example, clip_id), clip_id])
-            if row := getattr(item, "row", None):
-                self._rows[self.files.name_of(row.table)].setdefault(row.line, set()).add(clip_id)
+            if row := item.row:
+                self.rows[self.files.name_of(row.table)].setdefault(row.line, set()).add(clip_id)
 
     def _join_namesakes(self, foreign: Collection[str]) -> None:
         for one, other in self._namesakes.pairs():
@@ -167,7 +190,7 @@ class Examples:
     def _join_files(self, names: Sequence[str]) -> None:
         """Join the items of some files. Files of many items, such as two arrays, are joined item by item."""
         held = [self.files.footage.get(name) or sorted(self.items_of([name])) for name in names]
-        if any(getattr(self.files.items[own[0]], "episode", None) for own in held):
+        if any(self.files.items[own[0]].episode for own in held):
             return
         if len({len(own) for own in held}) == 1:
             for clip_ids in zip(*held):
@@ -180,10 +203,10 @@ class Examples:
         files = self.files
         others = [name for name in files.places if not self._is_of_footage(name) and name not in files.own_results]
         for name in others:
-            is_list = name in self._rows or posixpath.basename(name).lower() in (*LISTS, *PATH_LISTS, *PROMPT_LISTS)
+            is_list = name in self.rows or posixpath.basename(name).lower() in (*LISTS, *PATH_LISTS, *PROMPT_LISTS)
             if not is_list and name != files.subject:
                 self._attach(name, self._namesakes.near(name))
-        candidates = [name for name in others if name not in self.owners and (name in self._rows or not files.is_hidden(name))]
+        candidates = [name for name in others if name not in self.owners and (name in self.rows or not files.is_hidden(name))]
         if files.is_list:
             candidates = [name for name in candidates if name == files.subject or posixpath.basename(name) in LISTS]
         self.lists = reader.lists_among(candidates)
@@ -196,7 +219,7 @@ class Examples:
         for name, footage in self._namesakes.far(left, self.owners).items():
             self._attach(name, footage)
         for name, listed in list(self.lists.items()):
-            needed = [own for number in range(len(listed.mentions)) for own in self.needed_by_row(name, number)]
+            needed = [own for number in range(len(listed.mentions)) for own in self._needed_by_row(name, number)]
             clip_ids = set[str]().union(*needed)
             is_of_one = len({id(self._together[clip_id]) for clip_id in clip_ids}) == 1 and all(needed)
             if is_of_one and self._namesakes.around(name):  # it lies in the folder of its example
@@ -213,7 +236,7 @@ class Examples:
         listed = self.lists[name]
         columns = list(dict.fromkeys(column for row in listed.table.rows for column, _ in row))
         known = find_columns(columns, [LABEL_COLUMNS, CAPTIONS])
-        is_for_training = name in self._rows or name == self.files.subject or posixpath.basename(name).lower() in LISTS
+        is_for_training = name in self.rows or name == self.files.subject or posixpath.basename(name).lower() in LISTS
         for number, (row, mentions) in enumerate(zip(listed.table.rows, listed.mentions)):
             sure = [mention for mention in mentions if len(mention.names) == 1]
             footage = [mention for mention in sure if mention.names[0] in self.files.footage]
@@ -277,7 +300,7 @@ class Examples:
         videos = {clip_id: name for name, clip_id in self.files.videos_of_frames.items()}
         found = {}
         for first, *others in groups:
-            if first in self._aside or getattr(self.files.items[first], "episode", None):
+            if first in self._aside or self.files.items[first].episode:
                 continue
             folder, file = posixpath.split(videos.get(first, self.files.names[first][0]))
             if not of_stem(posixpath.splitext(file)[0]).rest and others:  # 7/source.png lies in the folder of its example
@@ -310,11 +333,11 @@ def _parts_of_row(footage: Sequence[Mention], has_captions: bool) -> list[Mentio
 
 
 def examples_of(listed: Iterable[tuple[dict, Item]]) -> dict[str, Examples]:
-    """Name of a source -> its examples, for the sources OF_FILES among the items of a corpus."""
+    """Name of a source -> its examples, for the folders and lists among the items of a corpus."""
     sources = {}
     items = defaultdict[str, list[Item]](list)
     for source, item in listed:
-        if source["kind"] in OF_FILES and not source.get("repository"):
+        if has_own_files(source):
             sources[source["name"]] = source
             items[source["name"]].append(item)
     found = {}

@@ -16,6 +16,7 @@ from ..base.identity import hash_text
 from ..errors import ClipError
 from ._archives import open_archive, read_member
 from ._captions import PATH_LISTS, PROMPT_LISTS
+from ._episode_lists import folder_of
 from ._folders import SIDE_FILES
 from ._places import FRAMES, MEMBER, Runs, files_of, frames_from, parse_part, part_text, runs_of
 from ._roles import ending_of, folders_above, of_folder
@@ -36,6 +37,11 @@ def loose_files(item: Item) -> list[Path]:
     return []
 
 
+def has_own_files(source: Mapping[str, Any]) -> bool:
+    """Whether a user has arranged the files of a source, and no publisher."""
+    return source["kind"] in ("folder", "images", "list") and not source.get("repository")
+
+
 def is_footage(name: str) -> bool:
     """Whether a file is an image or a video by its ending."""
     return ending_of(name) in FOOTAGE_ENDINGS
@@ -49,6 +55,7 @@ class SetFiles:
     Attributes:
         root: the folder that names are relative to. A name that leads out of it begins with '../'.
         subject: name of the list or archive that stands for a folder; '' for a folder.
+        listed: all that the source lists.
         items: clip id -> item, without the side files.
         places: name -> where the file or member lies. An archive with items is there only by its members.
         footage: name -> clip ids of the items that it holds, or of which it is a frame.
@@ -60,10 +67,11 @@ class SetFiles:
     """
 
     def __init__(self, source: Mapping[str, Any], items: Sequence[Item]) -> None:
-        path = Path(os.path.abspath(source["path"]))
+        path = Path(os.path.abspath(folder_of(Path(source["path"]))))
         self.root = path if path.is_dir() else path.parent
         self.subject = "" if path.is_dir() else path.name
         self.is_list = source["kind"] == "list"
+        self.listed = items
         self.items = {item.clip_id: item for item in items if not item.problem.startswith(SIDE_FILES)}
         self.places: dict[str, Place] = {}
         self.footage = defaultdict[str, list[str]](list)
@@ -115,11 +123,12 @@ class SetFiles:
                 return Path(file).read_bytes()
         return b""
 
-    def digest(self) -> str:
-        """What changes when a file is added, removed, or changed. Hidden files count only if they are footage."""
+    def digest(self, results: str) -> str:
+        """What changes when a file is added, removed, or changed. Hidden files and the folder of our `results` do not count."""
         states = []
+        own = f"{self.name_of(results)}/"
         for name, place in sorted(self.places.items()):
-            if name in self.footage or not (self.is_hidden(name) or name in self.own_results):
+            if not (self.is_hidden(name) or name in self.own_results or name.startswith(own)):
                 with suppress_file_faults(OSError, ValueError):
                     state = os.stat(place.file)
                     states.append(f"{name!a} {state.st_size} {state.st_mtime_ns} {os.path.islink(place.file)}")
