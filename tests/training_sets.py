@@ -5,11 +5,17 @@ import json
 import tarfile
 import zipfile
 import zlib
+from types import SimpleNamespace
 
 import numpy as np
+import pandas as pd
 from PIL import Image
 
+from vidmem.analysis._duplicates import Tables
+from vidmem.analysis._split import SIDES, split_table
 from vidmem.corpus._examples import Examples
+from vidmem.corpus._split_folder import SplitFolder
+from vidmem.corpus._split_sides import Sides
 from vidmem.corpus.listing import list_source
 
 
@@ -52,6 +58,49 @@ def json_lines(rows):
 def examples_in(path, **keys):
     source = {"name": "training", "kind": "folder", "path": str(path), "split": "member", "captions": "sidecar"} | keys
     return Examples(source, list_source(source))
+
+
+def tables_of(rows, pairs=()):
+    """What a search would give for rows with an `id`, and for pairs of ids that overlap."""
+    usual = {"set": "training", "keep": True, "group": "", "reason": "", "leak": False, "seconds": np.nan, "status": "ok"}
+    items = pd.DataFrame([usual | {"file": row["id"], "example": row["id"], "label": ""} | row for row in rows])
+    return Tables(items, pd.DataFrame(pairs, columns=["id", "other_id"]).assign(relation="overlap", other_set="training"), None)
+
+
+def split_set(path, out, held=None, dropped=(), seed=0, copy=False, **keys):
+    """Split without a search. `held` names the held-out examples, or else a third is chosen. `dropped` names duplicates."""
+    examples = examples_in(path, **keys)
+    items = examples.files.items
+    rows = [
+        {"id": one, "file": items[one].name, "example": part.example, "label": part.label}
+        | ({"keep": False, "reason": "a duplicate"} if part.example in dropped else {})
+        for one, part in examples.parts.items()
+        if items[one].split != "heldout"
+    ]
+    earlier = {row["id"]: SIDES[row["example"] in held] for row in rows if "keep" not in row} if held else {}
+    aside = {one: part.set_aside for one, part in examples.parts.items() if part.set_aside}
+    table = split_table(tables_of(rows), earlier, 1 / 3, seed, False, None, aside)
+    placed = {side: [items[one] for one in table.loc[table["side"] == side, "id"]] for side in SIDES}
+    sides = Sides(examples, placed, dict(zip(table["id"], table["reason"])))
+    folder = SplitFolder(out, path)
+    sides.fill(folder, copy)
+    return SimpleNamespace(table=table, sides=sides, folder=folder, warnings=list(sides.warnings()))
+
+
+def contents(folder):
+    """Name -> bytes of the files below a folder, and of the members of its archives as a split names them."""
+    found = {}
+    for path in filter(lambda path: path.is_file(), folder.rglob("*")):
+        name = path.relative_to(folder).as_posix()
+        if name.endswith(".tar"):
+            with tarfile.open(path) as tar:
+                found |= {f"{name}/{member.name}": tar.extractfile(member).read() for member in tar}
+        elif name.endswith(".zip"):
+            with zipfile.ZipFile(path) as archive:
+                found |= {f"{name}/{member}": archive.read(member) for member in archive.namelist()}
+        else:
+            found[name.replace("_zip/", ".zip/")] = path.read_bytes()
+    return found
 
 
 LAYOUTS = {

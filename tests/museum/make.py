@@ -9,6 +9,7 @@ Each kind is a folder beside this file. Without a kind, all are made.
     decisions   what changes in that audit when decisions are saved on its page and applied by --labels; needs Chromium
     duplicates  `vidmem duplicates`
     splits      `vidmem split` of the same files
+    examples    `vidmem.split` of a set with captions, masks, a list, controls and a tar
     caches      the feature cache of a `vidmem.scan`, with its files and its matches
 
 An exhibit has all that then lies in a user's folder, but for fetched weights, figures and pages, which take many bytes.
@@ -30,6 +31,7 @@ import yaml
 from PIL import Image
 
 from long_videos import EDITS, film, seconds, write
+from training_sets import write_set
 
 MUSEUM = Path(__file__).parent
 SECTIONS = ("content", "motion")
@@ -193,6 +195,20 @@ def make_splits(checkout: Path, folder: Path, exhibit: Path) -> None:
     pack(folder, ("data/**/*", *FOOTAGE_PACKED), exhibit)
 
 
+def make_examples(checkout: Path, folder: Path, exhibit: Path) -> None:
+    images = {"images/cat.jpg": "chelsea", "images/cup.jpg": "coffee", "images/man.jpg": "camera"}
+    images |= {"targets/rocket.jpg": "rocket", "controls/rocket.jpg": "rocket", "0.tar/coins.jpg": "coins"}
+    files: dict[str, str | bytes] = {"images/man.txt": "a man", "0.tar/coins.txt": "coins"}
+    files["metadata.csv"] = "file_name,text\r\nimages/cat.jpg,a cat\r\nimages/cup.jpg,a cup\r\n"
+    folder.mkdir()
+    for name, photograph in images.items():
+        write_photograph(photograph, folder / "photograph.jpg")
+        files[name] = (folder / "photograph.jpg").read_bytes()
+    write_set(folder / "set", ["masks/cat.png", "images/man_mask.png", "0.tar/coins.json"], files)
+    run_python(checkout, folder, "-c", "import vidmem; vidmem.split('set', 'data', 0.4, descriptors='sscd-distilled-160')")
+    pack(folder, ("set/**/*", "data/**/*"), exhibit)
+
+
 def make_caches(checkout: Path, folder: Path, exhibit: Path) -> None:
     """The videos are short, because the cache holds their frames."""
     write(folder / "clips/one.mp4", seconds("one", 0, 1.5)[:, :64, :96])
@@ -210,6 +226,7 @@ MAKERS = {
     "decisions": make_decisions,
     "duplicates": make_duplicates,
     "splits": make_splits,
+    "examples": make_examples,
     "caches": make_caches,
 }
 

@@ -8,6 +8,7 @@ import pytest
 
 import vidmem
 from museum.make import DUPLICATES, MUSEUM, SPLIT, releases_in, unpack, write_photograph
+from training_sets import contents
 from vidmem.command import snakemake_call
 
 FAST = {"descriptors": "sscd-distilled-160", "progress": False}
@@ -71,6 +72,7 @@ def test_a_split_goes_on_with_added_files(release, opened, run):
     after = sides_in(folder / "data")
     assert {name: after[name] for name in before} == before
     assert after["again.mp4"] == "left out"
+    assert not (folder / "data/training/other.txt").is_symlink()
     assert after["stars.jpg"] in ("training", "held-out")
     for side in ("training", "held-out"):
         linked = {path.name for path in (folder / "data" / side).iterdir() if path.is_file() and path.suffix != ".txt"}
@@ -86,3 +88,29 @@ def test_the_sides_of_a_split_hold_against_another_rate(release, opened):
         vidmem.split(folder / "footage", folder / out, held_out=0.8, seed=1, **FAST)
     assert sides_in(folder / "data") == before
     assert sides_in(folder / "new") != before
+
+
+def test_a_split_of_22ea0ed_is_mended(opened):
+    folder = opened("examples", "22ea0ed")
+    data = folder / "data"
+    before = {name: side for name, side in sides_in(data).items() if side != "left out"}
+    source = contents(folder / "set")
+    cat, cup, man, coins = (before[f"{name}.jpg"] for name in ("images/cat", "images/cup", "images/man", "0.tar/coins"))
+    (data / cup / "images/cup.txt").write_text("edited")
+
+    found = vidmem.split(folder / "set", data, 0.4, **FAST)
+    after = sides_in(data)
+    assert before.items() < after.items()
+    assert after["controls/rocket.jpg"] == after["targets/rocket.jpg"] != "left out"
+    assert {*found.answer["removed"]} == {f"{cat}/images/cat.txt", f"{coins}/0_tar/coins.jpg", f"{coins}/0_tar/coins.txt"}
+    assert found.answer["links_replaced"] == [f"{man}/images/man.txt", f"{man}/images/man_mask.png"]
+    assert found.answer["edited"] == [f"{cup}/images/cup.txt"]
+    assert (data / cat / "masks/cat.png").is_file()
+    assert b"images/cat.jpg,a cat\r\n" in (data / cat / "metadata.csv").read_bytes()
+    placed = contents(data / "training") | contents(data / "held-out")
+    assert placed == source | {"images/cup.txt": b"edited", "metadata.csv": placed["metadata.csv"]}
+    assert {*found.files["file"]} == {*source, "0.tar"}
+    assert contents(folder / "set") == source
+
+    again = vidmem.split(folder / "set", data, 0.4, **FAST).answer
+    assert (again["removed"], again["links_replaced"], sides_in(data)) == ([], [], after)

@@ -22,16 +22,16 @@ from ..audit import Audit
 from ..base.shards import LISTED
 from ..base.store import load_csv
 from ..corpus._source_names import AUTO
-from ..corpus._tree import is_packed
 from ..errors import VidmemError
 from ..planning import _sides
-from ..planning._duplicate_settings import is_list, settings_of_sides
+from ..planning._duplicate_settings import settings_of_sides
+from ..planning._given_paths import is_dataset
 from ..planning._inventory import inventory
 from ..planning._training_sources import source_lines
 from ..planning.folder_audit import _completed
 from ..search.references import ReferenceShards
 from .calls import _has_gpu, _in_this_process, _labels, _training_sources
-from .inputs import is_path, many_items
+from .inputs import is_path, real_items
 
 
 @dataclass(frozen=True, eq=False, repr=False)
@@ -111,7 +111,7 @@ def split(
     Raises:
         VidmemError: see `duplicates`; or `out` is another folder.
     """
-    if not is_path(folder) or not (os.path.isdir(folder) or is_list(Path(folder)) or is_packed(folder)):
+    if not is_path(folder) or not is_dataset(Path(folder)):
         raise VidmemError(
             "a folder, an archive or a table of files", folder if is_path(folder) else type(folder).__name__, "folder"
         )
@@ -129,11 +129,7 @@ def _search(
     asked |= {"descriptors": {"preset": preset or "sscd-288-gpu"}} if preset or on_gpu else {}
     with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch:
         root = Path(scratch)
-        sides = {
-            name: ({"path": os.fspath(value)} if is_path(value) and is_list(Path(value)) else many_items(value, root / name))
-            | reading
-            for name, value in given.items()
-        }
+        sides = {name: real_items(value, root / name) | reading for name, value in given.items()}
         audit = Audit(config := _completed(settings_of_sides("duplicates", sides) | asked))
         audit.root = scratch
         if "split" in config:

@@ -43,7 +43,7 @@ def corpus_name(config: Mapping[str, Any]) -> str:
 
 
 def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found: pd.DataFrame, search: str) -> Tables:
-    """Save the tables, the lists to keep and to delete, and the answer as JSON and as text; see duplicate_tables and answer_of."""
+    """Save the tables, the lists of files, and the answer as JSON and as text; see duplicate_tables and answer_of."""
     clips = load_tables([clips for clips, *_ in corpus.references["content"].files])
     listed = _listed(config)
     decided = decided_pairs(config["labels"]["file"], clips, clips)

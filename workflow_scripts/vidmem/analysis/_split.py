@@ -196,6 +196,8 @@ def _example_sentences(answer: Mapping[str, Any]) -> Iterator[str]:
     if classes := sorted(answer["classes"].items(), key=lambda entry: entry[1][TRAINING] > 0):
         yield "Held out of each class:"
         yield from examples([f"{on_one_line(label, 50)}: {own[HELD_OUT]:,} of {sum(own.values()):,}" for label, own in classes])
+    if absent := sum(not all(own.values()) for _, own in classes):
+        yield f"Classes on one side only: {absent:,}. A loader that numbers class folders gives the two sides other numbers."
     if torn := answer["examples_on_both_sides"]:
         yield f"Earlier files put {some(len(torn), 'example')} on both sides. Split into a new folder."
         yield from examples([short_name(name, 80) for name in torn])

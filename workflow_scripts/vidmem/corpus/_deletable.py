@@ -3,10 +3,17 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
-from ._examples import Examples
+from ._examples import CACHE, KINDS, MASK, Examples
+from ._list_rows import ENDINGS
+from ._roles import ending_of
+from ._trainer_folders import WEIGHTS
+
+OF_CACHES = re.compile(r"cache|latent|\dx\d|_te\.", re.I)
+"""What tells the path of cached latents from that of weights."""
 
 
 class Verdict(NamedTuple):
@@ -45,10 +52,19 @@ def _verdict(examples: Examples, name: str, dropped: Mapping[str, str]) -> Verdi
     if any(examples.files.items[clip_id].episode for clip_id in clip_ids):
         return Verdict(True, "LeRobot's loader needs the files of all episodes")
     if name not in examples.files.footage:
+        if not needed and not _only_describes(examples, name):
+            return Verdict(True, f"{examples.described(name)}, which is dropped; but this file may be of use without it")
         return Verdict(needed > 0, examples.described(name))
     if len(clip_ids) > 1:
         return Verdict(needed > 0, f"{needed:,} of its {len(clip_ids):,} items are kept")
     return Verdict(needed > 0, dropped.get(min(clip_ids), ""))
+
+
+def _only_describes(examples: Examples, name: str) -> bool:
+    """Whether a sidecar has no value of its own. A camera's raw file has, and so have weights beside their preview."""
+    if ending_of(name) in WEIGHTS:
+        return bool(OF_CACHES.search(name))
+    return examples.kind_of(name) in (*KINDS, MASK, CACHE) or ending_of(name) in ENDINGS
 
 
 def _chain(path: str) -> list[str]:

@@ -91,6 +91,9 @@ class Sides:
         root = self._files.root
         if not self._files.subject and REPEATED.fullmatch(root.name):
             yield f"{root.name}: the sides lack the repeats and the words of this name. Split the folder above it."
+        for side in self._clip_ids if len(self._shards) > 1 else ():
+            if absent := [name for name in self._shards if side not in self.destinations[name].sides]:
+                yield f"{side}: shards without a sample, such as {absent[0]}, are absent ({len(absent):,}). Load it by *.tar."
         source = re.compile(rf"[/\\\"']{re.escape(root.name)}[/\\]|[/\\]{re.escape(root.name)}(?![\w.-])")
         footage = {posixpath.basename(name) for name in self._files.footage}
         folders = {name.partition("/")[0] for name in self._files.footage if "/" in name}
