@@ -114,6 +114,8 @@ LAYOUTS = {
     "edit": "controls/{}.png targets/{}.png targets/{}.txt",
     "source": "source/{}.png target/{}.jpg",
     "input": "input_images/{}.png output_images/{}.png prompts/{}.txt",
+    "any name beside source": "source/{}.png ghibli/{}.png",
+    "edited": "images/{}.png edited/{}.png",
     "pix2pix": "A/train/{}.png B/train/{}.png",
     "joined": "trainA/{}.png trainB/{}.png",
     "restoration": "lq/{}.png hq/{}.png",
@@ -128,7 +130,7 @@ LAYOUTS = {
     "first frames": "videos/{}.mp4 images/{}.png videos/{}.txt masks/{}/0.png",
     "cameras": "cam_high/{}.mp4 cam_left_wrist/{}.mp4 actions/{}.csv",
     "a folder each": "{}/source.png {}/target.png {}/prompt.txt {}/notes.json",
-    "cameras in a folder each": "{}/cam0.mp4 {}/cam1.mp4 {}/calibration.json",
+    "cameras in a folder each": "{}/cam0.mp4 {}/cam1.mp4 {}/calibration.json {}/state.h5",
     "webdataset": "0.tar/{}.jpg 0.tar/{}.sepia.png 0.tar/{}.json 0.tar/{}.txt",
     "zip": "all.zip/images/{}.jpg all.zip/masks/{}.png all.zip/images/{}.txt",
 }

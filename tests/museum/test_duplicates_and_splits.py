@@ -21,6 +21,7 @@ def opened(weights, tmp_path):
 
     def open_exhibit(kind, release):
         unpack(MUSEUM / f"{kind}/{release}.tar.xz", tmp_path)
+        (tmp_path / "results").mkdir(exist_ok=True)
         (tmp_path / "results/weights").symlink_to(weights)
         return tmp_path
 
@@ -102,7 +103,8 @@ def test_a_split_of_22ea0ed_is_mended(opened):
     after = sides_in(data)
     assert before.items() < after.items()
     assert after["controls/rocket.jpg"] == after["targets/rocket.jpg"] != "left out"
-    assert {*found.answer["removed"]} == {f"{cat}/images/cat.txt", f"{coins}/0_tar/coins.jpg", f"{coins}/0_tar/coins.txt"}
+    added = {f"{cat}/images/cat.txt", f"{coins}/0_tar/coins.jpg", f"{coins}/0_tar/coins.txt"}
+    assert {*found.answer["removed"]} == added | {"held-out/metadata.csv"}  # that list had no row
     assert found.answer["links_replaced"] == [f"{man}/images/man.txt", f"{man}/images/man_mask.png"]
     assert found.answer["edited"] == [f"{cup}/images/cup.txt"]
     assert (data / cat / "masks/cat.png").is_file()

@@ -40,6 +40,7 @@ def test_the_files_of_an_example_are_found(tmp_path, layout, names):
         "{}.jpg {}_small.jpg {}_edited.jpg {}_hq.jpg {}_1.jpg {}.copy.jpg",
         "A/{}.jpg B/{}.jpg C/{}.jpg",
         "left/{}.jpg right/{}.jpg forward/{}.jpg",
+        "source/{}.jpg resized/{}.jpg",
         "normal/{}.jpg pneumonia/{}.jpg",
         "control/{}.jpg mild/{}.jpg severe/{}.jpg",
         "remote_control/{}.jpg phone/{}.jpg",

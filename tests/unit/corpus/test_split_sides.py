@@ -8,6 +8,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from long_videos import write
 from training_sets import LAYOUTS, contents, examples_in, files_of_example, json_lines, split_set, write_set
 from vidmem.analysis._split import SIDES
 from vidmem.corpus._deletable import verdicts
@@ -135,7 +136,8 @@ def test_a_list_as_the_subject_brings_what_its_rows_name(tmp_path, start):
 def test_segments_of_one_file_are_told_by_their_rows(tmp_path):
     header = "file_name,start,end,text\n"
     rows = ['a.mp4,0,2,"one\nmore"\n', "a.mp4,2,4,two\n"]
-    source = write_set(tmp_path / "set", ["a.mp4"], {"metadata.csv": header + "".join(rows)})
+    source = write_set(tmp_path / "set", [], {"metadata.csv": header + "".join(rows)})
+    write(source / "a.mp4", np.zeros((128, 32, 32, 3), np.uint8))
     split_set(source, tmp_path / "out", held=["a.mp4 (2 to 4 s)"])
     for side, row in zip(SIDES, rows):
         assert (tmp_path / "out" / side / "metadata.csv").read_text() == header + row

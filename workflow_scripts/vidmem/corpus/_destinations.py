@@ -33,7 +33,7 @@ class Destination(NamedTuple):
 
 
 def destinations(examples: Examples, placed: Placed, reasons: Mapping[str, str]) -> dict[str, Destination]:
-    """Name -> destination, for every file and member. Of a list, only the files of its examples count.
+    """Name -> destination, for every file and member. A list brings only the files of its examples.
 
     Args:
         placed: side -> its items.
@@ -81,8 +81,7 @@ def _of_no_example(examples: Examples, known: Mapping[str, Destination]) -> dict
     for name in files.places.keys() - known.keys():
         folder, file = posixpath.split(name)
         sides = frozenset(next((around[above] for above in folders_above(name) if above in around), around[""]))
-        is_general = file.lower() in NO_LISTS or file.lower().startswith(("readme", "licen"))
-        is_orphan = is_footage(name) or ((folder, ending_of(name)) in of_sidecars and not is_general)
+        is_orphan = is_footage(name) or ((folder, ending_of(name)) in of_sidecars and not NO_LISTS.fullmatch(file))
         path = files.root / name
         if reason := _why_left_out(examples, name):
             found[name] = Destination(frozenset(), reason)

@@ -136,7 +136,7 @@ class Examples:
         return [self.items_of(names) for names in mentioned if any(map(self._is_of_footage, names))]
 
     def kind_of(self, name: str) -> str:
-        """What a sidecar is, in a word. Of a part of an example, it tells whether that is a MASK."""
+        """What a sidecar is, in a word. It also tells whether a part of an example is a MASK."""
         words = self._words_of(name)
         ending = ending_of(name)
         if readable(name) in self._previews:

@@ -33,8 +33,10 @@ ID_COLUMNS = f"{FILES}|id|key|__key__|name|uid|image_id|img_id|clip|clip_id|clip
 """Columns that may name a file without its ending."""
 MIN_ID_SHARE = 0.5
 """Such names count if they are in this share of the rows, or name this share of the items."""
-NO_LISTS = ("classes.txt", "classnames.txt", "requirements.txt", "prompts.txt", "prompt.txt")
-"""The class `cat` does not name cat.jpg."""
+NO_LISTS = re.compile(
+    r"(class(es|names)|requirements|prompts?)\.txt|(readme|licen[cs]e).*|.*(config|settings|workflow)\.json", re.I
+)
+"""Files that are needed whole. The class `cat` does not name cat.jpg, and settings may name an image for validation."""
 ABSOLUTE = re.compile(r"/|[A-Za-z]:/")
 
 
@@ -72,7 +74,7 @@ class ListReader:
         candidates = [name for name in names if ending_of(name) in ENDINGS]
         found = {}
         for name in candidates:
-            if posixpath.basename(name).lower() not in NO_LISTS and (listed := self._read(name)):
+            if not NO_LISTS.fullmatch(posixpath.basename(name)) and (listed := self._read(name)):
                 found[name] = listed
         of_paths = {posixpath.dirname(name): found[name] for name in found if posixpath.basename(name).lower() in PATH_LISTS}
         for name in candidates:

@@ -11,9 +11,12 @@ from functools import cache, reduce
 from itertools import combinations
 
 from ._roles import (
+    BARE,
     CACHES,
     INPUTS,
     MAIN,
+    NEEDS_COUNTERPART,
+    NO_CLASS,
     OTHER_CLASSES,
     SCALE,
     WORD,
@@ -54,6 +57,7 @@ class Namesakes:
         self._with_footage = {posixpath.dirname(name) for name in footage}
         folders = {above for folder in self._with_footage for above in folders_above(f"{folder}/")}
         self._of_classes = {posixpath.dirname(one) for one in folders if posixpath.basename(one) in OTHER_CLASSES}
+        self._nameless = set(_nameless_counterparts(folders))
         self.folder = cache(self._folder)
         self.role = cache(self._role)
         self._stems = {name: _stem(name) for name in footage}
@@ -81,6 +85,8 @@ class Namesakes:
         if parent == path:
             return Named(path)
         own = Named(name) if parent in self._of_classes else of_folder(_composed(name))
+        if path in self._nameless:
+            own = Named("", name, frozenset({"image"}))
         if path in self._controls:
             own = Named("", name, own.words | {"control"})
         above = self.folder(parent)
@@ -112,8 +118,9 @@ class Namesakes:
         """Pairs of footage that are parts of one example."""
         for first, *others in self._samples.values():
             yield from ((first, other) for other in others)
-        paired = list(self._counterparts())
-        yield from paired
+        yield from self._counterparts()
+        for name in filter(self._is_data, self._stems):
+            yield from ((owner, name) for owner in self.near(name) or self.around(name))
         inputs = [name for name in self._stems if self.role(name).words & INPUTS]
         near = {name: self.near(name) for name in inputs}
         in_own_folders = [name for name in inputs if not near[name] and self._is_in_input_folder(name)]
@@ -146,7 +153,7 @@ class Namesakes:
         named = self._parallel.get((self.folder(parent).rest, _composed(last)), [])
         if not self.folder(folder).role:
             named = [other for other in named if other == folder]
-        inside = self._by_rest.get((rest, ""), []) if rest and name not in self._stems else []
+        inside = self._by_rest.get((rest, ""), []) if rest and (name not in self._stems or self._is_data(name)) else []
         return self._may_own(name, named or inside)
 
     def far(self, names: Iterable[str], placed: Iterable[str]) -> dict[str, list[str]]:
@@ -184,8 +191,14 @@ class Namesakes:
         """Footage belongs to other footage only by a word such as `control` that the other's name lacks."""
         if name not in self._stems:
             return list(others)
+        if self._is_data(name) and (found := [other for other in others if not self._is_data(other)]):
+            return found
         words = self.role(name).words & INPUTS
         return [other for other in others if self.role(other).words & INPUTS < words]
+
+    def _is_data(self, name: str) -> bool:
+        """Whether a file is an item only because it may hold images, as the actions.h5 of an episode may."""
+        return not is_footage(name) and not is_archive(name) and len(self._files.footage.get(name, ())) == 1
 
     def _stems_meant(self, name: str) -> Iterator[str]:
         """The names that the footage of a file may have, the likeliest first."""
@@ -237,7 +250,7 @@ class Namesakes:
         return are_counterparts(self.folder(posixpath.dirname(one)).words, self.folder(posixpath.dirname(other)).words)
 
     def _stem_words(self, name: str) -> frozenset[str]:
-        return of_stem(self._stems[name]).words or frozenset({"image"})  # cat.png is the main part beside cat_end.png
+        return of_stem(self._stems[name]).words or BARE
 
     def _webdataset_samples(self) -> dict[Key, list[str]]:
         """The footage in tars by its name up to the first dot. What follows must recur, as the keys of samples do."""
@@ -254,6 +267,19 @@ class Namesakes:
             if len(names) <= MAX_PARTS and not is_class:
                 found[folder, sample] = names
         return found
+
+
+def _nameless_counterparts(folders: Iterable[str]) -> Iterator[str]:
+    """The folders without a role that lie alone beside one such as `source`."""
+    siblings = defaultdict[str, list[str]](list)
+    for folder in folders:
+        parent, name = posixpath.split(folder)
+        siblings[parent].append(name)
+    for parent, names in siblings.items():
+        for name, other in (names, names[::-1]) if len(names) == 2 else ():
+            is_wanted = of_folder(other).words & NEEDS_COUNTERPART and not of_folder(other).rest
+            if is_wanted and not of_folder(name).role and not NO_CLASS.fullmatch(name):
+                yield posixpath.join(parent, name)
 
 
 def is_tar(name: str) -> bool:

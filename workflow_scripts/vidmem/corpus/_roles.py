@@ -27,7 +27,8 @@ MASKS = _words(
 )
 INPUTS = MASKS | _words(
     "control controlnet ctrl cond condition conditioning condlabel hint guide guidance ref reference depth disparity "
-    "canny edge hed softedge lineart scribble pose openpose dwpose densepose flow inpaint masked agnostic gt groundtruth truth"
+    "canny edge hed softedge lineart scribble pose openpose dwpose densepose flow inpaint masked agnostic gt groundtruth "
+    "truth albedo roughness"
 )
 """Words for footage that only makes sense beside other footage, whatever that is called."""
 TEXTS = _words("caption prompt text txt tag instruction description")
@@ -37,14 +38,19 @@ SIDECARS = TEXTS | CACHES | _words("json xml meta metadata info audio sound subt
 CAMERAS = _words("cam camera view")
 VIEWS = CAMERAS | _words("left right front back rear top side wrist overhead ego exo")
 """Words for cameras. Any two of them belong together."""
+BARE = frozenset({""})
+"""The words of a name without a role: cat.png is the main part beside cat_end.png, and a duplicate beside cat_edited.png."""
+NEEDS_COUNTERPART = _words("source input target")
+"""If such a folder has one other beside it, that is its counterpart under any name."""
 COUNTERPARTS = (
     (_words("source src input before"), _words("target tgt dst output after edited edit result")),
-    (_words("original orig"), _words("target edited edit")),
+    (MAIN | _words("original orig"), _words("target edited edit stylized styled retouched")),
     (_words("start first"), _words("end last target")),
     (_words("lq lr lowres degraded input"), _words("hq hr highres target")),
     (_words("low noisy blur blurry blurred hazy rain rainy"), _words("high clean sharp clear norain target")),
     (_words("A"), _words("B")),
-    (_words("source target input start end first last lq lr normal sketch cloth garment thermal infrared"), MAIN),
+    (_words("R"), _words("T")),  # reference and target
+    (_words("source target input start end first last lq lr normal sketch cloth garment thermal infrared"), MAIN | BARE),
 )
 """Words that name a role only beside one of their counterparts. `originals/` beside `images/` holds duplicates."""
 ROLES = MAIN.union(INPUTS, SIDECARS, VIEWS, *(words for pair in COUNTERPARTS for words in pair))
@@ -55,8 +61,8 @@ SCALE = re.compile(r"(?<=\d)x[2348]$|^x[2348]$", re.I)
 CAMERA_FOLDER = re.compile(r"observation\.images?\..+|cam(era)?[-_. ](?!roll|upload).+|.+[-_. ]cam|image_0[0-3]", re.I)
 NEGATIONS = _words("no non not with without")
 """`with_mask` and `without_mask` are classes."""
-OTHER_CLASSES = _words("C up down forward straight stop")
-"""Beside a folder of such a name, `A` and `B` or `left` and `right` are classes."""
+OTHER_CLASSES = _words("C up down forward straight stop no_mask no-mask nomask without_mask")
+"""Beside a folder of such a name, `A`, `left` and `mask` are classes."""
 NO_CLASS = re.compile(
     r"(train(ing)?|val(id(ation)?)?|test(ing)?|eval|dataset|set|all)[-_ ]?\d*"
     r"|(raw|new|more|extra|misc|tmp|part|chunk|shard|batch)[-_ ]?\d*"

@@ -50,7 +50,7 @@ def is_footage(name: str) -> bool:
 class SetFiles:
     """The files of one source of the configuration. A member of an archive is named as if the archive were a folder.
 
-    Of a list, these are the files that it names and those around them.
+    A list has the files that it names and those around them.
 
     Attributes:
         root: the folder that names are relative to. A name that leads out of it begins with '../'.

@@ -18,6 +18,7 @@ from ..base.caption_text import decode_text
 from ..base.identity import hash_text
 from ..errors import ClipError
 from ._archives import read_member
+from ._captions import PROMPT_LISTS
 from ._contents import content_at
 from ._destinations import Destination, destinations
 from ._episode_lists import Placed
@@ -38,8 +39,8 @@ from .item import VIDEO_SUFFIXES, Item
 MAX_SEARCHED_BYTES = 2**26
 """A larger file of no example is not searched for the paths of the source."""
 FILE_NAME = re.compile(r"[^\s\"'<>/\\,;=|]+")
-COUNTS = ("sizes.json", "_info.json", "__len__", "wids-meta.json", "nshards.txt")
-"""Files in which open_clip, timm and WebDataset look up the sizes of shards."""
+BY_POSITION = ("sizes.json", "_info.json", "__len__", "wids-meta.json", "labels.npy", *PROMPT_LISTS)
+"""Files that state the sizes of shards, or whose entries go by the order of the examples. They name no file to filter by."""
 
 
 class Sides:
@@ -112,7 +113,7 @@ class Sides:
                 paths = re.findall(r"[\s\"'=]((?:/|~/|\.\./|[A-Za-z]:[/\\])[^\"'\r\n]*)", text)
                 if source.search(text) or any(folders.intersection(re.split(r"[/\\]+", path)) for path in paths):
                     yield f"{name}: it points at the unsplit source. Change its paths before you train."
-                elif posixpath.basename(name) in COUNTS or footage.intersection(FILE_NAME.findall(text)):
+                elif posixpath.basename(name) in BY_POSITION or footage.intersection(FILE_NAME.findall(text)):
                     yield f"{name}: it describes the unsplit set, and was copied as it is."
 
     def _torn_rows(self, name: str) -> int:
