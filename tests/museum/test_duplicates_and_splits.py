@@ -91,6 +91,16 @@ def test_the_sides_of_a_split_hold_against_another_rate(release, opened):
     assert sides_in(folder / "new") != before
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("release", releases_in("splits"))
+def test_the_segments_of_a_placed_file_keep_its_side(release, opened):
+    folder = opened("splits", release)
+    side = sides_in(folder / "data")["other.mp4"]
+    (folder / "footage/metadata.csv").write_text("file_name,start,end,text\nother.mp4,0,1,a\nother.mp4,1,2,b\n")
+    vidmem.split(folder / "footage", folder / "data", held_out=0.8, **FAST)
+    assert [own for name, own in sides_in(folder / "data").items() if name.startswith("other.mp4 (")] == [side, side]
+
+
 def test_a_split_of_22ea0ed_is_mended(opened):
     folder = opened("examples", "22ea0ed")
     data = folder / "data"

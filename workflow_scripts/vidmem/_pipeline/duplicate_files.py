@@ -106,7 +106,8 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
     examples = examples_of(listed.values())[source["name"]]
     items = tables.items[tables.items["set"] == TRAINING]
     keys = _record_keys(items, corpus)
-    earlier = _earlier_sides(items, keys, folder.sides)
+    earlier = _sides_of_whole_files([listed[name][1] for name in keys], folder.sides)
+    earlier |= _earlier_sides(items, keys, folder.sides)
     setting = setting_of(config)
     files = [File(name, item.name, item.source, item.scene) for name in items["id"] for item in [listed[name][1]]]
     sources = {name: found.name for name, found in named_sources(files, setting, [source]).items()}
@@ -167,6 +168,12 @@ def _earlier_sides(items: pd.DataFrame, keys: Mapping[str, list[str]], recorded:
             earlier[name] = recorded[key]
             claimed.update([key, *keys[name][:-1]])
     return earlier
+
+
+def _sides_of_whole_files(items: list[Item], recorded: Mapping[str, str]) -> dict[str, str]:
+    """Id -> side, for the segments of the files that an earlier split has placed whole. A segment's scene is its file."""
+    segments = (item for item in items if SEGMENTS in item._read_as and not item.episode)
+    return {item.clip_id: side for item in segments if (side := recorded.get(f"name {item.scene}"))}
 
 
 def _changes(examples: Examples, sides: Sides, folder: SplitFolder) -> dict[str, Any]:

@@ -52,7 +52,9 @@ def destinations(examples: Examples, placed: Placed, reasons: Mapping[str, str])
     if not files.is_list:
         found |= _of_no_example(examples, found)
     for path, stated in episode_files(placed, files.listed).items():
-        found[files.add(path)] = Destination(frozenset(stated.sides), stated.reason)
+        name = files.add(path)
+        if not stated.sides or name not in files.footage:  # the cameras that an earlier split has parted do not move
+            found[name] = Destination(frozenset(stated.sides), stated.reason)
     return found
 
 
