@@ -67,6 +67,8 @@ def test_wrong_metadata_is_refused(tmp_path, keys, words):
 def test_the_list_of_a_side_stands_for_exactly_its_items(tmp_path, version, dtype):
     source = fill(tmp_path / "set", {"loose.png": view(0)})
     root = robot_set(source / "robot", version, EPISODES, dtype)
+    fill(root, {"images/top/episode_000002/frame_000000.png": view(1)})
+    assert [name for name, item in footage(source).items() if not item.episode] == ["loose.png"]
     examples = {"training": ("", "robot/episode 0"), "held-out": ("robot/episode 2",)}
     placed = {side: [item for item in footage(source).values() if item.example in own] for side, own in examples.items()}
     lists = save_episode_lists(tmp_path / "out", source, placed)

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 from ..base._system import as_typed, relative
 from ..errors import VidmemError
 from ._captions import json_of
-from ._lerobot import Dataset
+from ._lerobot import LEFTOVER, Dataset
 from ._places import Episode
 from .files import walk_folder
 from .item import Item, readable
@@ -54,13 +54,16 @@ def episode_files(placed: Placed, every: Sequence[Item]) -> dict[Path, EpisodeFi
     side_of = {item.episode: side for side, items in placed.items() for item in items if item.episode}
     others = {Path(item.place.file) for item in every if not item.episode and not item.problem}
     listed = {Path(item.place.file) for item in every}
+    leftovers = {Path(item.place.file) for item in every if item.problem == LEFTOVER}
     found = {}
     for root in sorted({item.episode.root for item in every if item.episode}):  # an inner data set comes later, and wins
         dataset = Dataset(Path(root))
         sides = tuple(sorted({side for episode, side in side_of.items() if episode.root == root}))
         for path in (entry.path for entry in walk_folder(dataset.root) if entry.path not in others):
             top = path.relative_to(root).parts[0]
-            if dataset.version == 3:
+            if path in leftovers:
+                found[path] = EpisodeFile((), LEFTOVER)
+            elif dataset.version == 3:
                 found[path] = EpisodeFile((), f"both sides read it in the data set itself, by their lists *{ENDING}")
             elif path in listed and (number := dataset.episode_of(path)) is not None:
                 side = side_of.get(Episode(root, number))

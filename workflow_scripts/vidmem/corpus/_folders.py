@@ -23,7 +23,7 @@ from ..errors import ClipError
 from ._captions import FolderCaptions, _Caption
 from ._guesses import Guesses, spread
 from ._headers import is_animated
-from ._lerobot import Episodes
+from ._lerobot import LEFTOVER, Episodes
 from ._media_tables import MediaTables
 from ._places import ARRAY, FRAMES, numbered, parse_part, part_text
 from ._segments import FolderSegments
@@ -56,7 +56,7 @@ FORKED = "macOS keeps attributes of a file in it"
 """Problem of a file such as ._clip.mp4, which copies from a Mac have beside clip.mp4."""
 PREVIEW = "the preview of"
 """How the problem of a picture begins that lies beside a video of its name."""
-SIDE_FILES = (NO_FOOTAGE, FORKED, PREVIEW, HIDDEN, MASK)
+SIDE_FILES = (NO_FOOTAGE, FORKED, PREVIEW, HIDDEN, MASK, LEFTOVER)
 """How the problems of files begin that are no images or videos of their own."""
 PROBED = 50
 """If so many arrays beside images are caches, the others are not opened."""
@@ -139,6 +139,7 @@ class Folder:
         # A sample is a whole file, whatever the metadata that was saved with it says.
         described = loose if moves and not source.get("of_samples") else []
         self._episodes = Episodes(source, self.tree, described)
+        visible = [path for path in visible if path not in self._episodes.leftovers]
         self._segments = FolderSegments(described)
         self._kept_apart = dict[Path, str]()
         with Guesses("folder", self.tree.root / Path(source["path"]).name) as guesses:
@@ -220,6 +221,8 @@ class Folder:
             return (
                 f"{UNREAD}: {why}" if why else f"{NO_FOOTAGE} {' '.join(sorted(self.wanted & (USUAL_IMAGES | USUAL_VIDEOS)))}"
             )
+        if path in self._episodes.leftovers:
+            return LEFTOVER
         if video := self._video_of.get(path):
             return f"{PREVIEW} {readable(video.name)}"
         return HIDDEN if hidden else MASK if path in self._masks else ""

@@ -25,6 +25,9 @@ from .item import Item, _scene_of, make_item, place_inside, readable
 
 EPISODES = "episodes"
 """Mark of these items in Item._read_as."""
+LEFTOVER = "a frame that LeRobot left behind when it saved its episode"
+"""Problem of such a file. The loader never reads it, so it must not replace its episode as a duplicate."""
+RECORDED_FRAME = re.compile(r"images/.+/episode[-_][0-9]+/frame[-_][0-9]+\.\w+")
 INFO = ("meta", "info.json")
 FIELD = re.compile(r"\{(\w+)(?::(0\d)?d)?\}")
 """A gap in the pattern of a path. The patterns are untrusted, so str.format never sees them."""
@@ -136,6 +139,7 @@ class Episodes:
     Attributes:
         items: file -> its items. A file that an episode lacks is among them, and reading reports it.
         tables: the Parquet files of the data sets. None of them is a table of examples.
+        leftovers: the files with the problem LEFTOVER.
 
     Raises:
         VidmemError: the folder meta of a data set does not say where its episodes lie.
@@ -146,6 +150,7 @@ class Episodes:
         self._tree = tree
         self.items: dict[Path, list[Item]] = {}
         self.tables: set[Path] = set()
+        self.leftovers: set[Path] = set()
         datasets = [Dataset(path.parent.parent) for path in files if path.parts[-2:] == INFO and path.parent != tree.root]
         below: dict[Path, list[Path]] = {dataset.root: [] for dataset in datasets if dataset.version}
         for path in files if below else ():
@@ -167,6 +172,8 @@ class Episodes:
             if dataset.cameras("image"):
                 tables |= {_file_of(dataset, number, "data") for number in dataset.episodes}
         self.tables |= tables
+        frames = (path for path in files if RECORDED_FRAME.fullmatch(path.relative_to(dataset.root).as_posix()))
+        self.leftovers |= {path for path in frames if not self._tree.included(self._tree.name(path))}
         for item in (*videos, *self._images(dataset, sorted(tables))):
             path = Path(item.place.file)
             if not self._tree.is_excluded(self._tree.name(path)):

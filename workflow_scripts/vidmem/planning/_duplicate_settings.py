@@ -15,7 +15,6 @@ from ..corpus._split_folder import SplitFolder
 from ..corpus.listing import list_source
 from ..errors import VidmemError
 from ._given_paths import is_dataset
-from ._given_paths import is_list as is_list
 from .folder_audit import FEW_FILES, _completed, _labels, _name_of, _reading_keys, _seen_from, _settings, _training_sources
 
 FILES_PER_SHARD, MAX_SHARDS = 2000, 1024

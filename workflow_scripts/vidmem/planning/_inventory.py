@@ -16,7 +16,7 @@ from ..config import Config
 from ..corpus._contents import content_at
 from ..corpus._folders import FEW_IMAGES, FORKED, NO_FOOTAGE, PHOTOGRAPHS, PREVIEW, SIDE_FILES
 from ..corpus._guesses import spread
-from ..corpus._lerobot import EPISODES
+from ..corpus._lerobot import EPISODES, LEFTOVER
 from ..corpus._media_tables import MASK_COLUMNS, TABLES, TEST_TABLES
 from ..corpus._pictures import COMPOSITED, SCALED, Look
 from ..corpus._places import MEMBER, parse_part
@@ -38,7 +38,7 @@ CAPTIONS = {
     "caption_files": "from .caption or .json files (caption_extension)", "caption_lines": "of several lines (caption_lines)",
     "caption_lists": "from lists", "embedded_prompts": "from image metadata",
 }  # fmt: skip
-IGNORED = {MASK: "mask", PREVIEW: "video preview", HIDDEN: "hidden image"}
+IGNORED = {MASK: "mask", PREVIEW: "video preview", HIDDEN: "hidden image", LEFTOVER: "leftover LeRobot frame"}
 
 
 def inventory(config: Config) -> list[str]:
