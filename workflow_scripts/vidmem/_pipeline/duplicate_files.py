@@ -26,8 +26,9 @@ from ..corpus.files import walk_folder
 from ..corpus.item import Item, readable
 from ..corpus.listing import list_corpus
 from ..errors import VidmemError
+from .duplicates import judge_of
 from .kept_files import save_kept_files
-from .records import Corpus
+from .records import Corpus, Settings
 
 NAMES = Tables("duplicates.csv", "pairs.csv", "captions.csv")
 SPLIT_FILES = "split-files.csv"
@@ -48,7 +49,8 @@ def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found
     listed = _listed(config)
     decided = decided_pairs(config["labels"]["file"], clips, clips)
     sets = examples_of(listed.values())
-    tables = duplicate_tables(clips, found, corpus.footage, decided, parts_of(listed.values(), sets))
+    judge = judge_of(corpus, Settings(size=tuple(config["corpora"][corpus_name(config)]["size"])))
+    tables = duplicate_tables(clips, found, judge, decided, parts_of(listed.values(), sets))
     for name, table in zip(NAMES, tables):
         save_csv(root / name, table)
     cleaned = [sets[source["name"]] for source in _training_sources(config) if source["name"] in sets]

@@ -5,17 +5,16 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
-from functools import lru_cache, partial
-from typing import Any
+from functools import partial
+from typing import Any, NamedTuple
 
 import numpy as np
 import pandas as pd
 
 from ..analysis._decisions import decided_pairs
 from ..analysis._duplicates import duplicate_tables
-from ..analysis._groups import MAX_VIEW_RATIO, NOT_COMPARED, PAIR_TYPES
+from ..analysis._pairs import NOT_COMPARED, Rows, pair_table
 from ..analysis.results import Results
-from ..base._cache import Entry
 from ..base.clip_table import usable
 from ..base.identity import video_of
 from ..base.logs import progress
@@ -24,11 +23,12 @@ from ..corpus.listing import each_item
 from ..corpus.reading import wanted_of
 from ..errors import ClipError, VidmemError
 from ..search._indexing import Features, as_set
-from ..search._shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE, Shared, Span, shared_footage
-from ..search._templates import OWN, Keyframes, keyframes_of
+from ..search._shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE, Shared
+from ..search._templates import Keyframes, keyframes_of
 from ..search.matches import nearest_clips
 from ..search.references import ReferenceShards
 from ..search.through_index import content_candidates, measured_recall, sampled_queries
+from .pair_judge import PairJudge, rows_of
 from .records import Corpus, Settings
 from .search import videos_of
 
@@ -42,17 +42,30 @@ MAX_TESTED_DUPLICATES = 4
 """Duplicates of an item after which one file stands for all that are known to equal it. Else a large group is quadratic."""
 MAX_SCENES = 16
 """Neighbours of an item that are listed as its scene."""
+BACKGROUND_RANK, SCENE_MARGIN, MAX_BACKGROUND = 64, 0.2, 0.5
+"""A scene scores SCENE_MARGIN above an item's neighbour of this rank, because tiny or blurred images all score high.
+Above MAX_BACKGROUND that neighbour is of the scene itself. Chosen on four classes of UCF-101 and five of ciFAIR."""
+MAX_NEAR = 4
+"""Near duplicates of an item after which further ones count as failures. An idle camera has any number of them."""
 ROUNDS = 3
 """Searches of a video: as it is, without an intro, and without an outro."""
 QUERIES_AT_ONCE = 1024
-NO_SPAN = Span(*[np.nan] * 4)
 
-Neighbours = list[tuple[str, float]]
-"""Clip ids with their scores, the best first."""
+
+class Neighbour(NamedTuple):
+    """A clip id with its GSSCD, and whether that score alone makes it the same scene."""
+
+    name: str
+    score: float
+    is_scene: bool
+
+
+Neighbours = list[Neighbour]
+"""The best first."""
 
 
 def related_pairs(corpus: Corpus, names: Sequence[str], settings: Settings) -> pd.DataFrame:
-    """What some items share with the training items of their corpus: a table of analysis._groups.PAIR_TYPES.
+    """What some items share with the training items of their corpus: a table of analysis._pairs.PAIR_TYPES.
 
     Not every pair of a group is tested, only enough of them to connect it.
     """
@@ -69,20 +82,17 @@ def related_pairs(corpus: Corpus, names: Sequence[str], settings: Settings) -> p
                 if (left := search.without_intro(name, queries[name], found)) is not None:
                     again[name] = left
             queries = again
-    return pd.DataFrame(rows, columns=[*PAIR_TYPES]).astype(PAIR_TYPES)
+    return pair_table(rows)
 
 
 def shares_footage(corpus: Corpus, settings: Settings, name: str, other: str) -> bool:
     """Whether two items of a corpus are duplicates or overlap, as `vidmem duplicates` tests it; see shared_footage."""
-    videos = videos_of(corpus, {name, other}, settings)
-    return _compared(*(videos[one] for one in sorted((name, other)))).relation in (DUPLICATE, OVERLAP)
+    return judge_of(corpus, settings).shared(name, other).relation in (DUPLICATE, OVERLAP)
 
 
-def _compared(*videos: Features) -> Shared:
-    """What two items share, through the cache."""
-    entry = Entry(*((video.recording.key, video.keyframes, video.descriptors) for video in videos), "shared")
-    relation, spans, *others = entry.get(lambda: shared_footage(*videos))
-    return Shared(relation, tuple(Span(*span) for span in spans), *others)
+def judge_of(corpus: Corpus, settings: Settings) -> PairJudge:
+    """What compares any two items of a corpus."""
+    return PairJudge(lambda name: videos_of(corpus, {name}, settings)[name])
 
 
 def pairs_of_part(corpus: Corpus, settings: Settings, part: tuple[int, int] = (0, 1)) -> pd.DataFrame:
@@ -101,12 +111,14 @@ def groups_of(run: Results, clips: pd.DataFrame) -> pd.DataFrame:
         if (real := f"corpus-{name}") in run.lists("frames"):  # programs for releases do not declare them
             references = ReferenceShards.listed(run.lists("content")[real], "content")
             corpus = Corpus({"content": references}, partial(run.frames._recordings, real))
-            pairs = _pairs_around(corpus, own, Settings(size=tuple(run.settings["corpora"][name]["size"])))
+            settings = Settings(size=tuple(run.settings["corpora"][name]["size"]))
+            pairs = _pairs_around(corpus, own, settings)
             paired = run.clips(real)[run.clips(real)["clip_id"].isin({*pairs["query"], *pairs["other"]})]
             if len(paired):
                 paired, footage = _with_image_files(paired, run.settings["corpora"][name], corpus.footage)
                 decided = decided_pairs(run.settings.get("labels", {}).get("file"), paired, paired)
-                items = duplicate_tables(paired, pairs, footage, decided).items.query("group != ''")
+                judge = judge_of(Corpus(corpus.references, footage), settings)
+                items = duplicate_tables(paired, pairs, judge, decided).items.query("group != ''")
                 sizes = items["group"].value_counts()
                 found |= {(name, one): (group, sizes[group]) for one, group in zip(items["id"], items["group"])}
     rows = [found.get(key, ("", 1)) for key in zip(clips["corpus"], clips["clip_id"])]
@@ -145,7 +157,7 @@ def index_recall(corpus: Corpus, settings: Settings, queries: int, level: float)
     stored = corpus.references["content"].features_of(names)
     asked = {name: keyframes_of(stored, name) for name in sorted(stored.spans)}
     ways = Corpus(corpus.references), corpus
-    exact, found = ([own[0][1] if own else 0.0 for own in _neighbours(asked, way, settings, -1.0).values()] for way in ways)
+    exact, found = ([own[0].score if own else 0.0 for own in _neighbours(asked, way, settings, -1.0).values()] for way in ways)
     recall = measured_recall(np.array(exact), np.array(found), settings.calibration.duplicate, level)
     return vars(recall) | {"text": recall.text()}
 
@@ -160,27 +172,30 @@ def _neighbours(
         found = content_candidates(index.index, *asked, settings.search._asdict(), DEPTH)
     else:
         found = nearest_clips(*asked, DEPTH, settings.search.block)
-    limits = [[least or (MIN_SCORE if len(numbers) > 1 else MIN_IMAGE_SCORE)] for numbers, _ in queries.values()]
-    return {
-        name: [one for one in zip(others[close].tolist(), scores[close].tolist()) if video_of(one[0]) != video_of(name)]
-        for name, others, scores, close in zip(queries, found.names, found.scores, found.scores >= np.array(limits))
-    }
+    neighbours = {}
+    for (name, (numbers, _)), others, scores in zip(queries.items(), found.names, found.scores):
+        close = scores >= (least or (MIN_SCORE if len(numbers) > 1 else MIN_IMAGE_SCORE))
+        background = min(MAX_BACKGROUND, np.nan_to_num(scores[BACKGROUND_RANK:]).max(initial=0.0))
+        neighbours[name] = [
+            Neighbour(other, score, bool(score >= background + SCENE_MARGIN))
+            for other, score in zip(others[close].tolist(), scores[close].tolist())
+            if video_of(other) != video_of(name)
+        ]
+    return neighbours
 
 
 class _Search:
     """Tests items against their neighbours, and remembers which of them are equal in time and in view."""
 
     def __init__(self, corpus: Corpus, settings: Settings) -> None:
-        self._corpus, self._settings, self._compared = corpus, settings, lru_cache(2**16)(self._compare)
+        self._corpus, self._settings = corpus, settings
+        self._judge = PairJudge(lambda name: self._videos[name])
         self._videos, self._equal = dict[str, Features](), dict[str, set[str]]()
 
     def read(self, neighbours: Mapping[str, Neighbours]) -> None:
         """Open the features of some items and of their neighbours."""
-        names = {*neighbours, *(other for own in neighbours.values() for other, _ in own)}
+        names = {*neighbours, *(other.name for own in neighbours.values() for other in own)}
         self._videos = videos_of(self._corpus, names, self._settings)
-
-    def _compare(self, *names: str) -> Shared:
-        return _compared(*(self._videos[name] for name in names))
 
     def _join(self, *names: str) -> None:
         small, large = sorted((self._equal.setdefault(name, {name}) for name in names), key=len)
@@ -188,30 +203,31 @@ class _Search:
             large |= small
             self._equal |= dict.fromkeys(small, large)
 
-    def among(self, name: str, neighbours: Neighbours) -> list[dict[str, Any]]:
+    def among(self, name: str, neighbours: Neighbours) -> Rows:
         """Rows of PAIR_TYPES for an item. The search ends at an intro, which would outscore all other neighbours."""
-        rows, duplicates, scenes, failures = list[dict[str, Any]](), [name], list[dict[str, Any]](), 0
+        rows: Rows = []
+        scenes: Rows = []
+        duplicates = [name]
+        failures = near = 0
         video = self._videos[name].recording
         allowed = MAX_FAILURES + (video.frames / video.fps // SECONDS_PER_FAILURE if video.fps else 0)
-        for other, score in neighbours:
+        for other, score, is_scene in neighbours:
             if len(duplicates) > MAX_TESTED_DUPLICATES and not self._equal.get(other, set()).isdisjoint(duplicates):
                 continue
-            pair, found = {"query": name, "other": other, "score": min(1.0, score), "reason": ""}, Shared("")
-            try:
-                if failures < allowed:
-                    found = self._compared(name, other) if name < other else self._compared(other, name).swapped()
-            except (VidmemError, ClipError) as error:
-                reason = error.reason if isinstance(error, ClipError) else str(error)
-                rows += _rows(pair | {"reason": reason}, Shared(NOT_COMPARED))
-            if not found.spans:
+            tested = self._judge.rows(name, other) if failures + max(0, near - MAX_NEAR) < allowed else []
+            relation = tested[0]["relation"] if tested else ""
+            if relation in ("", SCENE):
                 failures += 1
-                scenes += _rows(pair, Shared(SCENE)) if found.relation or score >= OWN else []
+                scenes += rows_of(name, other, score, Shared(SCENE if is_scene else relation))
                 continue
-            rows += _rows(pair, found)
-            if found.relation == INTRO:
+            rows += [row | {"score": min(1.0, score)} for row in tested]
+            if relation == INTRO:
                 return rows
-            duplicates += [other] * (found.own_s < np.inf)
-            if not found.own_s and not found.other_own_s and 1 / MAX_VIEW_RATIO < found.view < MAX_VIEW_RATIO:
+            failures += relation == NOT_COMPARED
+            near += relation == NEAR
+            if tested[0]["own_s"] < np.inf:
+                duplicates.append(other)
+            if tested[0]["own_s"] == tested[0]["other_own_s"] == 0 and tested[0]["has_one_view"]:
                 self._join(name, other)
         return rows + scenes[:MAX_SCENES]
 
@@ -222,7 +238,3 @@ class _Search:
             seconds = (video := self._videos[name].recording).start_s + keyframes[0] / video.fps
             kept &= (seconds < row["start_s"]) | (seconds >= row["end_s"])
         return (keyframes[0][kept], keyframes[1][kept]) if kept.any() and not kept.all() else None
-
-
-def _rows(pair: dict[str, Any], found: Shared) -> list[dict[str, Any]]:
-    return [pair | found._asdict() | span._asdict() for span in found.spans or [NO_SPAN]]

@@ -13,22 +13,24 @@ import pandas as pd
 from ..base.clip_table import is_usable
 from ..corpus._examples import Part
 from ..corpus._folders import SIDE_FILES
-from ..corpus._recording import Recordings
-from ..search._shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
+from ..search._shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE
 from ._decisions import Decided
-from ._grades import COPY, DECIDED, UNRELATED
-from ._groups import MAX_LOST_S, NOT_COMPARED, Groups, components
+from ._grades import DECIDED, UNRELATED
+from ._keeping import BOTH_STAY, Keeping
+from ._leaks import VERBS, find_leaks
+from ._pairs import LEAKING, NOT_COMPARED, Judge, Pairs
 from ._text import clock, on_one_line, short_name, some
 
 TRAINING, AGAINST = "training", "against"
 ITEM_COLUMNS = ["file", "set", "keep", "group", "reason", "leak", "seconds", "repeats", "caption", "status", "id"]
-ITEM_COLUMNS += ["example", "label"]
+ITEM_COLUMNS += ["example", "label", "conflict"]
 SPAN = ["start_s", "end_s", "other_start_s", "other_end_s"]
 PAIR_COLUMNS = ["file", "set", "other_file", "other_set", "relation", "leak", "score", *SPAN, "reason", "id", "other_id"]
-RELATIONS = DUPLICATE, OVERLAP, INTRO, NOT_COMPARED, SCENE, UNRELATED
+RELATIONS = DUPLICATE, OVERLAP, NEAR, INTRO, NOT_COMPARED, SCENE, UNRELATED
 """In the order of the table."""
-ON_ONE_SIDE = DUPLICATE, OVERLAP, NOT_COMPARED
+ON_ONE_SIDE = *LEAKING, NOT_COMPARED
 """Relations of the pairs that a split must not part."""
+BEST = "the most complete and the sharpest of its group"
 MIN_SHARING_ITEMS = 3
 """Different items from which their caption is listed."""
 EXAMPLES = 5
@@ -46,7 +48,7 @@ class Tables(NamedTuple):
 def duplicate_tables(
     clips: pd.DataFrame,
     found: pd.DataFrame,
-    footage: Recordings,
+    judge: Judge,
     decided: Decided | None = None,
     parts: Mapping[str, Part] | None = None,
 ) -> Tables:
@@ -55,46 +57,48 @@ def duplicate_tables(
     parts = {name: (parts or {}).get(name, Part(file)) for name, file in items["file"].items()}
     items["example"] = [part.example for part in parts.values()]
     items["label"] = [part.label for part in parts.values()]
-    found = _as_decided(found, decided or {}, items["seconds"])
-    pairs, groups = _pairs(found, items), Groups(found, footage, items["file"].__getitem__)
-    files, against = items["file"], {*items.index[items["set"] == AGAINST]}
-    leaking = pairs[pairs["leak"]].drop_duplicates("id").set_index("id")
-    leaks = {name: told for told, group in ((own[0], own) for own in components(leaking.index, groups.equal)) for name in group}
-    leaks |= {name: name for name in leaking.index}
-    members, label = groups.keepers(), dict[str, str]()
-    for name in (name for name in groups.order if name in members and name not in against):
-        label.setdefault(members[name], files[name])
-    items["group"] = [label.get(members.get(name, ""), "") for name in items.index]
-    items["leak"] = items.index.isin({*leaks, *pairs.loc[pairs["leak"], "other_id"]})
-    kept = groups.keepers(without=against | leaks.keys())
-    dropped = {name: f"{groups.why_not(name, best)} {files[best]}" for name, best in kept.items() if name != best}
-    for name in leaks.keys() - against:
-        leak = leaking.loc[leaks[name]]
-        dropped[name] = f"a leak: it {'duplicates' if leak['relation'] == DUPLICATE else 'overlaps'} {leak['other_file']}"
-        dropped[name] += " of the other set"
-    reasons = dict.fromkeys(kept, "the most complete and the sharpest of its group") | dropped
+    pairs = Pairs(found, items, judge, decided or {})
+    files = items["file"].to_dict()
+    own = items[items["set"] == TRAINING]
+    set_aside = {name: parts[name].set_aside for name in own.index if parts[name].set_aside}
+
+    leaks = find_leaks(pairs, {*items.index.difference(own.index)})
+    leaking_part = {parts[name].example: files[name] for name in leaks}
+    dropped = {
+        name: f"a leak: it belongs with {leaking_part[example]}"
+        for name, example in own["example"].items()
+        if example in leaking_part
+    }
+    groups: dict[str, str] = {}
+    for name, (relation, other) in sorted(leaks.items()):
+        dropped[name] = f"a leak: it {VERBS[relation]} {files[other]} of the other set"
+        if relation == DUPLICATE:
+            groups[name] = groups.setdefault(other, files[name])
+
+    keeping = Keeping(own.drop(index=[*dropped, *set_aside]), parts, pairs)
+    table = _pairs(pairs.table(), items)
+    items["leak"] = items.index.isin({*dropped, *table.loc[table["leak"], "other_id"]})
+    for name, best in keeping.kept_for.items():
+        dropped[name] = keeping.why_dropped(name)
+        groups[name] = groups[best] = files[best]
+    reasons = set_aside | dict.fromkeys(keeping.kept_for.values(), BEST) | keeping.why_both | dropped
+    conflicts = _conflicts(keeping, table)
     items["keep"] = ~items.index.isin(dropped.keys())
-    items["reason"] = ["; ".join(filter(None, (reasons.get(name), own))) for name, own in items["reason"].items()]
+    items["group"] = [groups.get(name, "") for name in items.index]
+    items["conflict"] = [conflicts.get(name, "") for name in items.index]
+    items["reason"] = ["; ".join(filter(None, (reasons.get(name), unread))) for name, unread in items["reason"].items()]
     items = items.reset_index().sort_values(["set", "file"], ascending=[False, True], ignore_index=True)[ITEM_COLUMNS]
-    return Tables(items, pairs, _captions(items[(items["set"] == TRAINING) & items["keep"]]))
+    return Tables(items, table, _captions(items[(items["set"] == TRAINING) & items["keep"]]))
 
 
-def _as_decided(found: pd.DataFrame, decided: Decided, seconds: pd.Series) -> pd.DataFrame:
-    """Pairs as a person decided on them. Where they call two files copies, the shorter lies within the other."""
-    found = found.copy()
-    for place, pair in found.iterrows() if decided else ():
-        if not (word := decided.get(("content", pair["query"], pair["other"]))):
-            continue
-        was = COPY if pair["relation"] in (DUPLICATE, OVERLAP) else pair["relation"]
-        cells: dict[str, Any] = {"reason": f"{DECIDED}{word}" + f", not {pair['relation']}" * (word != was)}
-        lengths = seconds[[pair["query"], pair["other"]]]
-        if word == COPY != was and (was == INTRO or lengths.isna().sum() == 1):  # only a part of one is the other
-            cells["relation"] = OVERLAP
-        elif word != was:
-            longer = lengths.iloc[0] - lengths.iloc[1]
-            own = [np.inf if word != COPY or sign * longer > MAX_LOST_S else 0.0 for sign in (1, -1)]
-            cells |= {"relation": DUPLICATE if word == COPY else word, "own_s": own[0], "other_own_s": own[1]}
-        found.loc[place, [*cells]] = [*cells.values()]
+def _conflicts(keeping: Keeping, pairs: pd.DataFrame) -> dict[str, str]:
+    """Clip id -> in what it contradicts a kept duplicate, with the name of that one."""
+    found: dict[str, str] = {}
+    for pair in pairs[pairs["relation"] == DUPLICATE].itertuples():
+        for name, other, other_file in ((pair.id, pair.other_id, pair.other_file), (pair.other_id, pair.id, pair.file)):
+            is_direct = keeping.kept_for.get(name) == other or (name == pair.id and pair.reason.startswith(BOTH_STAY))
+            if is_direct and (kinds := keeping.conflicts(name, other)):
+                found.setdefault(name, f"its duplicate {other_file} differs in: {', '.join(kinds)}")
     return found
 
 
@@ -128,7 +132,7 @@ def _pairs(found: pd.DataFrame, items: pd.DataFrame) -> pd.DataFrame:
     table.loc[turn, ["id", "other_id", *SPAN]] = turned.loc[turn, ["id", "other_id", *SPAN]]
     for side in ("", "other_"):
         table[[f"{side}file", f"{side}set"]] = items.loc[table[f"{side}id"], ["file", "set"]].to_numpy()
-    table["leak"] = table["relation"].isin([DUPLICATE, OVERLAP]) & (table["set"] != table["other_set"])
+    table["leak"] = table["relation"].isin(LEAKING) & (table["set"] != table["other_set"])
     table["rank"] = table["relation"].map({name: rank for rank, name in enumerate(RELATIONS)})
     table = table[table["rank"] == table.groupby(["id", "other_id"])["rank"].transform("min")]
     table = table.sort_values(["rank", "file", "other_file", "start_s", "score"], ascending=[True] * 4 + [False])
@@ -170,6 +174,9 @@ def answer_of(tables: Tables, search: str) -> dict[str, Any]:
         "decided": _records(pairs[pairs["reason"].str.startswith(DECIDED)].drop_duplicates(["id", "other_id"])),
         "pairs_not_compared": _records(pairs[pairs["relation"] == NOT_COMPARED]),
     }  # fmt: skip
+    is_open = (pairs["relation"] == NEAR) | pairs["reason"].str.startswith(BOTH_STAY)
+    answer["review"] = _records(pairs[is_open & ~pairs["leak"]].drop_duplicates(["id", "other_id"]))
+    answer["conflicts"] = _records(own.loc[own["conflict"] != "", ["file", "keep", "label", "caption", "conflict"]])
     return {"summary": [*_sentences(answer)]} | answer
 
 
@@ -203,7 +210,10 @@ def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
     if answer["n_against"]:
         other = some(answer["n_against"], "file")
         yield f"Leaks: {answer['n_leaks']:,} of {some(answer['n_items'], 'file')} with footage of the other set ({other})."
-        yield from examples([*map(span_words, answer["leaks"])])
+        yield from examples([span_words(one, VERBS[NEAR] if one["relation"] == NEAR else "is") for one in answer["leaks"]])
+        confirmed = {one["file"] for one in answer["leaks"] if one["relation"] != NEAR}
+        if doubtful := {one["file"] for one in answer["leaks"]} - confirmed:
+            yield f"Nearly identical but not confirmed: {len(doubtful):,} of these. In doubt, a file counts as a leak."
     dropped = [
         one
         for group in answer["groups"]
@@ -213,6 +223,14 @@ def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
     title = "Duplicates beside the leaks" if answer["n_leaks"] else "Duplicates"
     yield f"{title}: {answer['n_duplicates']:,} of {some(answer['n_items'], 'file')}. Keep {answer['n_keep']:,}."
     yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 90)}" for one in dropped])
+    if conflicts := answer["conflicts"]:
+        yield f"Conflicts: {some(len(conflicts), 'duplicate')} under another label or caption. Check these before you delete."
+        yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['conflict'], 120)}" for one in conflicts])
+    if review := answer["review"]:
+        yield f"To review: {some(len(review), 'pair')} of nearly identical files. Neither is dropped for the other."
+        yield from examples(
+            [on_one_line(one["reason"].removeprefix(BOTH_STAY), 200) or span_words(one, "and") for one in review]
+        )
     if decided := answer["decided"]:
         changed = [one for one in decided if ", not " in one["reason"]]
         yield f"A person decided on {some(len(decided), 'pair')}, and changed {len(changed):,}."

@@ -14,8 +14,9 @@ from ..corpus._trainer_folders import SAMPLE
 from ..errors import USABLE
 from ..search._shared_footage import INTRO, SCENE
 from ._duplicates import ON_ONE_SIDE, TRAINING, Tables, examples
-from ._groups import MAX_LOST_S, both_ways, components
+from ._groups import both_ways, components
 from ._holding_out import Labels, held_out_groups, smallest_group
+from ._pairs import MAX_LOST_S
 from ._text import on_one_line, percent, short_name, some
 
 HELD_OUT, LEFT_OUT = "held-out", "left out"

@@ -10,8 +10,9 @@ import numpy as np
 
 from ..analysis._duplicates import Tables, span_words
 from ..analysis._grades import COPY, DECIDED, UNRELATED
+from ..analysis._keeping import BOTH_STAY
 from ..corpus._recording import Recordings
-from ..search._shared_footage import DUPLICATE, INTRO, OVERLAP, SCENE
+from ..search._shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE
 from ._previews import LEAST_PAIRS, ROOM, Shown, Side, previews
 from ._source_files import SourceFiles
 from .report_page import _labels_for_viewer, data_address, render_page
@@ -34,9 +35,11 @@ def duplicates_page(
     """The page, within ROOM bytes. `contents` are those of contents_of, and `labels` is the user's file of decisions."""
     items, every = tables.items.set_index("id"), tables.pairs.drop_duplicates(["id", "other_id"])
     every = every.assign(shares=every["relation"].isin([DUPLICATE, OVERLAP]), decided=every["reason"].str.startswith(DECIDED))
-    rows = every.sort_values(["leak", "shares", "decided", "score"], ascending=False, kind="stable").head(MAX_PAIRS)
+    every["in_doubt"] = (every["relation"] == NEAR) | every["reason"].str.startswith(BOTH_STAY)
+    rows = every.sort_values(["leak", "in_doubt", "shares", "decided", "score"], ascending=False, kind="stable").head(MAX_PAIRS)
     videos, pairs, shown = footage({*rows["id"], *rows["other_id"]}), list[dict[str, Any]](), list[Shown]()
     sources = SourceFiles(page)
+    n_previews = min(MAX_PREVIEWS, int(rows[["in_doubt", "shares", "decided"]].any(axis=1).sum()) + MAX_OTHERS)
     spans: dict[tuple[str, str], list[list[float]]] = {}
     for row in tables.pairs[tables.pairs["id"].isin(rows["id"])].to_dict("records"):
         spans.setdefault((row["other_id"], row["id"]), []).append(_span_of(row))
@@ -46,7 +49,8 @@ def duplicates_page(
         *starts, length, speed = span
         sides = [
             {"name": (item := items.loc[name])["file"], "caption": item["caption"], "content": contents.get(name),
-             "role": "other set" if item["set"] != "training" else "keep" if item["keep"] else "drop", "note": item["reason"]}
+             "role": "other set" if item["set"] != "training" else "keep" if item["keep"] else "drop",
+             "note": "; ".join(filter(None, (item["reason"], item["conflict"])))}
             | sources.describe(videos.get(name)) for name in names
         ]  # fmt: skip
         pairs.append({
@@ -57,9 +61,7 @@ def duplicates_page(
         })  # fmt: skip
         if further_spans:
             pairs[-1]["further_spans"] = further_spans
-        if rank < min(MAX_PREVIEWS, int(rows["shares"].sum() + rows["decided"].sum()) + MAX_OTHERS) and videos.keys() >= {
-            *names
-        }:
+        if rank < n_previews and videos.keys() >= {*names}:
             played = [Side(videos[names[0]], starts[0], speed), Side(videos[names[1]], starts[1])]
             shown.append(Shown(str(rank), played, length, glimpse=rank >= LEAST_PAIRS))
     parts = {"summary": summary, "pairs": pairs, "n_pairs": len(every), "labels": _labels_for_viewer(labels), "videos": {}}

@@ -21,7 +21,8 @@ LASTING = 0.8
 """Share of the frames from which a difference belongs to an edit, as a logo does, and not to a moment."""
 FIXED_CAMERA = 0.7
 """Correlation of frames half a second apart from which the camera stands. Registration takes a pan for a shift in time."""
-BAR_LEVEL = 24
+BAR_RANGE = 24
+"""Grey levels within which a line of a bar stays in all frames."""
 OTHER_STATE = 0.9
 """Correlation below which two frames of a video show different moments."""
 
@@ -63,9 +64,8 @@ def _is_still(frames: np.ndarray) -> np.ndarray:
 
 
 def _near_bars(greys: np.ndarray) -> np.ndarray:
-    """Where the edge of a black bar would pass for detail: float32 [n, h, w] to bool [h, w]."""
-    dark = greys.max(axis=0) < BAR_LEVEL
-    bars = dark.all(axis=0) | dark.all(axis=1, keepdims=True)
+    """Where the edge of a bar of any colour would pass for detail: float32 [n, h, w] to bool [h, w]."""
+    bars = (np.ptp(greys, axis=(0, 1)) < BAR_RANGE) | (np.ptp(greys, axis=(0, 2))[:, None] < BAR_RANGE)
     return cv2.dilate(bars.astype(np.uint8), np.ones((round(5 * DETAIL_SIGMAS[1]),) * 2, np.uint8)) > 0
 
 

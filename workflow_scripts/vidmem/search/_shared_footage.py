@@ -6,23 +6,27 @@ It aligns and tests as an audit does, but asks for more: a model may redraw a vi
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import combinations
 from typing import NamedTuple
 
 import numpy as np
 
 from ..errors import ClipError
-from ..features._keyframes import without_bars
 from ._alignment import SEGMENT_S, SPEED_STEPS, SURE_CORRELATION
 from ._copies import REACH_S, Moment, Pair
-from ._every_frame import agreement
+from ._every_frame import OTHER_STATE, agreement
 from ._indexing import Features
-from ._overlay import Overlay
+from ._overlay import correlation
 from ._refining import Segment, joined_segments, places_of, refine
+from ._same_frames import FRAME_REACH_S, SameFrame, same_frames
 from ._templates import OWN
+from ._views import MAX_UNSEEN, View, closest_view
 
 DUPLICATE, OVERLAP, INTRO, SCENE = "duplicate", "overlap", "shared intro", "same scene"
+NEAR = "near duplicate"
+"""Nearly identical, but the pixels do not confirm that it is the same footage."""
 MIN_SHARED_S = 1.0
 """Seconds that two videos must share, unless that is all of one. Two takes of one scene agree for a moment."""
 LOOSE_END_S = 0.75
@@ -36,6 +40,16 @@ MAX_CONTRADICTING_S, MIN_STATES = 0.3, 3
 """See Agreement. So many equal frames show one footage where it moves too fast for its changes to be compared."""
 MAX_INTRO_SHARE = 2 / 3
 """Share of the longer video up to which a common beginning or end is an intro. Beyond that they are versions of one video."""
+NEAR_SCORE = 0.6
+"""GSSCD that three quarters of a video's keyframes reach in another one, from which frames are compared though none align."""
+KEYFRAME_REACH_S = 0.6
+"""Seconds from a keyframe within which the frame lies that it stands for."""
+MAX_NEAR_DIFFERING = 0.03
+"""Share of their detail in which nearly identical videos differ where they agree least. Another gesture makes more."""
+MIN_NEAR_SHARE = 0.5
+"""Share of the shorter video that must be so. Two takes of a fixed camera both begin with the empty scene."""
+MAX_DISTANCE_SHARE = 0.15
+"""Distance of two frames of one footage, as a share of that between its moments. A distance is 1 - correlation."""
 
 
 class Span(NamedTuple):
@@ -56,21 +70,21 @@ class Shared(NamedTuple):
     """What an item has in common with another one.
 
     Attributes:
-        relation: DUPLICATE if one lies within the other, OVERLAP, INTRO (also an outro), SCENE, or '' for nothing.
+        relation: DUPLICATE if one lies within the other, OVERLAP, NEAR, INTRO (also an outro), SCENE, or '' for nothing.
         spans: the shared seconds.
         own_s, other_own_s: seconds that only this one has, or only the other, if it lies within its partner; else infinite.
-        view: area that this one shows, as a multiple of what the other shows. A crop has less than 1.
+        has_one_view: whether neither shows a part of the picture that the other lacks.
     """
 
     relation: str
     spans: tuple[Span, ...] = ()
     own_s: float = math.inf
     other_own_s: float = math.inf
-    view: float = 1.0
+    has_one_view: bool = False
 
     def swapped(self) -> Shared:
         """The same, as the other item has it."""
-        return Shared(self.relation, tuple(map(Span.swapped, self.spans)), self.other_own_s, self.own_s, 1 / self.view)
+        return Shared(self.relation, tuple(map(Span.swapped, self.spans)), self.other_own_s, self.own_s, self.has_one_view)
 
 
 def shared_footage(one: Features, other: Features) -> Shared:
@@ -90,29 +104,32 @@ def shared_footage(one: Features, other: Features) -> Shared:
             return found
     # Only a sample is tried as a crop of its source.
     if max((segment.fit for segment in segments), default=0) < SURE_CORRELATION and (reverse := _aligned(other, one)):
-        if (found := _of_videos(other, one, reverse).swapped()).spans or not segments:
+        if (found := _of_videos(other, one, reverse).swapped()).spans or found.relation == NEAR or not segments:
             return found
     return _of_videos(one, other, segments)
 
 
-def _similar(one: Features, other: Features) -> np.ndarray:
+def keyframe_scores(one: Features, other: Features) -> np.ndarray:
+    """SSCD of all pairs of keyframes, float32 [n, m]."""
     return one.descriptors.astype(np.float32) @ other.descriptors.astype(np.float32).T
 
 
 def _of_image(image: Features, other: Features) -> Shared:
-    frame, video = int(other.keyframes[_similar(image, other).argmax()]), other.recording
-    pair = Pair(Moment(image.recording, 0, 0), Moment(video, frame, REACH_S[1]).at(frame))
-    if not pair.is_same_footage:
-        return Shared(SCENE * pair.overlay.shows_one_scene)
-    if video.frames == 1:
-        return Shared(DUPLICATE, (Span(*[math.nan] * 4),), 0.0, 0.0, _view(pair.overlay))
-    second = video.start_s + pair.source.frame / video.fps
-    return Shared(OVERLAP, (Span(math.nan, math.nan, second, second),), view=_view(pair.overlay))
-
-
-def _view(found: Overlay) -> float:
-    sample, source = (without_bars(one.pixels).area * math.prod(one.size) for one in (found.sample, found.source))
-    return float(abs(np.linalg.det(found.warp[:, :2])) * sample / source)
+    video = other.recording
+    moment = Moment(image.recording, 0, 0)
+    frame = int(other.keyframes[keyframe_scores(image, other).argmax()])
+    source = Moment(video, frame, REACH_S[1]).at(frame)
+    if video.frames > 1:
+        source = Pair(moment, source).source
+    view = closest_view(moment.image, source.image)
+    if not view.is_equal:
+        return Shared(NEAR if view.is_nearly_equal else SCENE * view.shows_one_scene)
+    if video.frames > 1:
+        second = video.start_s + source.frame / video.fps
+        return Shared(OVERLAP, (Span(math.nan, math.nan, second, second),))
+    own, other_own = (0.0 if share <= MAX_UNSEEN else math.inf for share in view.unseen)
+    relation = DUPLICATE if min(own, other_own) == 0 else OVERLAP
+    return Shared(relation, (Span(*[math.nan] * 4),), own, other_own, own == other_own == 0)
 
 
 def _aligned(sample: Features, source: Features) -> list[Segment]:
@@ -143,7 +160,7 @@ def _tests(segment: Segment, sample: Features, source: Features) -> Iterator[Pai
     own, step = range(segment.query_first, segment.query_first + segment.frames), _step(segment, sample, source)
     ends = sorted(round(segment.reference_first + passed * step) for passed in (0, len(own) - 1))
     theirs = range(max(0, ends[0] - 1), min(source.recording.frames, ends[1] + 2))
-    scores = dict(zip(sample.keyframes.tolist(), _similar(sample, source).max(axis=1)))
+    scores = dict(zip(sample.keyframes.tolist(), keyframe_scores(sample, source).max(axis=1)))
     shown = [frame for frame in sample.keyframes[sample.descriptors.any(axis=1)].tolist() if frame in own]
     tested = [*dict.fromkeys(end(shown, key=scores.__getitem__, default=own[len(own) // 2]) for end in (min, max))]
     for frame in (own[len(own) * sixth // 6] for sixth in (3, 1, 5)):
@@ -164,42 +181,94 @@ def _changes_alike(pair: Pair, speed: float) -> bool:
     return any(signs) or pair.overlay.differs_nowhere
 
 
-def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, Pair | None]:
-    """Whether a segment is MOVING or IDLE footage of both videos, one SCENE, or ''; and the pair that registers them."""
+def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, View | None]:
+    """Whether a segment is MOVING or IDLE footage of both videos, NEAR, one SCENE, or ''; and the view that registers them."""
     tested, step = list[Pair](), _step(segment, sample, source)
     for pair in _tests(segment, sample, source):
         tested.append(pair)
         # The first test is where they agree least. Clear changes there hold under new subtitles, too.
         if len(tested) == 1 and _changes_alike(pair, segment.speed) and pair.evidence >= CLEAR_CHANGE:
-            return MOVING, pair
-    if not (scenes := [pair for pair in tested if pair.overlay.shows_one_scene]):
-        return "", None
-    best, first = max(scenes, key=lambda pair: pair.overlay.correlation), segment.query_first
-    found = agreement(
-        best, range(first, first + segment.frames), lambda at: round(segment.reference_first + (at - first) * step)
-    )
-    if found.contradicting_s > MAX_CONTRADICTING_S:
-        return SCENE, best
-    if found.states >= MIN_STATES or any(_changes_alike(pair, segment.speed) for pair in tested):
-        return MOVING, best
-    return IDLE if all(not pair.change and pair.is_same_footage for pair in tested) else SCENE, best
+            return MOVING, View.of(pair.overlay)
+    frames = range(segment.query_first, segment.query_first + segment.frames)
+
+    def shown_at(frame: int) -> int:
+        return round(segment.reference_first + (frame - frames.start) * step)
+
+    if scenes := [pair for pair in tested if pair.overlay.shows_one_scene]:
+        best = max(scenes, key=lambda pair: pair.overlay.correlation)
+        found = agreement(best, frames, shown_at)
+        if found.contradicting_s > MAX_CONTRADICTING_S:
+            return SCENE, None
+        if found.states >= MIN_STATES or any(_changes_alike(pair, segment.speed) for pair in tested):
+            return MOVING, View.of(best.overlay)
+        if all(not pair.change and pair.is_same_footage for pair in tested):
+            return IDLE, View.of(best.overlay)
+    if tested and segment.fit >= SURE_CORRELATION:
+        probed = dict.fromkeys([tested[0].sample.frame, *(frames[len(frames) * sixth // 6] for sixth in (3, 1, 5))])
+        moments = [(frame / sample.recording.fps, shown_at(frame) / source.recording.fps) for frame in probed]
+        if views := _nearly_equal(same_frames(sample.recording, source.recording, moments, abs(segment.speed))):
+            return MOVING if _are_one_footage(views) else NEAR, views[0]
+    return SCENE * bool(scenes), None
+
+
+def _nearly_equal(frames: Iterator[SameFrame]) -> list[View]:
+    """The views of some pairs of frames; none unless all are nearly identical."""
+    views = []
+    for frame in frames:
+        if frame.view.is_blank:
+            continue
+        if not frame.view.is_nearly_equal or frame.view.differing > MAX_NEAR_DIFFERING:
+            return []
+        views.append(frame.view)
+    return views
+
+
+def _are_one_footage(views: Sequence[View]) -> bool:
+    """Whether two videos are equal at all tested moments, and far closer to each other than to their other moments."""
+    if not all(view.is_equal for view in views):
+        return False
+    between_videos = 1 - min(view.correlation for view in views)
+    details = [view.details[0] for view in views if view.inside.shape == views[0].inside.shape]
+    between_moments = 1 - min((correlation(*pair) for pair in combinations(details, 2)), default=1.0)
+    return between_moments > 1 - OTHER_STATE and between_videos < MAX_DISTANCE_SHARE * between_moments
+
+
+def _is_near_throughout(sample: Features, source: Features) -> bool:
+    """Whether a video that aligns nowhere has the frames of another one, as a time lapse or a montage has."""
+    similar = keyframe_scores(sample, source)
+    rows = np.argsort(similar.max(axis=1))[len(similar) // 4 :]
+    if similar[rows[0]].max() < NEAR_SCORE:
+        return False
+    moments = [
+        (sample.keyframes[row] / sample.recording.fps, source.keyframes[similar[row].argmax()] / source.recording.fps)
+        for row in dict.fromkeys(rows[[0, len(rows) // 2, -1]])
+    ]
+    # The sample's frame is sought in the source, however fast the sample runs.
+    return bool(_nearly_equal(same_frames(sample.recording, source.recording, moments, KEYFRAME_REACH_S / FRAME_REACH_S)))
 
 
 def _of_videos(sample: Features, source: Features, segments: list[Segment]) -> Shared:
     shortest = min(MIN_SHARED_S * sample.recording.fps, sample.recording.frames, source.recording.frames) - 1
-    moving, idle, scene, view = list[Segment](), list[Segment](), False, 1.0
-    for segment in (segment for segment in segments if segment.frames * min(1, abs(segment.speed)) >= shortest):
-        what, pair = _tested(segment, sample, source)
-        if pair and what != SCENE:
-            view = _view(pair.overlay) if what == MOVING or not moving else view
-            (moving if what == MOVING else idle).append(segment)
-        scene |= bool(what)
-    found = _measured(sample, source, moving + idle)._replace(view=view)
-    videos = sample, source
-    if found.relation == OVERLAP and all(_is_intro(span, videos, bool(moving)) for span in found.spans):
+    segments = [segment for segment in segments if segment.frames * min(1, abs(segment.speed)) >= shortest]
+    if not segments:
+        return Shared(NEAR * _is_near_throughout(sample, source))
+    tested = [(segment, *_tested(segment, sample, source)) for segment in segments]
+
+    def measured(*kinds: str) -> Shared:
+        return _measured(sample, source, [segment for segment, kind, _ in tested if kind in kinds])
+
+    moves = any(kind == MOVING for _, kind, _ in tested)
+    has_one_view = all(max(view.unseen) <= MAX_UNSEEN for _, _, view in tested if view)
+    found = measured(MOVING, IDLE)._replace(has_one_view=has_one_view)
+    if found.relation == OVERLAP and all(_is_intro(span, (sample, source), moves) for span in found.spans):
         return found._replace(relation=INTRO)
     # Where nothing happens, two takes of one camera are equal, too. So idle videos must agree from end to end.
-    return found if moving or max(found.own_s, found.other_own_s) < math.inf else Shared(SCENE * scene)
+    if moves or max(found.own_s, found.other_own_s) < math.inf:
+        return found
+    doubtful = sum(segment.frames for segment, kind, _ in tested if kind in (NEAR, IDLE))
+    if doubtful >= MIN_NEAR_SHARE * sample.recording.frames:
+        return Shared(NEAR)
+    return Shared(SCENE * any(kind for _, kind, _ in tested))
 
 
 def _measured(sample: Features, source: Features, segments: list[Segment]) -> Shared:
@@ -227,7 +296,7 @@ def _own_seconds(video: Features, other: Features, spans: list[tuple[float, floa
     is_within = spans and ends.max() <= MAX_OWN_S * recording.fps and left.sum() - ends.sum() <= (1 - MIN_COVERED) * len(left)
     # A gap is a failure of alignment, unless the other video is shorter or has no such frames.
     is_longer = len(left) / recording.fps > other.recording.frames / other.recording.fps + MIN_SHARED_S
-    missing = left & (is_longer | (_similar(video, other).max(axis=1) < OWN)[nearest])
+    missing = left & (is_longer | (keyframe_scores(video, other).max(axis=1) < OWN)[nearest])
     is_within = is_within and missing.sum() <= MIN_SHARED_S * recording.fps
     return float(ends.sum() / recording.fps) if is_within and not left.all() else math.inf
 
@@ -242,7 +311,7 @@ def _is_intro(span: Span, videos: tuple[Features, Features], moves: bool) -> boo
     lengths = np.array([one.frames / one.fps for one in recordings])
     seconds = videos[0].keyframes / recordings[0].fps
     inside = (starts[0] <= seconds) & (seconds < ends[0])
-    is_cut = _similar(videos[0], videos[0])[np.ix_(inside, ~inside)].max(initial=0) < OWN
+    is_cut = keyframe_scores(videos[0], videos[0])[np.ix_(inside, ~inside)].max(initial=0) < OWN
     before, after = starts > LOOSE_END_S, lengths - ends > LOOSE_END_S
     is_placed = (after.all() and not before.any()) or (before.all() and not after.any())
     return bool(is_placed and (moves or is_cut) and span.end_s - span.start_s < MAX_INTRO_SHARE * lengths.max())
