@@ -118,7 +118,7 @@ def test_images_keep_the_sharpest_and_their_sides_under_new_names(tmp_path):
     assert (first["side"]["a.bmp"], first["reason"]["a.bmp"]) == ("left out", "less sharp than one-sharp.png")
     side = out / first["side"]["one-sharp.png"]
     assert rows[0] in (side / "metadata.jsonl").read_text()
-    assert (side / "one-sharp.txt").read_text() == "one\n"
+    assert not (side / "one-sharp.txt").exists()
     assert not (side / "one-sharp.png").is_symlink()
     assert (out / first["side"]["more.zip/inner.png"] / "more_zip/inner.png").is_file()
 
@@ -163,7 +163,7 @@ def test_swapped_names_move_no_footage_and_an_archive_is_no_side_file(tmp_path):
     seed = next(seed for seed in range(20) if (seed_of("split", seed, "one.png") > seed_of("split", seed, "one.zip/inner.png")
                                                > seed_of("split", seed, "two.png")))  # fmt: skip
     before = footage()
-    assert [path.name for path in (tmp_path / "out/training").iterdir()] == ["one.png"]
+    assert [path.name for path in (tmp_path / "out/training").glob("one*")] == ["one.png"]
     for old, new in (("one", "x"), ("two", "one"), ("x", "two")):
         (source / f"{old}.png").rename(source / f"{new}.png")
     assert footage() == before

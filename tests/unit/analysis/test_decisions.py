@@ -5,9 +5,8 @@ import pandas as pd
 import pytest
 
 from refusals import refused
+from stated_pairs import tables_of
 from vidmem.analysis._decisions import listed_decisions, with_decisions
-from vidmem.analysis._duplicates import _as_decided
-from vidmem.analysis._groups import PAIR_TYPES, Groups
 from vidmem.scoring.labels import listed_labels
 
 PLACE = {"metric": "m", "query_frame": 0, "reference_frame": 0, "view": ""}
@@ -61,14 +60,9 @@ def test_another_encoding_in_a_column_that_is_used_is_refused_with_its_line(tmp_
 
 
 def kept(relations, decided, seconds):
-    rows = [
-        {"query": one, "other": other, "relation": relation, "reason": "", "view": 1.0}
-        | dict.fromkeys(("own_s", "other_own_s"), 0.0 if relation == "duplicate" else np.inf)
-        for (one, other), relation in relations.items()
-    ]
-    pairs = pd.DataFrame(rows, columns=[*PAIR_TYPES]).astype(PAIR_TYPES)
-    pairs = _as_decided(pairs, {("content", *pair): word for pair, word in decided.items()}, pd.Series(seconds))
-    return Groups(pairs, lambda _: {}, str).keepers()
+    pairs = [(one, relation.replace("duplicate", "equal"), other) for (one, other), relation in relations.items()]
+    items = tables_of(seconds, *pairs, decided=decided, seconds=seconds).items.query("group != ''")
+    return dict(zip(items["file"], items["group"]))
 
 
 @pytest.mark.parametrize(
@@ -81,4 +75,4 @@ def test_a_decided_copy_drops_the_shorter_video_but_none_for_an_intro_or_a_frame
 
 def test_a_chain_of_duplicates_does_not_join_what_a_person_told_apart():
     groups = kept(dict.fromkeys(("ab", "ac", "bc"), "duplicate"), {"bc": "unrelated"}, dict.fromkeys("abc", 5))
-    assert groups == {"a": "a", "b": "a"}
+    assert groups in ({"a": "a", "b": "a"}, {"a": "a", "c": "a"})

@@ -4,35 +4,11 @@ import json
 from itertools import pairwise
 
 import numpy as np
-import pandas as pd
 import pytest
 
-from vidmem.analysis._duplicates import answer_of, duplicate_tables
-from vidmem.analysis._groups import PAIR_TYPES
+from stated_pairs import kept, tables_of
+from vidmem.analysis._duplicates import answer_of
 from vidmem.analysis._split import BRIDGE, split_answer, split_table
-from vidmem.base.clip_table import clip_row, clip_table
-
-JUNK = {"status": "undecodable", "reason": "junk"}
-OWN = {"equal": (0, 0), "within": (0, np.inf), "slid": (0.25, 0.25)}
-
-
-def tables_of(names, *pairs, against="", unread="", captions=None):
-    rows = [
-        clip_row({"file": name}, clip_id=name, split="heldout" if name in [*against] else "member",
-                 caption=(captions or {}).get(name, ""), **(JUNK if name in [*unread] else {}))
-        for name in names
-    ]  # fmt: skip
-    found = [
-        {"query": one, "other": other, "relation": "duplicate" if how in OWN else how, "reason": "", "score": 0.9, "view": 1.0}
-        | dict(zip(("own_s", "other_own_s"), OWN.get(how, (np.inf, np.inf))))
-        | {"start_s": 0, "end_s": 2, "other_start_s": 3, "other_end_s": 5}
-        for one, how, other in pairs
-    ]
-    return duplicate_tables(clip_table(rows), pd.DataFrame(found, columns=[*PAIR_TYPES]).astype(PAIR_TYPES), lambda _: {})
-
-
-def kept(tables):
-    return "".join(tables.items.query("keep and set == 'training'")["file"])
 
 
 def sides_of(tables, earlier=None, share=0.3, seed=0, scenes=False):
@@ -40,7 +16,7 @@ def sides_of(tables, earlier=None, share=0.3, seed=0, scenes=False):
 
 
 def test_the_video_that_holds_the_others_is_kept():
-    tables = tables_of("abcd", ("a", "within", "c"), ("a", "equal", "b"))
+    tables = tables_of("abcd", ("a", "within", "c"), ("a", "equal", "b"), untested=[("b", "within", "c")])
     assert kept(tables) == "cd"
     assert list(tables.items["group"]) == ["c", "c", "c", ""]
     assert tables.items["reason"][1] == "an excerpt of c"
@@ -56,15 +32,16 @@ def test_an_excerpt_of_two_videos_does_not_join_them():
 
 
 def test_windows_that_slide_along_a_film_are_not_one_clip():
-    assert kept(tables_of("abcdefg", *((one, "slid", other) for one, other in pairwise("abcdefg")))) == "adg"
+    assert kept(tables_of("abcdefg", *((one, "equal", other) for one, other in pairwise("abcdefg")))) == "aceg"
 
 
 def test_a_leak_is_dropped_with_its_equals_and_its_excerpt_stays():
-    tables = tables_of("abcdt", ("t", "overlap", "b"), ("a", "equal", "b"), ("c", "within", "b"), against="t")
+    pairs = ("t", "overlap", "b"), ("a", "equal", "b"), ("c", "within", "b")
+    tables = tables_of("abcdt", *pairs, against="t", untested=[("t", "overlap", "a")])
     answer = answer_of(tables, "exact")
     assert kept(tables) == "cd"
     assert (answer["n_leaks"], answer["n_duplicates"]) == (2, 0)
-    assert [answer["leaks"][0][key] for key in ("file", "start_s", "other_file", "other_start_s")] == ["b", 3, "t", 0]
+    assert [answer["leaks"][1][key] for key in ("file", "start_s", "other_file", "other_start_s")] == ["b", 3, "t", 0]
 
 
 def test_a_set_without_pairs_names_what_is_unread_and_what_shares_a_caption():

@@ -54,7 +54,8 @@ def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found
     for name, table in zip(NAMES, tables):
         save_csv(root / name, table)
     cleaned = [sets[source["name"]] for source in _training_sources(config) if source["name"] in sets]
-    answer = answer_of(tables, search) | {"weights": weights_in([corpus.references["content"].provenance])}
+    answer = answer_of(tables, search)
+    answer["weights"] = weights_in([corpus.references["content"].provenance])
     answer |= save_kept_files(root, tables.items, listed, cleaned)
     answer["examples"] = recognized(cleaned)
     answer["summary"] += example_lines(answer["examples"])
@@ -163,7 +164,7 @@ def _earlier_sides(items: pd.DataFrame, keys: Mapping[str, list[str]], recorded:
     earlier = {}
     claimed: set[str] = set()
     for name in sorted(keys, key=lambda name: (keys[name][0] not in recorded, keys[name][-1] not in recorded, not kept[name])):
-        key = next((key for key in keys[name] if key in recorded), None)
+        key = next((key for key in keys[name] if key in recorded), "")
         if key in claimed and kept[name]:  # 22ea0ed recorded one side for equal files, such as blank controls
             key = keys[name][-1]
         if key in recorded and key not in claimed:

@@ -14,7 +14,8 @@ from ..base._machine_faults import raise_if_machine_fault
 from ..corpus._traits import links_on
 from ..errors import ClipError, VidmemError
 from ..search._indexing import Features
-from ..search._shared_footage import Shared, Span, keyframe_scores, shared_footage
+from ..search._second_look import keyframe_scores
+from ..search._shared_footage import Shared, Span, shared_footage
 from ..search._versions import Version, Versions, compare_versions
 
 UNREAD = Version(("not readable enough to be compared with",))

@@ -22,6 +22,7 @@ from ._groups import both_ways, components
 from ._pairs import Pairs
 
 LINK = "a link to"
+LOOSE = "a loose copy of"
 BOTH_STAY = "both stay: "
 """How the reason of a pair of duplicates begins, of which neither stands for the other."""
 CAPTION = "caption"
@@ -162,6 +163,8 @@ class Keeping:
         """The defects of an item that its pixels do not show."""
         own, theirs = self._origin(name), self._origin(other)
         defects = [LINK] if own.place == theirs.place and own.links > theirs.links else []
+        if self._parts[other].is_row and not self._parts[name].is_row:
+            defects.append(LOOSE)
         kinds = [{*self._parts[one].annotations, *([CAPTION] if self._captions[one] else [])} for one in (name, other)]
         lacking = (kinds[1] - kinds[0]) | ({*self.conflicts(name, other)} - {"label", CAPTION})
         return defects + [f"a version without the {kind} of" for kind in sorted(lacking)]

@@ -111,7 +111,7 @@ def _settled(
     def is_there(row: Any) -> bool:
         return row.group in longest and seconds[row.Index] <= seconds[longest[row.group]] + MAX_LOST_S
 
-    found = {}
+    found: dict[str, tuple[str, str]] = {}
     for names in parts:
         own = [rows[name] for name in names]
         unread = [row for row in own if row.status not in USABLE]

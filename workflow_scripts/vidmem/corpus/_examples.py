@@ -48,6 +48,7 @@ class Part:
         annotations: kind -> place of what a person would lose with the item, such as 'mask' or 'labels'. Captions are
             in the item itself, and caches can be made again.
         set_aside: why it is no training example, as for a regularization image or a trainer's sample; '' if it is one.
+        is_row: whether a loader finds it by a table, as an episode or a row, and so would not read a loose copy of it.
     """
 
     example: str
@@ -55,6 +56,7 @@ class Part:
     label: str = ""
     annotations: Mapping[str, Place] = field(default_factory=dict)
     set_aside: str = ""
+    is_row: bool = False
 
 
 class Examples:
@@ -269,7 +271,9 @@ class Examples:
             roles = Counter[str]()
             for clip_id in group:
                 role = _numbered(self._role(clip_id, group), roles) if len(group) > 1 else self.files.items[clip_id].role
-                parts[clip_id] = Part(example, role, label, annotations.get(clip_id, {}), self._aside.get(clip_id, ""))
+                item = self.files.items[clip_id]
+                is_row = bool(item.example or item.row)
+                parts[clip_id] = Part(example, role, label, annotations.get(clip_id, {}), self._aside.get(clip_id, ""), is_row)
         return parts
 
     def _rank(self, clip_id: str) -> tuple[bool, bool, str]:

@@ -170,7 +170,7 @@ class Namesakes:
             is_visible = not self._files.is_hidden(name) or self.folder(folder).words & CACHES
             if is_apart and is_visible and ending_of(name) not in PROJECT_ENDINGS:
                 kinds[folder, ending_of(name)].append(name)
-        found = {}
+        found: dict[str, list[str]] = {}
         for kind in sorted(kinds.keys() - settled):
             matched = {name: owners for name in kinds[kind] if (owners := self._closest(name))}
             reached = {owner for owners in matched.values() for owner in owners}

@@ -31,6 +31,10 @@ NOISE_POWER = 0.5
 """Power in a band, in squared grey levels, that an encoder adds by itself."""
 MIN_ZOOM = 1.05
 """Ratio of two resolutions from which they differ."""
+MIN_BEYOND_ZOOM, MIN_UPSCALED_COHERENCE = 1.3, 0.93
+"""Below this ratio the larger frame has too little of BEYOND. It is then upscaled only if the FINE detail correlates so."""
+MIN_ALIASED_ZOOM = 1.9
+"""Ratio from which shrinking without a filter can be told from upscaling without one."""
 MIN_FILTER_GAIN = 1.1
 """Factor between the shared MIDDLE detail of two frames from which a filter made it. Compression leaves it at 1."""
 MAX_SHARPENING_RISE, MIN_BLURRING_RISE = 2.7, 3.5
@@ -49,8 +53,8 @@ MIN_EQUAL_COHERENCE = 0.8
 """Correlation of the MIDDLE detail below which one of two frames is visibly worse, even if no gain tells which."""
 MIN_GRAIN_GAIN = 1.8
 """FINE gain from which one frame has grain that the other lacks. It may have been added, or removed."""
-MIN_BLOCKING = 0.15
-"""Difference of _blocking from which one frame is more compressed."""
+MIN_BLOCKING, MIN_SLIGHT_BLOCKING = 0.15, 0.05
+"""Difference of _blocking from which one frame is more compressed, and from which it loses a tie."""
 
 
 class Detail(NamedTuple):
@@ -113,7 +117,7 @@ def compare_detail(views: Sequence[View], greys: Sequence[tuple[np.ndarray, np.n
     powers = [_powers(_patches(view, *pair), zoom) for view, pair in zip(views, greys)]
     spectra = Spectra(*np.mean(powers, axis=0) + 1e-6)
     if zoom > MIN_ZOOM:
-        return _of_two_sizes(spectra)
+        return _of_two_sizes(spectra, zoom)
     blocking = float(np.mean([_blocking(first) - _blocking(second) for first, second in greys]))
     return (
         _of_one_size(spectra, blocking) if spectra.gain(MIDDLE) >= 1 else _of_one_size(spectra.swapped(), -blocking).swapped()
@@ -148,11 +152,13 @@ def _of_one_size(spectra: Spectra, blocking: float) -> Detail:
         return Detail(("", BLURRED))
     if spectra.coherence(MIDDLE) < MIN_EQUAL_COHERENCE:
         return Detail((UNCLEAR, UNCLEAR))
+    if abs(blocking) >= MIN_SLIGHT_BLOCKING:
+        return Detail(lead=-1 if blocking > 0 else 1)
     return Detail(lead=int(spectra.gain(MIDDLE) >= MIN_SLIGHT_GAIN))
 
 
-def _of_two_sizes(spectra: Spectra) -> Detail:
-    """The first frame is the larger one."""
+def _of_two_sizes(spectra: Spectra, zoom: float) -> Detail:
+    """The first frame is larger, by the factor `zoom` along a side."""
     if spectra.swapped().is_filtered:
         found = _of_filtered(spectra.swapped()).swapped()
         return Detail(("", SHARPENED)) if UNCLEAR in found.defects and spectra.beyond > MAX_SHARPENED_BEYOND else found
@@ -162,7 +168,12 @@ def _of_two_sizes(spectra: Spectra) -> Detail:
     has_more = spectra.beyond > MAX_UPSCALED_BEYOND
     if spectra.gain(FINE) >= (MAX_UPSCALED_GAIN if has_more else MIN_REAL_GAIN):
         return Detail(("", BLURRED))
-    if spectra.gain(FINE) <= MAX_UPSCALED_GAIN and not has_more:
+    # Shrinking without a filter folds further detail into FINE, which raises the power there but not what is shared.
+    may_be_aliased = spectra.gain(FINE) * MAX_UPSCALED_GAIN >= spectra.coherence(FINE)
+    if may_be_aliased and zoom >= MIN_ALIASED_ZOOM and spectra.beyond > MAX_SHARPENED_BEYOND:
+        return Detail(("", BLURRED))
+    is_clear = zoom >= MIN_BEYOND_ZOOM or spectra.coherence(FINE) >= MIN_UPSCALED_COHERENCE
+    if is_clear and spectra.gain(FINE) <= MAX_UPSCALED_GAIN and not has_more:
         return Detail((UPSCALED, ""))
     return Detail((UNCLEAR, UNCLEAR))
 

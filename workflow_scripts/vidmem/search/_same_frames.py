@@ -19,7 +19,7 @@ from ..corpus.layouts import LAYOUTS
 from ..errors import ClipError
 from ._alignment import Thumbnail
 from ._overlay import EQUAL_CORRELATION, Image, correlation
-from ._views import View, closest_view, pixel_warp, plain_view
+from ._views import View, closest_view, pixel_warp, usual_views
 
 CLOCK_HZ = 240
 """Rate at which a file is asked for its frames, so that none is missed."""
@@ -76,7 +76,8 @@ def frames_around(video: Recording, seconds: Sequence[float], reach_s: float, si
     Raises:
         ClipError: the file cannot be read again.
     """
-    video = _Unresampled(**{field.name: getattr(video, field.name) for field in fields(video)} | {"size": (side, side)})
+    video = _Unresampled(**{field.name: getattr(video, field.name) for field in fields(video)})
+    video = replace(video, size=(side, side))
     if video.fps and video.held is None and not LAYOUTS[video.kind].recorded:
         ticks = CLOCK_HZ / video.fps
         video = replace(video, fps=CLOCK_HZ, frames=round((video.frames - 1) * ticks) + 1, offset=video.offset * ticks)
@@ -112,7 +113,7 @@ def same_frames(
         else:
             pairs = [(frame, theirs[len(theirs) // 2]) for frame in mine]
         place, view = _closest(pairs, known)
-        if view.is_equal:
+        if view.correlation >= EQUAL_CORRELATION:
             known = view
         yield SameFrame(view, (pairs[place][0].second, pairs[place][1].second), rates)
 
@@ -137,14 +138,14 @@ def _closest(pairs: Sequence[tuple[Frame, Frame]], known: View | None) -> tuple[
     def moved(view: View, place: int) -> View:
         return View(*images(place), view.warp, view.matched)
 
-    def best_under(view: View) -> tuple[int, View]:
-        place = int(np.argmax(_likeness(view, pairs)))
-        return place, moved(view, place)
+    def best_under(*views: View) -> tuple[int, View]:
+        which, place = divmod(int(np.argmax([_likeness(view, pairs) for view in views])), len(pairs))
+        return place, moved(views[which], place)
 
     middle = len(pairs) // 2
     if not middle:
         return 0, closest_view(*images(0))
-    place, best = best_under(known or plain_view(*images(middle)))
+    place, best = best_under(known) if known else best_under(*usual_views(*images(middle)))
     for start in dict.fromkeys((middle, place)):
         if best.correlation >= EQUAL_CORRELATION:
             break

@@ -8,7 +8,6 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from itertools import combinations
 from typing import NamedTuple
 
 import numpy as np
@@ -16,11 +15,11 @@ import numpy as np
 from ..errors import ClipError
 from ._alignment import SEGMENT_S, SPEED_STEPS, SURE_CORRELATION
 from ._copies import REACH_S, Moment, Pair
-from ._every_frame import OTHER_STATE, agreement
+from ._every_frame import agreement
 from ._indexing import Features
-from ._overlay import correlation
 from ._refining import Segment, joined_segments, places_of, refine
-from ._same_frames import FRAME_REACH_S, SameFrame, same_frames
+from ._same_frames import same_frames
+from ._second_look import are_one_footage, is_near_throughout, keyframe_scores, nearly_equal, through_one_frame
 from ._templates import OWN
 from ._views import MAX_UNSEEN, View, closest_view
 
@@ -40,16 +39,8 @@ MAX_CONTRADICTING_S, MIN_STATES = 0.3, 3
 """See Agreement. So many equal frames show one footage where it moves too fast for its changes to be compared."""
 MAX_INTRO_SHARE = 2 / 3
 """Share of the longer video up to which a common beginning or end is an intro. Beyond that they are versions of one video."""
-NEAR_SCORE = 0.6
-"""GSSCD that three quarters of a video's keyframes reach in another one, from which frames are compared though none align."""
-KEYFRAME_REACH_S = 0.6
-"""Seconds from a keyframe within which the frame lies that it stands for."""
-MAX_NEAR_DIFFERING = 0.03
-"""Share of their detail in which nearly identical videos differ where they agree least. Another gesture makes more."""
 MIN_NEAR_SHARE = 0.5
 """Share of the shorter video that must be so. Two takes of a fixed camera both begin with the empty scene."""
-MAX_DISTANCE_SHARE = 0.15
-"""Distance of two frames of one footage, as a share of that between its moments. A distance is 1 - correlation."""
 
 
 class Span(NamedTuple):
@@ -98,6 +89,8 @@ def shared_footage(one: Features, other: Features) -> Shared:
     if one.recording.frames == 1:
         return _of_image(one, other)
     segments = _aligned(one, other)
+    if not _long_enough(segments, one, other):
+        segments += through_one_frame(one, other)
     # Where little moves, any speed aligns. Videos of one length are then also tried frame by frame.
     if other.recording.frames - one.recording.frames <= 1 and all(segment.speed != 1 for segment in segments):
         if (found := _of_videos(one, other, [Segment("", "", 0.0, 0, 0, 0, 0, one.recording.frames)])).relation == DUPLICATE:
@@ -107,11 +100,6 @@ def shared_footage(one: Features, other: Features) -> Shared:
         if (found := _of_videos(other, one, reverse).swapped()).spans or found.relation == NEAR or not segments:
             return found
     return _of_videos(one, other, segments)
-
-
-def keyframe_scores(one: Features, other: Features) -> np.ndarray:
-    """SSCD of all pairs of keyframes, float32 [n, m]."""
-    return one.descriptors.astype(np.float32) @ other.descriptors.astype(np.float32).T
 
 
 def _of_image(image: Features, other: Features) -> Shared:
@@ -139,6 +127,11 @@ def _aligned(sample: Features, source: Features) -> list[Segment]:
         raise ClipError("undecodable", note)
     rates = sample.recording.fps, source.recording.fps
     return [_to_ends(segment, sample, source) for segment in joined_segments(segments, *rates) if segment.fit]
+
+
+def _long_enough(segments: Sequence[Segment], sample: Features, source: Features) -> list[Segment]:
+    shortest = min(MIN_SHARED_S * sample.recording.fps, sample.recording.frames, source.recording.frames) - 1
+    return [segment for segment in segments if segment.frames * min(1, abs(segment.speed)) >= shortest]
 
 
 def _step(segment: Segment, sample: Features, source: Features) -> float:
@@ -206,52 +199,16 @@ def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, 
     if tested and segment.fit >= SURE_CORRELATION:
         probed = dict.fromkeys([tested[0].sample.frame, *(frames[len(frames) * sixth // 6] for sixth in (3, 1, 5))])
         moments = [(frame / sample.recording.fps, shown_at(frame) / source.recording.fps) for frame in probed]
-        if views := _nearly_equal(same_frames(sample.recording, source.recording, moments, abs(segment.speed))):
-            return MOVING if _are_one_footage(views) else NEAR, views[0]
+        if views := nearly_equal(same_frames(sample.recording, source.recording, moments, abs(segment.speed))):
+            return MOVING if are_one_footage(views) else NEAR, views[0]
     return SCENE * bool(scenes), None
 
 
-def _nearly_equal(frames: Iterator[SameFrame]) -> list[View]:
-    """The views of some pairs of frames; none unless all are nearly identical."""
-    views = []
-    for frame in frames:
-        if frame.view.is_blank:
-            continue
-        if not frame.view.is_nearly_equal or frame.view.differing > MAX_NEAR_DIFFERING:
-            return []
-        views.append(frame.view)
-    return views
-
-
-def _are_one_footage(views: Sequence[View]) -> bool:
-    """Whether two videos are equal at all tested moments, and far closer to each other than to their other moments."""
-    if not all(view.is_equal for view in views):
-        return False
-    between_videos = 1 - min(view.correlation for view in views)
-    details = [view.details[0] for view in views if view.inside.shape == views[0].inside.shape]
-    between_moments = 1 - min((correlation(*pair) for pair in combinations(details, 2)), default=1.0)
-    return between_moments > 1 - OTHER_STATE and between_videos < MAX_DISTANCE_SHARE * between_moments
-
-
-def _is_near_throughout(sample: Features, source: Features) -> bool:
-    """Whether a video that aligns nowhere has the frames of another one, as a time lapse or a montage has."""
-    similar = keyframe_scores(sample, source)
-    rows = np.argsort(similar.max(axis=1))[len(similar) // 4 :]
-    if similar[rows[0]].max() < NEAR_SCORE:
-        return False
-    moments = [
-        (sample.keyframes[row] / sample.recording.fps, source.keyframes[similar[row].argmax()] / source.recording.fps)
-        for row in dict.fromkeys(rows[[0, len(rows) // 2, -1]])
-    ]
-    # The sample's frame is sought in the source, however fast the sample runs.
-    return bool(_nearly_equal(same_frames(sample.recording, source.recording, moments, KEYFRAME_REACH_S / FRAME_REACH_S)))
-
-
 def _of_videos(sample: Features, source: Features, segments: list[Segment]) -> Shared:
-    shortest = min(MIN_SHARED_S * sample.recording.fps, sample.recording.frames, source.recording.frames) - 1
-    segments = [segment for segment in segments if segment.frames * min(1, abs(segment.speed)) >= shortest]
+    fit = max((one.fit for one in segments if one.frames >= MIN_NEAR_SHARE * sample.recording.frames), default=0.0)
+    segments = _long_enough(segments, sample, source)
     if not segments:
-        return Shared(NEAR * _is_near_throughout(sample, source))
+        return Shared(NEAR * is_near_throughout(sample, source, fit))
     tested = [(segment, *_tested(segment, sample, source)) for segment in segments]
 
     def measured(*kinds: str) -> Shared:

@@ -18,7 +18,8 @@ from ._detail import BLURRED, UNCLEAR, Detail, compare_detail
 from ._edits import MARK_GRID, MIN_MARK_PIXELS, Edits, edits_of
 from ._indexing import Features
 from ._same_frames import SIDE, SameFrame, frames_around, same_frames
-from ._shared_footage import MAX_OWN_S, Shared, Span, keyframe_scores
+from ._second_look import keyframe_scores
+from ._shared_footage import MAX_OWN_S, Shared, Span
 from ._views import MAX_UNSEEN
 
 EXCERPT = "an excerpt of"
@@ -91,7 +92,9 @@ def compare_versions(one: Features, other: Features, shared: Shared) -> Versions
 
     unseen = np.min([frame.view.unseen for frame in frames], axis=0)
     defects.append((CROP, (unseen[::-1] > MAX_UNSEEN).tolist()))
-    is_reduced, detail = _at_full_size(videos, frames)
+    full_frames = _at_full_size(videos, frames)
+    areas = full_frames[0][0].size, full_frames[1][0].size
+    is_reduced, detail = _palette_and_detail(videos, frames, full_frames)
     has_fewer, repeats = _frame_rates(frames, speed)
     traits = [traits_of(video) for video in videos]
     edits = [edits_of(frame.view) for frame in frames]
@@ -100,9 +103,11 @@ def compare_versions(one: Features, other: Features, shared: Shared) -> Versions
         (INTERPOLATED, _is_interpolated(frames, has_fewer, detail)),
         (GREY, np.any([edit.is_grey for edit in edits], axis=0).tolist()),
         (PALETTE, is_reduced),
-        (detail.defects[0], (True, False)),
-        (detail.defects[1], (False, True)),
     ]
+    # A doubt about their detail does not save a file that is no larger, and is worse in another way.
+    is_settled = any(version.defects and area == min(areas) for version, area in zip(_versions(losses, []), areas))
+    if not (is_settled and UNCLEAR in detail.defects):
+        losses += [(detail.defects[0], (True, False)), (detail.defects[1], (False, True))]
     is_worse = [bool(version.defects) for version in _versions(losses, [])]
     defects += [*_painted(edits, is_worse), *losses]
     for name in sorted(traits[0] ^ traits[1]):
@@ -183,8 +188,8 @@ def _is_interpolated(frames: Sequence[SameFrame], has_fewer: Sequence[bool], det
     ]
 
 
-def _at_full_size(videos: tuple[Recording, Recording], frames: Sequence[SameFrame]) -> tuple[list[bool], Detail]:
-    """Whether only one file has the palette of a GIF, and how their detail compares."""
+def _at_full_size(videos: tuple[Recording, Recording], frames: Sequence[SameFrame]) -> list[list[np.ndarray]]:
+    """For each file its frames as it stores them, uint8 [h, w, 3]."""
     sides = []
     for side, video in enumerate(videos):
         pixels = [(frame.view.sample, frame.view.source)[side].pixels for frame in frames]
@@ -192,6 +197,13 @@ def _at_full_size(videos: tuple[Recording, Recording], frames: Sequence[SameFram
             windows = frames_around(video, [frame.seconds[side] for frame in frames], 0.0, FULL_SIDE)
             pixels = [window[0].pixels for window in windows]
         sides.append(pixels)
+    return sides
+
+
+def _palette_and_detail(
+    videos: tuple[Recording, Recording], frames: Sequence[SameFrame], sides: Sequence[Sequence[np.ndarray]]
+) -> tuple[list[bool], Detail]:
+    """Whether only one file has the palette of a GIF, and how their detail compares. `sides`: see _at_full_size."""
     greys = [[cv2.cvtColor(np.ascontiguousarray(one), cv2.COLOR_RGB2GRAY) for one in pixels] for pixels in sides]
     detail = compare_detail([frame.view for frame in frames], [*zip(*greys)])
     is_reduced = [has_palette(video) for video in videos]
@@ -220,7 +232,7 @@ def _painted(edits: Sequence[Edits], is_worse: Sequence[bool]) -> Iterator[Findi
     elif round(lasting) >= MIN_MARK_PIXELS or pixels.sum(axis=(2, 3)).max() >= MIN_PASSING_PIXELS:
         is_clear = pixels[:, side].sum() > 2 * pixels[:, 1 - side].sum() and not is_worse[1 - side]
         is_burnt_in = len(edits) > 1 and lasting > pixels[:, side].max(axis=0).sum() / 4
-        if is_clear and (is_burnt_in or is_worse[side]) and _lies_as_logo(pixels.any(axis=(0, 1))):
+        if is_clear and (is_burnt_in or is_worse[side]) and _lies_as_logo(pixels.sum(axis=(0, 1)) > 0):
             yield MARKED, (side == 0, side == 1)
         else:
             yield DIFFERENT, (True, True)

@@ -8,9 +8,9 @@ from functools import cached_property
 import cv2
 import numpy as np
 
-from ..features._keyframes import BAR, EDGE
-from ..features.regions import Box
-from ._copies import MAX_DIFFERING
+from ..features._keyframes import BAR, EDGE, without_bars
+from ..features.regions import FRAME, Box
+from ._copies import EXACT_CORRELATION, MAX_DIFFERING
 from ._overlay import (
     DETAIL_SIGMAS,
     EQUAL_CORRELATION,
@@ -21,7 +21,6 @@ from ._overlay import (
     Overlay,
     _by_boxes,
     _closeness,
-    _frame_on_frame,
     _polished,
     overlay,
 )
@@ -126,17 +125,24 @@ class View(Overlay):
         return max(self, View.of(_polished(self)), key=_closeness)
 
 
-def plain_view(one: Image, other: Image) -> View:
-    """One whole frame on the other, mirrored if that fits better."""
-    return View.of(_frame_on_frame(one, other))
+def usual_views(one: Image, other: Image) -> Iterator[View]:
+    """One whole frame on the other, and their pictures between bars on each other; each plain and mirrored."""
+    for boxes in dict.fromkeys([(FRAME, FRAME), (without_bars(one.pixels), without_bars(other.pixels))]):
+        for mirrored in (False, True):
+            yield View.of(_by_boxes(one, other, *boxes, mirrored))
 
 
 def closest_view(one: Image, other: Image) -> View:
     """As `overlay`, and with a search over zooms and shifts for frames that have too few keypoints, as tiny ones do."""
-    plain = plain_view(one, other)
-    if plain.correlation >= EQUAL_CORRELATION:
-        return plain
-    found = max(plain, View.of(overlay(one, other)), key=_closeness)
+    usual = []
+    for view in usual_views(one, other):
+        if view.correlation >= EXACT_CORRELATION:
+            return view
+        usual.append(view)
+    found = max(usual, key=_closeness)
+    if found.correlation >= EQUAL_CORRELATION:
+        return found
+    found = max(found, View.of(overlay(one, other)), key=_closeness)
     if found.inliers < MIN_INLIERS and found.correlation < MIN_CORRELATION:
         _, box, mirrored = max(_places_of_centre(one, other))
         found = max(found, View.of(_by_boxes(one, other, CENTRE, box, mirrored)), key=_closeness)
