@@ -87,6 +87,7 @@ def test_the_gate_compares_with_a_verdict_that_read_the_folders_otherwise(audite
             for mark in ("joined_tars", "unread_archives", "alpha_tracks", "photographs", "size_limits")
         ),
         ("few_numbered_images", "0.3.0", "0.4.0"),
+        *((mark, "0.3.0", "0.4.0") for mark in ("episodes", "segments", "tables")),
     ],
 )
 def test_the_gate_names_what_a_release_read_otherwise(audited, mark, unaware, aware):
@@ -95,6 +96,11 @@ def test_the_gate_names_what_a_release_read_otherwise(audited, mark, unaware, aw
     old["models"]["sample"]["training"] = {"n_clips": 12, "n_compared": 12}
     del old["models"]["sample"]["coverage"]
     old["provenance"] |= {"corpus_sha256": "0" * 64, "vidmem": unaware}
+    if mark == "tables":
+        unread = [{"file": "train-0.parquet", "reason": "a table with files in it: read it with kind: parquet"}]
+        coverage = now["models"]["sample"]["coverage"]
+        old["models"]["sample"]["coverage"] = coverage | {"training": coverage["training"] | {"n_unread": 1, "unread": unread}}
+        old["models"]["sample"]["training"] = {"n_clips": 3, "n_compared": 2}
     if mark in ("photographs", "few_numbered_images"):  # they were its only video
         now["models"]["sample"]["motion"]["share"] = None
     section = {"margin": 0, "common": 0.9}

@@ -89,3 +89,10 @@ def test_the_settings_of_a_trainer_name_folders_of_any_name(tmp_path):
     examples = examples_in(write_set(tmp_path, ["day/a.png", "night/a.png", "dogs/b.png"], {"dataset.toml": settings}))
     assert grouped(examples) == [["day/a.png", "night/a.png"], ["dogs/b.png"]]
     assert by_name(examples, "set_aside")["dogs/b.png"] == REGULARIZATION
+
+
+def test_a_common_name_is_told_apart_by_its_folder(tmp_path, monkeypatch):
+    monkeypatch.setattr("vidmem.corpus._namesakes.MAX_PARTS", 2)
+    pairs = {f"all/notes/s{number}/one.json": f"all/shots/s{number}/one.png" for number in range(3)}
+    examples = examples_in(write_set(tmp_path, [*pairs, *pairs.values()]))
+    assert {name: examples.example_of(name) for name in pairs} == pairs

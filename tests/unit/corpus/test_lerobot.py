@@ -7,10 +7,12 @@ import pytest
 
 from robot_sets import counting, numbers_of, robot_set
 from trainer_folders import fill, folder_source, footage, listed, read_all, view
+from vidmem._pipeline.duplicate_files import _sides_of_whole_files
 from vidmem.corpus import kept_listing
 from vidmem.corpus._episode_lists import episode_files, save_episode_lists
 from vidmem.corpus._source_names import AUTO, File, named_sources
 from vidmem.errors import VidmemError
+from vidmem.past._older_audits import with_other_reading
 
 SPANS = [(0, 9), (9, 14), (14, 27)]
 EPISODES = [{"top": counting(first, stop), "wrist": counting(30 + first, 30 + stop)} for first, stop in SPANS]
@@ -81,6 +83,30 @@ def test_the_list_of_a_side_stands_for_exactly_its_items(tmp_path, version, dtyp
     lists.paths["training"].write_text(json.dumps({"folder": "../set", "episodes": {"robot": [0, 7]}}))
     with pytest.raises(VidmemError, match="no episode 7"):
         listed(lists.paths["training"])
+
+
+def test_an_episode_that_an_earlier_split_has_parted_is_not_held_out(tmp_path):
+    source = robot_set(tmp_path / "set", "v2.1", EPISODES[:1])
+    top, wrist = footage(source).values()
+    lists = save_episode_lists(tmp_path / "out", source, {"training": [top], "held-out": [wrist]})
+    assert lists.answer == {"training": {".": [0]}, "held-out": {".": []}}
+
+
+def test_episodes_inherit_the_id_the_side_and_the_copies_of_their_whole_file(tmp_path):
+    whole, _ = footage(robot_set(tmp_path, "v3.0", EPISODES), exclude=["meta"]).values()
+    items = [*footage(tmp_path).values()]
+    ids = [item.clip_id for item in items if item.role == "top"]
+    assert ids[0] == whole.clip_id
+    assert _sides_of_whole_files(items, {f"name {whole.name}": "training"}) == dict.fromkeys(ids, "training")
+
+    def verdict(marks, copied):
+        model = {"read_as": {"training": marks}, "prompts": [], "content": {"verified": {"training": copied}}}
+        model["coverage"] = {"sha256": str(marks)}
+        return {"provenance": {"vidmem": "0.3.0", "corpus_sha256": "equal"}, "models": {"model": model}}
+
+    before, note = with_other_reading(verdict(["episodes"], [[ids[2]], [items[-1].clip_id]]), verdict([], [[whole.clip_id]]))
+    assert before["models"]["model"]["content"]["verified"]["training"] == [[whole.clip_id, ids[2]]]
+    assert "(episodes), so it cannot be verified" in note
 
 
 def test_a_kept_listing_has_the_episodes(tmp_path, monkeypatch):

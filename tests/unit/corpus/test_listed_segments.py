@@ -8,12 +8,17 @@ import pytest
 from long_videos import write
 from robot_sets import counting, numbers_of
 from trainer_folders import fill, folder_source, footage
+from training_sets import examples_in
+from vidmem._pipeline.duplicate_files import _audit_command
+from vidmem.corpus._deletable import verdicts
+from vidmem.corpus._examples import UNTIMED, Examples
 from vidmem.corpus._recording import Recording
 from vidmem.corpus._source_column import column_values
 from vidmem.corpus.listing import list_source
 from vidmem.corpus.reading import Wanted, read_items
 from vidmem.errors import VidmemError
 from vidmem.planning._duplicate_settings import settings_of_sides
+from vidmem.planning._inventory import inventory
 from vidmem.planning._sides import settle
 from vidmem.planning.folder_audit import _completed
 
@@ -62,9 +67,44 @@ def test_windows_and_whole_videos_have_exactly_the_frames_between_rounded_times(
     assert video.fingerprint != Recording.of_item(short, WANTED).fingerprint
 
 
-def test_wrong_times_are_named_with_their_lines(root):
-    with pytest.raises(VidmemError, match=r"line 2: 3 to 1 s.*line 3: 'soon'"):
-        items(root, "path,start,end\na.mp4,3,1\na.mp4,soon,2")
+@pytest.mark.parametrize("start", ["start", "start_s", "Start S"])
+def test_the_first_segment_keeps_the_id_that_targets_and_labels_name(root, start):
+    rows = "\na.mp4,1,2\na.mp4,1,3\na.mp4,1,2"
+    released = items(root, f"path,{'unknown' if start == 'start' else start},other{rows}")
+    first, second, repeated = items(root, f"path,{start},end{rows}")
+    assert first.clip_id == repeated.clip_id == released[0].clip_id != second.clip_id
+
+
+@pytest.mark.parametrize("end", ["happy", "0", "-5", "2024-01-01", b"bytes", pd.Timedelta(seconds=2)])
+def test_columns_that_state_no_end_or_label_change_nothing(root, end):
+    table = pd.DataFrame([{"path": "a.mp4", "start_s": 1, "end": end, "label": b"bytes"}])
+    assert repr(items(root, table.to_parquet(), "list.parquet")) == repr(items(root, "path,start_s\na.mp4,1"))
+
+
+@pytest.mark.parametrize("given", ["", "metadata.csv"])
+def test_a_row_with_wrong_times_is_named_and_replaces_no_segment(root, given):
+    fill(root, {"metadata.csv": "file_name,start,end\na.mp4,0,1\na.mp4,3,3"})
+    config = _completed(settings_of_sides("run", {"training": {"path": str(root / given)}}))
+    assert "such as line 3" in " ".join(inventory(config))
+    (source,) = config["corpora"]["training"]["sources"]
+    assert [part.set_aside for part in Examples(source, list_source(source)).parts.values()] == ["", UNTIMED]
+
+
+def test_a_file_is_not_deleted_for_its_segments(root):
+    examples = examples_in(fill(root, {"metadata.csv": "file_name,start,end\na.mp4,0,1"}))
+    assert verdicts(examples, dict.fromkeys(examples.parts, "a duplicate"))["a.mp4"].keep
+
+
+def test_the_audit_after_a_split_includes_what_the_split_did(root):
+    config = _completed(settings_of_sides("run", {"training": {"path": str(root), "include": ["a.mp4"]}}))
+    assert "--include a.mp4" in _audit_command(config, {"training": root, "held-out": root}, True, True)
+
+
+def test_a_cut_clip_with_a_row_for_each_caption_is_read_whole(root):
+    assert {item.end_s for item in items(root, "path,start,end,text\na.mp4,107,111,dawn\na.mp4,107,111,sun")} == {None}
+
+
+def test_a_segment_after_the_end_has_a_reason(root):
     _, late = items(root, "path,start,end\na.mp4,0,1\na.mp4,7,8")
     assert "no frame at 7 s" in read_items([late], WANTED)[0].reason
 

@@ -127,9 +127,9 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
 
     has_segments = examples.files.is_list and any(SEGMENTS in item._read_as for item in examples.files.listed)
     paths = {side: folder.out / side / (examples.files.subject if has_segments else "") for side in SIDES}
-    command = _audit_command(
-        config, episodes.paths if episodes else paths, items["seconds"].notna().any(), bool(placed[HELD_OUT])
-    )
+    trained = {item.episode for item in placed[TRAINING] if item.episode}
+    holds_out = any(item.episode not in trained for item in placed[HELD_OUT])
+    command = _audit_command(config, episodes.paths if episodes else paths, items["seconds"].notna().any(), holds_out)
     answer = split_answer(table, command) | _changes(examples, sides, folder)
     answer["summary"][-1:-1] = change_lines(answer)
     if episodes:
@@ -174,9 +174,10 @@ def _earlier_sides(items: pd.DataFrame, keys: Mapping[str, list[str]], recorded:
 
 
 def _sides_of_whole_files(items: list[Item], recorded: Mapping[str, str]) -> dict[str, str]:
-    """Id -> side, for the segments of the files that an earlier split has placed whole. A segment's scene is its file."""
-    segments = (item for item in items if SEGMENTS in item._read_as and not item.episode)
-    return {item.clip_id: side for item in segments if (side := recorded.get(f"name {item.scene}"))}
+    """Id -> side, for the segments and episodes of the files that an earlier split has placed whole."""
+    parts = (item for item in items if SEGMENTS in item._read_as or item.end_s is not None)
+    files = {item.clip_id: item.name.rpartition(" (")[0] for item in parts}
+    return {clip_id: side for clip_id, file in files.items() if (side := recorded.get(f"name {file}"))}
 
 
 def _changes(examples: Examples, sides: Sides, folder: SplitFolder) -> dict[str, Any]:
@@ -224,6 +225,8 @@ def _audit_command(config: Mapping[str, Any], paths: Mapping[str, Path], has_vid
             f"--{key.replace('_', '-')}",
             ",".join(map(str, value)) if isinstance(value := source[key], list) else str(value),
         ]
+    for pattern in source.get("include", ()):
+        words += ["--include", pattern]
     if (setting := setting_of(config)) not in (AUTO, SCENES) and (
         paths[TRAINING].is_file() or _holds_in(paths[TRAINING], setting)
     ):

@@ -54,7 +54,9 @@ def held_out_groups(groups: Sequence[Labels], training: Labels, held: Labels, sh
 
 def smallest_group(groups: Sequence[Labels], training: Labels) -> int:
     """The number of the smallest group, if possible of one without which training still has all classes."""
-    sizes = sum(groups, training)
+    sizes = Counter(training)
+    for group in groups:
+        sizes.update(group)
     ranks = [(any(size == sizes[label] for label, size in group.items()), group.total()) for group in groups]
     return ranks.index(min(ranks))
 

@@ -9,8 +9,10 @@ from typing import NamedTuple
 
 from ._examples import CACHE, KINDS, MASK, Examples
 from ._list_rows import ENDINGS
+from ._media_tables import TABLES
 from ._roles import ending_of
 from ._trainer_folders import WEIGHTS
+from .item import Item
 
 OF_CACHES = re.compile(r"cache|latent|\dx\d|_te\.", re.I)
 """What tells the path of cached latents from that of weights."""
@@ -51,6 +53,8 @@ def _verdict(examples: Examples, name: str, dropped: Mapping[str, str]) -> Verdi
         return Verdict(True, examples.described(name))
     if any(examples.files.items[clip_id].episode for clip_id in clip_ids):
         return Verdict(True, "LeRobot's loader needs the files of all episodes")
+    if not needed and any(_is_excerpt(examples.files.items[clip_id]) for clip_id in clip_ids):
+        return Verdict(True, "its items are dropped, but their file may hold more than was compared")
     if name not in examples.files.footage:
         if not needed and not _only_describes(examples, name):
             return Verdict(True, f"{examples.described(name)}, which is dropped; but this file may be of use without it")
@@ -58,6 +62,11 @@ def _verdict(examples: Examples, name: str, dropped: Mapping[str, str]) -> Verdi
     if len(clip_ids) > 1:
         return Verdict(needed > 0, f"{needed:,} of its {len(clip_ids):,} items are kept")
     return Verdict(needed > 0, dropped.get(min(clip_ids), ""))
+
+
+def _is_excerpt(item: Item) -> bool:
+    """Whether the file of an item may have other seconds, a wider view, or other columns."""
+    return bool(item.start_s or item.end_s or item.crop) or TABLES in item._read_as
 
 
 def _only_describes(examples: Examples, name: str) -> bool:

@@ -9,7 +9,7 @@ from collections import defaultdict
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from ._episode_lists import Placed, episode_files
+from ._episode_lists import TRAINING, Placed, episode_files
 from ._examples import Examples
 from ._file_lists import NO_LISTS
 from ._roles import CACHES, ending_of, folders_above, of_folder
@@ -18,7 +18,6 @@ from ._trainer_folders import WEIGHTS
 from ._tree import CHECKPOINTS
 from .item import VIDEO_SUFFIXES
 
-TRAINING = "training"
 CACHE_OF_THE_SET = re.compile(r".*\.cache|aspect_ratio_bucket_.*\.json|dataset_infos\.json|metadata_cache\.json")
 """Indexes of YOLO, SimpleTuner, `datasets` and sd-scripts. With them, a trainer would look for the held-out files."""
 MAX_SHARED_BYTES = 10**8

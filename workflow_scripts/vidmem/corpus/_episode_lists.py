@@ -19,6 +19,7 @@ from ._places import Episode
 from .files import walk_folder
 from .item import Item, readable
 
+TRAINING = "training"
 ENDING = "-episodes.json"
 MAX_PRINTED = 200
 """Episodes of a side that the terminal shows. A list that is cut short could be pasted by mistake, so a longer one is named."""
@@ -49,9 +50,15 @@ class EpisodeLists(NamedTuple):
     lines: list[str]
 
 
+def _sides_of(placed: Placed) -> dict[Episode, str]:
+    """The side of each episode. If an earlier split has parted its cameras, it was trained on and cannot be held out."""
+    found = {item.episode: side for side, items in placed.items() for item in items if item.episode}
+    return found | {item.episode: TRAINING for item in placed.get(TRAINING, ()) if item.episode}
+
+
 def episode_files(placed: Placed, every: Sequence[Item]) -> dict[Path, EpisodeFile]:
     """Where the files of the data sets among `every` go, except for images and videos that are of no episode."""
-    side_of = {item.episode: side for side, items in placed.items() for item in items if item.episode}
+    side_of = _sides_of(placed)
     others = {Path(item.place.file) for item in every if not item.episode and not item.problem}
     listed = {Path(item.place.file) for item in every}
     leftovers = {Path(item.place.file) for item in every if item.problem == LEFTOVER}
@@ -85,10 +92,11 @@ def save_episode_lists(out: Path, source: Path, placed: Placed) -> EpisodeLists 
     if not roots:
         return None
     folder = folder_of(source)
+    side_of = _sides_of(placed)
     lists = EpisodeLists({side: out / f"{side}{ENDING}" for side in placed}, {}, [])
     for side, items in placed.items():
         numbers: dict[str, list[int]] = {root: [] for root in roots}
-        for root, number in sorted({item.episode for item in items if item.episode}):
+        for root, number in sorted(episode for episode, own in side_of.items() if own == side):
             numbers[root].append(number)
         lists.answer[side] = {readable(relative(root, folder)): own for root, own in numbers.items()}
         stated = {

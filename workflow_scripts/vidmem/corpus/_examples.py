@@ -18,6 +18,7 @@ from ._file_lists import FileList, ListReader, Mention
 from ._folders import PREVIEW
 from ._namesakes import MAX_PARTS, Namesakes
 from ._roles import INPUTS, MAIN, MASKS, class_folders, ending_of, of_folder, of_stem, role_words
+from ._segments import WRONG_TIMES
 from ._set_files import SetFiles, has_own_files, is_footage
 from ._trainer_folders import TrainerFolders
 from .item import Item, Place, readable
@@ -28,6 +29,7 @@ CAPTION = "caption"
 CACHE = "cache"
 MASK = "mask"
 THUMBNAIL = "preview"
+UNTIMED = "a row with wrong times"
 KINDS = {
     "subtitles": (".srt", ".vtt", ".ass"),
     "sound": (".wav", ".mp3", ".flac", ".m4a", ".aac", ".ogg", ".opus"),
@@ -86,9 +88,11 @@ class Examples:
         self._listed_labels: dict[str, str] = {}
         self.rows = defaultdict[str, dict[int, set[str]]](dict)
         folders = TrainerFolders(files)
-        self._aside = folders.set_aside()
+        self._aside = folders.set_aside() | _with_wrong_times(files)
         footage = sorted({*files.footage, *self.uncompared})
         self._namesakes = Namesakes(files, footage, folders.controls)
+        # Every row may name one file, such as a blank mask. This is first asked when all sidecars have their owners.
+        self._mentioned_items = cache(self.items_of)
         self._join_stated()
         self._join_namesakes({name for name in self.uncompared if files.places[name].file in foreign})
         self._find_sidecars(ListReader(files, footage))
@@ -135,7 +139,7 @@ class Examples:
         if number in listed.stale:
             return [set()]
         mentioned = (mention.names for mention in listed.mentions[number])
-        return [self.items_of(names) for names in mentioned if any(map(self._is_of_footage, names))]
+        return [self._mentioned_items(names) for names in mentioned if any(map(self._is_of_footage, names))]
 
     def kind_of(self, name: str) -> str:
         """What a sidecar is, in a word. It also tells whether a part of an example is a MASK."""
@@ -222,7 +226,7 @@ class Examples:
             self._attach(name, footage)
         for name, listed in list(self.lists.items()):
             needed = [own for number in range(len(listed.mentions)) for own in self._needed_by_row(name, number)]
-            clip_ids = set[str]().union(*needed)
+            clip_ids = set[str]().union(*{id(own): own for own in needed}.values())
             is_of_one = len({id(self._together[clip_id]) for clip_id in clip_ids}) == 1 and all(needed)
             if is_of_one and self._namesakes.around(name):  # it lies in the folder of its example
                 self.owners[name] = clip_ids
@@ -253,7 +257,8 @@ class Examples:
                     self.owners.setdefault(file, set()).update(clip_ids)
                     self._columns[file] = column
                     if is_footage(file) and self.kind_of(file) != MASK:  # on both sides, it would leak
-                        self._join([next(iter(self.owners[file] - clip_ids), min(clip_ids)), *clip_ids])
+                        others = (one for one in self.owners[file] if one not in clip_ids)
+                        self._join([next(others, min(clip_ids)), *clip_ids])
             if "label" in known and (label := dict(row).get(known["label"])):
                 self._listed_labels |= dict.fromkeys(clip_ids, label)
 
@@ -315,6 +320,12 @@ class Examples:
             return {}
         shared = sum(1 for _ in takewhile(lambda level: len(set(level)) == 1, zip(*found.values())))
         return {clip_id: "/".join(names[shared:]) for clip_id, names in found.items()}
+
+
+def _with_wrong_times(files: SetFiles) -> dict[str, str]:
+    """Clip id -> UNTIMED, for such rows of a file with segments. They are read to its end, and must not replace these."""
+    cut = {item.place for item in files.items.values() if item.end_s is not None}
+    return {name: UNTIMED for name, item in files.items.items() if WRONG_TIMES in item._read_as and item.place in cut}
 
 
 def _numbered(name: str, uses: Counter[str]) -> str:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from functools import cached_property
 from itertools import groupby
 from pathlib import Path
@@ -17,6 +18,7 @@ from typing import Any
 from ..base.caption_text import no_caption
 from ..base.list_cells import caption_text
 from ..errors import ClipError, VidmemError
+from ..past._part_ids import PartIds
 from ._captions import json_of
 from ._cells import PARQUET, open_table
 from ._places import CELL_FRAMES, Episode, part_text
@@ -186,6 +188,7 @@ class Episodes:
                     yield self._item(dataset, number, camera, path, "")
 
     def _shared_videos(self, dataset: Dataset) -> Iterator[Item]:
+        ids = PartIds()
         for number, row in dataset.episodes.items():
             where = f"{dataset.root / 'meta/episodes'}, episode {number}"
             for camera in dataset.cameras("video"):
@@ -194,7 +197,9 @@ class Episodes:
                 if end <= start:
                     raise VidmemError("an end after the start", f"{start:g} to {end:g} s", where, REMEDY)
                 path = _file_of(dataset, number, f"videos/{camera}")
-                yield self._item(dataset, number, camera, path, f" (episode {number})", start=start, end_s=end)
+                whole = make_item(self._source, readable(self._tree.name(path)), str(path))
+                item = self._item(dataset, number, camera, path, f" (episode {number})", start=start, end_s=end)
+                yield replace(item, clip_id=ids.of(whole.clip_id, number))
 
     def _images(self, dataset: Dataset, tables: Iterable[Path]) -> Iterator[Item]:
         cameras = dataset.cameras("image")

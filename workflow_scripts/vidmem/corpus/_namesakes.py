@@ -60,6 +60,7 @@ class Namesakes:
         self._nameless = set(_nameless_counterparts(folders))
         self.folder = cache(self._folder)
         self.role = cache(self._role)
+        self._by_folder_name = cache(self._index_folders)
         self._stems = {name: _stem(name) for name in footage}
         self._stems |= {name: _composed(posixpath.basename(name)) for name in files.videos_of_frames}
         self._beside = defaultdict[Key, list[str]](list)
@@ -181,11 +182,27 @@ class Namesakes:
     def _closest(self, name: str) -> list[str]:
         folders = set(name.split("/")[:-1])
         for stem in self._stems_meant(name):
-            if found := self._may_own(name, self._anywhere.get(stem, ())):
+            if found := self._may_own(name, self._few_namesakes(stem, folders)):
                 shared = {other: len(folders.intersection(other.split("/")[:-1])) for other in found}
                 most = max(shared.values())
                 return [other for other in found if shared[other] == most]
         return []
+
+    def _few_namesakes(self, stem: str, folders: Iterable[str]) -> list[str]:
+        """The footage of a name. If that name is common, the rarest folder tells which is meant, as in notes/s7/1.json."""
+        found = self._anywhere.get(stem, [])
+        if len(found) <= MAX_PARTS:
+            return found
+        below = (self._by_folder_name(stem).get(folder, []) for folder in sorted(folders))
+        return min(filter(None, below), key=len, default=[])
+
+    def _index_folders(self, stem: str) -> dict[str, list[str]]:
+        """Name of a folder -> the footage of a name that lies below such a folder."""
+        found = defaultdict[str, list[str]](list)
+        for name in self._anywhere[stem]:
+            for folder in set(name.split("/")[:-1]):
+                found[folder].append(name)
+        return found
 
     def _may_own(self, name: str, others: Collection[str]) -> list[str]:
         """Footage belongs to other footage only by a word such as `control` that the other's name lacks."""

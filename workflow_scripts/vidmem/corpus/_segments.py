@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -15,17 +15,19 @@ from typing import NamedTuple
 
 from ..base._machine_faults import suppress_file_faults
 from ..base.caption_text import checked_text, no_caption
-from ..base.identity import hash_text
-from ..base.list_cells import each_made, find_columns, real_number
+from ..base.list_cells import find_columns, real_number
 from ..errors import VidmemError
+from ..past._part_ids import PartIds
 from ._captions import CAPTION, FILES, LISTS, key_of, target_of
 from ._guesses import spread, state_of
 from ._places import Row
-from .item import IMAGE_SUFFIXES, Item, stem_of
+from .item import IMAGE_SUFFIXES, Item
 
 SEGMENTS = "segments"
 ALREADY_CUT = "already_cut"
 """Marks in Item._read_as: of a segment, and of a file that is read whole because its times are those of another video."""
+WRONG_TIMES = "wrong_times"
+"""Mark of a row whose cells state no segment. Releases ignored these columns, so the row is read without them."""
 TIME_NAMES = (
     "{}_s|{}_sec|{}_secs|{}_second|{}_seconds|{}_time_s|{}_time_sec|{}_time_seconds|{} time (seconds)|{}_time|{}time|time_{}|"
     "{}_timestamp|timestamp_{}|{}_timecode|{}|clip_{}|segment_{}|t_{}|{}_ms|{}_time_ms|{}_frame|frame_{}"
@@ -59,47 +61,47 @@ class TimeColumns:
 
     Attributes:
         wanted: these columns as read_list takes them; none if the list has no start or no end.
+        are_ours: whether the list has vidmem's own name for the start, which always counts within the listed file.
     """
 
     def __init__(self, names: Sequence[str]) -> None:
         self._names = find_columns(names, (START, END, DURATION, RATE))
+        ours = find_columns(names, ["start_s"])
+        self._names |= ours
+        self.are_ours = bool(ours)
         # The column start_s is older than segments, and a duration beside it may be that of the file.
-        has_duration = "duration" in self._names and self._names.get("start_s") != "start_s"
+        has_duration = "duration" in self._names and not self.are_ours
         self._end = "end_s" if "end_s" in self._names else "duration"
         has_times = "start_s" in self._names and ("end_s" in self._names or has_duration)
         self.wanted = [f"{key}|{name}" for key, name in self._names.items()] if has_times else []
 
-    def span(self, row: Cells, file: Path, where: str) -> Span | None:
+    def span(self, row: Cells, file: Path) -> Span | None:
         """The segment of a row; None for an image, and for a row without times.
 
         Raises:
-            VidmemError: a cell is no time, or the end is not after the start.
+            ValueError: a cell is no time, or the end is not after the start.
         """
         if file.suffix.lower() in IMAGE_SUFFIXES or DATE.match(row["start_s"]):
             return None
-        start = self._seconds(row, "start_s", file, where) if row["start_s"] else 0.0
+        start = self._seconds(row, "start_s", file) if row["start_s"] else 0.0
         if row[self._end] in TO_THE_END:
             return Span(start, None) if start else None
-        end = self._seconds(row, self._end, file, where)
+        end = self._seconds(row, self._end, file)
         if start is None or end is None:  # reading says what is wrong with the file
             return None
         if self._end == "duration":
             end = round(start + end, 6)
         if end <= start:
-            raise VidmemError("an end after the start", f"{start:g} to {end:g} s", where)
+            raise ValueError("the end is not after the start")
         return Span(start, end)
 
-    def _seconds(self, row: Cells, key: str, file: Path, where: str) -> float | None:
+    def _seconds(self, row: Cells, key: str, file: Path) -> float | None:
         """A cell in seconds; None for the number of a frame in a file that cannot be opened."""
         name = self._names[key]
-        try:
-            number = parse_time(row[key])
-            if "frame" in name.lower():
-                rate = parse_time(row["fps"]) if row.get("fps") else _header(file).rate
-                return round(number / rate, 6) if rate else None
-        except ValueError as error:
-            expected = f"a number >= 0 or a time such as 00:01:02.5 in column {name}"
-            raise VidmemError(expected, repr(row[key][:40]), where, str(error)) from None
+        number = parse_time(row[key])
+        if "frame" in name.lower():
+            rate = parse_time(row["fps"]) if row.get("fps") else _header(file).rate
+            return round(number / rate, 6) if rate else None
         return number / 1000 if name.lower().endswith("ms") else number
 
     def evidence(self, rows: Iterable[tuple[int, Cells]], file_of: Callable[[str], Path]) -> int:
@@ -108,26 +110,20 @@ class TimeColumns:
         Many data sets come as clips, with the times at which these were cut from their originals.
         """
         first = [row for _, row in islice(rows, FIRST_ROWS)]
-        uses = Counter(row["path"] for row in first)
         votes = 0
         for row in spread(first, PROBED_ROWS):
-            with suppress(VidmemError):  # listing names all such rows
+            with suppress(VidmemError, ValueError):  # listing deals with such rows
                 file = file_of(row["path"])
-                span = self.span(row, file, "")
+                span = self.span(row, file)
                 if span is None or not (length := _header(file).seconds):
                     continue
                 end = span.end_s or length
                 lasts_as_long = abs(end - span.start_s - length) <= SLACK_S
                 if span.start_s < length and end <= length + SLACK_S:
                     votes += not lasts_as_long
-                elif uses[row["path"]] == 1 and (lasts_as_long or span.start_s >= length):
+                elif lasts_as_long or span.start_s >= length:
                     votes -= 1
         return votes
-
-    @property
-    def are_ours(self) -> bool:
-        """Whether the list has vidmem's own name for the start, which always counts within the listed file."""
-        return self._names.get("start_s") == "start_s"
 
 
 def parse_time(text: str) -> float:
@@ -165,13 +161,13 @@ def _read_header(file: Path, state: tuple[int, ...]) -> Header:
         return Header(video.length or 0.0, float(video.stream.average_rate or video.stream.guessed_rate or 0))
 
 
-def segment_of(whole: Item, span: Span) -> Item:
+def segment_of(whole: Item, span: Span, ids: PartIds) -> Item:
     """A segment of the item of a whole file. The segments of one file are of one training source."""
     start = _number(span.start_s)
     name = f"{whole.name} (from {start} s)" if span.end_s is None else f"{whole.name} ({start} to {_number(span.end_s)} s)"
     return replace(
         whole,
-        clip_id=f"{whole.source}-{stem_of(whole.name)}-{hash_text(whole.name, *span, whole.crop)[:12]}",
+        clip_id=ids.of(whole.clip_id, *span),
         name=name,
         example=name,
         start_s=span.start_s,
@@ -189,13 +185,11 @@ class FolderSegments:
     """The segments that lists such as metadata.csv cut from the videos of a folder.
 
     A list counts only if its times clearly lie within these videos. Otherwise all of each video is compared.
-
-    Raises:
-        VidmemError: a list that counts has rows with wrong times.
     """
 
     def __init__(self, files: Iterable[Path]) -> None:
         self._rows = defaultdict[str, list[tuple[Span | None, str, Row]]](list)
+        self._wrong: set[Row] = set()
         for path in files:
             if path.name.lower() in LISTS:
                 self._read(path)
@@ -217,8 +211,12 @@ class FolderSegments:
             return
         if times.evidence(spread(rows, FIRST_ROWS), file_of) <= 0:
             return
-        spans = [*each_made(rows, lambda one: times.span(one[1], file_of(one[1]["path"]), f"{path}, line {one[0]}"), path)]
-        for (line, row), span in zip(rows, spans):
+        for line, row in rows:
+            try:
+                span = times.span(row, file_of(row["path"]))
+            except ValueError:
+                span = None
+                self._wrong.add(Row(str(path), line))
             self._rows[target_of(row["path"]) or key_of(file_of(row["path"]))].append(
                 (span, row["caption"], Row(str(path), line))
             )
@@ -235,10 +233,13 @@ class FolderSegments:
     def items(self, whole: Item, with_captions: bool) -> list[Item]:
         """An item for each row that names the file of an item."""
         found = []
+        ids = PartIds()
         for span, caption, row in self._rows_of(Path(whole.place.file)):
             item = replace(whole, row=row)
+            if row in self._wrong:
+                item = replace(item, _read_as=(*item._read_as, WRONG_TIMES))
             if with_captions and (caption or "metadata" in whole._read_as):
                 text, fault = checked_text(caption)
                 item = replace(item, caption=text, noticed=no_caption(fault))
-            found.append(segment_of(item, span or Span(0.0, None)))
+            found.append(segment_of(item, span or Span(0.0, None), ids))
         return found

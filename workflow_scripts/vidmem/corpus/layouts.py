@@ -16,13 +16,14 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from ..base._installed import install_command
 from ..base.list_cells import Faults, count_columns, each_made, find_columns, not_negative, real_number, whole_number
 from ..errors import VidmemError
+from ..past._part_ids import PartIds
 from ._captions import CAPTION
 from ._episode_lists import chosen_items, is_episode_list
 from ._folders import Folder
 from ._headers import ANIMATED, is_animated
 from ._media_tables import LABEL
 from ._places import Row, parse_part
-from ._segments import ALREADY_CUT, TimeColumns, segment_of
+from ._segments import ALREADY_CUT, WRONG_TIMES, TimeColumns, segment_of
 from .item import DOWNLOAD_COLUMNS, HASHES, IMAGE_SUFFIXES, OWN, VIDEO_SUFFIXES, Item, Place, _names_image, make_item, stem_of
 
 if TYPE_CHECKING:
@@ -81,25 +82,45 @@ def _listed(source: dict, placed: Callable[[str], tuple[str, str]]) -> Iterator[
     path = source["path"]
     optional = [*CAPTION, *COLUMNS[2:]]
     names = open_list(path, lambda names: count_columns(names, PATH, optional), own_reader(Path(path)))[0]
-    optional += [f"label|{name}" for name in find_columns(names, [LABEL]).values()]
+    label = [f"label|{name}" for name in find_columns(names, [LABEL]).values()]
+    if _are_readable(path, label):
+        optional += label
     times = TimeColumns(names)
+    has_times = _are_readable(path, times.wanted)
+    ids = PartIds()
     is_cut = False
-    if times.wanted:
+    if has_times:
         optional = [column for column in optional if column != "start_s"] + times.wanted
         is_cut = not times.are_ours and times.evidence(read_list(path, PATH, optional), lambda name: Path(placed(name)[0])) < 0
 
     def make(listed: tuple[int, dict[str, str]]) -> Item:
         line, row = listed
         file, identity = placed(row["path"])
-        if not times.wanted:
+        if not has_times:
             return _row_item(source, row, line, file, identity)
-        whole = _row_item(source, row | {"start_s": ""}, line, file, identity)
-        if is_cut:
-            return replace(whole, _read_as=(*whole._read_as, ALREADY_CUT))
-        span = times.span(row, Path(file), f"{path}, line {line}")
-        return segment_of(whole, span) if span else whole
+        marks = [ALREADY_CUT] if is_cut else []
+        try:
+            span = None if is_cut else times.span(row, Path(file))
+        except ValueError:
+            span = None
+            marks.append(WRONG_TIMES)
+        start = str(span.start_s) if span else row["start_s"]
+        whole = _row_item(source, row | {"start_s": start if times.are_ours else ""}, line, file, identity)
+        if span:
+            return segment_of(whole, span, ids)
+        return replace(whole, clip_id=ids.of(whole.clip_id), _read_as=(*whole._read_as, *marks))
 
     return each_made(read_list(path, PATH, optional), make, path)
+
+
+def _are_readable(path: str, columns: list[str]) -> bool:
+    """Whether a list has some optional columns once each, with cells that can be text. Else they are left alone."""
+    from ..base.list_files import read_list
+
+    try:
+        return bool(columns and next(read_list(path, PATH, columns), None))
+    except VidmemError:
+        return False
 
 
 def _row_item(source: dict, row: dict, line: int, path: str, identity: str) -> Item:

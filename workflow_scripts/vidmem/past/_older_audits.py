@@ -6,8 +6,11 @@ Releases lost clips to errors of our reader, read files otherwise, read only win
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 from collections.abc import Mapping
 from typing import Any
+
+from ._part_ids import whole_id
 
 LISTED_MATCHES = 10
 """Matches that a released verdict lists."""
@@ -25,6 +28,8 @@ UNCHANGED = "the samples begin alike and last as long, so they pass as unchanged
 UNKNOWN_UNTIL = dict.fromkeys(AFTER_0_2, (0, 2, 0)) | {"few_numbered_images": (0, 3, 0)}
 UNKNOWN_UNTIL |= dict.fromkeys(("episodes", "segments", "tables"), (0, 3, 0))
 """Convention -> the last version that did not know it."""
+UNREAD_TABLE = "a table with files in it"
+"""Part of the reason that releases gave a Parquet file with images in a folder."""
 PAPER: dict[str, dict[str, tuple[Any, Any]]] = {
     "content": {"threshold": (0.5, 0.4)},
     "motion": {
@@ -97,18 +102,57 @@ def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tup
     # Photographs that were a video had motion.
     were_video = any(mark in own for own in marks.values() for mark in ("photographs", "few_numbered_images"))
     still = were_video and not any(map(_has_motion, now["models"].values()))
+    is_cut = bool({"episodes", "segments"} & {*marks["training"]})
+    parts = _parts_named(now) if is_cut else {}
     known = [model["prompts"] for model in now["models"].values()]
     models = {}
     for name, model in before["models"].items():
         kinds = {kind: {**model[kind], "tries": None} for kind in ("content", "motion", "regions") if kind in model}
         kinds |= {"motion": {**kinds["motion"], "share": None}} if still and "motion" in kinds else {}
         unpaired = {} if model["prompts"] in known else {"prompts": None, "replayed": None}
-        models[name] = model | kinds | unpaired | {"read_otherwise": True}
+        models[name] = model | kinds | unpaired | {"read_otherwise": True, "parts": parts}
+        if "tables" in marks["training"]:
+            models[name] |= _without_unread_tables(model)
+        if is_cut and (verified := model["content"].get("verified")):
+            kinds["content"]["verified"] = verified | {"training": [_with_parts(one, parts) for one in verified["training"]]}
     words = ", ".join(sorted({mark.replace("_", " ") for own in marks.values() for mark in own}))
     note = f"the older audit read the files in another way ({words})"
-    if not marks["training"] or now["provenance"]["corpus_sha256"] == before["provenance"]["corpus_sha256"]:
+    is_one_corpus = now["provenance"]["corpus_sha256"] == before["provenance"]["corpus_sha256"]
+    if is_cut and _whole_hashes(now) != _whole_hashes(before):  # a segment may begin as its file does
+        is_one_corpus = False
+    if not marks["training"] or is_one_corpus:
         return {**before, "models": models}, note
     return _of_any_corpus({**before, "models": models}), f"{note}, so it cannot be verified that both had one corpus"
+
+
+def _without_unread_tables(model: Mapping[str, Any]) -> dict[str, Any]:
+    """The keys of an older model that change if the Parquet files which it could not read are not held against it."""
+    covered = dict(model.get("coverage", {}).get("training") or {})
+    unread = covered.pop("unread", [])
+    if not unread or not all(UNREAD_TABLE in file["reason"] for file in unread):
+        return {}
+    training = model["training"] | {"n_clips": model["training"]["n_clips"] - covered.pop("n_unread")}
+    return {"training": training, "coverage": model["coverage"] | {"training": covered}}
+
+
+def _whole_hashes(verdict: Mapping[str, Any]) -> set[str | None]:
+    return {model.get("coverage", {}).get("sha256") for model in verdict["models"].values()}
+
+
+def _parts_named(verdict: Mapping[str, Any]) -> dict[str, list[str]]:
+    """Id of a whole file -> those of its segments or episodes that a verdict calls copied or exposed."""
+    parts = defaultdict[str, list[str]](list)
+    for model in verdict["models"].values():
+        copied = (model["content"].get("verified") or {}).get("training", [])
+        exposed = [source["training"] for source in (model["content"].get("memorized") or {}).get("sources", ())]
+        for name in (name for group in (*copied, *exposed) for name in group):
+            parts[whole_id(name)].append(name)
+    return dict(parts)
+
+
+def _with_parts(names: list[str], parts: Mapping[str, list[str]]) -> list[str]:
+    """An older verdict does not say which part of a file was copied, so none of them is new."""
+    return [*dict.fromkeys([*names, *(part for name in names for part in parts.get(whole_id(name), ()))])]
 
 
 def _was_unknown(mark: str, side: str, verdict: Mapping[str, Any]) -> bool:
@@ -235,7 +279,9 @@ def exposed_before(before: Mapping[str, Any]) -> tuple[list[Mapping[str, Any]], 
     content = before["content"]
     if "memorized" in content:
         return content["memorized"]["sources"], ""
-    flagged = [[match["training"]] for match in content.get("worst", ()) if match["memorised"]]
+    flagged = [
+        _with_parts([match["training"]], before.get("parts", {})) for match in content.get("worst", ()) if match["memorised"]
+    ]
     groups = [*content.get("verified", {}).get("training", ()), *flagged]
     note = "not enforced: the older verdict names only its copies and its ten strongest matches, so audit that model again"
     if len(flagged) < LISTED_MATCHES:

@@ -22,7 +22,7 @@ from ..corpus._pictures import COMPOSITED, SCALED, Look
 from ..corpus._places import MEMBER, parse_part
 from ..corpus._recording import Recording
 from ..corpus._samples import _as_source, _is_folder, list_made
-from ..corpus._segments import ALREADY_CUT, SEGMENTS
+from ..corpus._segments import ALREADY_CUT, SEGMENTS, WRONG_TIMES
 from ..corpus._tree import HIDDEN, MASK, UNREAD, is_hidden
 from ..corpus.decode import read_image
 from ..corpus.files import check_file
@@ -69,7 +69,7 @@ def inventory(config: Config) -> list[str]:
 
 def _has_times(source: Config) -> bool:
     """Whether a list has starts and ends, by its first rows. Nothing is guessed of any other list."""
-    return any({SEGMENTS, ALREADY_CUT} & {*item._read_as} for item in islice(listed_items(source), TIMED))
+    return any({SEGMENTS, ALREADY_CUT, WRONG_TIMES} & {*item._read_as} for item in islice(listed_items(source), TIMED))
 
 
 def _path(path: str) -> str:
@@ -180,6 +180,8 @@ def _parts_of_files(marked: defaultdict[str, list[Item]]) -> Iterator[str]:
     if segments := marked[SEGMENTS]:
         key = "include" if segments[0].kind == "folder" else ""
         yield f"{some(len(segments), 'segment')} of {files(segments, 'file')}{_such_as(segments[0].name, key)}"
+    if lines := [item.row.line for item in marked[WRONG_TIMES] if item.row]:
+        yield f"{some(len(lines), 'row')} with wrong times, read to the end of the file, such as line {lines[0]}"
     if clips := marked[ALREADY_CUT]:
         yield f"{files(clips, 'whole file')}, because the listed times lie outside them (a column start_s always counts)"
 

@@ -1,0 +1,30 @@
+"""Clip ids of the segments and episodes of a file.
+
+Releases read such a file as one clip. Targets, labels and verdicts name it by that id, so its first part keeps the id.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+
+DIGITS = 12
+PART_AND_WINDOW = re.compile(rf"(-p[0-9a-f]{{{DIGITS}}})?(-w[0-9]+)?$")
+
+
+class PartIds:
+    """Gives out the ids of parts, in the order of their list. A part that is listed twice gets one id."""
+
+    def __init__(self) -> None:
+        self._first: dict[str, tuple[object, ...]] = {}
+
+    def of(self, whole: str, *part: object) -> str:
+        """The id of a part, given that of the whole clip and what tells its parts apart."""
+        if self._first.setdefault(whole, part) == part:
+            return whole
+        return f"{whole}-p{hashlib.sha256(repr(part).encode()).hexdigest()[:DIGITS]}"
+
+
+def whole_id(clip_id: str) -> str:
+    """The id of the whole clip for that of a part or a window; any other id itself."""
+    return PART_AND_WINDOW.sub("", clip_id)
