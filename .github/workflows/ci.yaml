@@ -28,7 +28,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [install, lint, audit, folders, tests, museum, slurm, browser, raft, lowest, locked, slow, numbers, cluster]
+        stage: [install, lint, audit, folders, tests, museum, slurm, browser, raft, lowest, locked, slow, numbers, cluster, lerobot]
     env:
       VERSIONS: ${{ github.event_name == 'schedule' && 'newest' || 'lock' }}
       PIP_NO_CACHE_DIR: "1"  # PyTorch with CUDA would be on the disk twice

@@ -52,6 +52,14 @@ def test_the_duplicate_of_a_leak_is_no_leak_unless_it_shares_footage_itself():
     assert kept(tables_of("abt", EQUAL, ("t", "overlap", "a"), against="t")) == "b"
 
 
+def test_a_leak_that_a_person_found_takes_its_equals_along():
+    assert kept(tables_of("abct", EQUAL, ("t", "same scene", "a"), against="t", decided={"ta": "copy"})) == "c"
+
+
+def test_a_label_that_the_kept_file_lacks_is_a_conflict():
+    assert tables_of("ab", EQUAL, parts={"b": Part("b", label="dog")}).items["conflict"][1].endswith("label")
+
+
 def test_no_caption_is_lost():
     assert kept(tables_of("ab", EQUAL, captions={"b": "a cat"})) == "b"
     assert kept(tables_of("ab", EQUAL, captions={"b": "a cat"}, merits={"a": 1})) == "ab"

@@ -50,9 +50,10 @@ def defects(*files):
     return found
 
 
-def numbered(image):
-    ImageDraw.Draw(image := image.copy()).text((150, 95), "8", "black", font_size=14, stroke_width=1)
-    return image
+def numbered(image, ink=(0, 0, 0, 255)):
+    layer = Image.new("RGBA", image.size)
+    ImageDraw.Draw(layer).text((150, 95), "8", ink, font_size=14, stroke_width=1)
+    return Image.alpha_composite(image.convert("RGBA"), layer).convert("RGB")
 
 
 WORSE = {
@@ -84,6 +85,8 @@ def test_a_compressed_image_loses_and_bars_lose_nothing(tmp_path):
     "edit",
     [
         numbered,
+        lambda image: numbered(image, (0, 0, 0, 30)),
+        lambda image: image.rotate(90, expand=True),
         lambda image: Image.merge("RGB", image.split()[::-1]),
         lambda image: ImageEnhance.Brightness(image).enhance(0.8),
     ],
@@ -106,6 +109,37 @@ def test_tiny_crops_of_one_photograph_are_found(tmp_path, name):
     assert relation(whole, cropped) in ("duplicate", "near duplicate")
 
 
+@pytest.mark.parametrize("ground", ["banner", "blurred", "collage"])
+def test_what_was_put_around_an_image_does_not_replace_it(tmp_path, ground):
+    framed = {
+        "banner": Image.new("RGB", (360, 300)),
+        "blurred": PHOTOGRAPH.resize((360, 300)).filter(ImageFilter.GaussianBlur(12)),
+        "collage": Image.fromarray(data.chelsea()).resize((360, 300)),
+    }[ground]
+    ImageDraw.Draw(framed).text((20, 15), "Monday again", "white", font_size=24)
+    framed.paste(PHOTOGRAPH, (0, 60))
+    assert defects(*saved(tmp_path, PHOTOGRAPH, framed)) == (_versions.CROP, _versions.FRAMED)
+
+
+def test_a_thumbnail_loses_though_the_middle_is_out_of_focus(tmp_path):
+    wide = Image.fromarray(np.hstack([data.astronaut()[:400], cv2.GaussianBlur(data.coffee(), (0, 0), 5)]))
+    assert defects(*saved(tmp_path, wide, wide.reduce(2))) == ("", _detail.BLURRED)
+
+
+def test_an_image_is_compared_with_a_video_of_one_frame(tmp_path):
+    frames = seconds("one", 3, 4)[:1]
+    assert defects(write(tmp_path / "a.mp4", frames), *saved(tmp_path, Image.fromarray(frames[0])))[1] == ""
+
+
+@pytest.mark.parametrize("ending", ["fade", "freeze", "loop"])
+def test_what_was_put_after_a_clip_does_not_replace_it(tmp_path, ending):
+    frames = seconds("one", 3, 5)
+    fade = [cv2.addWeighted(frames[-1], 1 - share, seconds("two", 0, 1)[0], share, 0) for share in np.linspace(0, 1, FPS)]
+    added = {"fade": fade + fade[-1:] * FPS, "freeze": [frames[-1]] * 24, "loop": frames[::-1]}[ending]
+    files = write(tmp_path / "a.mp4", frames), write(tmp_path / "b.mp4", np.concatenate([frames, added]))
+    assert defects(*files) == (_versions.EXCERPT, _versions.COMPILATION)
+
+
 def with_logo(frames):
     return np.stack([cv2.putText(frame.copy(), "TV", (196, 90), 0, 0.5, (255, 255, 255), 2) for frame in frames])
 
@@ -124,6 +158,11 @@ def test_the_original_video_wins(tmp_path, kind):
     words, edit = WORSE_VIDEOS[kind]
     frames = seconds("one", 3, 6)
     assert defects(write(tmp_path / "a.mp4", frames), write(tmp_path / "b.mp4", edit(frames))) == ("", words)
+
+
+def test_a_video_and_its_reverse_both_stay(tmp_path):
+    frames = seconds("one", 3, 5)
+    assert defects(write(tmp_path / "a.mp4", frames), write(tmp_path / "b.mp4", frames[::-1])) == (_versions.REVERSED,) * 2
 
 
 def test_a_compilation_does_not_stand_for_its_clip(tmp_path):

@@ -12,7 +12,8 @@ import numpy as np
 import pandas as pd
 
 from ..analysis._decisions import decided_pairs
-from ..analysis._duplicates import duplicate_tables
+from ..analysis._duplicates import Tables, duplicate_tables
+from ..analysis._groups import both_ways, components
 from ..analysis._pairs import NOT_COMPARED, Rows, pair_table
 from ..analysis.results import Results
 from ..base.clip_table import usable
@@ -34,6 +35,8 @@ from .search import videos_of
 
 MIN_SCORE, MIN_IMAGE_SCORE = 0.35, 0.5
 """GSSCD from which a pair is tested. The keyframes of two videos may be half a second apart, so they need less."""
+MAX_SHORTFALL = 0.1
+"""The nearest neighbour is tested even so far below that, if it stands out. A picture on a blurred filling scores 0.3."""
 DEPTH = 128
 """Nearest neighbours of an item that are looked up."""
 MAX_FAILURES, SECONDS_PER_FAILURE = 2, 10.0
@@ -102,7 +105,7 @@ def pairs_of_part(corpus: Corpus, settings: Settings, part: tuple[int, int] = (0
 
 
 def groups_of(run: Results, clips: pd.DataFrame) -> pd.DataFrame:
-    """For some training clips of an audit: their `group`, as duplicates.csv names it, and the `size` of that group.
+    """For some training clips of an audit: their `group`, as duplicates.csv names it, and its `size`; see _groups_with_sizes.
 
     A clip without a duplicate has the group '' and the size 1. `clips` has the columns corpus and clip_id.
     """
@@ -118,11 +121,18 @@ def groups_of(run: Results, clips: pd.DataFrame) -> pd.DataFrame:
                 paired, footage = _with_image_files(paired, run.settings["corpora"][name], corpus.footage)
                 decided = decided_pairs(run.settings.get("labels", {}).get("file"), paired, paired)
                 judge = judge_of(Corpus(corpus.references, footage), settings)
-                items = duplicate_tables(paired, pairs, judge, decided).items.query("group != ''")
-                sizes = items["group"].value_counts()
-                found |= {(name, one): (group, sizes[group]) for one, group in zip(items["id"], items["group"])}
+                tables = duplicate_tables(paired, pairs, judge, decided)
+                found |= {(name, one): group for one, group in _groups_with_sizes(tables).items()}
     rows = [found.get(key, ("", 1)) for key in zip(clips["corpus"], clips["clip_id"])]
     return pd.DataFrame(rows, clips.index, ["group", "size"])
+
+
+def _groups_with_sizes(tables: Tables) -> dict[str, tuple[str, int]]:
+    """Clip id -> its group, and the number of its duplicates with itself. A model sees those that stay in doubt, too."""
+    duplicates = tables.pairs[tables.pairs["relation"] == DUPLICATE]
+    links = both_ways(zip(duplicates["id"], duplicates["other_id"]))
+    groups = dict(zip(tables.items["id"], tables.items["group"]))
+    return {name: (groups[name], len(linked)) for linked in components(links, links) for name in linked}
 
 
 def _with_image_files(clips: pd.DataFrame, section: dict, footage: Recordings) -> tuple[pd.DataFrame, Recordings]:
@@ -174,13 +184,15 @@ def _neighbours(
         found = nearest_clips(*asked, DEPTH, settings.search.block)
     neighbours = {}
     for (name, (numbers, _)), others, scores in zip(queries.items(), found.names, found.scores):
-        close = scores >= (least or (MIN_SCORE if len(numbers) > 1 else MIN_IMAGE_SCORE))
-        background = min(MAX_BACKGROUND, np.nan_to_num(scores[BACKGROUND_RANK:]).max(initial=0.0))
-        neighbours[name] = [
-            Neighbour(other, score, bool(score >= background + SCENE_MARGIN))
+        limit = least or (MIN_SCORE if len(numbers) > 1 else MIN_IMAGE_SCORE)
+        standing_out = SCENE_MARGIN + min(MAX_BACKGROUND, float(np.nan_to_num(scores[BACKGROUND_RANK:]).max(initial=0.0)))
+        close = scores >= np.clip(standing_out, limit - MAX_SHORTFALL, limit)
+        own = [
+            Neighbour(other, score, score >= max(limit, standing_out))
             for other, score in zip(others[close].tolist(), scores[close].tolist())
             if video_of(other) != video_of(name)
         ]
+        neighbours[name] = [one for one in own if one.score >= limit] or own[:1]
     return neighbours
 
 

@@ -224,7 +224,7 @@ def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
     yield f"{title}: {answer['n_duplicates']:,} of {some(answer['n_items'], 'file')}. Keep {answer['n_keep']:,}."
     yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 90)}" for one in dropped])
     if conflicts := answer["conflicts"]:
-        yield f"Conflicts: {some(len(conflicts), 'duplicate')} under another label or caption. Check these before you delete."
+        yield f"Conflicts: {some(len(conflicts), 'duplicate')} with another label, caption or annotation. Check which is right."
         yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['conflict'], 120)}" for one in conflicts])
     if review := answer["review"]:
         yield f"To review: {some(len(review), 'pair')} of nearly identical files. Neither is dropped for the other."

@@ -39,7 +39,7 @@ class Keeping:
     """The choice among the duplicates of a set.
 
     Args:
-        items: those that may be dropped and may stand for others, by clip id, with `file`, `caption` and `seconds`.
+        items: those that may be dropped and may stand for others, by clip id, with `file`, `caption`, `repeats`, `seconds`.
 
     Attributes:
         kept_for: each dropped item -> the kept item that it was compared with.
@@ -51,6 +51,7 @@ class Keeping:
         self._parts = parts
         self._files = items["file"].to_dict()
         self._captions = items["caption"].to_dict()
+        self._repeats = items["repeats"].to_dict()
         self._origin = cache(pairs.judge.origin)
         self._compared = cache(self._compare)
         self._members: dict[str, list[str]] = defaultdict(list)
@@ -77,37 +78,33 @@ class Keeping:
         return f"{next(iter(version.defects), version.blemish or AS_GOOD)} {self._files[self.kept_for[name]]}"
 
     def conflicts(self, name: str, other: str) -> list[str]:
-        """In what two duplicates contradict each other: 'label', 'caption', or the kind of an annotation."""
+        """In what a duplicate contradicts an item: 'label', 'caption', or the kind of an annotation."""
         own, theirs = self._parts[name], self._parts[other]
-        texts = {
-            "label": (own.label, theirs.label),
-            CAPTION: tuple(" ".join(self._captions[one].casefold().split()) for one in (name, other)),
-        }
-        found = [kind for kind, both in texts.items() if all(both) and both[0] != both[1]]
+        captions = [" ".join(self._captions[one].casefold().split()) for one in (name, other)]
+        found = ["label"] if own.label and own.label != theirs.label else []
+        if all(captions) and captions[0] != captions[1]:
+            found.append(CAPTION)
         kinds = sorted((own.annotations.keys() & theirs.annotations.keys()) - {OWN_TO_FILE})
         return found + [kind for kind in kinds if not _are_equal(own.annotations[kind], theirs.annotations[kind])]
 
     def _choose(self, group: list[str], links: Mapping[str, Collection[str]]) -> None:
         """A knockout finds the best examples of a group. Each of the others is then tested against those themselves."""
         beaten_by: dict[str, str] = {}
-
-        def best_of(example: str) -> str:
-            while example in beaten_by:
-                example = beaten_by[example]
-            return example
-
+        finalists: dict[str, str] = {}
         for example in group:
             for neighbour in sorted(links[example]):
-                rivals = best_of(example), best_of(neighbour)
+                rivals = _end_of(finalists, example), _end_of(finalists, neighbour)
                 if rivals[0] != rivals[1] and (loser := self._loser(*rivals)):
-                    beaten_by[loser] = rivals[1 - rivals.index(loser)]
-        for example in reversed([*beaten_by]):  # one that stays after all may stand for those that it has beaten
-            candidates = dict.fromkeys(map(best_of, (example, *sorted(links[example]))))
-            found = (self._matches(example, candidate) for candidate in candidates)
-            if matches := next((matches for matches in found if matches and not self._joins_apart(matches)), None):
-                self.kept_for |= matches
-            else:
-                del beaten_by[example]
+                    beaten_by[loser] = finalists[loser] = rivals[1 - rivals.index(loser)]
+        dropped_for: dict[str, str] = {}
+        for example, winner in reversed(beaten_by.items()):  # a winner that stays after all may stand for its losers
+            others = (_end_of(finalists, neighbour) for neighbour in sorted(links[example]))
+            for best in dict.fromkeys([dropped_for.get(winner, winner), *others]):
+                matches = self._matches(example, best)
+                if matches and not self._joins_apart(matches):
+                    self.kept_for |= matches
+                    dropped_for[example] = best
+                    break
 
     def _loser(self, one: str, other: str) -> str:
         """Which of two examples the other one can stand for, the lesser if both can; '' if neither."""
@@ -119,7 +116,7 @@ class Keeping:
             blemishes = sum(bool(self._versions(*pair)[0].blemish) for pair in losers[example].items())
             # A copy is younger than its source. Of exact copies the name tells more: "cat (1).jpg".
             is_later = own.fingerprint != theirs.fingerprint and own.written > theirs.written
-            return blemishes, own.links, is_later, len(example), example
+            return blemishes, own.links, -self._repeats[name], is_later, len(example), example
 
         return max(losers, key=flaws, default="")
 
@@ -166,8 +163,9 @@ class Keeping:
         if self._parts[other].is_row and not self._parts[name].is_row:
             defects.append(LOOSE)
         kinds = [{*self._parts[one].annotations, *([CAPTION] if self._captions[one] else [])} for one in (name, other)]
-        lacking = (kinds[1] - kinds[0]) | ({*self.conflicts(name, other)} - {"label", CAPTION})
-        return defects + [f"a version without the {kind} of" for kind in sorted(lacking)]
+        defects += [f"a version without the {kind} of" for kind in sorted(kinds[1] - kinds[0])]
+        differing = {*self.conflicts(name, other)} - {"label", CAPTION}
+        return defects + [f"different in its {kind} from" for kind in sorted(differing)]
 
     def _is_compiled(self, name: str, seconds: float) -> bool:
         """Whether several clips lie side by side in a video, and fill most of it."""
@@ -207,10 +205,20 @@ class Keeping:
         self._pairs.note(name, other, DUPLICATE, BOTH_STAY + "; ".join(clauses.values()))
 
 
-def _are_equal(one: Place, other: Place) -> bool:
+def _end_of(following: dict[str, str], name: str) -> str:
+    """The end of the chain from a name. The chain is shortened, or a group of thousands would take quadratic time."""
+    passed = []
+    while name in following:
+        passed.append(name)
+        name = following[name]
+    following.update(dict.fromkeys(passed, name))
+    return name
+
+
+def _are_equal(one: Place | bytes, other: Place | bytes) -> bool:
     """Whether two annotations have the same bytes. One that cannot be read may differ."""
     with suppress_file_faults(ClipError, OSError):
-        first, second = (content_at(place) for place in (one, other))
+        first, second = (place if isinstance(place, bytes) else content_at(place) for place in (one, other))
         contents = [content.read_bytes() if isinstance(content, Path) else content for content in (first, second)]
         return isinstance(contents[0], bytes) and contents[0] == contents[1]
     return one == other

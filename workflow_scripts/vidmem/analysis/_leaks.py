@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Collection
 
 from ..search._shared_footage import DUPLICATE, NEAR, OVERLAP
+from ._grades import COPY
 from ._groups import both_ways
 from ._pairs import LEAKING, Pairs
 
@@ -23,6 +25,8 @@ def find_leaks(pairs: Pairs, against: Collection[str]) -> dict[str, tuple[str, s
         seen = {other, *links[other]}
         for name in (due := sorted(links[other])):
             relation = "" if name in against else pairs.shared(name, other).relation
+            if not relation and name not in against and _holds_decided_copy(pairs, name, other, links[name]):
+                relation = NEAR
             if not relation:
                 continue
             if name not in leaks or LEAKING.index(relation) < LEAKING.index(leaks[name][0]):
@@ -30,3 +34,9 @@ def find_leaks(pairs: Pairs, against: Collection[str]) -> dict[str, tuple[str, s
             due += sorted(one for one in links[name] - seen if one not in leaks)
             seen |= links[name]
     return leaks
+
+
+def _holds_decided_copy(pairs: Pairs, name: str, other: str, neighbours: Collection[str]) -> bool:
+    """Whether an item holds all of one that a person has called a copy of `other`. No test would show that."""
+    decided = (one for one in neighbours if pairs.decision(one, other) == COPY)
+    return not pairs.decision(name, other) and any(pairs.shared(one, name).own_s < math.inf for one in decided)

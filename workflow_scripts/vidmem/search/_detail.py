@@ -29,7 +29,7 @@ BANDS = (0.02, 0.06), (0.12, 0.2), (0.3, 0.42), (0.56, 0.75)
 """Their frequencies, in cycles per pixel of the smaller frame. That frame ends at 0.5, so only the larger one has BEYOND."""
 NOISE_POWER = 0.5
 """Power in a band, in squared grey levels, that an encoder adds by itself."""
-MIN_ZOOM = 1.05
+MIN_ZOOM = 1.025
 """Ratio of two resolutions from which they differ."""
 MIN_BEYOND_ZOOM, MIN_UPSCALED_COHERENCE = 1.3, 0.93
 """Below this ratio the larger frame has too little of BEYOND. It is then upscaled only if the FINE detail correlates so."""
@@ -108,17 +108,21 @@ class Spectra(NamedTuple):
         return math.sqrt(max(0.0, self.first[BEYOND] - NOISE_POWER) / self.first[FINE])
 
 
-def compare_detail(views: Sequence[View], greys: Sequence[tuple[np.ndarray, np.ndarray]]) -> Detail:
+def compare_detail(views: Sequence[View], greys: Sequence[tuple[np.ndarray, np.ndarray]], are_images: bool) -> Detail:
     """Compare two versions at some moments. `greys` has the frames of each view at their full sizes, uint8 [h, w]."""
     shapes = greys[0][0].shape, greys[0][1].shape
-    zoom = abs(np.linalg.det(pixel_warp(views[0], shapes)[:, :2])) ** -0.5
+    least, most = 1 / np.linalg.svd(pixel_warp(views[0], shapes)[:, :2], compute_uv=False)
+    if least * MIN_ZOOM < 1 and most > MIN_ZOOM:  # each has more pixels in one direction
+        return Detail((UNCLEAR, UNCLEAR))
+    zoom = math.sqrt(least * most)
     if zoom * MIN_ZOOM < 1:
-        return compare_detail([view.swapped() for view in views], [pair[::-1] for pair in greys]).swapped()
+        return compare_detail([view.swapped() for view in views], [pair[::-1] for pair in greys], are_images).swapped()
     powers = [_powers(_patches(view, *pair), zoom) for view, pair in zip(views, greys)]
     spectra = Spectra(*np.mean(powers, axis=0) + 1e-6)
     if zoom > MIN_ZOOM:
         return _of_two_sizes(spectra, zoom)
-    blocking = float(np.mean([_blocking(first) - _blocking(second) for first, second in greys]))
+    # The encoder of a video smooths its blocks, and they move from frame to frame.
+    blocking = _blocking(greys[0][0]) - _blocking(greys[0][1]) if are_images else 0.0
     return (
         _of_one_size(spectra, blocking) if spectra.gain(MIDDLE) >= 1 else _of_one_size(spectra.swapped(), -blocking).swapped()
     )
@@ -146,13 +150,15 @@ def _of_one_size(spectra: Spectra, blocking: float) -> Detail:
         return Detail(("", BLURRED) if is_dimmed else (UNCLEAR, UNCLEAR))
     if blocking <= -MIN_BLOCKING:
         return Detail(("", COMPRESSED))
+    # An encoder such as that of WebP smooths the blocks of its source away, and some detail with them.
+    may_be_deblocked = blocking > 0 and spectra.gain(FINE) > 1
     if blocking >= MIN_BLOCKING and spectra.gain(MIDDLE) < MIN_COMPRESSION_GAIN:
-        return Detail((COMPRESSED, ""))
+        return Detail((UNCLEAR, UNCLEAR) if may_be_deblocked else (COMPRESSED, ""))
     if spectra.gain(MIDDLE) >= MIN_COMPRESSION_GAIN:
         return Detail(("", BLURRED))
     if spectra.coherence(MIDDLE) < MIN_EQUAL_COHERENCE:
         return Detail((UNCLEAR, UNCLEAR))
-    if abs(blocking) >= MIN_SLIGHT_BLOCKING:
+    if abs(blocking) >= MIN_SLIGHT_BLOCKING and not may_be_deblocked:
         return Detail(lead=-1 if blocking > 0 else 1)
     return Detail(lead=int(spectra.gain(MIDDLE) >= MIN_SLIGHT_GAIN))
 
@@ -172,7 +178,7 @@ def _of_two_sizes(spectra: Spectra, zoom: float) -> Detail:
     may_be_aliased = spectra.gain(FINE) * MAX_UPSCALED_GAIN >= spectra.coherence(FINE)
     if may_be_aliased and zoom >= MIN_ALIASED_ZOOM and spectra.beyond > MAX_SHARPENED_BEYOND:
         return Detail(("", BLURRED))
-    is_clear = zoom >= MIN_BEYOND_ZOOM or spectra.coherence(FINE) >= MIN_UPSCALED_COHERENCE
+    is_clear = spectra.coherence(FINE) >= (MIN_SHARPENED_COHERENCE if zoom >= MIN_BEYOND_ZOOM else MIN_UPSCALED_COHERENCE)
     if is_clear and spectra.gain(FINE) <= MAX_UPSCALED_GAIN and not has_more:
         return Detail((UPSCALED, ""))
     return Detail((UNCLEAR, UNCLEAR))
@@ -185,12 +191,25 @@ def _blocking(grey: np.ndarray) -> float:
     return float(max(by_place) / np.median(by_place))
 
 
+def _sharpest_part(view: View, large: np.ndarray, small: np.ndarray) -> tuple[int, int, tuple[int, int]]:
+    """Left, top and size of the patch in which both frames have most fine detail. What is out of focus has no resolution."""
+    own, theirs = (
+        cv2.resize(cv2.absdiff(grey, cv2.blur(grey, (3, 3))).astype(np.float32), image.size, interpolation=cv2.INTER_AREA)
+        for grey, image in ((large, view.sample), (small, view.source))
+    )
+    scale = np.divide(large.shape[::-1], view.sample.size)
+    start, span = np.reshape(cv2.boundingRect(view.shared), (2, 2))
+    shared = np.sqrt(own * view.warped(theirs))[start[1] : start[1] + span[1], start[0] : start[0] + span[0]]
+    size = np.clip(span * scale, 1, PATCH_SIDE).astype(int)
+    width, height = np.minimum(np.ceil(size / scale), span).astype(int)
+    place = cv2.minMaxLoc(cv2.matchTemplate(shared, np.ones((height, width), np.float32), cv2.TM_CCORR))[3]
+    left, top = ((start + place) * scale).astype(int).tolist()
+    return left, top, (int(size[0]), int(size[1]))
+
+
 def _patches(view: View, large: np.ndarray, small: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-    """The middle of what two grey frames share, in pixels of the larger one; float32 [h, w] each."""
-    left, top, width, height = cv2.boundingRect(cv2.resize(view.shared, large.shape[::-1], interpolation=cv2.INTER_NEAREST))
-    size = min(width, PATCH_SIDE), min(height, PATCH_SIDE)
-    left += (width - size[0]) // 2
-    top += (height - size[1]) // 2
+    """A part of what two grey frames share, in pixels of the larger one; float32 [h, w] each."""
+    left, top, size = _sharpest_part(view, large, small)
     patch = large[top : top + size[1], left : left + size[0]].astype(np.float32)
 
     def warped(onto: np.ndarray, method: int) -> np.ndarray:

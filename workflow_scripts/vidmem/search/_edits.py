@@ -18,6 +18,8 @@ NOISE_FACTOR = 3.0
 """It must also stand out so many times as far as the frames differ at their ninth decile."""
 HALO_SHARE = 0.3
 """Share of the contrast of an edge by which sharpening overshoots it."""
+MAX_EXACT_LEVELS, MIN_FAINT_LEVELS = 1.0, 6.0
+"""Where two frames agree to within the first nearly everywhere, no encoder explains a difference of the second."""
 MIN_MARK_PIXELS = 6
 """Pixels of the smallest mark, such as one other digit."""
 LUMA_REACH, CHROMA_REACH = 5, 9
@@ -71,11 +73,16 @@ def edits_of(view: View) -> Edits:
     for channel in range(3 if is_tinted else 1):
         planes = np.ascontiguousarray(one[..., channel]), np.ascontiguousarray(other[..., channel])
         reach = CHROMA_REACH if channel else LUMA_REACH
-        clear_of_bars = cv2.erode(inside.astype(np.uint8), np.ones((2 * reach + 1,) * 2, np.uint8)) > 0
-        marks |= _marks(*planes, places, reach) & clear_of_bars
+        marks |= _marks(*planes, places, reach) & _clear_of_bars(inside, reach)
     marks[marks.sum(axis=(1, 2)) < MIN_MARK_PIXELS] = False
+    if not marks.any() and np.quantile(abs(samples[0] - samples[1])[:, 0], 0.98) <= MAX_EXACT_LEVELS:
+        marks |= (abs(one[..., 0] - other[..., 0]) > MIN_FAINT_LEVELS) & _clear_of_bars(inside, LUMA_REACH)
     cells = np.stack([cv2.resize(mark.astype(np.float32), MARK_GRID, interpolation=cv2.INTER_AREA) for mark in marks])
     return Edits(cells * inside.size / math.prod(MARK_GRID), is_grey, has_other_colours, is_graded)
+
+
+def _clear_of_bars(inside: np.ndarray, reach: int) -> np.ndarray:
+    return cv2.erode(inside.astype(np.uint8), np.ones((2 * reach + 1,) * 2, np.uint8)) > 0
 
 
 def _size(values: np.ndarray) -> float:

@@ -95,5 +95,9 @@ def is_near_throughout(sample: Features, source: Features, fit: float) -> bool:
         if similar[rows[0]].max() < max(NEAR_SCORE, between_moments + NEAR_MARGIN):
             return False
     places = [(row, int(similar[row].argmax())) for row in dict.fromkeys(rows[[0, len(rows) // 2, -1]])]
-    views = nearly_equal(_at_keyframes(sample, source, places))
+    return are_equal(nearly_equal(_at_keyframes(sample, source, places)))
+
+
+def are_equal(views: Sequence[View]) -> bool:
+    """Whether there are views, and the frames of each differ no more than two encodings do."""
     return bool(views) and all(view.is_equal and view.correlation >= EQUAL_CORRELATION for view in views)

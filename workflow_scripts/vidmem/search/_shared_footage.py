@@ -19,7 +19,7 @@ from ._every_frame import agreement
 from ._indexing import Features
 from ._refining import Segment, joined_segments, places_of, refine
 from ._same_frames import same_frames
-from ._second_look import are_one_footage, is_near_throughout, keyframe_scores, nearly_equal, through_one_frame
+from ._second_look import are_equal, are_one_footage, is_near_throughout, keyframe_scores, nearly_equal, through_one_frame
 from ._templates import OWN
 from ._views import MAX_UNSEEN, View, closest_view
 
@@ -187,20 +187,24 @@ def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, 
     def shown_at(frame: int) -> int:
         return round(segment.reference_first + (frame - frames.start) * step)
 
+    def second_look() -> list[View]:
+        probed = dict.fromkeys([tested[0].sample.frame, *(frames[len(frames) * sixth // 6] for sixth in (3, 1, 5))])
+        moments = [(frame / sample.recording.fps, shown_at(frame) / source.recording.fps) for frame in probed]
+        return nearly_equal(same_frames(sample.recording, source.recording, moments, abs(segment.speed)))
+
     if scenes := [pair for pair in tested if pair.overlay.shows_one_scene]:
         best = max(scenes, key=lambda pair: pair.overlay.correlation)
         found = agreement(best, frames, shown_at)
         if found.contradicting_s > MAX_CONTRADICTING_S:
-            return SCENE, None
+            # Thumbnails also contradict each other at the rim of an inset picture.
+            is_open = all(View.of(pair.overlay).is_equal for pair in tested) and are_equal(second_look())
+            return NEAR if is_open else SCENE, None
         if found.states >= MIN_STATES or any(_changes_alike(pair, segment.speed) for pair in tested):
             return MOVING, View.of(best.overlay)
         if all(not pair.change and pair.is_same_footage for pair in tested):
             return IDLE, View.of(best.overlay)
-    if tested and segment.fit >= SURE_CORRELATION:
-        probed = dict.fromkeys([tested[0].sample.frame, *(frames[len(frames) * sixth // 6] for sixth in (3, 1, 5))])
-        moments = [(frame / sample.recording.fps, shown_at(frame) / source.recording.fps) for frame in probed]
-        if views := nearly_equal(same_frames(sample.recording, source.recording, moments, abs(segment.speed))):
-            return MOVING if are_one_footage(views) else NEAR, views[0]
+    if tested and segment.fit >= SURE_CORRELATION and (views := second_look()):
+        return MOVING if are_one_footage(views) else NEAR, views[0]
     return SCENE * bool(scenes), None
 
 

@@ -12,19 +12,21 @@ import numpy as np
 
 from ..corpus._recording import Recording
 from ..corpus._traits import has_palette, traits_of
-from ..features._keyframes import CUT, SUDDEN
-from ._copies import Moment
 from ._detail import BLURRED, UNCLEAR, Detail, compare_detail
 from ._edits import MARK_GRID, MIN_MARK_PIXELS, Edits, edits_of
 from ._indexing import Features
 from ._same_frames import SIDE, SameFrame, frames_around, same_frames
 from ._second_look import keyframe_scores
 from ._shared_footage import MAX_OWN_S, Shared, Span
+from ._surroundings import CUT_REACH_S, is_compiled, is_framed
 from ._views import MAX_UNSEEN
 
 EXCERPT = "an excerpt of"
 CROP = "a crop of"
 COMPILATION = "a compilation with"
+FRAMED = "a version with a border around"
+REVERSED = "the reverse of"
+TURNED = "a turned version of"
 DIFFERENT = "not quite the picture of"
 MARKED = "a watermarked version of"
 GREY = "a grey version of"
@@ -35,7 +37,7 @@ GRADED = "in other tones than"
 LETTERBOXED = "a letterboxed version of"
 REPEATED_FRAMES = "a version with repeated frames of"
 AS_GOOD = "as good as"
-DOUBTS = DIFFERENT, GRADED, UNCLEAR, INTERPOLATED, COMPILATION
+DOUBTS = DIFFERENT, GRADED, UNCLEAR, INTERPOLATED, COMPILATION, FRAMED, REVERSED, TURNED
 """Defects that end when a person calls the two files copies."""
 FULL_SIDE = 2**16
 """A side that shrinks no frame."""
@@ -48,8 +50,6 @@ MIN_PASSING_PIXELS = 40
 """Pixels of a mark that a video has at only one moment. Its encoder smears less."""
 MAX_LOGO_SHARE = 0.15
 """Share of the cells of a frame that a watermark touches at most."""
-CUT_REACH_S = 0.4
-"""Seconds around the end of an excerpt in which a cut is sought."""
 
 
 class Version(NamedTuple):
@@ -76,22 +76,22 @@ def compare_versions(one: Features, other: Features, shared: Shared) -> Versions
         ClipError, OSError: a file cannot be read again.
     """
     videos = one.recording, other.recording
-    if videos[0].fps and videos[0].fingerprint and replace(videos[0], file="", part="") == replace(videos[1], file="", part=""):
+    moves = all(video.fps and video.frames > 1 for video in videos)
+    if moves and videos[0].fingerprint and replace(videos[0], file="", part="") == replace(videos[1], file="", part=""):
         return Version(), Version()
-    if videos[0].fps and math.isnan(shared.spans[0].start_s):  # a person has called them copies
+    if moves and math.isnan(shared.spans[0].start_s):  # a person has called them copies
         length = min(video.frames / video.fps for video in videos)
         shared = shared._replace(spans=(Span(*(video.start_s + end for video in videos for end in (0, length))),))
     span = max(shared.spans, key=lambda span: span.end_s - span.start_s)
-    speed = abs(span.other_end_s - span.other_start_s) / (span.end_s - span.start_s) if videos[0].fps else 1.0
-    frames = [*same_frames(*videos, _moments(one, other, span) if videos[0].fps else [(0.0, 0.0)], speed or 1.0)]
+    speed = abs(span.other_end_s - span.other_start_s) / (span.end_s - span.start_s) if moves else 1.0
+    frames = [*same_frames(*videos, _moments(one, other, span) if moves else [(0.0, 0.0)], speed or 1.0)]
     areas = frames[0].view.sample.pixels.size, frames[0].view.source.pixels.size
     frames = [frame for frame in frames if not frame.view.is_blank]
-    defects = [*_in_time(videos, shared)] if videos[0].fps else []
+    defects = [*_in_time(videos, shared)] if moves else []
     if not frames or not all(frame.view.shows_one_scene for frame in frames):
         return _versions([*defects, (DIFFERENT, (True, True))], [(BLURRED, [area < max(areas) for area in areas])])
 
-    unseen = np.min([frame.view.unseen for frame in frames], axis=0)
-    defects.append((CROP, (unseen[::-1] > MAX_UNSEEN).tolist()))
+    defects += _in_view(frames)
     full_frames = _at_full_size(videos, frames)
     areas = full_frames[0][0].size, full_frames[1][0].size
     is_reduced, detail = _palette_and_detail(videos, frames, full_frames)
@@ -149,24 +149,23 @@ def _moments(one: Features, other: Features, span: Span) -> list[tuple[float, fl
 def _in_time(videos: tuple[Recording, Recording], shared: Shared) -> Iterator[Finding]:
     is_longer = shared.own_s == math.inf, shared.other_own_s == math.inf
     yield EXCERPT, is_longer[::-1]
+    if all(span.other_end_s < span.other_start_s for span in shared.spans):
+        yield REVERSED, (True, True)
     if sum(is_longer) == 1:
         side = is_longer.index(True)
         seconds = [second for one in shared.spans for second in one[2 * side : 2 * side + 2]]
-        if all(_ends_shot(videos[side], second) for second in (min(seconds), max(seconds))):
+        if is_compiled(videos[side], min(seconds), max(seconds)):
             yield COMPILATION, is_longer
 
 
-def _ends_shot(video: Recording, second: float) -> bool:
-    """Whether a video begins, ends or has a cut near a second of its file."""
-    frame = round((second - video.start_s) * video.fps)
-    reach = math.ceil(CUT_REACH_S * video.fps)
-    if not reach <= frame <= video.frames - reach:
-        return True
-    moment = Moment(video, frame, 3 * CUT_REACH_S)
-    small = np.stack([cv2.resize(grey, (24, 24), interpolation=cv2.INTER_AREA) for grey in moment.greys]).astype(np.float32)
-    changes = np.abs(np.diff(small, axis=0)).mean(axis=(1, 2))
-    near = abs(np.array(moment.span[1 : len(small)]) - frame) <= reach
-    return bool(changes[near].max(initial=0) >= max(CUT / 2, SUDDEN * np.median(changes)))
+def _in_view(frames: Sequence[SameFrame]) -> Iterator[Finding]:
+    is_wider = (np.min([frame.view.unseen for frame in frames], axis=0) > MAX_UNSEEN).tolist()
+    yield CROP, is_wider[::-1]
+    across, down = frames[0].view.warp[:, 1]
+    if down < abs(across):  # nothing tells which one is upright
+        yield TURNED, (True, True)
+    if sum(is_wider) == 1 and all(is_framed(frame.view if is_wider[0] else frame.view.swapped()) for frame in frames):
+        yield FRAMED, is_wider
 
 
 def _frame_rates(frames: Sequence[SameFrame], speed: float) -> tuple[list[bool], list[bool]]:
@@ -205,7 +204,7 @@ def _palette_and_detail(
 ) -> tuple[list[bool], Detail]:
     """Whether only one file has the palette of a GIF, and how their detail compares. `sides`: see _at_full_size."""
     greys = [[cv2.cvtColor(np.ascontiguousarray(one), cv2.COLOR_RGB2GRAY) for one in pixels] for pixels in sides]
-    detail = compare_detail([frame.view for frame in frames], [*zip(*greys)])
+    detail = compare_detail([frame.view for frame in frames], [*zip(*greys)], are_images=not videos[0].fps)
     is_reduced = [has_palette(video) for video in videos]
     if sum(is_reduced) != 1:
         return [False, False], detail
