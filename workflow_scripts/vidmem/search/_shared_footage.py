@@ -197,7 +197,7 @@ def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, 
         found = agreement(best, frames, shown_at)
         if found.contradicting_s > MAX_CONTRADICTING_S:
             # Thumbnails also contradict each other at the rim of an inset picture.
-            is_open = all(View.of(pair.overlay).is_equal for pair in tested) and are_equal(second_look())
+            is_open = all(pair.change and pair.evidence >= MIN_SURE_CHANGE for pair in tested) and are_equal(second_look())
             return NEAR if is_open else SCENE, None
         if found.states >= MIN_STATES or any(_changes_alike(pair, segment.speed) for pair in tested):
             return MOVING, View.of(best.overlay)
