@@ -145,7 +145,7 @@ def _of_one_size(spectra: Spectra, blocking: float) -> Detail:
         found = _of_filtered(spectra)
         # Heavy compression of a sharpened frame destroys the detail that would show its source.
         return Detail((UNCLEAR, UNCLEAR)) if blocking >= MIN_BLOCKING and not found.defects[0] else found
-    if spectra.gain(FINE) >= MIN_GRAIN_GAIN and spectra.gain(MIDDLE) < MIN_FILTER_GAIN:
+    if spectra.gain(FINE) >= MIN_GRAIN_GAIN:
         is_dimmed = spectra.gain(FINE) * spectra.coherence(FINE) >= MIN_FILTER_GAIN
         return Detail(("", BLURRED) if is_dimmed else (UNCLEAR, UNCLEAR))
     if blocking <= -MIN_BLOCKING:
