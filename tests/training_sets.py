@@ -119,6 +119,7 @@ LAYOUTS = {
     "pix2pix": "A/train/{}.png B/train/{}.png",
     "joined": "trainA/{}.png trainB/{}.png",
     "restoration": "lq/{}.png hq/{}.png",
+    "colorization": "gray/{}.png color/{}.png",
     "div2k": "DIV2K_train_HR/{}0.png DIV2K_train_LR_bicubic/X2/{}0x2.png",
     "sd-scripts": "img/10_sks/{}.png img/10_sks/{}.txt conditioning_images/{}.png",
     "musubi": "dogs/{}.png dogs/{}.txt control/{}_0.png control/{}_1.png cache/{}_0960x0544_qi.safetensors",

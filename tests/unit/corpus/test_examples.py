@@ -1,10 +1,13 @@
 """Which files are one example, which only seem so, and what is no training example."""
 
+import json
 from collections import defaultdict
 
+import pandas as pd
 import pytest
 
-from training_sets import LAYOUTS, examples_in, files_of_example, json_lines, write_set
+from training_sets import LAYOUTS, content_of, examples_in, files_of_example, json_lines, split_set, write_set
+from vidmem.analysis._set_summary import possible_pairs
 from vidmem.corpus._trainer_folders import REGULARIZATION, SAMPLE
 
 
@@ -96,3 +99,40 @@ def test_a_common_name_is_told_apart_by_its_folder(tmp_path, monkeypatch):
     pairs = {f"all/notes/s{number}/one.json": f"all/shots/s{number}/one.png" for number in range(3)}
     examples = examples_in(write_set(tmp_path, [*pairs, *pairs.values()]))
     assert {name: examples.example_of(name) for name in pairs} == pairs
+
+
+@pytest.mark.parametrize("file", ["coco.json", "llava.json", "boxes.csv", "train.parquet"])
+def test_annotations_in_lists_are_told_apart_and_ids_are_not(tmp_path, file):
+    boxes = [[1, 2], [1, 2], [1, 3], None]
+    rows = [{"id": number, "image": f"p{number}.png"} for number in range(4)]
+    annotations = [{"id": 9 + number, "image_id": number, "bbox": box} for number, box in enumerate(boxes[:3])]
+    table = pd.DataFrame(rows).assign(bbox=boxes)
+    lists = {
+        "coco.json": json.dumps({"images": rows, "annotations": annotations}),
+        "llava.json": json.dumps([row | {"conversations": box and [{"value": str(box)}]} for row, box in zip(rows, boxes)]),
+        "boxes.csv": table.to_csv(index=False),
+        "train.parquet": table.assign(image=table["image"].map(content_of)).to_parquet(),
+    }
+    write_set(tmp_path, [] if file == "train.parquet" else table["image"], {file: lists[file]})
+    first, same, other, bare = by_name(examples_in(tmp_path), "annotations").values()
+    assert first == same != other
+    assert not bare
+
+
+def test_an_empty_caption_is_no_annotation(tmp_path):
+    write_set(tmp_path, ["a.png", "b.png"], {"a.txt": "", "b.txt": " \n"})
+    assert by_name(examples_in(tmp_path), "annotations") == {"a.png": {}, "b.png": {}}
+
+
+def test_dropped_namesakes_may_be_pairs_and_the_advice_joins_them(tmp_path):
+    items = pd.DataFrame({"file": ["small/1.jpg", "small/2.jpg"], "group": ["big/1.png", "big/2.png"]})
+    assert "big/ and small/" in next(possible_pairs(items.assign(keep=False, leak=False)))
+    assert not [*possible_pairs(items.assign(keep=False, leak=False, group="big/3.png"))]
+    listed = items.to_csv(index=False, header=["file_name", "input_file_name"])
+    assert len(grouped(examples_in(write_set(tmp_path, items.to_numpy().flat, {"metadata.csv": listed})))) == 2
+
+
+def test_a_split_says_that_it_divides_a_test_folder(tmp_path):
+    source = write_set(tmp_path / "set", ["images/train/a.png", "images/val/b.png", "images/valley/c.png"])
+    (warning,) = split_set(source, tmp_path / "out").warnings
+    assert warning.startswith("images/val: it was split")

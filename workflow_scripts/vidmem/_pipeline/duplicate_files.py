@@ -11,7 +11,7 @@ import pandas as pd
 
 from ..analysis._decisions import decided_pairs
 from ..analysis._duplicates import TRAINING, Tables, answer_of, duplicate_tables
-from ..analysis._set_summary import change_lines, example_lines, recognized
+from ..analysis._set_summary import change_lines, example_lines, possible_pairs, recognized
 from ..analysis._split import HELD_OUT, LEFT_OUT, SIDES, split_answer, split_table
 from ..base._fetching.pinned import weights_in
 from ..base._system import as_typed, relative
@@ -59,6 +59,7 @@ def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found
     answer |= save_kept_files(root, tables.items, listed, cleaned)
     answer["examples"] = recognized(cleaned)
     answer["summary"] += example_lines(answer["examples"])
+    answer["summary"] += possible_pairs(tables.items)
     save_json(root / "duplicates.json", answer)
     save_text(root / "duplicates.txt", "\n".join(answer["summary"]) + "\n")
     return tables

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
+
+import pandas as pd
 
 from ..corpus._examples import Examples
 from ..corpus.item import readable
@@ -52,6 +55,22 @@ def example_lines(found: Mapping[str, Any]) -> list[str]:
         if own:
             lines.append(f"  {title}: {', '.join(on_one_line(entry, 80) for entry in own[:EXAMPLES])}{more}")
     return [f"Read as {some(found['count'], 'example')}; each is kept or dropped whole:", *lines] if lines else []
+
+
+def possible_pairs(items: pd.DataFrame) -> Iterator[str]:
+    """A warning if most duplicates in the table of duplicates.csv are dropped for their namesakes in one other folder."""
+    dropped = items[~items["keep"] & ~items["leak"]]
+    counts = Counter[frozenset[str]]()
+    for names in zip(dropped["file"], dropped["group"]):
+        folders = frozenset(map(posixpath.dirname, names))
+        stems = {posixpath.splitext(posixpath.basename(name))[0] for name in names}
+        if len(folders) == 2 and len(stems) == 1:
+            counts[folders] += 1
+    for folders, count in counts.most_common(1):
+        if count > max(1, len(dropped) / 2):
+            named = " and ".join(f"{on_one_line(folder or '.', 50)}/" for folder in sorted(folders))
+            yield f"CHECK: {count:,} duplicates have equal names in {named}. They may be the inputs and targets of a model."
+            yield "  If so, list the pairs in a metadata.csv with the columns file_name and input_file_name, and run again."
 
 
 def change_lines(answer: Mapping[str, Any]) -> Iterator[str]:

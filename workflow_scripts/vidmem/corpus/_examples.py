@@ -9,13 +9,16 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache
 from itertools import takewhile
+from pathlib import Path
 from typing import Any
 
 from ..base.caption_text import decode_text
 from ..base.list_cells import find_columns
+from ._annotations import DIGEST, table_annotations
 from ._captions import CAPTIONS, FILES, LISTS, PATH_LISTS, PROMPT_LISTS
 from ._file_lists import FileList, ListReader, Mention
 from ._folders import PREVIEW
+from ._media_tables import TABLES
 from ._namesakes import MAX_PARTS, Namesakes
 from ._roles import INPUTS, MAIN, MASKS, class_folders, ending_of, of_folder, of_stem, role_words
 from ._segments import WRONG_TIMES
@@ -28,6 +31,7 @@ MAX_LABEL_BYTES = 256
 CAPTION = "caption"
 CACHE = "cache"
 MASK = "mask"
+LISTED = "annotations"
 THUMBNAIL = "preview"
 UNTIMED = "a row with wrong times"
 KINDS = {
@@ -48,7 +52,7 @@ class Part:
         role: what tells the parts of an example apart, such as 'controls' or the name of a camera; '' for its only part.
         label: class or concept of the example; '' if the set has none.
         annotations: kind -> place of what a person would lose with the item, such as 'mask' or 'labels'. Captions are
-            in the item itself, and caches can be made again.
+            in the item itself, and caches can be made again. What lists say of it is there as bytes.
         set_aside: why it is no training example, as for a regularization image or a trainer's sample; '' if it is one.
         is_row: whether a loader finds it by a table, as an episode or a row, and so would not read a loose copy of it.
     """
@@ -56,7 +60,7 @@ class Part:
     example: str
     role: str = ""
     label: str = ""
-    annotations: Mapping[str, Place] = field(default_factory=dict)
+    annotations: Mapping[str, Place | bytes] = field(default_factory=dict)
     set_aside: str = ""
     is_row: bool = False
 
@@ -86,6 +90,7 @@ class Examples:
         self._together = {clip_id: [clip_id] for clip_id in files.items}
         self._columns: dict[str, str] = {}
         self._listed_labels: dict[str, str] = {}
+        self._digests = defaultdict[str, set[str]](set)
         self.rows = defaultdict[str, dict[int, set[str]]](dict)
         folders = TrainerFolders(files)
         self._aside = folders.set_aside() | _with_wrong_times(files)
@@ -238,7 +243,7 @@ class Examples:
             self.owners[name] = self.items_of(footage)
 
     def _follow_list(self, name: str) -> None:
-        """Join the files that a row names, and take its label."""
+        """Join the files that a row names, and take its label and annotations."""
         listed = self.lists[name]
         columns = list(dict.fromkeys(column for row in listed.table.rows for column, _ in row))
         known = find_columns(columns, [LABEL_COLUMNS, CAPTIONS])
@@ -259,6 +264,9 @@ class Examples:
                     if is_footage(file) and self.kind_of(file) != MASK:  # on both sides, it would leak
                         others = (one for one in self.owners[file] if one not in clip_ids)
                         self._join([next(others, min(clip_ids)), *clip_ids])
+            if digests := sorted(text for column, text in row if column == DIGEST):
+                for clip_id in clip_ids:
+                    self._digests[clip_id].add(" ".join(digests))
             if "label" in known and (label := dict(row).get(known["label"])):
                 self._listed_labels |= dict.fromkeys(clip_ids, label)
 
@@ -293,14 +301,21 @@ class Examples:
         named = self._columns.get(name) or self._namesakes.sample_role(name) or "_".join(words)
         return readable(self.files.items[clip_id].role or named or "main")
 
-    def _annotations(self) -> dict[str, dict[str, Place]]:
-        found = defaultdict[str, dict[str, Place]](dict)
+    def _annotations(self) -> dict[str, dict[str, Place | bytes]]:
+        found = defaultdict[str, dict[str, Place | bytes]](dict)
+        for table in {item.place.file for item in self.files.items.values() if TABLES in item._read_as}:
+            rows = self.rows[self.files.name_of(table)]
+            for line, digest in table_annotations(Path(table)):
+                for clip_id in rows.get(line, ()):
+                    self._digests[clip_id].add(digest)
+        for clip_id, digests in self._digests.items():
+            found[clip_id][LISTED] = "\n".join(sorted(digests)).encode()
         for name, clip_ids in sorted(self.owners.items()):
             kind = self.kind_of(name)
             if ending_of(name) == ".cls":  # the class of a sample of WebDataset
                 self._listed_labels |= dict.fromkeys(clip_ids, decode_text(self.files.read(name, MAX_LABEL_BYTES))[0].strip())
             for clip_id in clip_ids if kind not in (CACHE, THUMBNAIL) else ():
-                if kind != CAPTION or not self.files.items[clip_id].caption:
+                if kind != CAPTION or not (self.files.items[clip_id].caption or self.files.is_blank(name)):
                     found[clip_id].setdefault(kind, self.files.places[name])
         return found
 

@@ -17,6 +17,7 @@ from ..base._workbooks import WORKBOOKS, _opened
 from ..base.caption_text import MARKS
 from ..base.delimited import ABOVE, CELL, SEPARATORS
 from ..base.list_cells import _listed, find_columns, unguarded_text
+from ._annotations import COLUMN, DIGEST, digest_of
 from ._captions import FILES
 from ._set_files import is_footage
 
@@ -42,15 +43,23 @@ class Rows(Protocol):
 
 
 def cells_of(value: object, column: str = "") -> Row:
-    """The texts and numbers in a record at any depth, without arrays of numbers such as polygons.
+    """The texts and numbers in a record at any depth, without arrays of numbers such as polygons. Annotations add a DIGEST.
 
-    >>> cells_of({"image": {"path": "a.png"}, "controls": ["b.png"], "box": [1, 2], "id": 7})
+    >>> cells_of({"image": {"path": "a.png"}, "controls": ["b.png"], "size": [1, 2], "id": 7})
     [('image', 'a.png'), ('controls', 'b.png'), ('id', '7')]
     """
+    cells = _plain_cells(value, column)
+    is_annotation = COLUMN.fullmatch(column) and not (isinstance(value, str) and is_footage(value))
+    if is_annotation and (digest := digest_of(column, value)):
+        cells.append((DIGEST, digest))
+    return cells
+
+
+def _plain_cells(value: object, column: str) -> Row:
     if isinstance(value, dict):
         return [cell for key, inner in value.items() for cell in cells_of(inner, column if column and key == "path" else key)]
     if isinstance(value, list):
-        return [cell for inner in value if not isinstance(inner, int | float) for cell in cells_of(inner, column)]
+        return [cell for inner in value if not isinstance(inner, int | float) for cell in _plain_cells(inner, column)]
     return [] if value is None or isinstance(value, bytes) else [(column, str(value).strip())]
 
 

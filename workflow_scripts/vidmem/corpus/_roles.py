@@ -48,6 +48,7 @@ COUNTERPARTS = (
     (_words("start first"), _words("end last target")),
     (_words("lq lr lowres degraded input"), _words("hq hr highres target")),
     (_words("low noisy blur blurry blurred hazy rain rainy"), _words("high clean sharp clear norain target")),
+    (_words("gray grey grayscale greyscale bw"), _words("color colour colorized rgb")),
     (_words("A"), _words("B")),
     (_words("R"), _words("T")),  # reference and target
     (_words("source target input start end first last lq lr normal sketch cloth garment thermal infrared"), MAIN | BARE),

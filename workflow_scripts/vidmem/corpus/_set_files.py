@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import posixpath
 import re
+from codecs import BOM_UTF8
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
@@ -25,6 +26,7 @@ from .files import check_readable, entries_of, walk_folder
 from .item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place
 
 FOOTAGE_ENDINGS = IMAGE_SUFFIXES | VIDEO_SUFFIXES
+MAX_BLANK_BYTES = 64
 OWN_SETTINGS = ("duplicates.yaml", "audit.yaml")
 """Files by which the results of vidmem are known, if a command was run inside the set."""
 
@@ -122,6 +124,15 @@ class SetFiles:
             if os.path.getsize(file) <= most:
                 return Path(file).read_bytes()
         return b""
+
+    def is_blank(self, name: str) -> bool:
+        """Whether a text has nothing but blanks. One that cannot be read may have more."""
+        file, part = self.places[name]
+        content = self.read(name, MAX_BLANK_BYTES)
+        with suppress_file_faults(OSError, ClipError):
+            size = open_archive(Path(file)).members[parse_part(part)[1]].size if part else os.path.getsize(file)
+            return size == len(content) and not content.removeprefix(BOM_UTF8).strip()
+        return False
 
     def digest(self, results: str) -> str:
         """What changes when a file is added, removed, or changed. Hidden files and the folder of our `results` do not count."""

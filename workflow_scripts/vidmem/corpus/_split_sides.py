@@ -29,7 +29,7 @@ from ._guesses import state_of
 from ._namesakes import is_tar
 from ._places import ARRAY, parse_part
 from ._reels import Reel
-from ._roles import ending_of
+from ._roles import ending_of, folders_above
 from ._set_files import is_footage
 from ._split_folder import SplitFolder
 from ._subsets import card_for, write_parquet, write_tar
@@ -39,6 +39,7 @@ from .item import VIDEO_SUFFIXES, Item
 MAX_SEARCHED_BYTES = 2**26
 """A larger file of no example is not searched for the paths of the source."""
 FILE_NAME = re.compile(r"[^\s\"'<>/\\,;=|]+")
+TEST_FOLDER = re.compile(r"(val(id(ation)?)?|test(ing)?|eval)[-_ ]?(\d*|[AB])", re.I)
 BY_POSITION = ("sizes.json", "_info.json", "__len__", "wids-meta.json", "labels.npy", *PROMPT_LISTS)
 """Files that state the sizes of shards, or whose entries go by the order of the examples. They name no file to filter by."""
 
@@ -92,6 +93,10 @@ class Sides:
         root = self._files.root
         if not self._files.subject and REPEATED.fullmatch(root.name):
             yield f"{root.name}: the sides lack the repeats and the words of this name. Split the folder above it."
+        divided = (self._files.names[clip_id][0] for clip_ids in self._clip_ids.values() for clip_id in clip_ids)
+        for folder in sorted({above for name in divided for above in folders_above(name)}):
+            if TEST_FOLDER.fullmatch(posixpath.basename(folder)):
+                yield f"{folder}: it was split like training data. If it is your test set, name it with --against."
         for side in self._clip_ids if len(self._shards) > 1 else ():
             if absent := [name for name in self._shards if side not in self.destinations[name].sides]:
                 yield f"{side}: shards without a sample, such as {absent[0]}, are absent ({len(absent):,}). Load it by *.tar."

@@ -51,7 +51,9 @@ def inventory(config: Config) -> list[str]:
             with suppress(VidmemError):  # the checks before the first job say what is wrong
                 title = "Held-out data" if source["split"] == "heldout" else "Training data"
                 if source["kind"] != "list" or _has_times(source):
-                    lines += _folder(title, source, list(islice(listed_items(source), LISTED_FILES)), "caption")
+                    items = list(islice(listed_items(source), LISTED_FILES))
+                    # Side files follow their examples through `duplicates` and `split`.
+                    lines += _folder(title, source, items, "caption", "ignored" if config["models"] else "not compared")
     for name, model in config["models"].items():
         if model["kind"] == "files":
             with suppress(VidmemError):
@@ -83,7 +85,7 @@ def _bytes(size: int) -> str:
     return f"{size / length:.1f} {unit}" if unit else some(size, "byte")
 
 
-def _folder(title: str, keys: Config, items: Sequence[Item], caption: str) -> list[str]:
+def _folder(title: str, keys: Config, items: Sequence[Item], caption: str, side_files: str = "ignored") -> list[str]:
     items = [item if item.problem else replace(item, problem=_fault_of(item)) for item in items]
     read = [item for item in items if not item.problem]
     still = {item.place: is_still(item) for item in read}
@@ -95,7 +97,7 @@ def _folder(title: str, keys: Config, items: Sequence[Item], caption: str) -> li
         "read as": "; ".join([*_guesses(read, videos, caption), *_looks(images, Look.of(keys))]),
         "not split": ", ".join(_first([_path(pattern) for pattern in keys.get("unsplit", ())])),
         "left out": ", ".join(_first([_path(pattern) for pattern in keys.get("exclude", ())])),
-        "ignored": _ignored(item for item in items if item.problem),
+        side_files: _ignored(item for item in items if item.problem),
         "NOT READ": "; ".join(_unread(items)),
     }
     told = [f"  {label}: {text}" for label, text in lines.items() if text]
