@@ -124,6 +124,11 @@ def test_an_empty_caption_is_no_annotation(tmp_path):
     assert by_name(examples_in(tmp_path), "annotations") == {"a.png": {}, "b.png": {}}
 
 
+def test_a_written_caption_counts_more_than_the_words_of_a_folder(tmp_path):
+    write_set(tmp_path / "10_sks", ["a.png", "b.png"], {"a.txt": "", "b.txt": "a dog"})
+    assert [list(own) for own in by_name(examples_in(tmp_path), "annotations").values()] == [[], ["caption file"]]
+
+
 def test_dropped_namesakes_may_be_pairs_and_the_advice_joins_them(tmp_path):
     items = pd.DataFrame({"file": ["small/1.jpg", "small/2.jpg"], "group": ["big/1.png", "big/2.png"]})
     assert "big/ and small/" in next(possible_pairs(items.assign(keep=False, leak=False)))

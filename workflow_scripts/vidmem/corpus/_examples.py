@@ -17,10 +17,10 @@ from ..base.list_cells import find_columns
 from ._annotations import DIGEST, table_annotations
 from ._captions import CAPTIONS, FILES, LISTS, PATH_LISTS, PROMPT_LISTS
 from ._file_lists import FileList, ListReader, Mention
-from ._folders import PREVIEW
+from ._folders import PREVIEW, REPEATED
 from ._media_tables import TABLES
 from ._namesakes import MAX_PARTS, Namesakes
-from ._roles import INPUTS, MAIN, MASKS, class_folders, ending_of, of_folder, of_stem, role_words
+from ._roles import INPUTS, MAIN, MASKS, class_folders, ending_of, folders_above, of_folder, of_stem, role_words
 from ._segments import WRONG_TIMES
 from ._set_files import SetFiles, has_own_files, is_footage
 from ._trainer_folders import TrainerFolders
@@ -29,6 +29,7 @@ from .item import Item, Place, readable
 LABEL_COLUMNS = "label|class|class_name|class_label|category|concept"
 MAX_LABEL_BYTES = 256
 CAPTION = "caption"
+CAPTION_FILE = "caption file"
 CACHE = "cache"
 MASK = "mask"
 LISTED = "annotations"
@@ -317,6 +318,8 @@ class Examples:
             for clip_id in clip_ids if kind not in (CACHE, THUMBNAIL) else ():
                 if kind != CAPTION or not (self.files.items[clip_id].caption or self.files.is_blank(name)):
                     found[clip_id].setdefault(kind, self.files.places[name])
+                elif _is_of_concept(name) and not self.files.is_blank(name):
+                    found[clip_id][CAPTION_FILE] = b""  # only its presence counts, because the item has its text
         return found
 
     def _folder_labels(self, groups: Sequence[Sequence[str]]) -> dict[str, str]:
@@ -335,6 +338,11 @@ class Examples:
             return {}
         shared = sum(1 for _ in takewhile(lambda level: len(set(level)) == 1, zip(*found.values())))
         return {clip_id: "/".join(names[shared:]) for clip_id, names in found.items()}
+
+
+def _is_of_concept(name: str) -> bool:
+    """Whether a file lies in a folder such as 10_sks, whose words are the caption of the items without one of their own."""
+    return any(REPEATED.fullmatch(posixpath.basename(folder)) for folder in folders_above(name))
 
 
 def _with_wrong_times(files: SetFiles) -> dict[str, str]:
