@@ -58,11 +58,10 @@ def test_an_absent_camera_is_missing_unless_it_is_excluded(tmp_path, version):
 @pytest.mark.parametrize(
     ("keys", "words"), [({"video_path": "../{video_key}.mp4"}, "inside the data set"), ({"total_episodes": 4}, "only 3")]
 )
-def test_wrong_metadata_is_refused(tmp_path, keys, words):
+def test_with_wrong_metadata_the_videos_are_read_whole_and_say_why(tmp_path, keys, words):
     info = robot_set(tmp_path, "v3.0", EPISODES) / "meta/info.json"
     info.write_text(json.dumps(json.loads(info.read_text()) | keys))
-    with pytest.raises(VidmemError, match=words):
-        listed(tmp_path)
+    assert [(item.episode, words in item.noticed) for item in footage(tmp_path).values()] == [(None, True)] * 2
 
 
 @pytest.mark.parametrize(("version", "dtype"), LAYOUTS)

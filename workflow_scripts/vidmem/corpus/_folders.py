@@ -23,7 +23,7 @@ from ..errors import ClipError
 from ._captions import FolderCaptions, _Caption
 from ._guesses import Guesses, spread
 from ._headers import is_animated
-from ._lerobot import LEFTOVER, Episodes
+from ._lerobot import LEFTOVER, UNKNOWN_EPISODES, Episodes
 from ._media_tables import MediaTables
 from ._places import ARRAY, FRAMES, numbered, parse_part, part_text
 from ._segments import FolderSegments
@@ -176,6 +176,9 @@ class Folder:
                 yield from self._of_episodes(entry)
             elif entry.path not in joined and entry.path not in self.captions.files:
                 item = self._of_file(entry)
+                if not item.problem and (fault := self._episodes.faults.get(entry.path)):
+                    noticed = "; ".join(filter(None, (item.noticed, fault)))
+                    item = replace(item, noticed=noticed, _read_as=(*item._read_as, UNKNOWN_EPISODES))
                 if not item.problem and self._segments.lists_of(entry.path) and not self.tree.included(item.name):
                     yield from self._segments.items(item, self.captions.how == "sidecar")
                 else:

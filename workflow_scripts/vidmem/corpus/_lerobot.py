@@ -27,6 +27,8 @@ from .item import Item, _scene_of, make_item, place_inside, readable
 
 EPISODES = "episodes"
 """Mark of these items in Item._read_as."""
+UNKNOWN_EPISODES = "unknown_episodes"
+"""Mark of a video that is read whole, because the folder meta does not say where its episodes lie."""
 LEFTOVER = "a frame that LeRobot left behind when it saved its episode"
 """Problem of such a file. The loader never reads it, so it must not replace its episode as a duplicate."""
 RECORDED_FRAME = re.compile(r"images/.+/episode[-_][0-9]+/frame[-_][0-9]+\.\w+")
@@ -46,7 +48,7 @@ PATTERNS = {
 """Version -> LeRobot's own patterns, for an info.json that states none."""
 CHUNK_EPISODES = 1000
 """LeRobot's default for the episodes in one folder of version 2."""
-REMEDY = "fetch the data set's folder meta again, or add --exclude meta to read its videos as plain files"
+REMEDY = "fetch the data set's folder meta again"
 
 
 class Dataset:
@@ -142,9 +144,7 @@ class Episodes:
         items: file -> its items. A file that an episode lacks is among them, and reading reports it.
         tables: the Parquet files of the data sets. None of them is a table of examples.
         leftovers: the files with the problem LEFTOVER.
-
-    Raises:
-        VidmemError: the folder meta of a data set does not say where its episodes lie.
+        faults: each file of a data set whose folder meta is wrong -> what is wrong. These are plain files.
     """
 
     def __init__(self, source: dict, tree: Tree, files: Sequence[Path]) -> None:
@@ -153,6 +153,7 @@ class Episodes:
         self.items: dict[Path, list[Item]] = {}
         self.tables: set[Path] = set()
         self.leftovers: set[Path] = set()
+        self.faults: dict[Path, str] = {}
         datasets = [Dataset(path.parent.parent) for path in files if path.parts[-2:] == INFO and path.parent != tree.root]
         below: dict[Path, list[Path]] = {dataset.root: [] for dataset in datasets if dataset.version}
         for path in files if below else ():
@@ -160,7 +161,11 @@ class Episodes:
                 below[root].append(path)
         for dataset in datasets:
             if dataset.version:
-                self._add(dataset, below[dataset.root])
+                try:
+                    self._add(dataset, below[dataset.root])
+                except VidmemError as error:
+                    fault = f"its episodes are unknown: expected {error.expected} in the folder meta, got {error.got}"
+                    self.faults |= dict.fromkeys(below[dataset.root], fault)
 
     def _add(self, dataset: Dataset, files: Sequence[Path]) -> None:
         if dataset.version == 2:
@@ -173,10 +178,11 @@ class Episodes:
             tables = {path for path in files if path.suffix == PARQUET and path.is_relative_to(dataset.root / "data")}
             if dataset.cameras("image"):
                 tables |= {_file_of(dataset, number, "data") for number in dataset.episodes}
+        items = [*videos, *self._images(dataset, sorted(tables))]  # any fault shows before something is added
         self.tables |= tables
         frames = (path for path in files if RECORDED_FRAME.fullmatch(path.relative_to(dataset.root).as_posix()))
         self.leftovers |= {path for path in frames if not self._tree.included(self._tree.name(path))}
-        for item in (*videos, *self._images(dataset, sorted(tables))):
+        for item in items:
             path = Path(item.place.file)
             if not self._tree.is_excluded(self._tree.name(path)):
                 self.items.setdefault(path, []).append(item)

@@ -16,7 +16,7 @@ from ..config import Config
 from ..corpus._contents import content_at
 from ..corpus._folders import FEW_IMAGES, FORKED, NO_FOOTAGE, PHOTOGRAPHS, PREVIEW, SIDE_FILES
 from ..corpus._guesses import spread
-from ..corpus._lerobot import EPISODES, LEFTOVER
+from ..corpus._lerobot import EPISODES, LEFTOVER, UNKNOWN_EPISODES
 from ..corpus._media_tables import MASK_COLUMNS, TABLES, TEST_TABLES
 from ..corpus._pictures import COMPOSITED, SCALED, Look
 from ..corpus._places import MEMBER, parse_part
@@ -179,6 +179,8 @@ def _parts_of_files(marked: defaultdict[str, list[Item]]) -> Iterator[str]:
         yield f"{examples(rows, 'row')} without their masks (include)"
     if cameras := marked[EPISODES]:
         yield f"{examples(cameras, 'LeRobot episode')} with {some(len({item.role for item in cameras}), 'camera')}"
+    if whole := marked[UNKNOWN_EPISODES]:
+        yield f"{files(whole, 'whole LeRobot video')}, NOT AS EPISODES, because the folder meta is wrong (fetch it again)"
     if segments := marked[SEGMENTS]:
         key = "include" if segments[0].kind == "folder" else ""
         yield f"{some(len(segments), 'segment')} of {files(segments, 'file')}{_such_as(segments[0].name, key)}"
