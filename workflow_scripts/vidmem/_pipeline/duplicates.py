@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import Any, NamedTuple
+from typing import Any
 
 import numpy as np
 import pandas as pd
@@ -24,6 +24,7 @@ from ..corpus.listing import each_item
 from ..corpus.reading import wanted_of
 from ..errors import ClipError, VidmemError
 from ..search._indexing import Features, as_set
+from ..search._neighbours import Neighbours, worth_a_test
 from ..search._shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE, Shared
 from ..search._templates import Keyframes, keyframes_of
 from ..search.matches import nearest_clips
@@ -33,10 +34,6 @@ from .pair_judge import PairJudge, rows_of
 from .records import Corpus, Settings
 from .search import videos_of
 
-MIN_SCORE, MIN_IMAGE_SCORE = 0.35, 0.5
-"""GSSCD from which a pair is tested. The keyframes of two videos may be half a second apart, so they need less."""
-MAX_SHORTFALL = 0.1
-"""The nearest neighbour is tested even so far below that, if it stands out. A picture on a blurred filling scores 0.3."""
 DEPTH = 128
 """Nearest neighbours of an item that are looked up."""
 MAX_FAILURES, SECONDS_PER_FAILURE = 2, 10.0
@@ -45,26 +42,11 @@ MAX_TESTED_DUPLICATES = 4
 """Duplicates of an item after which one file stands for all that are known to equal it. Else a large group is quadratic."""
 MAX_SCENES = 16
 """Neighbours of an item that are listed as its scene."""
-BACKGROUND_RANK, SCENE_MARGIN, MAX_BACKGROUND = 64, 0.2, 0.5
-"""A scene scores SCENE_MARGIN above an item's neighbour of this rank, because tiny or blurred images all score high.
-Above MAX_BACKGROUND that neighbour is of the scene itself. Chosen on four classes of UCF-101 and five of ciFAIR."""
 MAX_NEAR = 4
 """Near duplicates of an item after which further ones count as failures. An idle camera has any number of them."""
 ROUNDS = 3
 """Searches of a video: as it is, without an intro, and without an outro."""
 QUERIES_AT_ONCE = 1024
-
-
-class Neighbour(NamedTuple):
-    """A clip id with its GSSCD, and whether that score alone makes it the same scene."""
-
-    name: str
-    score: float
-    is_scene: bool
-
-
-Neighbours = list[Neighbour]
-"""The best first."""
 
 
 def related_pairs(corpus: Corpus, names: Sequence[str], settings: Settings) -> pd.DataFrame:
@@ -184,15 +166,8 @@ def _neighbours(
         found = nearest_clips(*asked, DEPTH, settings.search.block)
     neighbours = {}
     for (name, (numbers, _)), others, scores in zip(queries.items(), found.names, found.scores):
-        limit = least or (MIN_SCORE if len(numbers) > 1 else MIN_IMAGE_SCORE)
-        standing_out = SCENE_MARGIN + min(MAX_BACKGROUND, float(np.nan_to_num(scores[BACKGROUND_RANK:]).max(initial=0.0)))
-        close = scores >= np.clip(standing_out, limit - MAX_SHORTFALL, limit)
-        own = [
-            Neighbour(other, score, score >= max(limit, standing_out))
-            for other, score in zip(others[close].tolist(), scores[close].tolist())
-            if video_of(other) != video_of(name)
-        ]
-        neighbours[name] = [one for one in own if one.score >= limit] or own[:1]
+        is_other = np.array([video_of(other) != video_of(name) for other in others.tolist()], bool)
+        neighbours[name] = worth_a_test(others[is_other], scores[is_other], is_video=len(numbers) > 1, least=least)
     return neighbours
 
 

@@ -16,7 +16,6 @@ from ._guesses import Guesses
 from ._places import CELL, Row, part_text
 from ._tree import UNREAD, Tree, _looks_like_mask
 from .item import Item, Place, _scene_of, make_item, readable
-from .parquet import class_names
 
 TABLES = "tables"
 TEST_TABLES = "test_tables"
@@ -166,6 +165,8 @@ def _is_full(chunks: Sequence[Any]) -> bool:
 
 def _texts(path: Path) -> list[tuple[str, str, str]]:
     """The caption of each row, what was noticed of it, and the row's class."""
+    from .parquet import class_names  # a folder without tables loads no reader of lists
+
     with open_table(path) as table:
         plain = [field.name for field in table.schema_arrow if not re.search("binary|struct|map", str(field.type))]
         found = find_columns(plain, (CAPTION, LABEL))
