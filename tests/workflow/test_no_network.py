@@ -31,6 +31,10 @@ def attempts_of(commands, folder, root):
         pytest.skip("no right to make a network namespace")
     kept = {name: value for name, value in os.environ.items() if name not in OPT_OUTS and not name.startswith("XDG_")}
     environment = kept | {"HOME": str(folder / "home"), "PYTHONPATH": str(root / "workflow_scripts")}
+    # Where SLURM is installed, Snakemake's plugin asks the cluster for its settings at every start. A laptop has none.
+    (folder / "bin").mkdir()
+    (folder / "bin/scontrol").symlink_to(shutil.which("false"))
+    environment["PATH"] = f"{folder / 'bin'}{os.pathsep}{environment['PATH']}"
     call = [*ISOLATED, sys.executable, "-c", COUNTING, json.dumps(commands)]
     ended = subprocess.run(call, cwd=folder, env=environment, capture_output=True, text=True)
     assert ended.returncode == 0, ended.stderr[-3000:]
