@@ -198,10 +198,10 @@ class _Search:
         failures = near = 0
         video = self._videos[name].recording
         allowed = MAX_FAILURES + (video.frames / video.fps // SECONDS_PER_FAILURE if video.fps else 0)
-        for other, score, is_scene in neighbours:
+        for other, score, is_scene, may_share in neighbours:
             if len(duplicates) > MAX_TESTED_DUPLICATES and not self._equal.get(other, set()).isdisjoint(duplicates):
                 continue
-            tested = self._judge.rows(name, other) if failures + max(0, near - MAX_NEAR) < allowed else []
+            tested = self._judge.rows(name, other) if may_share and failures + max(0, near - MAX_NEAR) < allowed else []
             relation = tested[0]["relation"] if tested else ""
             if relation in ("", SCENE):
                 failures += 1

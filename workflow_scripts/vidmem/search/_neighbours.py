@@ -20,11 +20,12 @@ SCENE_MARGIN, NEAREST_VIDEO_MARGIN = 0.2, 0.12
 
 
 class Neighbour(NamedTuple):
-    """A clip id with its GSSCD, and whether that score alone makes it the same scene."""
+    """A clip id with its GSSCD, whether that score alone makes it the same scene, and whether it may share footage."""
 
     name: str
     score: float
     is_scene: bool
+    may_share: bool
 
 
 Neighbours = list[Neighbour]
@@ -39,4 +40,5 @@ def worth_a_test(names: np.ndarray, scores: np.ndarray, is_video: bool, least: f
     is_nearest = (np.arange(len(scores)) < NEAREST) & (scores >= max(limit - MAX_SHORTFALL, background + margin))
     is_scene = (scores >= max(limit, background + SCENE_MARGIN)) | (is_nearest & is_video)
     chosen = is_nearest | (scores >= limit)
-    return [*map(Neighbour, names[chosen].tolist(), scores[chosen].tolist(), is_scene[chosen].tolist())]
+    may_share = (scores >= limit) | (np.arange(len(scores)) == 0)
+    return [*map(Neighbour, *(values[chosen].tolist() for values in (names, scores, is_scene, may_share)))]
