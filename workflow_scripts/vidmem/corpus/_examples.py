@@ -316,6 +316,8 @@ class Examples:
             if ending_of(name) == ".cls":  # the class of a sample of WebDataset
                 self._listed_labels |= dict.fromkeys(clip_ids, decode_text(self.files.read(name, MAX_LABEL_BYTES))[0].strip())
             for clip_id in clip_ids if kind not in (CACHE, THUMBNAIL) else ():
+                if self.files.items[clip_id].episode and ending_of(name) == ".parquet":
+                    continue  # it holds the number of its episode, so it differs between any two
                 if kind != CAPTION or not (self.files.items[clip_id].caption or self.files.is_blank(name)):
                     found[clip_id].setdefault(kind, self.files.places[name])
                 elif _is_of_concept(name) and not self.files.is_blank(name):
