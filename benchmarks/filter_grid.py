@@ -19,13 +19,13 @@ import pandas as pd
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
-from vidmem.base.store import load_table
-from vidmem.features.clip_features import load_features, motion_features
-from vidmem.features.motion import COSINES
-from vidmem.features.motion_rule import MotionRule
-from vidmem.features.natural_motion import NaturalMotionFilter
-from vidmem.scoring.validation import expected_answers
-from vidmem.search.exact_motion import clip_scores, motion_block
+from vidmem._base.store import load_table
+from vidmem._calibrate.validation import expected_answers
+from vidmem._extract.clip_features import load_features, motion_features
+from vidmem._metrics.motion import COSINES
+from vidmem._metrics.motion_rule import MotionRule
+from vidmem._metrics.natural_motion import NaturalMotionFilter
+from vidmem._search.exact_motion import clip_scores, motion_block
 
 STATIC = (0.005, 0.01, 0.02)
 AFFINE = (0.5, 0.6, 0.65, 0.7, 0.8, 0.9)

@@ -17,10 +17,10 @@ import pandas as pd
 from PIL import Image
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "workflow_scripts"))
-from vidmem.corpus._contents import glimpses
-from vidmem.corpus._grids import layouts_of
-from vidmem.corpus._samples import list_made
-from vidmem.corpus.layouts import is_still, list_folder
+from vidmem._datasets.contents import glimpses
+from vidmem._datasets.layouts import is_still, list_folder
+from vidmem._datasets.samples import list_made
+from vidmem._video.grids import layouts_of
 
 LENGTHS = (4, 5, 8, 16, 50, 200)
 

@@ -29,12 +29,12 @@ from diffusers import DiffusionPipeline
 from inversion_ratios import PlainWeight, seconds_of
 from scipy.stats import spearmanr
 
-from vidmem.base.clip_table import usable
-from vidmem.corpus.clip_frames import Frames
-from vidmem.inversion.adapters import InvertibleModel
-from vidmem.inversion.engine import Inverter, Target
-from vidmem.inversion.inputs import load_describer
-from vidmem.inversion.plans import PRESETS, InversionPlan
+from vidmem._base.clip_table import usable
+from vidmem._datasets.clip_frames import Frames
+from vidmem._models.inversion.adapters import InvertibleModel
+from vidmem._models.inversion.engine import Inverter, Target
+from vidmem._models.inversion.inputs import load_describer
+from vidmem._models.inversion.plans import PRESETS, InversionPlan
 
 MODEL = Path(__file__).resolve().parents[1] / "reference_models/unconditional-image"
 EACH = {64: 15, 16: 12, 4: 12, 1: 8, 0: 13}

@@ -20,16 +20,16 @@ import pandas as pd
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
-from vidmem.corpus.decode import Footage, Window, read_windows
-from vidmem.corpus.frames import fit_frames
-from vidmem.features.background import fit_background
-from vidmem.features.flow import clip_flows, load_estimator
-from vidmem.features.metrics import metric_of
-from vidmem.features.motion_comparison import MotionComparison
-from vidmem.features.motion_rule import MotionRule
-from vidmem.features.natural_motion import FlowFeatures, NaturalMotionFilter, flow_features
-from vidmem.scoring.controls import edit_clip
-from vidmem.search.exact_motion import clip_scores, motion_block
+from vidmem._calibrate.controls import edit_clip
+from vidmem._extract.flow import clip_flows, load_estimator
+from vidmem._metrics.background import fit_background
+from vidmem._metrics.motion_comparison import MotionComparison
+from vidmem._metrics.motion_rule import MotionRule
+from vidmem._metrics.natural_motion import FlowFeatures, NaturalMotionFilter, flow_features
+from vidmem._metrics.registry import metric_of
+from vidmem._search.exact_motion import clip_scores, motion_block
+from vidmem._video.decode import Footage, Window, read_windows
+from vidmem._video.frames import fit_frames
 
 FILTERS = {
     "no filter": NaturalMotionFilter(),

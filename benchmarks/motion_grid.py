@@ -18,12 +18,12 @@ import yaml
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
-from vidmem.base.clip_table import query_clips
-from vidmem.config import complete_config, load_schema
-from vidmem.features.clip_features import load_features, reference_clips
-from vidmem.features.motion_rule import MotionRule
-from vidmem.search.exact_motion import clip_scores
-from vidmem.search.matches import block_of
+from vidmem._base.clip_table import query_clips
+from vidmem._config.schema import complete_config, load_schema
+from vidmem._extract.clip_features import load_features, reference_clips
+from vidmem._metrics.motion_rule import MotionRule
+from vidmem._search.exact_motion import clip_scores
+from vidmem._search.matches import block_of
 
 ROOT = Path(__file__).resolve().parents[1]
 DEPTHS = (1, 5, 20)

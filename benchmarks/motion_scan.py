@@ -21,14 +21,14 @@ import pandas as pd
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
-from vidmem.base.clip_table import clip_row, clip_table
-from vidmem.base.identity import shard_of
-from vidmem.base.store import ArrayWriter, save_table
-from vidmem.features.background import NUMBERS, fit_background, pooled_fields, save_background
-from vidmem.features.motion_comparison import MotionComparison
-from vidmem.features.natural_motion import flow_features
-from vidmem.search.matches import block_of, nearest_motion
-from vidmem.search.references import ReferenceShards
+from vidmem._base.clip_table import clip_row, clip_table
+from vidmem._base.identity import shard_of
+from vidmem._base.store import ArrayWriter, save_table
+from vidmem._metrics.background import NUMBERS, fit_background, pooled_fields, save_background
+from vidmem._metrics.motion_comparison import MotionComparison
+from vidmem._metrics.natural_motion import flow_features
+from vidmem._search.matches import block_of, nearest_motion
+from vidmem._search.references import ReferenceShards
 
 PAIRS, GRID, SHARD = 7, 64, 1000
 MOTION = {"metric": "wofs_k", "k": 3, "cosine": "field", "pairing": "max", "filter": {}, "views": ["mirrored", "cropped"]}

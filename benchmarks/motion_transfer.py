@@ -2,7 +2,7 @@
 
     python benchmarks/motion_transfer.py recall SET...       # folders with training/, generated/ and truth.csv
     python benchmarks/motion_transfer.py threshold FOLDER    # unrelated real clips; gives _compensated.HALF
-    python benchmarks/motion_transfer.py spectrum FOLDER     # real footage; prints features/_spectrum.txt
+    python benchmarks/motion_transfer.py spectrum FOLDER     # real footage; prints _metrics/spectrum.txt
 
 truth.csv has the columns generated, training and kind ('motion', or 'none' for an unrelated clip). Training files whose names
 differ only after '--' show one scene. Clips are read as an audit of two folders reads them.
@@ -19,20 +19,20 @@ from dataclasses import fields
 import numpy as np
 import pandas as pd
 
+from vidmem._datasets.item import VIDEO_SUFFIXES, Item, Place
+from vidmem._datasets.reading import wanted_of
+from vidmem._datasets.recording import Recording
+from vidmem._extract.clip_features import ClipFeatures
+from vidmem._metrics.background import fit_background
+from vidmem._metrics.cofs import THRESHOLD, evidence_of
+from vidmem._metrics.motion_comparison import MotionComparison
+from vidmem._metrics.motion_rule import MotionRule
+from vidmem._metrics.natural_motion import FlowFeatures, NaturalMotionFilter
+from vidmem._metrics.registry import searched_metrics
 from vidmem._pipeline.extract import extract
 from vidmem._pipeline.records import Settings, Video
-from vidmem.corpus._recording import Recording
-from vidmem.corpus.item import VIDEO_SUFFIXES, Item, Place
-from vidmem.corpus.reading import wanted_of
-from vidmem.features._compensated import THRESHOLD, evidence_of
-from vidmem.features.background import fit_background
-from vidmem.features.clip_features import ClipFeatures
-from vidmem.features.metrics import searched_metrics
-from vidmem.features.motion_comparison import MotionComparison
-from vidmem.features.motion_rule import MotionRule
-from vidmem.features.natural_motion import FlowFeatures, NaturalMotionFilter
-from vidmem.search.motion_search import search_motion_set
-from vidmem.search.references import OpenReferences
+from vidmem._search.motion_search import search_motion_set
+from vidmem._search.references import OpenReferences
 
 CORPUS = {"frames": 16, "size": [256, 256], "min_information": 0, "max_damaged": 1}
 RULE = MotionRule(filter=NaturalMotionFilter(0.005, 0.65, 0.1), views=("mirrored", "cropped"))

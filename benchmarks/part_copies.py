@@ -18,14 +18,14 @@ import pandas as pd
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
-from vidmem.base.seeding import random_stream
-from vidmem.base.strict_yaml import read_strictly
-from vidmem.config import complete_config, load_schema
-from vidmem.corpus.listing import list_corpus
-from vidmem.corpus.reading import read_clips
-from vidmem.exhibits.playable_clips import save_mp4
-from vidmem.scoring.control_plan import PICTURE_INFORMATION
-from vidmem.scoring.region_controls import INSETS, PARTS, part_copy
+from vidmem._base.seeding import random_stream
+from vidmem._calibrate.control_plan import PICTURE_INFORMATION
+from vidmem._calibrate.region_controls import INSETS, PARTS, part_copy
+from vidmem._config.schema import complete_config, load_schema
+from vidmem._config.strict_yaml import read_strictly
+from vidmem._datasets.listing import list_corpus
+from vidmem._datasets.reading import read_clips
+from vidmem._report.pages.playable_clips import save_mp4
 
 MADE = (*INSETS, *PARTS, "object")
 SEED = "collage"  # not the seed of the controls, so that no clip is one of them

@@ -19,10 +19,10 @@ sys.path[:0] = [str(Path(__file__).resolve().parents[1] / "workflow_scripts"), s
 
 from motion_field import cut
 
-from vidmem.features.descriptors import PRESETS, describer
-from vidmem.features.regions import FRAME, RegionPlan, overlap_of
-from vidmem.scoring.region_controls import REGION_CONTROLS, part_copy
-from vidmem.search.sharpen import sharpen
+from vidmem._calibrate.region_controls import REGION_CONTROLS, part_copy
+from vidmem._extract.descriptors import PRESETS, describer
+from vidmem._search.sharpen import sharpen
+from vidmem._video.regions import FRAME, RegionPlan, overlap_of
 
 SIDE, FRAMES = 256, 2
 

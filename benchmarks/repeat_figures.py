@@ -19,7 +19,7 @@ from real_sets.manifest import MANIFESTS, Entry, read_manifest
 from real_sets.repositories import Repositories, find_clones
 from real_sets.scoring import score_samples, source_of
 from real_sets.table import SETS, markdown_table
-from vidmem.base.store import save_csv
+from vidmem._base.store import save_csv
 from vidmem.errors import VidmemError
 
 

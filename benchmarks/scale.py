@@ -27,15 +27,12 @@ ROOT = Path(__file__).resolve().parents[1]
 LIBRARY = ROOT / "workflow_scripts/vidmem"
 sys.path.insert(0, str(LIBRARY.parent))
 
-from vidmem.base.clip_table import clip_row, clip_table
-from vidmem.base.code_digest import digest_modules
-from vidmem.base.store import hash_file, load_array, save_csv, save_table
-from vidmem.features.clip_features import ClipFeatures
-from vidmem.planning.scaling import fit_exponent
-from vidmem.planning.synthetic import FILE as SPECTRUM
-from vidmem.planning.synthetic import KINDS, SyntheticCorpus, load_spectrum, make_queries, write_shards
-from vidmem.search.exact import TopK, search_exact, stream_blocks
-from vidmem.search.faiss_index import (
+from vidmem._base.clip_table import clip_row, clip_table
+from vidmem._base.code_digest import digest_modules
+from vidmem._base.store import hash_file, load_array, save_csv, save_table
+from vidmem._extract.clip_features import ClipFeatures
+from vidmem._search.exact import TopK, search_exact, stream_blocks
+from vidmem._search.faiss_index import (
     add_vectors,
     merge_indexes,
     open_for_search,
@@ -48,8 +45,11 @@ from vidmem.search.faiss_index import (
     train_index,
     vector_ids,
 )
-from vidmem.search.matches import nearest_clips
-from vidmem.search.references import ReferenceShards
+from vidmem._search.matches import nearest_clips
+from vidmem._search.references import ReferenceShards
+from vidmem._workflow.estimate.scaling import fit_exponent
+from vidmem._workflow.estimate.synthetic import FILE as SPECTRUM
+from vidmem._workflow.estimate.synthetic import KINDS, SyntheticCorpus, load_spectrum, make_queries, write_shards
 
 FRAMES, SHARD_ROWS, K, BLOCK = 8, 10_000, 5, 16_384
 TRAINING, CANDIDATES = 100_000, 400
@@ -263,7 +263,7 @@ def plot(table, path: Path) -> None:
     """Time and memory against the size of the corpus, both axes logarithmic, with the exponents."""
     import matplotlib.pyplot as plt
 
-    from vidmem.exhibits.figures import PALETTE, STYLE, save_figure
+    from vidmem._report.exhibits.figures import PALETTE, STYLE, save_figure
 
     fitted = exponents(table).set_index(["method", "quantity"])["exponent"]
     with plt.rc_context(STYLE):

@@ -19,12 +19,12 @@ import numpy as np
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
-from vidmem.features.background import GRID, fit_background, pooled_fields
-from vidmem.features.descriptors import normalise
-from vidmem.features.motion_rule import MotionRule
-from vidmem.features.natural_motion import FlowFeatures
-from vidmem.search.exact import search_clips, search_exact, stream_blocks
-from vidmem.search.exact_motion import MotionBlock, motion_block, search_motion
+from vidmem._extract.descriptors import normalise
+from vidmem._metrics.background import GRID, fit_background, pooled_fields
+from vidmem._metrics.motion_rule import MotionRule
+from vidmem._metrics.natural_motion import FlowFeatures
+from vidmem._search.exact import search_clips, search_exact, stream_blocks
+from vidmem._search.exact_motion import MotionBlock, motion_block, search_motion
 
 PAIRS, GRIDS, K = 7, (64, GRID), 3
 RULE = MotionRule(K)

@@ -1,6 +1,6 @@
 """Measure what the conversion of Meta's SSCD needs, and how well the converted network keeps the scores.
 
-    python benchmarks/sscd_conversion.py calibrate WEIGHTS          # writes the data files of vidmem/base/_sscd
+    python benchmarks/sscd_conversion.py calibrate WEIGHTS          # writes the data files of vidmem/_weights/sscd
     python benchmarks/sscd_conversion.py compare WEIGHTS FOLDER...  # the first frame of each file, against floating point
 
 WEIGHTS is Meta's sscd_disc_mixup.torchscript.pt. It may also be the wheel's ONNX network, whose weights then stand in for it.
@@ -30,9 +30,9 @@ import torch
 from PIL import Image
 
 from sscd_layout import Sscd, describe, stand_in
-from vidmem.base._sscd import check, network
-from vidmem.base._sscd.torchscript import read_tensors
-from vidmem.features.descriptors import PRESETS, load_encoder
+from vidmem._extract.descriptors import PRESETS, load_encoder
+from vidmem._weights.sscd import check, network
+from vidmem._weights.sscd.torchscript import read_tensors
 
 PRESET = PRESETS["sscd-288"]
 

@@ -28,12 +28,12 @@ sys.path[:0] = [str(ROOT / "workflow_scripts"), str(ROOT / "benchmarks")]
 
 from scale import Peak, anonymous_memory
 
-from vidmem.base.clip_table import clip_row, clip_table
-from vidmem.base.shards import save_shards
-from vidmem.base.store import save_array, save_csv, save_table, shard_of
-from vidmem.config import complete_config, load_schema
-from vidmem.features.background import fit_background, save_background
-from vidmem.scoring.thresholds import choose_in_force, save_in_force
+from vidmem._base.clip_table import clip_row, clip_table
+from vidmem._base.shards import save_shards
+from vidmem._base.store import save_array, save_csv, save_table, shard_of
+from vidmem._calibrate.thresholds import choose_in_force, save_in_force
+from vidmem._config.schema import complete_config, load_schema
+from vidmem._metrics.background import fit_background, save_background
 
 FRAMES, DIMENSION, GRID, SHARD_CLIPS = 8, 512, 16, 1250
 HELD, FEW = 200, 100
@@ -113,7 +113,7 @@ def validate_metrics(inputs: Inputs, config: dict, scratch: Path) -> None:
 
 def score_clips(inputs: Inputs, config: dict, scratch: Path) -> None:
     from score_clips import score_clips
-    from vidmem.search.matches import COLUMNS
+    from vidmem._search.matches import COLUMNS
 
     save_table(scratch / "matches", pd.DataFrame(columns=COLUMNS))
     inputs.content = inputs.motion = [scratch / "matches"]
@@ -122,9 +122,9 @@ def score_clips(inputs: Inputs, config: dict, scratch: Path) -> None:
 
 def plan_controls(inputs: Inputs, config: dict, scratch: Path) -> None:
     """Of make_controls, without the drawing."""
-    from vidmem.base.clip_table import usable
-    from vidmem.features.clip_features import listed_clips, listed_features, mean_magnitudes
-    from vidmem.scoring.control_plan import plan_controls
+    from vidmem._base.clip_table import usable
+    from vidmem._calibrate.control_plan import plan_controls
+    from vidmem._extract.clip_features import listed_clips, listed_features, mean_magnitudes
 
     clips = listed_clips(inputs.corpus_motion, ["clip_id", "status", "count", "fps", "information"])
     plan = plan_controls(usable(clips), mean_magnitudes(inputs.corpus_motion), config["controls"], 0.0, config["seed"])

@@ -17,16 +17,16 @@ import numpy as np
 import pandas as pd
 from PIL import Image
 
+from vidmem._datasets.recording import Recording
+from vidmem._decide.evidence import Copies
+from vidmem._extract.descriptors import PRESETS
+from vidmem._extract.indexing import Describer, Features, as_set
 from vidmem._pipeline.records import Corpus, Matches, Queries, Settings
 from vidmem._pipeline.verify import verify
-from vidmem.analysis._decide.evidence import Copies
-from vidmem.base._weights import fetch_weights
-from vidmem.corpus._recording import Recording
-from vidmem.features.descriptors import PRESETS
-from vidmem.search._copies import COMPARED_ITEMS
-from vidmem.search._indexing import Describer, Features, as_set
-from vidmem.search._templates import look_up
-from vidmem.search.references import OpenReferences
+from vidmem._search.references import OpenReferences
+from vidmem._verify.copies import COMPARED_ITEMS
+from vidmem._verify.templates import look_up
+from vidmem._weights.fetch import fetch_weights
 
 PRESET, SIZE, AUDITS, COPIES = "sscd-distilled-160", (32, 32), 10_000, 1000
 

@@ -25,8 +25,8 @@ import av
 import numpy as np
 import pandas as pd
 
-from vidmem.base._weights import fetch_weights
-from vidmem.features.descriptors import PRESETS, describer
+from vidmem._extract.descriptors import PRESETS, describer
+from vidmem._weights.fetch import fetch_weights
 
 
 def vidmem(work, *words, cores=1):

@@ -2,7 +2,7 @@
 
 import os
 
-from vidmem.audit import _FLOW_FOLLOWS
+from vidmem._config.audit import _FLOW_FOLLOWS
 
 _AWAITED = ("write_content", "write_verdict", "write_report")
 """Rules for which people wait, the most urgent first."""

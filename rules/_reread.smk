@@ -3,7 +3,7 @@
 import contextlib
 import functools
 
-from vidmem.planning import _reread
+from vidmem._workflow import reread as _reread
 
 # Clip table -> the reader with which its failures were last seen. It is only a cache: without it they are tried once more.
 _TRIED = Path(".snakemake/readers", f"{audit.run}.json")
@@ -40,7 +40,7 @@ def _sample_files(model):
 
 @functools.cache
 def _listing_of(corpus):
-    from vidmem.corpus.kept_listing import KeptListing
+    from vidmem._datasets.kept_listing import KeptListing
 
     return KeptListing(f"{audit.root}/lists/{corpus}", config["corpora"][corpus]["sources"], config["shards"])
 
@@ -78,7 +78,7 @@ def _note_tried(jobs):
     """Remember that the failures in the tables of these jobs are those of today's reader."""
     tables = {str(job.output.clips): job for job in jobs if os.path.exists(job.output.clips)}
     if states := {table: [_state_of(table), *_changes_of(job)] for table, job in tables.items()}:
-        from vidmem.base.store import save_json
+        from vidmem._base.store import save_json
 
         with contextlib.suppress(VidmemError):  # such as a folder that can only be read
             save_json(_TRIED, read_object(_TRIED) | states)

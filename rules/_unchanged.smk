@@ -31,11 +31,11 @@ def _same_hash(one, other):
 
 def _stated_hashes(name):
     """Table of features of this run -> beginning of the hash that it states, for the tables of one kind of weights."""
-    from vidmem.audit import sscd_weights
+    from vidmem._config.audit import sscd_weights
 
     found, kinds = {}, ("flows",) if name in audit.flow_weights else ("descriptors", "regions")
     for table in (table for kind in kinds for table in Path(audit.root, "data").glob(f"*/*.{kind}.parquet")):
-        from vidmem.base.store import load_table
+        from vidmem._base.store import load_table
 
         with contextlib.suppress(VidmemError, KeyError, ValueError):  # check_results names a damaged table
             for network, *_, digest in map(str.split, load_table(table, ["computed_by"])["computed_by"][:1]):
@@ -46,7 +46,7 @@ def _stated_hashes(name):
 
 def _weights_since(path, expected, stated):
     """From when a run that has not noted its weights has had these; `stated` are the hashes in its tables."""
-    from vidmem.base._fetching.pinned import weights_hash
+    from vidmem._weights.pinned import weights_hash
 
     if stated and all(_same_hash(one, expected) for one in stated):
         return 0.0
@@ -81,7 +81,7 @@ def _same_weights(dag, known):
 
 def _listed_between(job, known):
     """From when until when prompts were made from what the clip table of a job lists now; seconds since 1970."""
-    from vidmem.base.stale_files import digest_parameters
+    from vidmem._base.stale_files import digest_parameters
 
     table = str(job.output.clips)
     if (noted := known.get(table)) and noted["content"] == digest_parameters(job.params):
@@ -92,7 +92,7 @@ def _listed_between(job, known):
 
 def _same_captions(dag, known):
     """Force the shards that are read again. Yield the edges from their lists to the jobs that only took their captions."""
-    from vidmem.base.stale_files import digest_parameters
+    from vidmem._base.stale_files import digest_parameters
 
     for job in _jobs_to_reread(dag) if RerunTrigger.PARAMS in workflow.dag_settings.rerun_triggers else ():
         dag.forcefiles.update(job.output)
@@ -142,7 +142,7 @@ def _plan_by_content(dag):
 def _note_contents():
     """Keep what this plan has learnt of the contents of inputs, so that a killed run goes on in the same way."""
     if _new_contents:
-        from vidmem.base.store import save_json
+        from vidmem._base.store import save_json
 
         # A run has one file for the weights of each name, so the note on another origin's file goes.
         replaced = {path.partition("-")[0] for path in _new_contents if path.startswith("results/weights/")}
@@ -152,7 +152,7 @@ def _note_contents():
 
 def _note_downloaded_network():
     """Note the origin of the default network at the end of the run whose download has decided it."""
-    from vidmem.base._fetching.pinned import DEFAULT, default_network_hash
+    from vidmem._weights.pinned import DEFAULT, default_network_hash
 
     if DEFAULT in audit.all_weights and not _chosen_weights(DEFAULT).sha256 and Path(audit.root, "data").is_dir():
         if found := default_network_hash(_chosen_weights(DEFAULT).file):

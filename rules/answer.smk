@@ -7,12 +7,12 @@ import sys
 from pathlib import Path
 
 from snakemake.common import NOTHING_TO_BE_DONE_MSG
-from vidmem.base._system import as_typed, relative
-from vidmem.base.first_look import _BRIEF
-from vidmem.base.identity import hash_text
-from vidmem.exhibits.undrawn import is_drawn
-from vidmem.past._wrong_models import wrong_samples
-from vidmem.past.formats import current_verdict
+from vidmem._base.machine.system import as_typed, relative
+from vidmem._config.first_look import _BRIEF
+from vidmem._base.identity import hash_text
+from vidmem._report.exhibits.undrawn import is_drawn
+from vidmem._compat.wrong_models import wrong_samples
+from vidmem._compat.formats import current_verdict
 
 
 def called_as(cores="1"):
@@ -90,7 +90,7 @@ def nothing_compared(verdict):
 
 def _unread_files():
     """After a job has failed: the files that could not be read. Too few clips are the cause of many later errors."""
-    from vidmem.analysis._coverage import unread_so_far
+    from vidmem._report.coverage import unread_so_far
 
     return "\n".join(unread_so_far(Path(audit.root)))
 
@@ -177,7 +177,7 @@ def closing_message(targets):
 
 def _with_all_notes(verdict):
     """The summary with every note. The verdict of an earlier release has only the summary that it stored."""
-    from vidmem.analysis import summary
+    from vidmem._report import summary
 
     models = list(verdict["models"].values())
     return summary._with_all_notes(models) if all("note_data" in model for model in models) else verdict["summary"]

@@ -22,25 +22,26 @@ if str(SCRIPTS) not in sys.path:
 if str(SCRIPTS) not in os.environ.get("PYTHONPATH", "").split(os.pathsep):
     os.environ.update(PYTHONPATH=os.pathsep.join(filter(None, [str(SCRIPTS), os.environ.get("PYTHONPATH")])))
 
-from vidmem.audit import LISTED_SHARDS, MODEL_RULES, PLAYED, RECIPES, Audit, generation_keys, inversion_keys, probe_keys
-from vidmem.base._typed_settings import type_settings
-from vidmem.base.allocation import keep_freed_memory
-from vidmem.base.code_digest import PLANNED, digest_files, digest_script
-from vidmem.base.config_paths import Origin, keep_typed, resolve_paths
-from vidmem.base.devices import visible_gpus
-from vidmem.base.slurm import own_command
-from vidmem.base.strict_yaml import read_strictly
-from vidmem.config import _why_not_whole, complete_config, conversion_of, load_schema, preset_notices
+from vidmem._config.audit import LISTED_SHARDS, MODEL_RULES, PLAYED, RECIPES, Audit, generation_keys, inversion_keys, probe_keys
+from vidmem._config.typed_settings import type_settings
+from vidmem._base.machine.allocation import keep_freed_memory
+from vidmem._base.code_digest import PLANNED, digest_files, digest_script
+from vidmem._config.paths import Origin, keep_typed, resolve_paths
+from vidmem._base.machine.devices import visible_gpus
+from vidmem._workflow.slurm import own_command
+from vidmem._config.strict_yaml import read_strictly
+from vidmem._config.schema import _why_not_whole, complete_config, conversion_of, load_schema, preset_notices
 from vidmem.errors import VidmemError
-from vidmem.exhibits import catalogue as exhibits
-from vidmem.models.families.records import official_call
-from vidmem.models.trainings import loose_notices, place_trainings
-from vidmem.past.conversions import find_conversions, read_object
-from vidmem.past.settings import translate
-from vidmem.planning import _gpus, _sides
-from vidmem.prompts._sample_prompts import n_changed
+from vidmem._report.exhibits import catalogue as exhibits
+from vidmem._models.families.records import official_call
+from vidmem._models.trainings import loose_notices, place_trainings
+from vidmem._compat.conversions import find_conversions, read_object
+from vidmem._compat.settings import translate
+from vidmem._workflow import gpus as _gpus
+from vidmem._workflow.setup import sides as _sides
+from vidmem._models.prompts.sample_prompts import n_changed
 
-# A task of a job array replaces its process by the process of its own job; vidmem/base/slurm.py says why.
+# A task of a job array replaces its process by the process of its own job; vidmem/_workflow/slurm.py says why.
 try:
     command = own_command(sys.argv, os.environ)
 except VidmemError as error:
@@ -66,7 +67,7 @@ def _allowed_gpus():
 
 def _given_gpus():
     """Number of the GPUs of this machine that the run may use, on which torch computes, and that have free memory."""
-    from vidmem.base.devices import _hide_unusable_or_full
+    from vidmem._base.machine.devices import _hide_unusable_or_full
 
     if not workflow.is_main_process or not workflow.local_exec:
         return 0
@@ -77,8 +78,8 @@ def _given_gpus():
 
 names, families, user_files, said = {}, {}, [], []
 if workflow.is_main_process:  # the process of a job reads a configuration that the main process has checked
-    from vidmem.models.families.records import family_pipelines
-    from vidmem.planning.registries import registered_names
+    from vidmem._models.families.records import family_pipelines
+    from vidmem._workflow.registries import registered_names
 
     names, families = registered_names(), family_pipelines()
     user_files = sorted(Path(HOME, "profiles").glob("*/*.yaml"))
@@ -212,7 +213,7 @@ def _with_weights(megabytes):
 
 @functools.cache
 def _weights_mb(name, fetched):
-    from vidmem.models.saved_files import with_commits
+    from vidmem._models.saved_files import with_commits
 
     return _gpus.weights_mb(with_commits(audit.loaded[name], Path(audit.root, "models", f"{name}.json")))
 
@@ -221,7 +222,7 @@ def _keep_layout(dag):
     """Keep the number of GPUs that a new audit was laid out for, once it makes data."""
     made = (path for job in dag.needrun_jobs() for path in job.output)
     if _GPUS and not _gpus.layout_file(config).exists() and any(path.startswith(f"{audit.root}/data/") for path in made):
-        from vidmem.base.store import save_json
+        from vidmem._base.store import save_json
 
         save_json(_gpus.layout_file(config), {"gpus": _GPUS})
 
@@ -259,8 +260,8 @@ def _digest_prompt_files(paths, columns=None):
 
 @functools.cache
 def _chosen_weights(name):
-    """The weights of a name that this run takes; see vidmem/base/_fetching/of_run.py."""
-    from vidmem.base._fetching.of_run import weights_of_run
+    """The weights of a name that this run takes; see vidmem/_weights/of_run.py."""
+    from vidmem._weights.of_run import weights_of_run
 
     return weights_of_run(config, name)
 

@@ -12,7 +12,7 @@ import time
 from collections import Counter
 from pathlib import Path
 
-from vidmem.base._system import WINDOWS, as_typed
+from vidmem._base.machine.system import WINDOWS, as_typed
 
 displays = []  # the display of this run, if it has one
 FEW = 20  # so many jobs are done before an estimate of them would help anybody
@@ -24,9 +24,9 @@ def show_run():
     before = next((handler for handler in logger.handlers if handler.name == "DefaultStreamHandler"), None)
     if before is None or "rules" not in quiet or quiet & {"progress", "all"}:
         return
-    from vidmem.planning._activities import activity
-    from vidmem.planning.run_display import IGNORE_INTERRUPT, RunDisplay, screen_on
-    from vidmem.planning.run_times import RunTimes
+    from vidmem._workflow.progress.activities import activity
+    from vidmem._workflow.progress.run_display import IGNORE_INTERRUPT, RunDisplay, screen_on
+    from vidmem._workflow.progress.run_times import RunTimes
 
     files = {rule.name: Path(rule.snakefile) for rule in workflow.rules}
     stages = {name: file.stem for name, file in files.items() if file.suffix == ".smk"}
@@ -54,7 +54,8 @@ def show_run():
 
 def estimate_times(times, jobs, to_do):
     """Estimate the seconds of the jobs of each rule, in a process of its own. Without an answer no time is promised."""
-    command, asked = [sys.executable, "-m", "vidmem.planning.run_estimate"], {"config": config, "jobs": jobs, "to_do": to_do}
+    command = [sys.executable, "-m", "vidmem._workflow.progress.run_estimate"]
+    asked = {"config": config, "jobs": jobs, "to_do": to_do}
     environment = os.environ | {"PYTHONPATH": str(SCRIPTS)}
     found = subprocess.run(command, input=json.dumps(asked), capture_output=True, text=True, env=environment)
     if found.returncode == 0:
@@ -76,7 +77,7 @@ def end_display():
 
 def _warn_of_cache():
     """Say once that the feature cache stopped in some jobs. They may run on other nodes, so only their logs tell."""
-    from vidmem.base.logs import _cache_warning
+    from vidmem._base.logs import _cache_warning
 
     ran = (job for job in workflow.dag.jobs if workflow.dag.finished(job))
     if warning := _cache_warning(log for job in ran for log in job.log):

@@ -2,7 +2,7 @@
 
 Takes: what earlier stages computed: scores, matches, features and frames of every set of clips, thresholds, probes, inversions.
 Makes: a job for each subject, such as memorization, with its tables and figures; verdict.json; report.html.
-A subject is a module in workflow_scripts/vidmem/exhibits; catalogue.py there says which one makes which table and figure.
+A subject is a module in workflow_scripts/vidmem/_report/exhibits; catalogue.py there says which one makes which table and figure.
 """
 
 
@@ -51,7 +51,7 @@ for subject, files in FILES.items():
             subject=subject,
             settings={section: config[section] for section in SECTIONS.get(subject, JUDGED)} | {"_judged": True},
             listed=digest_files(*audit.label_files) if "labels" in SECTIONS.get(subject, []) else "",
-            code=digest_of("make_exhibits", f"exhibits/{subject}"),
+            code=digest_of("make_exhibits", f"_report/exhibits/{subject}"),
         script:
             "../workflow_scripts/make_exhibits.py"
 

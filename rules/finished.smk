@@ -12,9 +12,9 @@ import time
 
 from snakemake.persistence import NO_PARAMS_CHANGE, ParamsChange
 
-from vidmem.base.stale_files import LONG_AGO_S
-from vidmem.past.conversions import read_object
-from vidmem.past.parameters import earlier_parameters
+from vidmem._base.stale_files import LONG_AGO_S
+from vidmem._compat.conversions import read_object
+from vidmem._compat.parameters import earlier_parameters
 
 COPIED_S = 0.2  # the date of a copy without dates is that of the copy, as the file system notes it, too
 CORRECTED = "CHANGELOG.md says what was corrected since, and docs/how-to/upgrade.md how to make it again."
@@ -41,7 +41,7 @@ def wordings(job, recorded=()):
 def former_digests(job):
     """Digests of users' files in the parameters of a job, as they were when they covered less."""
     if job.rule.name == "read_generated":
-        from vidmem.corpus._samples import digest_made
+        from vidmem._datasets.samples import digest_made
 
         return {"files": digest_made(job.wildcards.model, config["models"][job.wildcards.model], named=False)}
     if job.rule.name in ("read_corpus", "read_features"):
@@ -52,7 +52,7 @@ def former_digests(job):
 @functools.cache
 def former_shards(corpus):
     """Digests of the shards of a corpus, without the further endings that a listed file may have."""
-    from vidmem.corpus.listing import digest_shards
+    from vidmem._datasets.listing import digest_shards
 
     return digest_shards(config["corpora"][corpus]["sources"], config["shards"], endings=False)
 
@@ -76,7 +76,7 @@ def _outlives_source(records, job):
 
 def holds(records, job):
     """Whether the files of a job are what it would make now, whatever its parameters are called in the records."""
-    from vidmem.base.stale_files import digest_parameters, stated_recipes
+    from vidmem._base.stale_files import digest_parameters, stated_recipes
 
     if job.rule.name in TELLING:
         return TELLING[job.rule.name](job)
@@ -94,8 +94,8 @@ def holds(records, job):
 
 def same_model(job):
     """Whether the record of a model has the places, the commits and the hashes of the files that are there now."""
-    from vidmem.config import parts_of
-    from vidmem.models.fingerprint import model_fingerprint, part_fingerprint
+    from vidmem._config.schema import parts_of
+    from vidmem._models.fingerprint import model_fingerprint, part_fingerprint
 
     record = read_object(Path(job.output[0]))
     parts, recorded = parts_of(audit.model(job.wildcards.model)), record.get("components", {})
@@ -128,7 +128,7 @@ def same_source(job):
 
 def lists_shards(job):
     """Whether a list names the files that it would name now."""
-    from vidmem.base.shards import load_shards
+    from vidmem._base.shards import load_shards
 
     try:
         return load_shards(job.output[0]) == {kind: list(job.input[kind]) for kind in job.params.kinds}
@@ -170,7 +170,7 @@ def date_copied_results(records):
     """Give files whose date a copy has lost one date. Otherwise it would depend on the order of the copy what is made again."""
     if not are_copied(records):
         return
-    from vidmem.base.stale_files import whole_files
+    from vidmem._base.stale_files import whole_files
 
     states = [(path, path.stat()) for path in whole_files([Path(audit.root), Path("results/weights")])]
     oldest = min(state.st_mtime_ns for _, state in states if state.st_mtime > LONG_AGO_S)
@@ -187,8 +187,8 @@ def check_results(dag):
     could name a file that is gone, and Snakemake sees the list only. The recipes of the planned jobs are written to a file,
     because the process of a job on a cluster cannot compute all of them.
     """
-    from vidmem.base import stale_files
-    from vidmem.base.store import save_json
+    from vidmem._base import stale_files
+    from vidmem._base.store import save_json
 
     now, due = time.time(), set(dag.needrun_jobs())
     kept = [job for job in dag.jobs if job not in due and not _outlives_source(workflow.persistence, job)]

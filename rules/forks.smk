@@ -12,7 +12,7 @@ import psutil
 from snakemake import benchmark as _benchmark
 from snakemake.script import PythonScript
 
-from vidmem.base.script_forks import Script, ScriptForks, forks_pay
+from vidmem._workflow.script_forks import Script, ScriptForks, forks_pay
 
 
 def run_scripts_in_forks():

@@ -7,10 +7,10 @@ import importlib.util
 import json
 from pathlib import Path
 
-from vidmem.base._resizing import loss_of_resizing
-from vidmem.config import check_pinned, check_there
+from vidmem._video.resizing import loss_of_resizing
+from vidmem._config.schema import check_pinned, check_there
 from vidmem.errors import VidmemError, fetch_command
-from vidmem.models.saved_files import find_model, hub_cache, lost_files, with_commits
+from vidmem._models.saved_files import find_model, hub_cache, lost_files, with_commits
 
 # READING: stages that read footage. LISTING: stages that read lists of the user.
 # SHOWING: stages that read footage again if a corpus keeps no frames.
@@ -31,7 +31,7 @@ def check_index():
     search, plain = config["search"], {"index": "Flat", "parameters": ""}
     if search | plain == search or not workflow.is_main_process or not importlib.util.find_spec("faiss"):
         return
-    from vidmem.search.faiss_index import check_factory
+    from vidmem._search.faiss_index import check_factory
 
     try:
         check_factory(512, search["index"], search["parameters"])
@@ -55,7 +55,7 @@ check_folder()
 
 def check_needs(dag):
     """Check before the first job that the run has all it needs: the user's files, pinned commits, and fetched files."""
-    from vidmem.base._cache import chosen_cache
+    from vidmem._base.cache import chosen_cache
 
     made = {path for job in dag.jobs for path in job.output}
     due = set(dag.needrun_jobs())
@@ -78,7 +78,7 @@ def check_needs(dag):
 
 def _check_installed(dag):
     """Stop a run before its first job if it needs what the light install lacks. With conda, jobs bring their own."""
-    from vidmem.base._installed import require
+    from vidmem._base.machine.installed import require
 
     due = {job.rule.name for job in dag.needrun_jobs()}
     if workflow.deployment_settings.deployment_method:
@@ -100,7 +100,7 @@ def _check_installed(dag):
 def _show_inventory(dag):
     """Say what was understood of the user's folders and prompts, if a job is to read them or a preflight is asked for."""
     if {job.rule.name for job in dag.needrun_jobs()} & {*READING, *_SAMPLE_READING, "list_prompts", "preflight"}:
-        from vidmem.planning._inventory import inventory
+        from vidmem._workflow.setup.inventory import inventory
 
         print(*(f"{line}\n" for line in inventory(config)), sep="", end="", file=sys.stderr)
 
@@ -147,7 +147,7 @@ def empty_collection(due):
     """An error for a collection in which nothing might be a clip."""
     if "collection" not in {job.rule.name for job in due}:
         return {}
-    from vidmem.corpus.own_clips import listed_clips
+    from vidmem._datasets.own_clips import listed_clips
 
     errors = {}
     for path in here(audit.collections):
@@ -162,7 +162,7 @@ def missing_model(job, made):
     """An error if the model of a job of the fetch stage has no pinned commit, or if its files do not exist."""
     if job.rule.name not in ("fetch_model", "convert_model"):
         return {}
-    from vidmem.models.kept_conversions import kept_record
+    from vidmem._models.kept_conversions import kept_record
 
     name = audit.conversions[job.wildcards.conversion] if job.rule.name == "convert_model" else job.wildcards.model
     model = audit.model(name)
@@ -186,7 +186,7 @@ def models_of(job):
 
 def errors_of(needs, expected):
     """An error for each need that only the user can meet; `expected` where its row does not say what is."""
-    from vidmem.planning.needs import as_error
+    from vidmem._workflow.preflight.needs import as_error
 
     return {need.name: as_error(need, expected) for need in needs if need.state == "missing"}
 
@@ -198,8 +198,8 @@ def unfit_models(names):
     """
     if not names:
         return {}
-    from vidmem.planning.inversion_needs import inversion_needs
-    from vidmem.planning.model_needs import model_needs, setting_needs
+    from vidmem._workflow.preflight.inversion_needs import inversion_needs
+    from vidmem._workflow.preflight.model_needs import model_needs, setting_needs
 
     models = {name: with_commits(audit.model(name), f"{audit.root}/models/{name}.json") for name in sorted(names)}
     here = {name: find_model(model["path"], model["revision"], hub_cache()) for name, model in models.items()}
@@ -218,7 +218,7 @@ def unfit_weights(due):
     used = made | {path for job in due for path in job.input if path.startswith("results/weights/")}
     if not used:
         return {}
-    from vidmem.planning.model_needs import weight_needs
+    from vidmem._workflow.preflight.model_needs import weight_needs
 
     needs = [need for need in weight_needs(config, Path("results"), called_as()) if need.name not in made]
     return errors_of((need for need in needs if _file_of_need(need) in used), "weights as configured")
@@ -233,7 +233,7 @@ def too_little(due):
     """An error for each stage that the corpora give too few clips, and for targets that they do not list."""
     if not {job.rule.name for job in due} & set(COUNTING):
         return {}
-    from vidmem.planning.amount_needs import amount_needs
+    from vidmem._workflow.preflight.amount_needs import amount_needs
 
     return errors_of(amount_needs(config), "enough clips, and targets that are listed")
 
@@ -243,7 +243,7 @@ def unreadable_lists(due):
     rules = {job.rule.name for job in due}
     if not rules & {*LISTING, *_SAMPLE_READING}:
         return {}
-    from vidmem.planning.data_needs import list_needs, made_needs
+    from vidmem._workflow.preflight.data_needs import list_needs, made_needs
 
     needs = list_needs(config) if rules & set(LISTING) else []
     needs += made_needs(config) if rules & set(_SAMPLE_READING) else []
@@ -252,7 +252,7 @@ def unreadable_lists(due):
 
 def wrong_corpora(due, errors):
     """An error for each corpus that a job reads and whose lists hold mistakes; none for sources that have an error already."""
-    from vidmem.corpus.hub_datasets import FETCHED
+    from vidmem._datasets.formats.hub_datasets import FETCHED
 
     read = {job.wildcards.corpus for job in due if job.rule.name in READING}
     known = {name for name in read if errors.keys() & {source["path"] for source in config["corpora"][name]["sources"]}}
@@ -262,7 +262,7 @@ def wrong_corpora(due, errors):
 
 def _check_gpus(dag):
     """Hide the GPUs that are full or of no use to torch from the jobs of a local run, and say why. Other jobs ask for themselves."""
-    from vidmem.base.devices import _hide_unusable_or_full
+    from vidmem._base.machine.devices import _hide_unusable_or_full
 
     if config["device"] == "cpu" or not workflow.local_exec or workflow.deployment_settings.deployment_method:
         return
@@ -280,7 +280,7 @@ def _check_gpus(dag):
 
 def missing_gpu(due):
     """An error if device: cuda asks for a GPU that this machine lacks, and the jobs run here."""
-    from vidmem.planning.machine_needs import gpu_memory
+    from vidmem._workflow.preflight.machine_needs import gpu_memory
 
     if config["device"] == "mps" and sys.platform != "darwin" and any(map(models_of, due)):
         return {"device": VidmemError("a Mac, as device: mps asks", sys.platform, "config key device", "device: auto")}

@@ -13,11 +13,11 @@ from snakemake.cli import parse_args
 from snakemake.resources import Resources
 from snakemake.settings.types import RerunTrigger
 
-from vidmem.base.scheduling import single_timer
-from vidmem.base.slurm import _with_whole_videos, submit_parts, watch_controller
-from vidmem.past.commands import present_names, present_settings
-from vidmem.past.conversions import to_correct
-from vidmem.past.profiles import lacking_line
+from vidmem._workflow.scheduling import single_timer
+from vidmem._workflow.slurm import _with_whole_videos, submit_parts, watch_controller
+from vidmem._compat.commands import present_names, present_settings
+from vidmem._compat.conversions import to_correct
+from vidmem._compat.profiles import lacking_line
 
 
 def lacking_in_profile(triggers):
@@ -84,7 +84,7 @@ def settle_and_plan(plan, **options):
 
 def keep_notices():
     """Keep what was said about the configuration, so that later starts of the run do not repeat it, and its checkpoints."""
-    from vidmem.base.store import save_json, save_text  # it loads NumPy, which a plan does without
+    from vidmem._base.store import save_json, save_text  # it loads NumPy, which a plan does without
 
     if trainings.patterns:
         save_json(CHECKPOINTS, trainings.patterns)

@@ -20,8 +20,8 @@ import pytest
 from filelock import FileLock
 
 from forked_snakemake import FORKS, LIBRARIES, Ended, snakemake
-from vidmem.base import script_forks
-from vidmem.base.allocation import keep_freed_memory
+from vidmem._base.machine.allocation import keep_freed_memory
+from vidmem._workflow import script_forks
 from workflow_helpers import SMOKE
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -54,8 +54,8 @@ def root() -> Path:
 
 @pytest.fixture(scope="session")
 def schema(root):
-    from vidmem.config import load_schema
-    from vidmem.planning.registries import registered_names
+    from vidmem._config.schema import load_schema
+    from vidmem._workflow.registries import registered_names
 
     return load_schema(root / "rules/schemas/config.schema.yaml", registered_names())
 
@@ -95,8 +95,8 @@ def tiny_pipeline(tmp_path_factory):
     """A reference text-to-video pipeline with random weights, saved to a folder."""
     import torch
 
-    from vidmem.models.families.autoencoder import PatchAutoencoder
-    from vidmem.models.families.reference import build_pipeline
+    from vidmem._models.families.autoencoder import PatchAutoencoder
+    from vidmem._models.families.reference import build_pipeline
 
     torch.manual_seed(0)
     vae = PatchAutoencoder.untrained(8, 8)
@@ -158,7 +158,7 @@ def common(tmp_path_factory) -> Callable[[str, Callable[[Path], object]], Path]:
 @pytest.fixture(scope="session")
 def weights(root, common) -> Path:
     """Fetched once, by the library itself. The default network is that of the wheel, on which the tests' numbers rest."""
-    from vidmem.base._weights import WEIGHTS, fetch_weights
+    from vidmem._weights.fetch import WEIGHTS, fetch_weights
 
     def fetch(folder: Path) -> None:
         for name in ("sscd_distilled", "sscd_int8"):
@@ -226,4 +226,4 @@ def cuda():
 @pytest.fixture
 def no_pauses(monkeypatch):
     """Try work again at once after a shortage of the machine."""
-    monkeypatch.setattr("vidmem.base._machine_faults.PAUSES_S", (0, 0))
+    monkeypatch.setattr("vidmem._base.machine.faults.PAUSES_S", (0, 0))

@@ -2,10 +2,10 @@
 
 import math
 
-from vidmem.config import complete_config
-from vidmem.planning.estimate import feature_work, search_work
-from vidmem.planning.rates import Rate
-from vidmem.planning.workload import Span, count_workload
+from vidmem._config.schema import complete_config
+from vidmem._workflow.estimate.cost import feature_work, search_work
+from vidmem._workflow.estimate.rates import Rate
+from vidmem._workflow.estimate.workload import Span, count_workload
 
 UNKNOWN = Span(0, math.inf)
 

@@ -1,9 +1,9 @@
 """Clip tables and frames of all shards of a corpus."""
 
-from vidmem.base.clip_table import clip_table
-from vidmem.base.store import save_table
-from vidmem.corpus.listing import list_corpus
-from vidmem.corpus.reading import read_clips
+from vidmem._base.clip_table import clip_table
+from vidmem._base.store import save_table
+from vidmem._datasets.listing import list_corpus
+from vidmem._datasets.reading import read_clips
 
 SHARDS = 5
 

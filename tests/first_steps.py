@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from vidmem.generation.adapter import Request
-from vidmem.generation.guidance import guidance_magnitudes
+from vidmem._models.generation.adapter import Request
+from vidmem._models.generation.guidance import guidance_magnitudes
 
 REQUESTS = [Request(f"p{number}", text, number % 2) for number, text in enumerate(["a red ball", "two cats", "a wall"])]
 

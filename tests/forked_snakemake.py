@@ -22,7 +22,7 @@ from typing import TYPE_CHECKING, NamedTuple
 import psutil
 
 if TYPE_CHECKING:
-    from vidmem.base.script_forks import ScriptForks
+    from vidmem._workflow.script_forks import ScriptForks
 
 LIBRARIES = [
     "snakemake.cli", "snakemake.executors.local", "snakemake.report.html_reporter", "snakemake.storage", "jsonschema", "yte",
@@ -48,7 +48,7 @@ class Ended(NamedTuple):
 
 def forks_of_this(of: type[ScriptForks], library: Path, environment: Mapping[str, str], *_: bool) -> ScriptForks:
     """Replaces ScriptForks.started: this process has the libraries already."""
-    from vidmem.base.script_forks import serve
+    from vidmem._workflow.script_forks import serve
 
     ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
     number = os.fork()
@@ -69,7 +69,7 @@ def run_main(folder: str, arguments: list[str], variables: dict[str, str], print
     gc.freeze()  # as in script_forks.serve
     project = next((Path(after).parent for name, after in itertools.pairwise(arguments) if name == "--snakefile"), folder)
     sys.path.insert(0, f"{project}/workflow_scripts")
-    from vidmem.base import script_forks
+    from vidmem._workflow import script_forks
 
     os.setsid()  # its scripts are killed with it, and nothing else is
     os.chdir(folder)

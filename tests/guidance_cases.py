@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 import pandas as pd
 
-from vidmem.features.statistics import IntervalRule
+from vidmem._base.statistics import IntervalRule
 
 INTERVAL = IntervalRule(draws=100)
 

@@ -2,7 +2,7 @@
 
 import json
 
-from vidmem.base.store import save_table
+from vidmem._base.store import save_table
 
 HOSTILE = [
     "../../etc/passwd",

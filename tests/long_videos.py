@@ -8,7 +8,7 @@ import numpy as np
 import skimage.data
 
 from vidmem._pipeline.records import Corpus, Queries
-from vidmem.search.references import OpenReferences
+from vidmem._search.references import OpenReferences
 
 FPS, HEIGHT, WIDTH, SHOT_S = 16, 96, 224, 3
 SHOTS = {

@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 
 from checkpoints import SHAPES
-from vidmem.generation.adapter import Request
+from vidmem._models.generation.adapter import Request
 
 STEPS, PROMPTS = 2, ["a red ball", "two cats on a wall", ""]
 UNPROMPTED = ("DDPMPipeline", "LDMPipeline")

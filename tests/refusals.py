@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from vidmem._models.generation.adapter import Request
 from vidmem.errors import VidmemError
-from vidmem.generation.adapter import Request
 
 REQUESTS = [Request(f"p{number}", text, 0) for number, text in enumerate(["a red ball", "two cats", "a wall"])]
 IMAGE, VIDEO = "StableDiffusionPipeline", "TextToVideoSDPipeline"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from vidmem.generation.adapter import PipelineAdapter, Request, Sample
+from vidmem._models.generation.adapter import PipelineAdapter, Request, Sample
 
 
 def samples_of(adapter: PipelineAdapter, requests: Sequence[Request]) -> list[Sample]:

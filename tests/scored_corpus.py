@@ -3,16 +3,16 @@
 import numpy as np
 import pandas as pd
 
-from vidmem.base.clip_table import clip_row, clip_table
-from vidmem.base.store import load_tables, save_array, save_table, shard_of
-from vidmem.features.background import fit_background
-from vidmem.features.clip_features import load_features
-from vidmem.features.metrics import metric_of
-from vidmem.features.motion_comparison import MotionComparison
-from vidmem.features.motion_rule import MotionRule
-from vidmem.features.natural_motion import NaturalMotionFilter
-from vidmem.scoring.calibration import Footage, References, calibration_scores
-from vidmem.search.references import ReferenceShards
+from vidmem._base.clip_table import clip_row, clip_table
+from vidmem._base.store import load_tables, save_array, save_table, shard_of
+from vidmem._calibrate.calibration import Footage, References, calibration_scores
+from vidmem._extract.clip_features import load_features
+from vidmem._metrics.background import fit_background
+from vidmem._metrics.motion_comparison import MotionComparison
+from vidmem._metrics.motion_rule import MotionRule
+from vidmem._metrics.natural_motion import NaturalMotionFilter
+from vidmem._metrics.registry import metric_of
+from vidmem._search.references import ReferenceShards
 
 MOTION = MotionRule(2, filter=NaturalMotionFilter(static=0.02))
 COMPARISON = MotionComparison(MOTION, (metric_of("ofs_k"),), fit_background("none", "", []))

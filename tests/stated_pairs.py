@@ -2,10 +2,10 @@
 
 import numpy as np
 
-from vidmem.analysis._duplicates import duplicate_tables
-from vidmem.analysis._pairs import Origin, pair_table
-from vidmem.base.clip_table import clip_row, clip_table
-from vidmem.search._versions import EXCERPT, Version
+from vidmem._base.clip_table import clip_row, clip_table
+from vidmem._duplicates.answer import duplicate_tables
+from vidmem._duplicates.compare.versions import EXCERPT, Version
+from vidmem._duplicates.pairs import Origin, pair_table
 
 JUNK = {"status": "undecodable", "reason": "junk"}
 OWN = {"equal": (0, 0), "within": (0, np.inf)}

@@ -27,7 +27,7 @@ PRINTABLE = [chr(code) for code in range(33, 127)]
 
 
 def clip_tokenizer():
-    from vidmem.models.families.reference import build_tokenizer
+    from vidmem._models.families.reference import build_tokenizer
 
     tokenizer = build_tokenizer(CAPTIONS, 600)
     tokenizer.model_max_length = 77

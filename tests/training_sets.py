@@ -11,12 +11,12 @@ import numpy as np
 import pandas as pd
 from PIL import Image
 
-from vidmem.analysis._duplicates import Tables
-from vidmem.analysis._split import SIDES, split_table
-from vidmem.corpus._examples import Examples
-from vidmem.corpus._split_folder import SplitFolder
-from vidmem.corpus._split_sides import Sides
-from vidmem.corpus.listing import list_source
+from vidmem._datasets.listing import list_source
+from vidmem._duplicates.answer import Tables
+from vidmem._duplicates.examples.examples import Examples
+from vidmem._duplicates.split.choice import SIDES, split_table
+from vidmem._duplicates.split.folder import SplitFolder
+from vidmem._duplicates.split.sides import Sides
 
 
 def content_of(name):

@@ -8,8 +8,8 @@ import diffusers
 import torch
 from diffusers.guiders import ClassifierFreeGuidance
 
-from vidmem.generation import adapter
-from vidmem.generation.adapter import GenerationSpec, PipelineAdapter
+from vidmem._models.generation import adapter
+from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter
 
 TOKENS = 4
 SHAPES = {

@@ -14,10 +14,10 @@ import pandas as pd
 import yaml
 
 from forked_snakemake import start_snakemake
-from vidmem.audit import PLAYED
-from vidmem.base.config_paths import Origin, resolve_paths
-from vidmem.exhibits.catalogue import FIGURES, TABLES
-from vidmem.exhibits.run import Run
+from vidmem._config.audit import PLAYED
+from vidmem._config.paths import Origin, resolve_paths
+from vidmem._report.exhibits.catalogue import FIGURES, TABLES
+from vidmem._report.exhibits.run import Run
 
 ROOT = Path(__file__).resolve().parents[1]
 SMOKE = ("--configfile", "tests/config/smoke.yaml")

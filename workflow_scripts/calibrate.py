@@ -4,15 +4,15 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from vidmem._base.store import load_tables, save_json, save_table
+from vidmem._calibrate.sources import Sources
+from vidmem._datasets.clip_frames import Frames
+from vidmem._extract.clip_features import listed_features
+from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._pipeline import calibrate as step
 from vidmem._pipeline.files import section_of, start_job, stated_footage
 from vidmem._pipeline.records import Calibration, Corpus, Negatives, Queries, Settings
-from vidmem.base.store import load_tables, save_json, save_table
-from vidmem.corpus.clip_frames import Frames
-from vidmem.features.clip_features import listed_features
-from vidmem.features.motion_comparison import MotionComparison
-from vidmem.scoring._sources import Sources
-from vidmem.search.references import ReferenceShards
+from vidmem._search.references import ReferenceShards
 
 
 def calibrate(inputs, calibration, block, motion, both: bool, seed: int, scores: Path, thresholds: Path, settings=None) -> None:

@@ -2,11 +2,11 @@
 
 from typing import Any
 
+from vidmem._base.store import save_json
 from vidmem._pipeline.duplicates import index_recall
 from vidmem._pipeline.files import listed_corpus, start_job
-from vidmem.base.store import save_json
-from vidmem.search.faiss_index import open_for_search
-from vidmem.search.through_index import CertifiedIndex
+from vidmem._search.faiss_index import open_for_search
+from vidmem._search.through_index import CertifiedIndex
 
 if "snakemake" in globals():
     snakemake: Any

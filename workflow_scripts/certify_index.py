@@ -2,16 +2,16 @@
 
 import faiss
 
-from vidmem.base.devices import device_of_job
-from vidmem.base.logs import LOGGER, start_logging
-from vidmem.base.shards import load_shards
-from vidmem.base.store import save_json
-from vidmem.features.motion_comparison import MotionComparison
-from vidmem.scoring.thresholds import thresholds_of
-from vidmem.search.certificate import best_scores, known_queries
-from vidmem.search.faiss_index import open_for_search
-from vidmem.search.references import ReferenceShards
-from vidmem.search.through_index import _recall_of_motion, check_recall, measured_recall, sampled_queries
+from vidmem._base.logs import LOGGER, start_logging
+from vidmem._base.machine.devices import device_of_job
+from vidmem._base.shards import load_shards
+from vidmem._base.store import save_json
+from vidmem._calibrate.thresholds import thresholds_of
+from vidmem._metrics.motion_comparison import MotionComparison
+from vidmem._search.certificate import best_scores, known_queries
+from vidmem._search.faiss_index import open_for_search
+from vidmem._search.references import ReferenceShards
+from vidmem._search.through_index import _recall_of_motion, check_recall, measured_recall, sampled_queries
 
 
 def certify(inputs, kind: str, corpus: str, search: dict, motion: dict, threshold: float, level: float, seed: int) -> dict:

@@ -2,11 +2,11 @@
 
 from typing import Any
 
+from vidmem._base.store import save_table
+from vidmem._calibrate.negatives import seconds_of
+from vidmem._extract.clip_features import listed_clips
 from vidmem._pipeline.calibrate import excerpts_of
 from vidmem._pipeline.files import start_job
-from vidmem.base.store import save_table
-from vidmem.features.clip_features import listed_clips
-from vidmem.scoring._negatives import seconds_of
 
 if "snakemake" in globals():
     snakemake: Any

@@ -1,9 +1,9 @@
 """Choose the training clips that the calibration looks up among the others: their regions are described, too."""
 
-from vidmem.base.clip_table import REFERENCE_SPLITS, choose_negatives, usable
-from vidmem.base.logs import start_logging
-from vidmem.base.store import save_json
-from vidmem.features.clip_features import listed_clips
+from vidmem._base.clip_table import REFERENCE_SPLITS, choose_negatives, usable
+from vidmem._base.logs import start_logging
+from vidmem._base.store import save_json
+from vidmem._extract.clip_features import listed_clips
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)

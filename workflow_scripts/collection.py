@@ -3,17 +3,17 @@
 import os
 from pathlib import Path
 
-from vidmem.base.devices import claim_device
+from vidmem._base.machine.devices import claim_device
 
 
 def collection(inputs, params, config: dict, device, threads: int, destination: Path) -> int:
     """Write the answer as JSON, text and page. Return the exit status that tells it."""
     import torch
 
-    from vidmem.analysis.dataset_inference import exit_status
-    from vidmem.base.store import save_json, save_text
-    from vidmem.detection.inquiry import Inquiry
-    from vidmem.exhibits.collection import collection_page, evidence_plot
+    from vidmem._base.store import save_json, save_text
+    from vidmem._detection.dataset_inference import exit_status
+    from vidmem._detection.inquiry import Inquiry
+    from vidmem._report.pages.collection import collection_page, evidence_plot
 
     torch.set_num_threads(threads)
     page = destination.with_suffix(".html")
@@ -28,7 +28,7 @@ def collection(inputs, params, config: dict, device, threads: int, destination: 
 
 
 if "snakemake" in globals():
-    from vidmem.base.logs import save_status, start_logging
+    from vidmem._base.logs import save_status, start_logging
 
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     os.environ.setdefault("HF_HUB_OFFLINE", "1")

@@ -2,13 +2,13 @@
 
 from pathlib import Path
 
-from vidmem.base.logs import LOGGER, start_logging
+from vidmem._base.logs import LOGGER, start_logging
 
 
 def convert_model(checkpoint: dict, destination: Path) -> None:
-    from vidmem.models.conversion import convert_checkpoint
-    from vidmem.models.download import OF_A_BASE, fetched_folder
-    from vidmem.models.kept_conversions import kept_record, renew_conversion
+    from vidmem._models.conversion import convert_checkpoint
+    from vidmem._models.download import OF_A_BASE, fetched_folder
+    from vidmem._models.kept_conversions import kept_record, renew_conversion
 
     if record := kept_record(checkpoint, destination):
         renew_conversion(record, destination)

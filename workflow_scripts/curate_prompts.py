@@ -3,12 +3,12 @@
 import json
 from pathlib import Path
 
-from vidmem.base.code_digest import code_commit
-from vidmem.base.logs import start_logging
-from vidmem.base.store import hash_file, load_table, save_table, save_text
-from vidmem.exhibits.prompt_card import prompt_card
-from vidmem.prompts.curation import curate
-from vidmem.prompts.prompt_lists import load_named_lists
+from vidmem._base.code_digest import code_commit
+from vidmem._base.logs import start_logging
+from vidmem._base.store import hash_file, load_table, save_table, save_text
+from vidmem._models.prompts.curation import curate
+from vidmem._models.prompts.prompt_lists import load_named_lists
+from vidmem._report.exhibits.prompt_card import prompt_card
 
 
 def curate_prompts(inputs, corpus: str, curation: dict, output) -> None:

@@ -3,10 +3,10 @@
 from pathlib import Path
 from typing import Any
 
-from vidmem.analysis._decide.step import decide
-from vidmem.analysis.results import Results
-from vidmem.base.logs import start_logging
-from vidmem.base.store import save_table
+from vidmem._base.logs import start_logging
+from vidmem._base.store import save_table
+from vidmem._decide.results import Results
+from vidmem._pipeline.decide import decide
 
 if "snakemake" in globals():
     snakemake: Any

@@ -3,12 +3,12 @@
 import json
 from pathlib import Path
 
-from vidmem.base.clip_table import query_clips, usable
-from vidmem.base.devices import device_of_job
-from vidmem.base.logs import progress, start_logging
-from vidmem.corpus.clip_frames import Frames
-from vidmem.features.regions import RegionPlan
-from vidmem.features.writers import RegionFiles
+from vidmem._base.clip_table import query_clips, usable
+from vidmem._base.logs import progress, start_logging
+from vidmem._base.machine.devices import device_of_job
+from vidmem._datasets.clip_frames import Frames
+from vidmem._extract.writers import RegionFiles
+from vidmem._video.regions import RegionPlan
 
 
 def describe_regions(frames: Frames, clip_set: str, every: bool, negatives: set[str], files: RegionFiles) -> None:

@@ -3,10 +3,10 @@
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from vidmem.base.logs import start_logging
-from vidmem.base.store import save_json
-from vidmem.planning.dry_run import count_jobs
-from vidmem.planning.estimate import estimate_audit, estimate_record, estimate_text
+from vidmem._base.logs import start_logging
+from vidmem._base.store import save_json
+from vidmem._workflow.estimate.cost import estimate_audit, estimate_record, estimate_text
+from vidmem._workflow.estimate.dry_run import count_jobs
 
 
 def estimate(python: str, snakefile: str, config: dict, destination: str) -> str:

@@ -3,13 +3,13 @@
 from collections.abc import Iterator
 from typing import Any
 
+from vidmem._base.clip_table import usable
+from vidmem._base.logs import progress
+from vidmem._base.store import load_table
+from vidmem._datasets.recording import Recording
+from vidmem._extract.clip_features import frame_rows
 from vidmem._pipeline.files import extract_shard, start_job
 from vidmem._pipeline.records import Video
-from vidmem.base.clip_table import usable
-from vidmem.base.logs import progress
-from vidmem.base.store import load_table
-from vidmem.corpus._recording import Recording
-from vidmem.features.clip_features import frame_rows
 
 
 def stored_videos(clips: str, frames: str | None) -> Iterator[Video]:

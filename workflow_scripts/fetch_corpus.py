@@ -2,9 +2,9 @@
 
 from pathlib import Path
 
-from vidmem.base.logs import start_logging
-from vidmem.base.store import save_json
-from vidmem.corpus.hub_datasets import fetch_source
+from vidmem._base.logs import start_logging
+from vidmem._base.store import save_json
+from vidmem._datasets.formats.hub_datasets import fetch_source
 
 
 def fetch_corpus(source: dict, destination: Path) -> None:

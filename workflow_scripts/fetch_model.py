@@ -2,14 +2,14 @@
 
 from pathlib import Path
 
-from vidmem.audit import Audit
-from vidmem.base.logs import start_logging
-from vidmem.base.store import save_json
-from vidmem.config import parts_of
+from vidmem._base.logs import start_logging
+from vidmem._base.store import save_json
+from vidmem._config.audit import Audit
+from vidmem._config.schema import parts_of
 
 
 def fetch_model(path: str, revision: str | None, parts: dict, destination: Path) -> None:
-    from vidmem.models.download import record_of_files
+    from vidmem._models.download import record_of_files
 
     save_json(destination, record_of_files(path, revision, parts))
 

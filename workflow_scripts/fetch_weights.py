@@ -2,9 +2,9 @@
 
 from pathlib import Path
 
-from vidmem.base._fetching.of_run import weights_of_run
-from vidmem.base._weights import fetch_weights
-from vidmem.base.logs import LOGGER, Progress, start_logging
+from vidmem._base.logs import LOGGER, Progress, start_logging
+from vidmem._weights.fetch import fetch_weights
+from vidmem._weights.of_run import weights_of_run
 
 MEGABYTE = 10**6
 

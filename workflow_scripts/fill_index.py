@@ -2,14 +2,14 @@
 
 import faiss
 
-from vidmem.base.devices import device_of_job
-from vidmem.base.logs import LOGGER, start_logging
-from vidmem.features.motion_comparison import configured_rule
-from vidmem.features.motion_rule import MotionRule
-from vidmem.search.faiss_gpus import from_gpus, to_gpus
-from vidmem.search.faiss_index import add_vectors, open_index, save_index
-from vidmem.search.references import ReferenceShards
-from vidmem.search.through_index import content_vectors, index_grid, indexed_kind, motion_vectors
+from vidmem._base.logs import LOGGER, start_logging
+from vidmem._base.machine.devices import device_of_job
+from vidmem._metrics.motion_comparison import configured_rule
+from vidmem._metrics.motion_rule import MotionRule
+from vidmem._search.faiss_gpus import from_gpus, to_gpus
+from vidmem._search.faiss_index import add_vectors, open_index, save_index
+from vidmem._search.references import ReferenceShards
+from vidmem._search.through_index import content_vectors, index_grid, indexed_kind, motion_vectors
 
 
 def fill(

@@ -4,14 +4,14 @@ from pathlib import Path
 
 import pandas as pd
 
-from vidmem.base.logs import start_logging
-from vidmem.base.store import hash_file, save_csv, save_text
-from vidmem.exhibits._found_file import find_in_corpus
-from vidmem.exhibits._sample_names import found_with_names, sample_names
-from vidmem.exhibits.findings import calibrated
-from vidmem.exhibits.found_clips import LIMITS, answer_lines, found_page
-from vidmem.exhibits.run import Run
-from vidmem.features.metrics import KINDS
+from vidmem._base.logs import start_logging
+from vidmem._base.store import hash_file, save_csv, save_text
+from vidmem._metrics.registry import KINDS
+from vidmem._report.exhibits.run import Run
+from vidmem._report.exhibits.sample_names import found_with_names, sample_names
+from vidmem._report.pages.findings import calibrated
+from vidmem._report.pages.found_clips import LIMITS, answer_lines, found_page
+from vidmem._report.pages.found_file import find_in_corpus
 
 
 def find(path: Path, run: Run, weights, threads: int) -> None:

@@ -2,9 +2,9 @@
 
 from typing import Any
 
+from vidmem._base.store import save_table
 from vidmem._pipeline.files import listed_corpus, start_job
 from vidmem._pipeline.sources import find_sources
-from vidmem.base.store import save_table
 
 if "snakemake" in globals():
     snakemake: Any

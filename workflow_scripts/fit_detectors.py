@@ -3,11 +3,11 @@
 The guard and the mitigations of the model use the detectors.
 """
 
-from vidmem.base.logs import start_logging
-from vidmem.base.store import load_table, load_tables, save_table
-from vidmem.detection.detectors import save_detectors
-from vidmem.detection.evaluation import one_step_scores
-from vidmem.detection.probed_model import ProbedModel
+from vidmem._base.logs import start_logging
+from vidmem._base.store import load_table, load_tables, save_table
+from vidmem._detection.detectors import save_detectors
+from vidmem._detection.evaluation import one_step_scores
+from vidmem._detection.probed_model import ProbedModel
 
 
 def fit_detectors(inputs, name: str, planted: int, call: dict, output) -> None:

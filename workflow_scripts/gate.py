@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pandas as pd
 
-from vidmem.analysis.gate import COLUMNS, check_complete, check_limits, compare_verdicts, gate_text
-from vidmem.analysis.results import read_verdict
-from vidmem.base.logs import save_status, start_logging
-from vidmem.base.store import save_csv, save_text
+from vidmem._base.logs import save_status, start_logging
+from vidmem._base.store import save_csv, save_text
+from vidmem._decide.results import read_verdict
+from vidmem._report.gate import COLUMNS, check_complete, check_limits, compare_verdicts, gate_text
 
 
 def gate(verdict: Path, against: str, section: dict, level: float, destination: Path) -> bool:

@@ -4,18 +4,25 @@ import json
 import os
 from pathlib import Path
 
-from vidmem.base.devices import _claim_for_generation, torch_device
+from vidmem._base.machine.devices import _claim_for_generation, torch_device
 
 
 def generate_clips(inputs, params, models: dict, corpora: dict, model: str, shard: int, device, threads: int, output) -> None:
     import torch
 
-    from vidmem.base.store import hash_frames, hash_text, load_table
-    from vidmem.corpus.clip_frames import Frames
-    from vidmem.generation.adapter import adapter_of
-    from vidmem.generation.shard import ClipSet, ClipSetFiles, first_frames, generate_clip_set, prompts_of_shard, requests_of
-    from vidmem.models.saved_files import with_commits
-    from vidmem.past._wrong_models import mark_of
+    from vidmem._base.store import hash_frames, hash_text, load_table
+    from vidmem._compat.wrong_models import mark_of
+    from vidmem._datasets.clip_frames import Frames
+    from vidmem._models.generation.adapter import adapter_of
+    from vidmem._models.generation.shard import (
+        ClipSet,
+        ClipSetFiles,
+        first_frames,
+        generate_clip_set,
+        prompts_of_shard,
+        requests_of,
+    )
+    from vidmem._models.saved_files import with_commits
 
     torch.set_num_threads(threads)
     spec, seed, model_file, given = params.spec, params.seed, Path(inputs.model).read_text(encoding="utf-8"), {}
@@ -34,7 +41,7 @@ def generate_clips(inputs, params, models: dict, corpora: dict, model: str, shar
 
 
 if "snakemake" in globals():
-    from vidmem.base.logs import start_logging
+    from vidmem._base.logs import start_logging
 
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     os.environ.setdefault("HF_HUB_OFFLINE", "1")

@@ -3,16 +3,16 @@
 import os
 from pathlib import Path
 
-from vidmem.base.devices import claim_device
+from vidmem._base.machine.devices import claim_device
 
 
 def hidden(inputs, config: dict, device, threads: int, destination: Path) -> None:
     import torch
 
-    from vidmem.audit import Audit
-    from vidmem.exhibits.hidden import challenge, write_answer
-    from vidmem.exhibits.run import Run
-    from vidmem.features.descriptors import describer, preset_named
+    from vidmem._config.audit import Audit
+    from vidmem._extract.descriptors import describer, preset_named
+    from vidmem._report.exhibits.hidden import challenge, write_answer
+    from vidmem._report.exhibits.run import Run
 
     torch.set_num_threads(threads)
     for old in (destination.with_suffix(".csv"), destination.with_suffix(".txt")):  # a failure must not leave an older answer
@@ -25,7 +25,7 @@ def hidden(inputs, config: dict, device, threads: int, destination: Path) -> Non
 
 
 if "snakemake" in globals():
-    from vidmem.base.logs import start_logging
+    from vidmem._base.logs import start_logging
 
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     os.environ.setdefault("HF_HUB_OFFLINE", "1")

@@ -3,21 +3,21 @@
 import os
 from pathlib import Path
 
-from vidmem.base.devices import claim_device
+from vidmem._base.machine.devices import claim_device
 
 
 def invert_images(inputs, params, corpora: dict, slots: int, name: str, shard: int, device, threads: int, output) -> None:
     import pandas as pd
     import torch
 
-    from vidmem.base.store import save_table
-    from vidmem.corpus.clip_frames import Frames
-    from vidmem.inversion.inputs import load_describer, load_model, load_targets
-    from vidmem.inversion.noise_files import save_noise
-    from vidmem.inversion.outcome import inversion_rows
-    from vidmem.inversion.plans import plan_of
-    from vidmem.inversion.repeats import invert_with_seeds, noise_arrays
-    from vidmem.models.saved_files import with_commits
+    from vidmem._base.store import save_table
+    from vidmem._datasets.clip_frames import Frames
+    from vidmem._models.inversion.inputs import load_describer, load_model, load_targets
+    from vidmem._models.inversion.noise_files import save_noise
+    from vidmem._models.inversion.outcome import inversion_rows
+    from vidmem._models.inversion.plans import plan_of
+    from vidmem._models.inversion.repeats import invert_with_seeds, noise_arrays
+    from vidmem._models.saved_files import with_commits
 
     torch.set_num_threads(threads)
     inversion, seed = params.inversion, params.seed
@@ -37,7 +37,7 @@ def invert_images(inputs, params, corpora: dict, slots: int, name: str, shard: i
 
 
 if "snakemake" in globals():
-    from vidmem.base.logs import start_logging
+    from vidmem._base.logs import start_logging
 
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     os.environ.setdefault("HF_HUB_OFFLINE", "1")

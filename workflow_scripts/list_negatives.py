@@ -2,11 +2,11 @@
 
 from pathlib import Path
 
-from vidmem.base.logs import LOGGER, start_logging
-from vidmem.base.store import save_table
-from vidmem.features.clip_features import listed_clips
-from vidmem.prompts.negatives import negative_prompts, prompts_of_grammar
-from vidmem.prompts.prompt_lists import load_prompt_list
+from vidmem._base.logs import LOGGER, start_logging
+from vidmem._base.store import save_table
+from vidmem._extract.clip_features import listed_clips
+from vidmem._models.prompts.negatives import negative_prompts, prompts_of_grammar
+from vidmem._models.prompts.prompt_lists import load_prompt_list
 
 
 def list_negatives(clips: str, negatives: dict, seed: int, destination: Path) -> None:

@@ -2,10 +2,10 @@
 
 from pathlib import Path
 
-from vidmem.base.logs import LOGGER, start_logging
-from vidmem.base.store import load_table, save_table
-from vidmem.features.clip_features import listed_clips
-from vidmem.prompts.audit_prompts import prompts_of_corpus, prompts_of_file, unprompted
+from vidmem._base.logs import LOGGER, start_logging
+from vidmem._base.store import load_table, save_table
+from vidmem._extract.clip_features import listed_clips
+from vidmem._models.prompts.audit_prompts import prompts_of_corpus, prompts_of_file, unprompted
 
 
 def list_prompts(clips: str, signals: list[str], prompts: dict, unconditional: int, destination: Path) -> None:

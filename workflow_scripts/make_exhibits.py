@@ -2,11 +2,11 @@
 
 from importlib import import_module
 
-from vidmem.base.logs import start_logging
-from vidmem.exhibits.run import Run
+from vidmem._base.logs import start_logging
+from vidmem._report.exhibits.run import Run
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     params = snakemake.params
     run = Run(f"results/{snakemake.config['run']}", snakemake.input, snakemake.output, params.settings)
-    import_module(f"vidmem.exhibits.{params.subject}").make(run)
+    import_module(f"vidmem._report.exhibits.{params.subject}").make(run)

@@ -4,25 +4,25 @@ import json
 import os
 from pathlib import Path
 
-from vidmem.base.devices import claim_device, torch_device
+from vidmem._base.machine.devices import claim_device, torch_device
 
 
 def mitigate_clips(inputs, params, machine: dict, name: str, shard: int, device, threads: int, output) -> None:
     import torch
 
-    from vidmem.base.logs import progress
-    from vidmem.base.store import hash_text, load_table, save_table
-    from vidmem.detection.adjustment import (
+    from vidmem._base.logs import progress
+    from vidmem._base.store import hash_text, load_table, save_table
+    from vidmem._detection.adjustment import (
         AdjustmentPlan,
         adjust_embeddings,
         adjusted_requests,
         adjustment_table,
         mark_undefined,
     )
-    from vidmem.detection.mitigation import harmless_magnitude, most_copied
-    from vidmem.generation.adapter import adapter_of
-    from vidmem.generation.shard import ClipSet, ClipSetFiles, generate_clip_set, prompts_of_shard, requests_of
-    from vidmem.models.saved_files import with_commits
+    from vidmem._detection.mitigation import harmless_magnitude, most_copied
+    from vidmem._models.generation.adapter import adapter_of
+    from vidmem._models.generation.shard import ClipSet, ClipSetFiles, generate_clip_set, prompts_of_shard, requests_of
+    from vidmem._models.saved_files import with_commits
 
     torch.set_num_threads(threads)
     spec, plan, seed, model_file = params.spec, params.mitigation, params.seed, Path(inputs.model).read_text(encoding="utf-8")
@@ -43,7 +43,7 @@ def mitigate_clips(inputs, params, machine: dict, name: str, shard: int, device,
 
 
 if "snakemake" in globals():
-    from vidmem.base.logs import start_logging
+    from vidmem._base.logs import start_logging
 
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     os.environ.setdefault("HF_HUB_OFFLINE", "1")

@@ -2,11 +2,11 @@
 
 from pathlib import Path
 
-from vidmem.base.code_digest import workflow_folder
-from vidmem.base.logs import save_status, start_logging
-from vidmem.base.store import save_json, save_text
-from vidmem.models.saved_files import hub_cache
-from vidmem.planning.preflight import audit_needs, lacking, preflight_record, preflight_text
+from vidmem._base.code_digest import workflow_folder
+from vidmem._base.logs import save_status, start_logging
+from vidmem._base.store import save_json, save_text
+from vidmem._models.saved_files import hub_cache
+from vidmem._workflow.preflight.page import audit_needs, lacking, preflight_record, preflight_text
 
 
 def preflight(config: dict, command: str, scripts: Path | None, results: Path) -> bool:

@@ -3,19 +3,19 @@
 import os
 from pathlib import Path
 
-from vidmem.base.devices import claim_device, torch_device
+from vidmem._base.machine.devices import claim_device, torch_device
 
 
 def probe_guidance(inputs, params, machine: dict, shard: int, device: str, threads: int, destination: Path) -> None:
     import pandas as pd
     import torch
 
-    from vidmem.base.store import load_table
-    from vidmem.generation.adapter import adapter_of
-    from vidmem.generation.detector_records import need_attention, of_first_step
-    from vidmem.generation.probes import probe_rows
-    from vidmem.generation.shard import prompts_of_shard, requests_of, save_guidance
-    from vidmem.models.saved_files import with_commits
+    from vidmem._base.store import load_table
+    from vidmem._models.generation.adapter import adapter_of
+    from vidmem._models.generation.detector_records import need_attention, of_first_step
+    from vidmem._models.generation.probes import probe_rows
+    from vidmem._models.generation.shard import prompts_of_shard, requests_of, save_guidance
+    from vidmem._models.saved_files import with_commits
 
     torch.set_num_threads(threads)
     table = pd.concat([load_table(path) for path in (inputs.prompts, inputs.negatives)], ignore_index=True)
@@ -27,7 +27,7 @@ def probe_guidance(inputs, params, machine: dict, shard: int, device: str, threa
 
 
 if "snakemake" in globals():
-    from vidmem.base.logs import start_logging
+    from vidmem._base.logs import start_logging
 
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     os.environ.setdefault("HF_HUB_OFFLINE", "1")

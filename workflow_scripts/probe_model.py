@@ -2,7 +2,7 @@
 
 import os
 
-from vidmem.base.devices import claim_device
+from vidmem._base.machine.devices import claim_device
 
 
 def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, output) -> None:
@@ -10,15 +10,15 @@ def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, 
     import pandas as pd
     import torch
 
-    from vidmem.base.store import save_table
-    from vidmem.corpus.clip_frames import Frames
-    from vidmem.features.statistics import IntervalRule
-    from vidmem.inversion.chance import COLUMNS, COMPARED, chance_rows, middle_frames, plain_sample_count
-    from vidmem.inversion.inputs import load_describer, load_model, load_targets, plain_samples
-    from vidmem.inversion.membership import membership_scores
-    from vidmem.inversion.plans import plan_of
-    from vidmem.models.loading import frozen
-    from vidmem.models.saved_files import with_commits
+    from vidmem._base.statistics import IntervalRule
+    from vidmem._base.store import save_table
+    from vidmem._datasets.clip_frames import Frames
+    from vidmem._models.inversion.chance import COLUMNS, COMPARED, chance_rows, middle_frames, plain_sample_count
+    from vidmem._models.inversion.inputs import load_describer, load_model, load_targets, plain_samples
+    from vidmem._models.inversion.membership import membership_scores
+    from vidmem._models.inversion.plans import plan_of
+    from vidmem._models.loading import frozen
+    from vidmem._models.saved_files import with_commits
 
     torch.set_num_threads(threads)
     inversion, seed = params.inversion, params.seed
@@ -42,7 +42,7 @@ def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, 
 
 
 if "snakemake" in globals():
-    from vidmem.base.logs import start_logging
+    from vidmem._base.logs import start_logging
 
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     os.environ.setdefault("HF_HUB_OFFLINE", "1")

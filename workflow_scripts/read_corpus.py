@@ -2,9 +2,9 @@
 
 from pathlib import Path
 
+from vidmem._datasets.kept_listing import KeptListing
 from vidmem._pipeline.files import extract_shard, start_job, training_videos
 from vidmem._pipeline.records import Settings
-from vidmem.corpus.kept_listing import KeptListing
 
 
 def read_corpus(corpus: dict, name: str, listing: KeptListing, shard: int, frames=None, clips=None, settings=None, **features):

@@ -2,12 +2,12 @@
 
 from pathlib import Path
 
+from vidmem._base.identity import shard_of
+from vidmem._base.logs import LOGGER
+from vidmem._datasets.samples import list_made, stray_files, with_targets
+from vidmem._extract.clip_features import listed_clips
 from vidmem._pipeline.files import extract_shard, sample_videos, start_job
 from vidmem._pipeline.records import Settings
-from vidmem.base.identity import shard_of
-from vidmem.base.logs import LOGGER
-from vidmem.corpus._samples import list_made, stray_files, with_targets
-from vidmem.features.clip_features import listed_clips
 
 
 def read_generated(corpus: str, model: str, spec: dict, shard: int, shards: int, output, settings=None) -> None:

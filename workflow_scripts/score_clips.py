@@ -3,12 +3,12 @@
 from functools import partial
 from pathlib import Path
 
+from vidmem._base.logs import LOGGER, start_logging
+from vidmem._base.store import load_tables, save_table
+from vidmem._calibrate.thresholds import load_in_force, thresholds_of
+from vidmem._extract.clip_features import listed_clips, listed_features
+from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._pipeline.score import best_scores, limits_of, with_target_scores
-from vidmem.base.logs import LOGGER, start_logging
-from vidmem.base.store import load_tables, save_table
-from vidmem.features.clip_features import listed_clips, listed_features
-from vidmem.features.motion_comparison import MotionComparison
-from vidmem.scoring.thresholds import load_in_force, thresholds_of
 
 
 def score_clips(inputs, corpus: str, metrics: list[str], motion: dict, destination: Path) -> None:

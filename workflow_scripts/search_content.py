@@ -4,15 +4,15 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from vidmem._base.logs import LOGGER
+from vidmem._base.store import hash_text, save_table
+from vidmem._datasets.clip_frames import Frames
+from vidmem._extract.clip_features import load_queries
 from vidmem._pipeline import search as step
 from vidmem._pipeline.files import section_of, start_job, stated_footage
 from vidmem._pipeline.records import Corpus, GivenFrames, Queries, Search, Settings
-from vidmem.base.logs import LOGGER
-from vidmem.base.store import hash_text, save_table
-from vidmem.corpus.clip_frames import Frames
-from vidmem.features.clip_features import load_queries
-from vidmem.search.references import ReferenceShards, ScanState
-from vidmem.search.through_index import CertifiedIndex
+from vidmem._search.references import ReferenceShards, ScanState
+from vidmem._search.through_index import CertifiedIndex
 
 
 def search_content(inputs, search, metric, code, threads, device, destination: Path, given=None, settings=None, segments=None):

@@ -4,10 +4,10 @@ import json
 from pathlib import Path
 from typing import Any
 
+from vidmem._base.store import save_table
 from vidmem._pipeline.duplicates import pairs_of_part
 from vidmem._pipeline.files import listed_corpus, start_job
-from vidmem.base.store import save_table
-from vidmem.search.through_index import CertifiedIndex
+from vidmem._search.through_index import CertifiedIndex
 
 if "snakemake" in globals():
     snakemake: Any

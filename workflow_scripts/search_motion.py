@@ -2,16 +2,16 @@
 
 from pathlib import Path
 
+from vidmem._base.logs import LOGGER
+from vidmem._base.store import hash_file, hash_text, load_tables, save_table
+from vidmem._calibrate.negatives import narrowed
+from vidmem._extract.clip_features import load_queries
+from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._pipeline import search as step
 from vidmem._pipeline.files import section_of, start_job
 from vidmem._pipeline.records import Corpus, GivenFrames, Queries, Search, Settings
-from vidmem.base.logs import LOGGER
-from vidmem.base.store import hash_file, hash_text, load_tables, save_table
-from vidmem.features.clip_features import load_queries
-from vidmem.features.motion_comparison import MotionComparison
-from vidmem.scoring._negatives import narrowed
-from vidmem.search.references import ReferenceShards, ScanState
-from vidmem.search.through_index import CertifiedIndex
+from vidmem._search.references import ReferenceShards, ScanState
+from vidmem._search.through_index import CertifiedIndex
 
 
 def search_motion(inputs, search: dict, motion: dict, code: str, threads: int, destination: Path) -> None:

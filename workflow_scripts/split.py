@@ -3,9 +3,9 @@
 from pathlib import Path
 from typing import Any
 
+from vidmem._base.logs import start_logging
 from vidmem._pipeline.duplicate_files import save_split
 from vidmem._pipeline.files import listed_corpus
-from vidmem.base.logs import start_logging
 
 if "snakemake" in globals():
     snakemake: Any

@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from vidmem.base.logs import start_logging
+from vidmem._base.logs import start_logging
 
 
 def train_autoencoder(
@@ -11,11 +11,11 @@ def train_autoencoder(
     import numpy as np
     import torch
 
-    from vidmem.base.logs import progress
-    from vidmem.base.store import load_array, save_json
-    from vidmem.features.descriptors import PRESETS, describe_frames, load_encoder
-    from vidmem.models.families.autoencoder import fit_autoencoder, median_psnr, rebuild
-    from vidmem.models.training_set import frames_of, images_of
+    from vidmem._base.logs import progress
+    from vidmem._base.store import load_array, save_json
+    from vidmem._extract.descriptors import PRESETS, describe_frames, load_encoder
+    from vidmem._models.families.autoencoder import fit_autoencoder, median_psnr, rebuild
+    from vidmem._models.training.training_set import frames_of, images_of
 
     pictures = np.concatenate([load_array(path) for path in frames])
     images = images_of(pictures)

@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pandas as pd
 
-from vidmem.base.devices import claim_device, torch_device
-from vidmem.base.logs import start_logging
+from vidmem._base.logs import start_logging
+from vidmem._base.machine.devices import claim_device, torch_device
 
 SETTINGS = ("steps", "batch", "rate", "image_every", "snr_cap", "time_shift", "checkpoint_every")
 
@@ -16,14 +16,14 @@ def train_model(
 ) -> None:
     import torch
 
-    from vidmem.base.clip_table import usable
-    from vidmem.base.store import load_table, save_json, save_text
-    from vidmem.features.clip_features import frame_rows
-    from vidmem.models.card import model_card, training_record
-    from vidmem.models.families.autoencoder import PatchAutoencoder
-    from vidmem.models.families.reference import build_pipeline
-    from vidmem.models.training import DiffusionPlan, DiffusionTrainer, train_and_save
-    from vidmem.models.training_set import training_set
+    from vidmem._base.clip_table import usable
+    from vidmem._base.store import load_table, save_json, save_text
+    from vidmem._extract.clip_features import frame_rows
+    from vidmem._models.families.autoencoder import PatchAutoencoder
+    from vidmem._models.families.reference import build_pipeline
+    from vidmem._models.training.card import model_card, training_record
+    from vidmem._models.training.train import DiffusionPlan, DiffusionTrainer, train_and_save
+    from vidmem._models.training.training_set import training_set
 
     torch.set_num_threads(threads)
     torch.manual_seed(seed)

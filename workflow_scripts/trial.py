@@ -4,17 +4,17 @@ import os
 from pathlib import Path
 from typing import Any
 
-from vidmem.base.devices import _claim_for_generation, torch_device
+from vidmem._base.machine.devices import _claim_for_generation, torch_device
 
 
 def trial(records: list[str], config: dict, device: str, threads: int, destination: Path) -> int:
     """Write the page and return the exit status."""
     import torch
 
-    from vidmem.audit import Audit
-    from vidmem.base.store import save_json, save_text
-    from vidmem.generation._trial import trial_text, tried
-    from vidmem.models.saved_files import with_commits
+    from vidmem._base.store import save_json, save_text
+    from vidmem._config.audit import Audit
+    from vidmem._models.generation.trial import trial_text, tried
+    from vidmem._models.saved_files import with_commits
 
     torch.set_num_threads(threads)
     models = zip(Audit(config).asked.items(), records, strict=True)
@@ -25,7 +25,7 @@ def trial(records: list[str], config: dict, device: str, threads: int, destinati
 
 
 if "snakemake" in globals():
-    from vidmem.base.logs import save_status, start_logging
+    from vidmem._base.logs import save_status, start_logging
 
     snakemake: Any
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)

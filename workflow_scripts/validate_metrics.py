@@ -2,12 +2,12 @@
 
 from pathlib import Path
 
-from vidmem.base.logs import start_logging
-from vidmem.base.store import save_table
-from vidmem.features.clip_features import listed_clips, listed_features
-from vidmem.features.motion_comparison import MotionComparison
-from vidmem.scoring._control_sets import apart
-from vidmem.scoring.validation import RegionPairs, pair_scores, sample_clips
+from vidmem._base.logs import start_logging
+from vidmem._base.store import save_table
+from vidmem._calibrate.control_sets import apart
+from vidmem._calibrate.validation import RegionPairs, pair_scores, sample_clips
+from vidmem._extract.clip_features import listed_clips, listed_features
+from vidmem._metrics.motion_comparison import MotionComparison
 
 
 def validate_metrics(

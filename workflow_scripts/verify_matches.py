@@ -4,16 +4,16 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from vidmem._base.logs import LOGGER
+from vidmem._base.store import load_table, save_table
+from vidmem._calibrate.sources import Sources
+from vidmem._datasets.clip_frames import Frames
+from vidmem._extract.clip_features import load_queries
 from vidmem._pipeline.calibrate import excerpts_of, search_negatives
 from vidmem._pipeline.files import start_job
 from vidmem._pipeline.records import Corpus, Matches, Queries
 from vidmem._pipeline.verify import verify
-from vidmem.base.logs import LOGGER
-from vidmem.base.store import load_table, save_table
-from vidmem.corpus.clip_frames import Frames
-from vidmem.features.clip_features import load_queries
-from vidmem.scoring._sources import Sources
-from vidmem.search.references import ReferenceShards
+from vidmem._search.references import ReferenceShards
 
 if "snakemake" in globals():
     snakemake: Any

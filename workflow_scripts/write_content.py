@@ -2,9 +2,9 @@
 
 from typing import Any
 
-from vidmem.analysis._content import ContentResults, content_answer
-from vidmem.base.logs import start_logging
-from vidmem.base.store import save_csv, save_json, save_text
+from vidmem._base.logs import start_logging
+from vidmem._base.store import save_csv, save_json, save_text
+from vidmem._report.content_answer import ContentResults, content_answer
 
 if "snakemake" in globals():
     snakemake: Any

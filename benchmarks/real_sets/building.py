@@ -8,8 +8,8 @@ from pathlib import Path
 import av
 import pandas as pd
 
-from vidmem.base._machine_faults import raise_if_machine_fault
-from vidmem.base.store import save_csv, save_json, writing
+from vidmem._base.machine.faults import raise_if_machine_fault
+from vidmem._base.store import save_csv, save_json, writing
 
 from .cutting import cut_file
 from .manifest import Entry

@@ -10,7 +10,7 @@ import sys
 import time
 from collections.abc import Callable
 
-FORKING = "vidmem.base.script_forks" in sys.orig_argv
+FORKING = "vidmem._workflow.script_forks" in sys.orig_argv
 
 
 def watch(path: str) -> None:

@@ -186,5 +186,5 @@ __definitions__:
   - |
     if os.path.isdir(library):
         sys.path.insert(0, library)
-        from vidmem.base.first_look import check
+        from vidmem._config.first_look import check
         check(sys.argv)

@@ -1,6 +1,6 @@
 """What the rule find_sources takes, and what is checked before the first job."""
 
-from vidmem.corpus._source_names import column_of, setting_of
+from vidmem._datasets.source_names import column_of, setting_of
 
 _SOURCES_SETTING = setting_of(config)
 
@@ -9,7 +9,7 @@ def _digest_of_source_tables(wildcards):
     """Digest of the tables that may have the column of sources. No shard changes when somebody edits that column."""
     if not column_of(_SOURCES_SETTING):
         return ""
-    from vidmem.corpus._source_column import tables_of
+    from vidmem._datasets.source_column import tables_of
 
     datasets = config["corpora"][wildcards.corpus]["sources"]
     return digest_files(*(str(table) for dataset in datasets for table in tables_of(dataset)))
@@ -21,7 +21,7 @@ def _check_sources(dag):
     corpora = {job.wildcards.corpus for job in jobs if job.rule.name == "find_sources"}
     corpora |= {_DEDUPLICATED for job in jobs if job.rule.name == "split"}
     for corpus in sorted(corpora):
-        from vidmem.planning._training_sources import source_lines
+        from vidmem._workflow.setup.training_sources import source_lines
 
         try:
             lines = source_lines(config, corpus)

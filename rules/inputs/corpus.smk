@@ -9,7 +9,7 @@ _listing = Lock()
 @cache
 def digests_of(corpus):
     """Digest of each shard of a corpus, and what is wrong with its lists, or None. They are read once for all shards."""
-    from vidmem.corpus.kept_listing import KeptListing
+    from vidmem._datasets.kept_listing import KeptListing
 
     try:
         listing = KeptListing(f"{audit.root}/lists/{corpus}", config["corpora"][corpus]["sources"], config["shards"])
@@ -23,7 +23,7 @@ def digest_shard(wildcards):
 
     Only the main process computes the digests: when it compares finished results, or starts a job. A new audit is planned first.
     """
-    from vidmem.base.stale_files import LaterText
+    from vidmem._base.stale_files import LaterText
 
     def find():
         with _listing:  # jobs start in threads

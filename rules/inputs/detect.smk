@@ -1,6 +1,6 @@
 """What the rules of detect.smk take: functions of their wildcards."""
 
-from vidmem.models.signatures import told_rate
+from vidmem._models.signatures import told_rate
 
 
 def probing_keys(wildcards):

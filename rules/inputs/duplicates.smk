@@ -10,8 +10,8 @@ _ITS_INDEX, _ITS_RECALL = (
 
 def _digest_of_all_files(wildcards):
     """What changes with any file of the sets, such as a mask. The digests of the shards only know footage and captions."""
-    from vidmem.corpus._set_files import SetFiles, has_own_files
-    from vidmem.corpus.listing import list_source
+    from vidmem._datasets.folders.set_files import SetFiles, has_own_files
+    from vidmem._datasets.listing import list_source
 
     sources = filter(has_own_files, config["corpora"][_DEDUPLICATED]["sources"])
     return [SetFiles(source, list_source(source) if source["kind"] == "list" else []).digest(audit.root) for source in sources]

@@ -142,7 +142,7 @@ def clip_settings(wildcards):
 
 def clip_labels(rank, wildcards):
     """Labels of a playable clip in the report. They name the file of a clip that was generated elsewhere."""
-    from vidmem.exhibits.clips import clip_label  # imported here, because only a report needs it
+    from vidmem._report.exhibits.clips import clip_label  # imported here, because only a report needs it
 
     clips = Path(audit.root, "clips")
     return {"exhibit": f"Match {rank}", "what": clip_label(clips / f"{wildcards.model}.csv", f"{wildcards.model}-{rank}.mp4")}

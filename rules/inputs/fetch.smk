@@ -1,6 +1,6 @@
 """What the rules of fetch.smk take: functions of their wildcards."""
 
-from vidmem.models.saved_files import digest_folder, digest_model
+from vidmem._models.saved_files import digest_folder, digest_model
 
 
 def given_weights(wildcards):

@@ -1,6 +1,6 @@
 """What rules take where videos are searched whole: functions of their wildcards."""
 
-from vidmem.config import _LONGEST_VIDEO_S
+from vidmem._config.schema import _LONGEST_VIDEO_S
 
 _LONGEST_S = float(config.get("longest_video_s", _LONGEST_VIDEO_S))
 _EXACT = {key: config["search"][key] for key in ("top_k", "block")}  # an index is certified at the threshold that these give

@@ -7,10 +7,10 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem.analysis.clip_rows import COLUMNS
-from vidmem.analysis.summary import chance_of
-from vidmem.exhibits.playable_clips import write_mp4
-from vidmem.exhibits.report_page import clip_records, clips_of_models, data_address, render_page
+from vidmem._report.clip_rows import COLUMNS
+from vidmem._report.pages.playable_clips import write_mp4
+from vidmem._report.pages.report_page import clip_records, clips_of_models, data_address, render_page
+from vidmem._report.summary import chance_of
 
 HOSTILE = "</script><img src=x onerror=\"document.title='owned'\"><script>document.title='owned'</script>"
 KIND = {

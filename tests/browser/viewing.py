@@ -13,10 +13,10 @@ import av
 import numpy as np
 from PIL import Image
 
-from vidmem.corpus._recording import Recording, _fingerprint
-from vidmem.exhibits._previews import ROOM, Shown, Side, previews
-from vidmem.exhibits._source_files import SourceFiles
-from vidmem.exhibits.report_page import data_address, render_page
+from vidmem._datasets.recording import Recording, _fingerprint
+from vidmem._report.pages.previews import ROOM, Shown, Side, previews
+from vidmem._report.pages.report_page import data_address, render_page
+from vidmem._report.pages.source_files import SourceFiles
 
 FPS = 8
 BITS = 8

@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from forked_snakemake import start_snakemake
-from vidmem.base.checksums import recipe_of
-from vidmem.base.store import load_array, save_array, write_as
+from vidmem._base.checksums import recipe_of
+from vidmem._base.store import load_array, save_array, write_as
 from workflow_helpers import SMOKE, changed, kill_when, running
 
 pytestmark = pytest.mark.slow

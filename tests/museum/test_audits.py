@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from museum.make import MUSEUM, UNFINISHED, releases_in, unpack
-from vidmem.base._weights import WEIGHTS
+from vidmem._weights.fetch import WEIGHTS
 
 EXHIBITS = releases_in("audits")
 CALL = ("--configfile", "museum.yaml")

@@ -9,7 +9,7 @@ import pytest
 import vidmem
 from museum.make import DUPLICATES, MUSEUM, SPLIT, releases_in, unpack, write_photograph
 from training_sets import contents
-from vidmem.command import snakemake_call
+from vidmem._cli.command import snakemake_call
 
 FAST = {"descriptors": "sscd-distilled-160", "progress": False}
 RESULTS = "results/footage-duplicates"

@@ -9,7 +9,7 @@ import pytest
 
 import vidmem
 from museum.make import DECIDED, FOLDERS, MUSEUM, releases_in, unpack
-from vidmem.command import snakemake_call
+from vidmem._cli.command import snakemake_call
 
 EXHIBITS = releases_in("folders")
 READING = re.compile(r"output: results/samples/data/(?:corpus|generated)-[\w-]+/\d+\.\S+")

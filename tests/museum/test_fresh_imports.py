@@ -47,20 +47,20 @@ def test_models_that_ship_load_with_the_class_that_saved_them(place, root, tmp_p
 def test_nothing_of_the_past_is_loaded_before_it_is_asked_for():
     """Every job imports the library, and the workflow lists a corpus while it plans."""
     assert succeeds(
-        "import sys, vidmem, vidmem.corpus.item\n"
-        "from vidmem.corpus import item\n"
+        "import sys, vidmem, vidmem._datasets.item\n"
+        "from vidmem._datasets import item\n"
         "own = {name[7:] for name in sys.modules if name.startswith('vidmem.')}\n"
-        "assert not {'past.old_calls', 'corpus.decode', 'corpus.reading', 'motion'} & own, own\n"
+        "assert not {'_compat.old_calls', '_video.decode', '_datasets.reading', 'motion'} & own, own\n"
     )
 
 
 def test_what_lists_and_judges_a_folder_loads_no_model_and_no_other_format():
     assert succeeds(
-        "import sys, vidmem._api.inputs, vidmem._api.results, vidmem.analysis._statement, vidmem.base._weights\n"
-        "from vidmem.planning import _inventory, _sides, folder_audit\n"
+        "import sys, vidmem._api.inputs, vidmem._api.results, vidmem._report.statement, vidmem._weights.fetch\n"
+        "from vidmem._workflow.setup import inventory, sides, folder_audit\n"
         "own = {part for name in sys.modules if name.startswith('vidmem.') for part in name.split('.')}\n"
-        "assert not {'generation', 'inversion', 'detection', 'exhibits', 'models', 'prompts'} & own, own\n"
-        "assert not {'_archives', '_arrays', 'published_layouts', 'list_files', 'gate', 'old_calls', 'parts'} & own, own\n"
+        "assert not {'_models', '_detection', 'exhibits', 'pages'} & own, own\n"
+        "assert not {'archives', 'arrays', 'published_layouts', 'list_files', 'gate', 'old_calls', 'parts'} & own, own\n"
     )
 
 
@@ -69,7 +69,7 @@ def test_what_lists_and_judges_a_folder_loads_no_model_and_no_other_format():
     [
         "import vidmem.corpus\nassert vidmem.corpus.parts.read_member and vidmem.corpus.own_layouts.FORKED",
         "from vidmem.features import content, usable\nassert content.__name__ == 'vidmem.features.content'",
-        "import vidmem.features\nassert vidmem.features.usable\nassert not hasattr(vidmem.features, 'flow')",
+        "import vidmem.features\nassert vidmem.features.usable\nassert vidmem.features.flow",
         "from vidmem.motion import *\nassert NaturalMotionFilter and ofs_k",
         "import vidmem.motion\nassert {'ofs_k', 'FlowFeatures'} <= {*dir(vidmem.motion)}",
         "import pickle, vidmem.motion as m\nassert pickle.loads(pickle.dumps(m.ofs_k)) is m.ofs_k",

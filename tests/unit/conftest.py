@@ -38,7 +38,7 @@ def open_folder():
 @pytest.fixture
 def adapter(tiny_pipeline):
     """The tiny pipeline with guidance, three steps, batches of two."""
-    from vidmem.generation.adapter import GenerationSpec, PipelineAdapter
+    from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter
 
     spec = GenerationSpec("TextToVideoSDPipeline", str(tiny_pipeline), steps=3, guidance=3.0, frames=3, size=(32, 32), batch=2)
     return PipelineAdapter(spec, 0)
@@ -48,8 +48,8 @@ def adapter(tiny_pipeline):
 def near_clips(stream, tmp_path):
     """Descriptors of forty clips by name, and opened queries near nine of them."""
     from search_corpus import descriptors, save_corpus
-    from vidmem.features.clip_features import load_features
-    from vidmem.features.descriptors import normalise
+    from vidmem._extract.clip_features import load_features
+    from vidmem._extract.descriptors import normalise
 
     clips = descriptors(stream)
     clips["c07"] = clips["c03"].copy()  # exact duplicates: a tie wherever they are found
@@ -76,8 +76,8 @@ def captioned():
 def curated(captioned, tmp_path):
     """Prompts of these captions and of a hostile list, curated."""
     from captioned_clips import signals
-    from vidmem.prompts.curation import curate
-    from vidmem.prompts.prompt_lists import load_prompt_list
+    from vidmem._models.prompts.curation import curate
+    from vidmem._models.prompts.prompt_lists import load_prompt_list
 
     listed = pd.DataFrame({"prompt": ["A dog!", *HOSTILE, ""], "label": ["VM|x", *["<b>N</b>"] * 10, ""], "target": "http://a"})
     extra = load_prompt_list(write(tmp_path / "l.jsonl", listed), source="a paper", licence="MIT").table.assign(source="extra")
@@ -120,5 +120,5 @@ def films(tmp_path) -> dict:
 def user_cache(tmp_path_factory, monkeypatch, request):
     """An empty cache of weights: a test neither depends on what its user has downloaded, nor adds to it."""
     folder = tmp_path_factory.getbasetemp() / f"cache-{id(request.node)}"
-    monkeypatch.setattr("vidmem.base._weights.user_cache_path", lambda name: folder)
+    monkeypatch.setattr("vidmem._weights.fetch.user_cache_path", lambda name: folder)
     return folder

@@ -55,7 +55,7 @@ def test_no_script_loads_a_heavy_package_at_once():
 
 def test_the_plan_of_a_run_loads_no_heavy_package():
     """The process that plans a run checks and estimates it. What it loads, it holds in memory beside all jobs."""
-    planning = {file: heavy(file, later=True) for file in (SCRIPTS / "vidmem/planning").glob("*.py")}
+    planning = {file: heavy(file, later=True) for file in (SCRIPTS / "vidmem/_workflow").rglob("*.py")}
     rules = "\n".join(file.read_text() for file in (ROOT / "rules").rglob("*.smk"))
     named = {name.replace(".", "/") for name in re.findall(r"^ *from (vidmem[\w.]*) import", rules, re.MULTILINE)}
     planning |= {file: heavy(file) for name in named if (file := SCRIPTS / f"{name}.py").is_file()}
@@ -65,12 +65,12 @@ def test_the_plan_of_a_run_loads_no_heavy_package():
 
 def test_folders_and_samples_are_listed_with_the_standard_library():
     """The workflow lists them at every start."""
-    for name in ("corpus/_samples", "corpus/listing", "planning/_sides"):
+    for name in ("_datasets/samples", "_datasets/listing", "_workflow/setup/sides"):
         assert {package.partition(".")[0] for package in loads(SCRIPTS / f"vidmem/{name}.py")} - sys.stdlib_module_names == (
-            {"yaml"} if name == "planning/_sides" else set()
+            {"yaml"} if name == "_workflow/setup/sides" else set()
         )
 
 
 def test_an_import_through_the_library_is_seen():
-    assert "torch" in heavy(SCRIPTS / "vidmem/inversion/repeats.py")
-    assert "seaborn" in heavy(SCRIPTS / "vidmem/exhibits/inversion.py", later=True)
+    assert "torch" in heavy(SCRIPTS / "vidmem/_models/inversion/repeats.py")
+    assert "seaborn" in heavy(SCRIPTS / "vidmem/_report/exhibits/inversion.py", later=True)

@@ -2,8 +2,8 @@
 
 import pytest
 
-from vidmem.features.clip_features import load_features
-from vidmem.features.content import gsscd
+from vidmem._extract.clip_features import load_features
+from vidmem._metrics.content import gsscd
 from workflow_helpers import ROOT
 
 pytestmark = pytest.mark.slow

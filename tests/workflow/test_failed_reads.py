@@ -12,14 +12,14 @@ import yaml
 
 from museum.make import MUSEUM, unpack
 from small_data import write_clip
-from vidmem.base import store
-from vidmem.base.checksums import recipe_of
+from vidmem._base import store
+from vidmem._base.checksums import recipe_of
 
 CALL = ("--configfile", "own.yaml", "--cores", "2")
 DATA = "results/own/data"
 TARGETS = (f"{DATA}/generated-text/0.clips.parquet", f"{DATA}/generated-made/0.clips.parquet",
            f"{DATA}/corpus-own/shards-content.json")  # fmt: skip
-READER = "workflow_scripts/vidmem/corpus/decode.py"
+READER = "workflow_scripts/vidmem/_video/decode.py"
 OPENING = "    with open_footage(file, _look) as video:\n"
 CONFIG = {
     "run": "own", "shards": 2, "sample_shards": 1, "descriptors": {"preset": "sscd-distilled-160"},

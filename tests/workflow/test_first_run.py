@@ -11,9 +11,9 @@ import skimage.data
 from PIL import Image
 
 from file_server import serving, write_wheel
-from vidmem import command
-from vidmem.base._fetching.pinned import DEFAULT, META, WEIGHTS, weights_hash
-from vidmem.base.store import hash_file
+from vidmem._base.store import hash_file
+from vidmem._cli import command
+from vidmem._weights.pinned import DEFAULT, META, WEIGHTS, weights_hash
 
 OF_WHEEL = WEIGHTS[DEFAULT].sha256
 FOLDERS = ("--training", "clips", "--generated", "samples")
@@ -34,7 +34,7 @@ def folder(project, hosts, meta_file):
     """A copy of the project without weights, in which Meta's host and the hash of its file are those of the tests."""
     folder = project()
     (folder / "results/weights").unlink()
-    pins = folder / "workflow_scripts/vidmem/base/_fetching/pinned.py"
+    pins = folder / "workflow_scripts/vidmem/_weights/pinned.py"
     text = pins.read_text().replace(WEIGHTS[META].url.rpartition("/")[0], hosts.url)
     pins.write_text(text.replace(WEIGHTS[META].sha256, hash_file(meta_file)))
     for name in ("clips", "samples"):

@@ -9,8 +9,8 @@ import pytest
 import yaml
 
 import vidmem
-from vidmem.detection.detectors import load_detector
-from vidmem.features.statistics import share_interval
+from vidmem._base.statistics import share_interval
+from vidmem._detection.detectors import load_detector
 from workflow_helpers import ROOT
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("default_audit")]

@@ -7,7 +7,7 @@ import pytest
 
 from museum.make import QUICK, write_photograph
 from training_sets import contents, write_set
-from vidmem.command import snakemake_call
+from vidmem._cli.command import snakemake_call
 
 
 @pytest.mark.slow

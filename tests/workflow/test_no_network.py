@@ -9,7 +9,7 @@ import sys
 import pytest
 
 from long_videos import EDITS, seconds, write
-from vidmem.base._telemetry import OPT_OUTS
+from vidmem._base.telemetry import OPT_OUTS
 
 ISOLATED = ["unshare", "--map-root-user", "--net"]
 """Starts a command in a network namespace of its own, which has no route."""

@@ -9,14 +9,14 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem.analysis._decide.table import judged
-from vidmem.analysis._segments import matches_table
-from vidmem.analysis._statement import save_verdict
-from vidmem.analysis.clip_rows import training_clips
-from vidmem.analysis.gate import compare_verdicts
-from vidmem.base.store import load_table, save_csv, save_table
-from vidmem.config import complete_config
-from vidmem.exhibits import _report, report_page
+from vidmem._base.store import load_table, save_csv, save_table
+from vidmem._config.schema import complete_config
+from vidmem._decide.table import judged
+from vidmem._report.clip_rows import training_clips
+from vidmem._report.gate import compare_verdicts
+from vidmem._report.match_rows import matches_table
+from vidmem._report.pages import report, report_page
+from vidmem._report.statement import save_verdict
 from workflow_helpers import run_of, smoke_config
 
 MODEL, LABEL = "tiny-text", "Tiny text-to-video"
@@ -59,9 +59,9 @@ def test_all_outputs_count_alike(audit, seed, monkeypatch):
     save_verdict(run, folder / "verdict.json", folder / "statement.md")
     save_csv(folder / "tables/matches.csv", matches := matches_table(run))
     save_csv(folder / "tables/clips.csv", training := training_clips(run))
-    monkeypatch.setattr(_report, "previews", lambda *_: ())
+    monkeypatch.setattr(report, "previews", lambda *_: ())
     monkeypatch.setattr(report_page, "_LONGEST_JSON", 10**9)
-    _report.write_report(run, str(folder / "report.html"), "", 1)
+    report.write_report(run, str(folder / "report.html"), "", 1)
     verdict, page = json.loads((folder / "verdict.json").read_text()), (folder / "report.html").read_text()
     on_page = json.loads(re.search(r'id="data">(.*?)</script>', page, re.S)[1])
 

@@ -12,7 +12,7 @@ import skimage.data
 import yaml
 
 from long_videos import FPS, write
-from vidmem.command import snakemake_call
+from vidmem._cli.command import snakemake_call
 
 
 def clip(photograph, times, pan=0, turn=1.0):

@@ -8,9 +8,9 @@ import pandas as pd
 import pytest
 import yaml
 
-from vidmem.base.store import hash_file
-from vidmem.models.families.records import FAMILIES
-from vidmem.planning.estimate import parse_job_stats
+from vidmem._base.store import hash_file
+from vidmem._models.families.records import FAMILIES
+from vidmem._workflow.estimate.cost import parse_job_stats
 from workflow_helpers import ROOT, config_in
 
 SMALL = sorted(path.stem for path in (ROOT / "tests/config").glob("*.yaml") if path.stem not in ("smoke", "hub", "adapted"))

@@ -11,9 +11,9 @@ import vidmem
 from long_videos import seconds, write
 from robot_sets import robot_set
 from trainer_folders import encoded, fill, view
-from vidmem.corpus.listing import list_corpus
-from vidmem.planning._sides import settle
-from vidmem.planning.folder_audit import _completed, write_audit
+from vidmem._datasets.listing import list_corpus
+from vidmem._workflow.setup.folder_audit import _completed, write_audit
+from vidmem._workflow.setup.sides import settle
 
 FAST = {"descriptors": "sscd-distilled-160", "progress": False, "cache": False}
 

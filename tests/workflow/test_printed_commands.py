@@ -32,7 +32,7 @@ def test_the_report_is_of_the_configuration_of_the_run(finished, run):
 
 
 def test_results_of_another_recipe_are_made_again_by_the_command(finished, run):
-    from vidmem.base.store import load_table, save_table, write_as
+    from vidmem._base.store import load_table, save_table, write_as
 
     wanted = "results/smoke/data/corpus-tiny/0.clips.parquet"
     table = load_table(finished / wanted)

@@ -22,11 +22,11 @@ from museum.make import MUSEUM, releases_in, unpack
 from refusals import refused
 from trainer_folders import fill, view
 from vidmem._api.inputs import many_items
-from vidmem.command import snakemake_call
-from vidmem.corpus.layouts import list_folder
-from vidmem.corpus.reading import read_item
-from vidmem.planning.estimate import parse_job_stats
-from vidmem.search import _indexing
+from vidmem._cli.command import snakemake_call
+from vidmem._datasets.layouts import list_folder
+from vidmem._datasets.reading import read_item
+from vidmem._extract import indexing
+from vidmem._workflow.estimate.cost import parse_job_stats
 from workflow_helpers import ROOT
 
 FAST = "sscd-distilled-160"
@@ -126,7 +126,7 @@ def assert_equal(result, stored):
 
 
 def test_a_scan_of_videos_equals_the_workflow_and_starts_no_process(folder, audited, monkeypatch):
-    monkeypatch.setattr("vidmem.analysis.verdict.code_commit", lambda folder: None)
+    monkeypatch.setattr("vidmem._report.verdict.code_commit", lambda folder: None)
     monkeypatch.setattr(subprocess, "Popen", None)
     result = vidmem.scan(folder / "clips", str(folder / "samples"), descriptors=FAST, progress=False)
     stored = vidmem.load_results(folder / "results/samples")
@@ -218,7 +218,7 @@ def test_a_scan_takes_a_gpu_as_the_command_does(folder, monkeypatch):
         with pytest.raises(vidmem.VidmemError, match=told):
             preset(device=device)
     monkeypatch.setenv("VIDMEM_PRETEND_GPUS", "1")
-    monkeypatch.setattr(_indexing, "plain_descriptors", lambda *_: np.zeros((1, 512), np.float32))
+    monkeypatch.setattr(indexing, "plain_descriptors", lambda *_: np.zeros((1, 512), np.float32))
     assert (preset(), preset(device="cpu")) == ({"sscd-288-gpu"}, {"sscd-288"})
     assert os.environ["CUDA_VISIBLE_DEVICES"] == ""
 
@@ -229,7 +229,7 @@ def test_a_scan_imports_nothing_that_generates_or_draws(folder):
     ended = subprocess.run([sys.executable, "-c", program], cwd=folder, env=environment, capture_output=True, text=True)
     modules = [name for name in ended.stdout.split() if name.partition(".")[0] == "vidmem"]
     assert "vidmem._pipeline.steps" in modules, ended.stderr[-2000:]
-    assert not [name for name in modules if re.match(r"vidmem\.(generation|inversion|detection|exhibits|models)", name)]
+    assert not [name for name in modules if re.match(r"vidmem\.(_models|_detection|_report\.(exhibits|pages))", name)]
     assert {"torch", "matplotlib", "snakemake"}.isdisjoint(ended.stdout.split())
 
 
@@ -243,7 +243,7 @@ def test_an_image_that_a_trainer_squashed_is_verified_and_named_by_its_own_file(
 
 
 def test_the_verdict_and_the_statement_name_wrong_samples(monkeypatch):
-    monkeypatch.setattr("vidmem.analysis.verdict._why_wrong", lambda run, name: "its first frame was stretched")
+    monkeypatch.setattr("vidmem._report.verdict._why_wrong", lambda run, name: "its first frame was stretched")
     result = vidmem.scan([view(0), view(1)], [view(2)], descriptors=FAST, progress=False)
     for text in (result.verdict["models"]["generated"]["wrong_samples"], (result.path / "statement.md").read_text()):
         assert "must be generated again: its first frame was stretched" in text

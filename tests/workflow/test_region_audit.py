@@ -7,8 +7,8 @@ import pandas as pd
 import pytest
 import yaml
 
-from vidmem.config import complete_config
-from vidmem.features.regions import Box, overlap_of
+from vidmem._config.schema import complete_config
+from vidmem._video.regions import Box, overlap_of
 from workflow_helpers import config_in, exhibits
 
 CONFIG = {
@@ -28,10 +28,10 @@ CONFIG = {
 
 def make_clips(folder, schema) -> Box:
     """Two clips: one shows a training clip small on a held-out picture, the other that picture alone. Returns the place."""
-    from vidmem.corpus.listing import list_corpus
-    from vidmem.corpus.reading import read_clips
-    from vidmem.exhibits.playable_clips import save_mp4
-    from vidmem.scoring.region_controls import part_copy
+    from vidmem._calibrate.region_controls import part_copy
+    from vidmem._datasets.listing import list_corpus
+    from vidmem._datasets.reading import read_clips
+    from vidmem._report.pages.playable_clips import save_mp4
 
     corpus = complete_config(config_in(folder, "parts.yaml"), schema)["corpora"]["sharp"]
     clips = {row["caption"]: frames for row, frames in read_clips(corpus, "sharp", list_corpus(corpus["sources"]))}

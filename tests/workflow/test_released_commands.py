@@ -8,7 +8,7 @@ import pytest
 import yaml
 from snakemake.cli import parse_args
 
-from vidmem._api.arguments import COMMANDS, SUBJECTS, parse
+from vidmem._cli.arguments import COMMANDS, SUBJECTS, parse
 from workflow_helpers import ROOT, SMOKE
 
 RELEASED = yaml.safe_load((ROOT / "tests/golden/released.yaml").read_text())

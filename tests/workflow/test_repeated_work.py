@@ -18,14 +18,17 @@ from PIL import Image
 import vidmem
 from long_videos import FPS, film, seconds, write
 from vidmem._api.results import read_matches
+from vidmem._base import cache as _cache
+from vidmem._cli.command import snakemake_call
+from vidmem._datasets import reading
+from vidmem._datasets import recording as _recording
+from vidmem._datasets.item import Place
+from vidmem._datasets.places import part_text
+from vidmem._extract import indexing
 from vidmem._pipeline import records
-from vidmem.base import _cache
-from vidmem.command import snakemake_call
-from vidmem.corpus import _recording, decode, reading, video
-from vidmem.corpus._pictures import USUAL
-from vidmem.corpus._places import part_text
-from vidmem.corpus.item import Place
-from vidmem.search import _indexing, _motion_segments
+from vidmem._search import motion_segments
+from vidmem._video import decode, video
+from vidmem._video.pictures import USUAL
 
 FAST = {"descriptors": "sscd-distilled-160", "progress": False}
 TRAINING = {"one.mp4": lambda: seconds("one", 0, 12), "two.mp4": lambda: film("two")}
@@ -58,8 +61,8 @@ def work(monkeypatch):
     pictures, read, load, align = (
         _recording.Recording._decoded,
         reading._read,
-        _indexing.load_encoder,
-        _motion_segments.best_alignments,
+        indexing.load_encoder,
+        motion_segments.best_alignments,
     )
 
     def counted_pictures(recording, numbers):
@@ -82,8 +85,8 @@ def work(monkeypatch):
 
     monkeypatch.setattr(_recording.Recording, "_decoded", counted_pictures)
     monkeypatch.setattr(reading, "_read", counted_read)
-    monkeypatch.setattr(_indexing, "load_encoder", counted_encoder)
-    monkeypatch.setattr(_motion_segments, "best_alignments", counted_alignments)
+    monkeypatch.setattr(indexing, "load_encoder", counted_encoder)
+    monkeypatch.setattr(motion_segments, "best_alignments", counted_alignments)
     return done
 
 

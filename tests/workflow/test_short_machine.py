@@ -13,9 +13,9 @@ from PIL import Image
 import vidmem
 from long_videos import write
 from trainer_folders import fill, listed, pan, read_all, view
-from vidmem.base._machine_faults import MachineError
-from vidmem.corpus import video
-from vidmem.features import descriptors, flow
+from vidmem._base.machine.faults import MachineError
+from vidmem._extract import descriptors, flow
+from vidmem._video import video
 from workflow_helpers import SMOKE
 
 pytestmark = pytest.mark.usefixtures("no_pauses")
@@ -72,7 +72,7 @@ def test_a_gpu_that_is_full_for_a_moment_loses_no_training_image(monkeypatch):
     monkeypatch.setenv("VIDMEM_PRETEND_GPUS", "1")
     full = torch.OutOfMemoryError("CUDA out of memory")
     calls = break_calls(monkeypatch, torch.nn.functional, "conv2d", full, lambda number: number == 1)
-    monkeypatch.setattr("vidmem.search._indexing._shipped", lambda _: torch.zeros(1, 512).numpy())
+    monkeypatch.setattr("vidmem._extract.indexing._shipped", lambda _: torch.zeros(1, 512).numpy())
     found = vidmem.compare(view(0), view(0), descriptors="sscd-288-gpu", progress=False)
     assert (found.verified, len(calls) > 1) == (True, True)
 
@@ -93,7 +93,7 @@ def test_a_file_that_states_an_absurd_size_is_damaged_unless_memory_is_short(tmp
     (tmp_path / "a.mp4").write_bytes(content)
     ((row, _),) = read_all(tmp_path).values()
     assert "Cannot allocate memory" in row["reason"]
-    monkeypatch.setattr("vidmem.corpus.container.can_allocate", lambda size: False)
+    monkeypatch.setattr("vidmem._video.container.can_allocate", lambda size: False)
     with pytest.raises(MachineError, match="a.mp4"):
         read_all(tmp_path)
 

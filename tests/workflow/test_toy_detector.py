@@ -6,10 +6,10 @@ import pandas as pd
 import pytest
 from sklearn.metrics import roc_auc_score
 
-from vidmem.config import complete_config, load_schema
-from vidmem.exhibits.detection import make
-from vidmem.generation.detector_records import DETECTORS, DetectorRecord, register_detector
-from vidmem.planning.registries import registered_names
+from vidmem._config.schema import complete_config, load_schema
+from vidmem._models.generation.detector_records import DETECTORS, DetectorRecord, register_detector
+from vidmem._report.exhibits.detection import make
+from vidmem._workflow.registries import registered_names
 from workflow_helpers import run_of, smoke_config
 
 TOY = DetectorRecord(

@@ -8,13 +8,13 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem.config import complete_config, load_schema
+from vidmem._config.schema import complete_config, load_schema
+from vidmem._extract.clip_features import listed_features, reference_clips
+from vidmem._metrics import registry as metrics
+from vidmem._metrics.content import FrameMatch
+from vidmem._report.exhibits.validation import make
+from vidmem._workflow.registries import registered_names
 from vidmem.errors import VidmemError
-from vidmem.exhibits.validation import make
-from vidmem.features import metrics
-from vidmem.features.clip_features import listed_features, reference_clips
-from vidmem.features.content import FrameMatch
-from vidmem.planning.registries import registered_names
 from workflow_helpers import run_of, smoke_config
 
 SET, THRESHOLD = "generated-tiny-text", 0.4

@@ -12,9 +12,9 @@ import pytest
 import yaml
 
 from trainer_folders import animated, fill, grid, pan, photograph, view
-from vidmem.analysis._text import lost_seconds
-from vidmem.analysis.gate import check_complete, compare_verdicts
-from vidmem.command import snakemake_call
+from vidmem._cli.command import snakemake_call
+from vidmem._decide.text import lost_seconds
+from vidmem._report.gate import check_complete, compare_verdicts
 from vidmem.errors import VidmemError
 
 QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]
@@ -112,7 +112,7 @@ def test_the_gate_names_what_a_release_read_otherwise(audited, mark, unaware, aw
         list(compare_verdicts(now, old, section, 0.95))
 
 
-READER = "workflow_scripts/vidmem/corpus/decode.py"
+READER = "workflow_scripts/vidmem/_video/decode.py"
 AS_RELEASED = """
 def is_picture(file, by_name):
     return True

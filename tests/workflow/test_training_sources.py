@@ -5,8 +5,8 @@ import pytest
 from PIL import Image
 
 import vidmem
-from vidmem.scoring import _sources
-from vidmem.search._indexing import Describer
+from vidmem._calibrate import sources as _sources
+from vidmem._extract.indexing import Describer
 
 N_SOURCES, N_MEMORIZED = 24, 6
 

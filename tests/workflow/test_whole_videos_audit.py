@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from long_videos import EDITS, film, seconds, write
-from vidmem.command import snakemake_call
+from vidmem._cli.command import snakemake_call
 from workflow_helpers import SMOKE
 
 FOLDERS = ["--training", "training", "--generated", "made"]

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from .base._telemetry import turn_off_telemetry
+from ._base.telemetry import turn_off_telemetry
+from ._compat import old_names  # noqa: F401 (installs its import hook)
 from .errors import VidmemError
-from .past import old_names  # noqa: F401 (installs its import hook)
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -19,8 +19,8 @@ if TYPE_CHECKING:
     from ._api.calls import compare, scan
     from ._api.duplicates import Duplicates, duplicates, split
     from ._api.results import Comparison, Result, load_results
-    from .detection.guard import Detector, Guard
-    from .detection.watch import Watch
+    from ._detection.guard import Detector, Guard
+    from ._detection.watch import Watch
 
 __version__ = "0.4.0"
 __all__ = [
@@ -53,7 +53,7 @@ def __dir__() -> list[str]:
 
 
 def _require(call: str) -> None:
-    from .base._installed import require
+    from ._base.machine.installed import require
 
     require(f"vidmem.{call}")
 
@@ -66,7 +66,7 @@ def load_pipeline(pipeline: str, path: Path | str) -> diffusers.DiffusionPipelin
         path: folder.
     """
     _require("load_pipeline")
-    from .models.loading import GenerationSpec, load_pipeline
+    from ._models.loading import GenerationSpec, load_pipeline
 
     return load_pipeline(GenerationSpec(pipeline, str(path)))
 
@@ -83,10 +83,10 @@ def guard(
         action: 'flag', 'stop', 'mitigate' or 'check'.
 
     Returns:
-        The guarded pipeline; see vidmem.detection.guard.Guard.
+        The guarded pipeline; see vidmem._detection.guard.Guard.
     """
     _require("guard")
-    from .detection.guard import guard  # torch is imported only where it is used
+    from ._detection.guard import guard  # torch is imported only where it is used
 
     return guard(pipeline, detector, rate, action)
 
@@ -98,9 +98,9 @@ def watch(pipeline: diffusers.DiffusionPipeline, corpus: Path | str, every: int 
         pipeline: pipeline of diffusers with the networks that are trained.
         corpus: folder or list of the training clips.
         every: steps between evaluations; None for as many as 2 % of the training's time allow.
-        settings: see vidmem.detection.watch.Watch.
+        settings: see vidmem._detection.watch.Watch.
     """
     _require("watch")
-    from .detection.watch import Watch
+    from ._detection.watch import Watch
 
     return Watch(pipeline, corpus, every, **settings)

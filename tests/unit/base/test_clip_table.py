@@ -2,7 +2,7 @@
 
 import pytest
 
-from vidmem.base.clip_table import clip_row, clip_table
+from vidmem._base.clip_table import clip_row, clip_table
 from vidmem.errors import VidmemError
 
 

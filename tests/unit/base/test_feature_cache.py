@@ -13,9 +13,9 @@ import pytest
 from filelock import FileLock
 
 from refusals import refused
-from vidmem.base import _cache
-from vidmem.base._cache import Cache, Entry, chosen_cache, content_hash, get_all, load_all, using
-from vidmem.base.store import hash_file
+from vidmem._base import cache
+from vidmem._base.cache import Cache, Entry, chosen_cache, content_hash, get_all, load_all, using
+from vidmem._base.store import hash_file
 
 
 def value_of(number, size=2000):
@@ -54,12 +54,12 @@ def test_a_value_comes_back_exactly(folder):
 
 def test_many_entries_are_few_files_that_only_their_owner_reads(folder):
     assert (len(fill(range(2000))), fill(range(2000))) == (2000, [])
-    assert (len([*folder.iterdir()]) <= 2 * _cache.N_FILES, stat.S_IMODE(folder.stat().st_mode)) == (True, 0o700)
+    assert (len([*folder.iterdir()]) <= 2 * cache.N_FILES, stat.S_IMODE(folder.stat().st_mode)) == (True, 0o700)
 
 
 def test_other_code_has_other_entries(folder, monkeypatch):
     fill([1])
-    monkeypatch.setattr(_cache, "_code", lambda: b"another version")
+    monkeypatch.setattr(cache, "_code", lambda: b"another version")
     assert fill([1]) == [1]
 
 
@@ -111,7 +111,7 @@ def test_writers_that_race_and_are_killed_harm_nobody(tmp_path):
         writer.start()
     with using(Cache(tmp_path, 0.02)):
         deadline = time.monotonic() + 120
-        while len([*tmp_path.glob("*.sqlite")]) < _cache.N_FILES and time.monotonic() < deadline:
+        while len([*tmp_path.glob("*.sqlite")]) < cache.N_FILES and time.monotonic() < deadline:
             time.sleep(0.05)
         fill(range(200), 50_000)
         for writer in writers:
@@ -123,11 +123,11 @@ def test_writers_that_race_and_are_killed_harm_nobody(tmp_path):
 
 
 def test_a_lock_that_is_not_released_costs_one_wait(folder, monkeypatch, caplog):
-    monkeypatch.setattr(_cache, "MAX_WAIT_S", 0.05)
+    monkeypatch.setattr(cache, "MAX_WAIT_S", 0.05)
     fill([1])
-    with FileLock(folder / f"{Entry(1).key[0] % _cache.N_FILES:02d}.lock"):
+    with FileLock(folder / f"{Entry(1).key[0] % cache.N_FILES:02d}.lock"):
         assert fill([1]) == [1]
-        monkeypatch.setattr(_cache, "locked", None)
+        monkeypatch.setattr(cache, "locked", None)
         assert fill([1]) == [1]
     assert caplog.text.count("is left out") == 1
 
@@ -141,7 +141,7 @@ def test_a_folder_that_cannot_be_made_only_costs_time(tmp_path, caplog):
 
 @pytest.mark.parametrize("settled_s", [0, 1000])
 def test_a_changed_file_has_another_hash_even_with_its_size_and_date(folder, tmp_path, monkeypatch, settled_s):
-    monkeypatch.setattr(_cache, "SETTLED_S", settled_s)
+    monkeypatch.setattr(cache, "SETTLED_S", settled_s)
     file, reads = tmp_path / "a.mp4", []
 
     def known():
@@ -164,16 +164,16 @@ def test_nothing_is_kept_of_a_file_that_changes_while_it_is_read(folder):
 
 def test_a_disk_that_is_nearly_full_is_still_read_and_is_named_once(folder, monkeypatch, caplog):
     fill([1])
-    monkeypatch.setattr(_cache, "MIN_FREE_BYTES", 10**18)
+    monkeypatch.setattr(cache, "MIN_FREE_BYTES", 10**18)
     assert (fill([2]), fill([1, 2])) == ([2], [2])
-    assert (caplog.text.count("has stopped saving: its disk is nearly full"), _cache.claim_room(1, 1)) == (1, False)
+    assert (caplog.text.count("has stopped saving: its disk is nearly full"), cache.claim_room(1, 1)) == (1, False)
 
 
 @pytest.mark.parametrize("trial", [OSError(errno.EDQUOT, "Disk quota exceeded"), None])
 def test_a_used_quota_is_named_once_and_the_frames_make_room(folder, monkeypatch, caplog, trial):
     fill(range(50))
     fill(range(50, 150), 50_000, are_frames=True)
-    monkeypatch.setattr(_cache, "refusal_to_grow", lambda *_: trial)
+    monkeypatch.setattr(cache, "refusal_to_grow", lambda *_: trial)
     limits = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (2_000_000, limits[1]))  # SQLite reports this as it does a quota
     try:
@@ -221,9 +221,9 @@ def test_keys_have_the_version_of_whatever_provides_a_library(tmp_path, monkeypa
     (record := tmp_path / f"{name}-1.0.dist-info").mkdir()
     for file, text in files.items():
         (record / file).write_text(text)
-    before = _cache._code.__wrapped__()
+    before = cache._code.__wrapped__()
     record.rename(tmp_path / f"{name}-1.1.dist-info")
-    assert (_cache._code.__wrapped__() != before) == counts
+    assert (cache._code.__wrapped__() != before) == counts
 
 
 def test_the_settings(tmp_path, monkeypatch):

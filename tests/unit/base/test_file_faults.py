@@ -6,8 +6,8 @@ import shutil
 import pytest
 
 from permissions import ordinary_user
-from vidmem.base.file_faults import file_fault
-from vidmem.base.list_files import open_list, read_header
+from vidmem._base.file_faults import file_fault
+from vidmem._base.lists.list_files import open_list, read_header
 from vidmem.errors import VidmemError
 
 ABSENT = {

@@ -4,7 +4,7 @@ import logging
 import subprocess
 import sys
 
-from vidmem.base.logs import LONGEST, Lines
+from vidmem._base.logs import LONGEST, Lines
 from workflow_helpers import ROOT
 
 
@@ -21,7 +21,7 @@ def told(tmp_path, statement):
     scripts = ROOT / "workflow_scripts"
     code = f"""import sys; sys.path.insert(0, {str(scripts)!r})
 from vidmem.errors import VidmemError
-from vidmem.base.logs import start_logging
+from vidmem._base.logs import start_logging
 start_logging({str(tmp_path / "job.log")!r}, {str(scripts)!r}, {{}})
 {statement}"""
     result = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True)

@@ -9,12 +9,12 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem.base.checksums import recipe_of
-from vidmem.base.list_files import read_list
-from vidmem.base.seeding import seed_of, torch_stream
-from vidmem.base.shards import load_shards, save_shards
-from vidmem.base.stale_files import PLAN, PLANNED, check_recipes, digest_parameters, job_recipe, outdate, redate
-from vidmem.base.store import (
+from vidmem._base.checksums import recipe_of
+from vidmem._base.lists.list_files import read_list
+from vidmem._base.seeding import seed_of, torch_stream
+from vidmem._base.shards import load_shards, save_shards
+from vidmem._base.stale_files import PLAN, PLANNED, check_recipes, digest_parameters, job_recipe, outdate, redate
+from vidmem._base.store import (
     ArrayWriter,
     CheckedArray,
     load_array,
@@ -31,8 +31,8 @@ from vidmem.base.store import (
     write_atomic,
     writing,
 )
+from vidmem._extract.clip_features import load_features
 from vidmem.errors import VidmemError
-from vidmem.features.clip_features import load_features
 
 
 @pytest.mark.parametrize("blocks", [[3, 2], [0], [1] * 7, []])

@@ -10,11 +10,11 @@ from diffusers.hooks import apply_group_offloading
 from PIL import Image
 
 import checkpoints
-from vidmem.detection.adjustment import AdjustmentPlan
-from vidmem.detection.detectors import Detector
-from vidmem.detection.guard import Guard
-from vidmem.detection.watch import Look, Watch
-from vidmem.models._precision import networks_of
+from vidmem._detection.adjustment import AdjustmentPlan
+from vidmem._detection.detectors import Detector
+from vidmem._detection.guard import Guard
+from vidmem._detection.watch import Look, Watch
+from vidmem._models.precision import networks_of
 
 CALL = {"num_inference_steps": 2, "height": 32, "width": 32}
 

@@ -8,11 +8,11 @@ import torch
 
 from checkpoints import SHAPES
 from refusals import refused
-from vidmem.detection import called_model
-from vidmem.detection.called_model import CalledModel
-from vidmem.generation.adapter import GenerationSpec, PipelineAdapter, Request
-from vidmem.inversion.adapters import InvertibleModel
-from vidmem.inversion.orientation import upright_evidence
+from vidmem._detection import called_model
+from vidmem._detection.called_model import CalledModel
+from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter, Request
+from vidmem._models.inversion.adapters import InvertibleModel
+from vidmem._models.inversion.orientation import upright_evidence
 
 KNOWN = ("StableDiffusionPipeline", "StableDiffusion3Pipeline", "TextToVideoSDPipeline")
 OTHERS = ("StableDiffusionXLPipeline", "CogVideoXPipeline", "WanPipeline", "LattePipeline", "HunyuanVideoPipeline",

@@ -7,8 +7,8 @@ import pandas as pd
 import pytest
 
 from guidance_cases import INTERVAL, guidance_table, probe_rows, some_prompts
-from vidmem.detection.detectors import Detector, load_detector, save_detectors
-from vidmem.detection.evaluation import (
+from vidmem._detection.detectors import Detector, load_detector, save_detectors
+from vidmem._detection.evaluation import (
     COLUMNS,
     Calls,
     as_table,
@@ -23,8 +23,8 @@ from vidmem.detection.evaluation import (
     sample_numbers,
     why_not_defined,
 )
+from vidmem._models.generation.detector_records import DETECTORS
 from vidmem.errors import VidmemError
-from vidmem.generation.detector_records import DETECTORS
 
 
 def test_magnitudes_are_means_of_means(stream):
@@ -106,7 +106,7 @@ def test_the_combined_detector_never_sees_the_target_it_judges():
     index = [f"p{n}" for n in range(200)]
     values = pd.DataFrame(place, columns=["content", "motion"], index=index)
     scores = combined_scores(values, pd.Series(labels, index), pd.Series(targets, index), 0)
-    from vidmem.features.statistics import auc
+    from vidmem._base.statistics import auc
 
     assert auc(scores[labels].to_numpy(), scores[~labels].to_numpy()) < 0.7
     assert scores.notna().all()

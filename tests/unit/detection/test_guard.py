@@ -8,12 +8,12 @@ import torch
 
 import vidmem
 from first_steps import REQUESTS, first_steps
-from vidmem.base.seeding import torch_stream
-from vidmem.detection.adjustment import AdjustmentPlan
-from vidmem.detection.detectors import Detector, save_detectors
-from vidmem.detection.guard import Guard, samples_of
+from vidmem._base.seeding import torch_stream
+from vidmem._detection.adjustment import AdjustmentPlan
+from vidmem._detection.detectors import Detector, save_detectors
+from vidmem._detection.guard import Guard, samples_of
+from vidmem._models.generation.guidance import guidance_magnitudes, with_settings
 from vidmem.errors import VidmemError
-from vidmem.generation.guidance import guidance_magnitudes, with_settings
 
 CALL = {"num_frames": 3, "height": 32, "width": 32, "num_inference_steps": 3, "output_type": "np"}
 
@@ -168,6 +168,6 @@ def test_what_cannot_be_mitigated_is_refused_before_a_call(adapter, tmp_path):
 
 
 def test_an_unknown_noising_is_an_error_that_names_the_other_detector(adapter, monkeypatch):
-    monkeypatch.setattr("vidmem.generation.stability.known_path", lambda *given: None)
+    monkeypatch.setattr("vidmem._models.generation.stability.known_path", lambda *given: None)
     with pytest.raises(VidmemError, match="use the detector 'content'"):
         stability_of(adapter)("a red ball", **CALL)

@@ -7,8 +7,9 @@ import pandas as pd
 import pytest
 import torch
 
-from vidmem.base.clip_table import clip_row, clip_table
-from vidmem.detection.adjustment import (
+from vidmem._base.clip_table import clip_row, clip_table
+from vidmem._base.statistics import IntervalRule
+from vidmem._detection.adjustment import (
     ADJUSTMENT_COLUMNS,
     AdjustmentPlan,
     FirstStep,
@@ -17,14 +18,13 @@ from vidmem.detection.adjustment import (
     adjustment_table,
     mark_undefined,
 )
-from vidmem.detection.detectors import Detector, save_detectors
-from vidmem.detection.mitigation import COLUMNS, Side, harmless_magnitude, mitigation_row, most_copied
+from vidmem._detection.detectors import Detector, save_detectors
+from vidmem._detection.mitigation import COLUMNS, Side, harmless_magnitude, mitigation_row, most_copied
+from vidmem._extract.clip_features import ClipFeatures
+from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter, Request
+from vidmem._search.scores import COLUMNS as SCORES
+from vidmem._search.scores import VerdictRule
 from vidmem.errors import VidmemError
-from vidmem.features.clip_features import ClipFeatures
-from vidmem.features.statistics import IntervalRule
-from vidmem.generation.adapter import GenerationSpec, PipelineAdapter, Request
-from vidmem.scoring.scores import COLUMNS as SCORES
-from vidmem.scoring.scores import VerdictRule
 
 TEXTS = ["a red ball", "two cats on a wall", "a ball and a cat", ""]
 REQUESTS = [Request(f"p{number}", text, 0) for number, text in enumerate(TEXTS)]
@@ -175,8 +175,8 @@ def test_what_cannot_be_adjusted_is_named(adapter, monkeypatch):
 
 
 def test_images_of_stable_diffusion_are_adjusted(tmp_path):
-    from vidmem.models.families.autoencoder import PatchAutoencoder
-    from vidmem.models.families.reference import build_pipeline
+    from vidmem._models.families.autoencoder import PatchAutoencoder
+    from vidmem._models.families.reference import build_pipeline
 
     torch.manual_seed(0)
     vae = PatchAutoencoder.untrained(8, 8)

@@ -6,12 +6,12 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem.detection import returns
-from vidmem.detection.adjustment import AdjustmentPlan
-from vidmem.detection.returns import COLUMNS, INVERSION, NOISE, ORDINARY, PROMPT, Challenge, Replay, removed
-from vidmem.exhibits.hidden import hidden_lines, hidden_table
-from vidmem.features.statistics import IntervalRule
-from vidmem.generation.adapter import GenerationSpec, PipelineAdapter, Request
+from vidmem._base.statistics import IntervalRule
+from vidmem._detection import returns
+from vidmem._detection.adjustment import AdjustmentPlan
+from vidmem._detection.returns import COLUMNS, INVERSION, NOISE, ORDINARY, PROMPT, Challenge, Replay, removed
+from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter, Request
+from vidmem._report.exhibits.hidden import hidden_lines, hidden_table
 
 
 def test_a_replay_that_is_gone_was_there_before():

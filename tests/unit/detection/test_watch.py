@@ -11,9 +11,9 @@ from PIL import Image
 
 import vidmem
 from refusals import refused
-from vidmem.detection import watch as module
-from vidmem.generation.adapter import GenerationSpec
-from vidmem.models.loading import load_pipeline
+from vidmem._detection import watch as module
+from vidmem._models.generation.adapter import GenerationSpec
+from vidmem._models.loading import load_pipeline
 
 CALL = {"num_inference_steps": 2, "height": 32, "width": 32}
 

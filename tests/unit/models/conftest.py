@@ -8,7 +8,7 @@ import pytest
 
 from checkpoints import SHAPES
 from refusals import IMAGE
-from vidmem.generation.adapter import GenerationSpec
+from vidmem._models.generation.adapter import GenerationSpec
 
 
 @pytest.fixture

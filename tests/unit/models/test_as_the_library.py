@@ -14,12 +14,12 @@ from safetensors.torch import load_file, save_file
 import checkpoints
 from refusals import refused
 from sampling import samples_of
-from vidmem.base.seeding import torch_stream
-from vidmem.generation.adapter import PipelineAdapter, Request
-from vidmem.models._precision import main_dtype
-from vidmem.models.loading import GenerationSpec, load_pipeline
-from vidmem.models.trainings import _last, place_trainings
-from vidmem.past._wrong_models import fault_of
+from vidmem._base.seeding import torch_stream
+from vidmem._compat.wrong_models import fault_of
+from vidmem._models.generation.adapter import PipelineAdapter, Request
+from vidmem._models.loading import GenerationSpec, load_pipeline
+from vidmem._models.precision import main_dtype
+from vidmem._models.trainings import _last, place_trainings
 
 SD, WAN = "StableDiffusionPipeline", "WanPipeline"
 

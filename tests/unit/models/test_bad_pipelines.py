@@ -15,12 +15,12 @@ from safetensors.torch import load_file, save_file
 from refusals import IMAGE, refused
 from sampling import generate
 from text_parts import save_published_t5
+from vidmem._models import loading
+from vidmem._models.families.whole import loading_reports
+from vidmem._models.fingerprint import component_fingerprint, model_fingerprint
+from vidmem._models.generation.adapter import GenerationSpec, Request
+from vidmem._models.loading import load_pipeline, pipeline_class
 from vidmem.errors import VidmemError
-from vidmem.generation.adapter import GenerationSpec, Request
-from vidmem.models import loading
-from vidmem.models.families.whole import loading_reports
-from vidmem.models.fingerprint import component_fingerprint, model_fingerprint
-from vidmem.models.loading import load_pipeline, pipeline_class
 
 
 def test_a_class_that_does_not_exist_is_named_with_the_nearest_that_does():

@@ -10,16 +10,16 @@ import threading
 import pytest
 
 from refusals import refused
-from vidmem.base._weights import WEIGHTS, Weights, fetch_weights
+from vidmem._weights.fetch import WEIGHTS, Weights, fetch_weights
 
 COMMIT = "a" * 40
 # The retries of huggingface_hub wait for half a minute in all.
 FETCH = f"""
 import time
 time.sleep = lambda seconds: None
-from vidmem.corpus.hub_datasets import fetch_source
+from vidmem._datasets.formats.hub_datasets import fetch_source
 from vidmem.errors import VidmemError
-from vidmem.models.download import download
+from vidmem._models.download import download
 source = {{"name": "films", "repository": "org/data", "revision": "{COMMIT}", "path": "data", "fetch": []}}
 for fetch in (lambda: download("org/net", "{COMMIT}"), lambda: fetch_source(source)):
     try:
@@ -62,7 +62,7 @@ def test_the_hub_drops_a_connection(address, root, tmp_path):
 
 
 def test_the_server_of_weights_drops_a_connection(address, tmp_path, monkeypatch):
-    monkeypatch.setattr("vidmem.base._fetching.download.PAUSE_S", 0)
+    monkeypatch.setattr("vidmem._weights.download.PAUSE_S", 0)
     monkeypatch.setitem(WEIGHTS, "toy", Weights("0" * 64, url=f"{address}/weights.pt"))
     refused(lambda: fetch_weights("toy", tmp_path / "w"), f"download of {address}", "Hint: offline?")
     assert (tmp_path / "w.part").exists()  # the next fetch goes on from it

@@ -11,9 +11,9 @@ import pytest
 
 import fetch_model
 from refusals import refused
+from vidmem._models.download import download
+from vidmem._models.fingerprint import model_fingerprint
 from vidmem.errors import VidmemError
-from vidmem.models.download import download
-from vidmem.models.fingerprint import model_fingerprint
 
 INDEX = {"_class_name": "P", "unet": ["diffusers", "U"], "scheduler": ["diffusers", "S"], "safety_checker": [None, None]}
 APART = {

@@ -7,10 +7,10 @@ import pytest
 from earlier_conversions import make_earlier
 from official_layouts import save_official, tiny_official
 from own_checkpoints import LATENT_DIFFUSION_NETWORK, LAVIE_NETWORK, RAMVID_NETWORK, VIDEOCRAFTER_NETWORK, save_base
+from vidmem._compat.conversions import find_conversions, to_correct
+from vidmem._models.conversion import convert_checkpoint
+from vidmem._models.kept_conversions import kept_record, renew_conversion
 from vidmem.errors import VidmemError
-from vidmem.models.conversion import convert_checkpoint
-from vidmem.models.kept_conversions import kept_record, renew_conversion
-from vidmem.past.conversions import find_conversions, to_correct
 
 NETWORKS = {
     "lavie": LAVIE_NETWORK, "videocrafter": VIDEOCRAFTER_NETWORK, "ramvid": RAMVID_NETWORK, "ldm": LATENT_DIFFUSION_NETWORK,

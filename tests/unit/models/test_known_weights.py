@@ -6,12 +6,12 @@ from diffusers import AutoencoderKL, SD3Transformer2DModel, UNet2DConditionModel
 from diffusers.pipelines.stable_diffusion.safety_checker import StableDiffusionSafetyChecker
 from transformers import CLIPConfig, CLIPTextConfig, CLIPTextModel, CLIPTextModelWithProjection, T5Config, T5EncoderModel
 
-from vidmem.models.families.latent_diffusion import Network
-from vidmem.models.families.lavie import LaVieUNet
-from vidmem.models.families.ramvid import RaMViDUNet
-from vidmem.models.families.records import FAMILIES, official_families
-from vidmem.models.families.videocrafter import VideoCrafterUNet
-from vidmem.planning.published_sizes import PUBLISHED
+from vidmem._models.families.latent_diffusion import Network
+from vidmem._models.families.lavie import LaVieUNet
+from vidmem._models.families.ramvid import RaMViDUNet
+from vidmem._models.families.records import FAMILIES, official_families
+from vidmem._models.families.videocrafter import VideoCrafterUNet
+from vidmem._workflow.preflight.published_sizes import PUBLISHED
 
 DOWN = ("CrossAttnDownBlock2D",) * 3 + ("DownBlock2D",)
 UP = ("UpBlock2D",) + ("CrossAttnUpBlock2D",) * 3

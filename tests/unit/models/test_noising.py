@@ -5,7 +5,7 @@ import pytest
 import torch
 from diffusers import DDIMScheduler, FlowMatchEulerDiscreteScheduler
 
-from vidmem.models.noising import DiffusionPath, FlowPath, path_of
+from vidmem._models.noising import DiffusionPath, FlowPath, path_of
 
 
 @pytest.mark.parametrize("prediction", ["epsilon", "v_prediction", "sample"])

@@ -8,8 +8,7 @@ import pytest
 from huggingface_hub import constants
 
 from preflight_cases import COMMIT, write_weights
-from vidmem.errors import VidmemError
-from vidmem.models.saved_files import (
+from vidmem._models.saved_files import (
     count_parameters,
     find_model,
     hub_cache,
@@ -19,6 +18,7 @@ from vidmem.models.saved_files import (
     parameter_counts,
     weight_files,
 )
+from vidmem.errors import VidmemError
 from workflow_helpers import ROOT
 
 

@@ -7,8 +7,8 @@ from inspect import signature
 import pytest
 
 from published_pipelines import CLASSES
-from vidmem.models import loading
-from vidmem.models.signatures import EMBEDDED, call_of, told_rate
+from vidmem._models import loading
+from vidmem._models.signatures import EMBEDDED, call_of, told_rate
 
 
 @pytest.mark.parametrize("name", [*CLASSES, *EMBEDDED, "LaViePipeline", "RaMViDPipeline", "UnconditionalVideoPipeline"])

@@ -26,10 +26,10 @@ from single_files import (
     stable_diffusion_file,
     trained,
 )
-from vidmem.models._precision import networks_of
-from vidmem.models.fine_tuning import load_original
-from vidmem.models.loading import GenerationSpec, load_pipeline
-from vidmem.past._wrong_models import mark_of, wrong_samples
+from vidmem._compat.wrong_models import mark_of, wrong_samples
+from vidmem._models.fine_tuning import load_original
+from vidmem._models.loading import GenerationSpec, load_pipeline
+from vidmem._models.precision import networks_of
 
 SD, WAN = "StableDiffusionPipeline", "WanPipeline"
 

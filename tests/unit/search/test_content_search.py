@@ -4,12 +4,12 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem.base.clip_table import clip_row, clip_table
+from vidmem._base.clip_table import clip_row, clip_table
+from vidmem._extract.clip_features import ClipFeatures
+from vidmem._metrics.registry import Metric, metric_of
+from vidmem._search.content_search import exact_matches
+from vidmem._search.references import OpenReferences
 from vidmem.errors import VidmemError
-from vidmem.features.clip_features import ClipFeatures
-from vidmem.features.metrics import Metric, metric_of
-from vidmem.search.content_search import exact_matches
-from vidmem.search.references import OpenReferences
 
 
 def features_of(clips):

@@ -3,11 +3,11 @@
 import numpy as np
 import pytest
 
+from vidmem._extract.descriptors import normalise
+from vidmem._search import exact_gpu
+from vidmem._search.exact import search_clips
+from vidmem._search.exact_gpu import search_clips_gpu
 from vidmem.errors import VidmemError
-from vidmem.features.descriptors import normalise
-from vidmem.search import exact_gpu
-from vidmem.search.exact import search_clips
-from vidmem.search.exact_gpu import search_clips_gpu
 
 
 def clips_of(stream, lengths, width=24):

@@ -6,9 +6,9 @@ import pytest
 import torch
 
 from refusals import refused
-from vidmem.features.descriptors import normalise
-from vidmem.search.faiss_gpus import from_gpus, to_gpus
-from vidmem.search.faiss_index import add_vectors, search_index, train_index
+from vidmem._extract.descriptors import normalise
+from vidmem._search.faiss_gpus import from_gpus, to_gpus
+from vidmem._search.faiss_index import add_vectors, search_index, train_index
 
 FACTORY = "IVF16,PQ16"
 ROOMY = 2**30

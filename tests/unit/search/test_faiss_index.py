@@ -7,9 +7,8 @@ import shutil
 import numpy as np
 import pytest
 
-from vidmem.errors import VidmemError
-from vidmem.features.descriptors import normalise
-from vidmem.search.faiss_index import (
+from vidmem._extract.descriptors import normalise
+from vidmem._search.faiss_index import (
     add_vectors,
     check_factory,
     merge_indexes,
@@ -24,6 +23,7 @@ from vidmem.search.faiss_index import (
     training_vectors,
     vector_ids,
 )
+from vidmem.errors import VidmemError
 
 FACTORIES = ["Flat", "IVF8,Flat", "OPQ8,IVF8,PQ8x4", "SQ8", "OPQ8,PQ8x4", "IVF8_HNSW4,SQfp16", "IVF8,PQ8x4", "RR16,IVF8,PQ8x4"]
 

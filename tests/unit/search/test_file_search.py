@@ -5,13 +5,13 @@ import pytest
 from test_motion_search import SEARCH, clips, comparison_of, smooth  # noqa: F401  (a fixture)
 
 from search_corpus import save_corpus
-from vidmem.base.shards import save_shards
-from vidmem.base.store import save_array
-from vidmem.features.background import pooled_fields
-from vidmem.features.clip_features import load_features
-from vidmem.features.content import gsscd
-from vidmem.features.metrics import metric_of
-from vidmem.search.file_search import FileSearch, SearchedSet, open_references
+from vidmem._base.shards import save_shards
+from vidmem._base.store import save_array
+from vidmem._extract.clip_features import load_features
+from vidmem._metrics.background import pooled_fields
+from vidmem._metrics.content import gsscd
+from vidmem._metrics.registry import metric_of
+from vidmem._search.file_search import FileSearch, SearchedSet, open_references
 
 
 def unit(stream, count):

@@ -7,15 +7,15 @@ import pandas as pd
 import pytest
 
 from search_corpus import save_corpus
-from vidmem.features.background import fit_background, pooled_fields
-from vidmem.features.clip_features import load_features
-from vidmem.features.metrics import UNFILTERED, metric_of, searched_metrics
-from vidmem.features.motion import mirror_flows
-from vidmem.features.motion_comparison import MotionComparison
-from vidmem.features.motion_rule import MotionRule, ofs_by_rule
-from vidmem.features.natural_motion import NaturalMotionFilter
-from vidmem.search import motion_search
-from vidmem.search.references import ReferenceShards, ScanState
+from vidmem._extract.clip_features import load_features
+from vidmem._metrics.background import fit_background, pooled_fields
+from vidmem._metrics.motion import mirror_flows
+from vidmem._metrics.motion_comparison import MotionComparison
+from vidmem._metrics.motion_rule import MotionRule, ofs_by_rule
+from vidmem._metrics.natural_motion import NaturalMotionFilter
+from vidmem._metrics.registry import UNFILTERED, metric_of, searched_metrics
+from vidmem._search import motion_search
+from vidmem._search.references import ReferenceShards, ScanState
 
 SEARCH = {"top_k": 3, "motion_grid": 16}
 OPEN = NaturalMotionFilter(0.0, 1.1, -1.0)  # nothing is natural
@@ -165,7 +165,7 @@ def test_cofs_does_not_depend_on_shards_pieces_or_passes(tmp_path, stream, clips
     asked |= {"late": clips["long"][290:320]}
     whole = searched(tmp_path / "whole", by_cofs(clips), clips, asked, 1).query("metric == 'cofs'")
     assert list(whole.query("query == 'late'").iloc[0][["reference", "reference_frame", "frames"]]) == ["long", 290, 30]
-    monkeypatch.setattr("vidmem.search.matches._PIECE", 300)
-    monkeypatch.setattr("vidmem.search._motion_segments.AT_ONCE", 9)
+    monkeypatch.setattr("vidmem._search.matches._PIECE", 300)
+    monkeypatch.setattr("vidmem._search.motion_segments.AT_ONCE", 9)
     cut = searched(tmp_path / "cut", by_cofs(clips), clips, asked, 3).query("metric == 'cofs'")
     pd.testing.assert_frame_equal(cut, whole, atol=1e-5)

@@ -12,21 +12,21 @@ import pandas as pd
 import pytest
 
 from long_videos import FPS, corpus_of, film, seconds, write
+from vidmem._base.cache import Cache, Entry, using
+from vidmem._base.machine.devices import _in_order, _while_awaited
+from vidmem._datasets.formats import archives
+from vidmem._datasets.item import Item, Place
+from vidmem._datasets.reading import Wanted, read_clips, read_item
+from vidmem._datasets.recording import Recording
+from vidmem._extract import indexing, plain_pictures
+from vidmem._extract.descriptors import PRESETS, describer
 from vidmem._pipeline import calibrate, search
 from vidmem._pipeline.extract import extract
 from vidmem._pipeline.files import training_videos
 from vidmem._pipeline.records import Settings, Video
-from vidmem.base._cache import Cache, Entry, using
-from vidmem.base.devices import _in_order, _while_awaited
-from vidmem.corpus import _archives, video
-from vidmem.corpus._recording import Recording
-from vidmem.corpus._reels import decoding_once
-from vidmem.corpus.item import Item, Place
-from vidmem.corpus.reading import Wanted, read_clips, read_item
-from vidmem.features import plain_pictures
-from vidmem.features.descriptors import PRESETS, describer
-from vidmem.search import _indexing
-from vidmem.search._refining import _Frames
+from vidmem._search.refining import _Frames
+from vidmem._video import video
+from vidmem._video.reels import decoding_once
 
 CORPUS = {"frames": 16, "size": [96, 96], "min_information": 0}
 SOURCE, WANTED = {"fps": 8, "fit": "crop"}, Wanted(16, (96, 96), 8, "crop")
@@ -45,7 +45,7 @@ def listed(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def settings(weights):
-    return Settings(whole=True, size=(96, 96), describe=_indexing.Describer("sscd-distilled-160", weights / "sscd_distilled"))
+    return Settings(whole=True, size=(96, 96), describe=indexing.Describer("sscd-distilled-160", weights / "sscd_distilled"))
 
 
 @pytest.fixture
@@ -76,7 +76,7 @@ def test_rows_descriptors_and_flow_take_one_decoding_and_equal_those_of_separate
     assert all(length * 8 <= decoded[name] <= length * FPS for name, length in LENGTHS_S.items())
     for (row, features), (alone, _), (_, item) in zip(found, read_clips(CORPUS, "own", listed), listed, strict=True):
         assert row | {"provenance": ""} == alone | {"provenance": ""}
-        expected = _indexing.index_video(Recording.of_item(item, WANTED), settings.describe, False)
+        expected = indexing.index_video(Recording.of_item(item, WANTED), settings.describe, False)
         np.testing.assert_array_equal(features.descriptors, expected.descriptors)
     np.testing.assert_equal([one.flows for _, one in found], flows_of(found, settings))
 
@@ -125,9 +125,9 @@ def test_the_frames_of_a_long_video_spread_over_the_files_of_the_cache(tmp_path)
 def test_threads_unpack_an_archive_once(listed, tmp_path, monkeypatch):
     with tarfile.open(archive := tmp_path / "clips.tar.gz", "w:gz") as packed:
         packed.add(listed[0][1].place.file, "one.mp4")
-    calls, unpacked = [], _archives.unpacked
-    monkeypatch.setattr(_archives, "unpacked", lambda *given: calls.append(time.sleep(0.05)) or unpacked(*given))
-    assert len({*_in_order(lambda _: _archives.read_member(archive, "one.mp4"), range(8), 8)}) == len(calls) == 1
+    calls, unpacked = [], archives.unpacked
+    monkeypatch.setattr(archives, "unpacked", lambda *given: calls.append(time.sleep(0.05)) or unpacked(*given))
+    assert len({*_in_order(lambda _: archives.read_member(archive, "one.mp4"), range(8), 8)}) == len(calls) == 1
 
 
 def test_threads_stop_when_their_caller_does():
@@ -188,7 +188,7 @@ def test_threads_pass_on_an_error_and_take_few_items_ahead():
 
 
 def test_the_shipped_descriptors_of_plain_images_are_those_of_the_network(weights):
-    shipped = plain_pictures._shipped(_indexing.Describer("sscd-288", weights / "sscd_int8").computed_by)
+    shipped = plain_pictures._shipped(indexing.Describer("sscd-288", weights / "sscd_int8").computed_by)
     images = [*plain_pictures.cards(), *plain_pictures.gradients(), *plain_pictures.grain()]
     assert len(shipped) == len(images)
     chosen = [0, 4, 40, 75, 83]
@@ -202,7 +202,7 @@ def test_negatives_count_alike_if_only_those_places_are_refined_that_matter(sett
     cuts = {f"cut-{first}": frames[first : first + 12] for first in range(0, 96, 12)}
     cuts |= {"mirrored": frames[2:14, :, ::-1], "cropped": frames[24:36, :67, -157:], "small": frames[48:60, :58, -134:]}
     recordings = {name: Recording.of_frames(np.ascontiguousarray(own), 8, (96, 96)) for name, own in cuts.items()}
-    videos = {name: _indexing.index_video(own, settings.describe, True) for name, own in recordings.items()}
+    videos = {name: indexing.index_video(own, settings.describe, True) for name, own in recordings.items()}
     excerpts = pd.DataFrame({"clip_id": [*videos], "kind": "leave-one-out", "first": 0, "count": 12})
 
     def outcome():

@@ -9,14 +9,13 @@ import pandas as pd
 import pytest
 
 from search_corpus import save_corpus
-from vidmem.base.store import save_array, save_table
-from vidmem.errors import VidmemError
-from vidmem.features import clip_features
-from vidmem.features.clip_features import load_features
-from vidmem.features.content import gsscd
-from vidmem.features.metrics import metric_of
-from vidmem.search.matches import SPARE, content_matches, nearest_clips
-from vidmem.search.references import (
+from vidmem._base.store import save_array, save_table
+from vidmem._extract import clip_features
+from vidmem._extract.clip_features import load_features
+from vidmem._metrics.content import gsscd
+from vidmem._metrics.registry import metric_of
+from vidmem._search.matches import SPARE, content_matches, nearest_clips
+from vidmem._search.references import (
     Candidates,
     OpenReferences,
     ReferenceShards,
@@ -25,6 +24,7 @@ from vidmem.search.references import (
     no_candidates,
     scan,
 )
+from vidmem.errors import VidmemError
 
 
 def slow_matches(queries, names, clips, top):

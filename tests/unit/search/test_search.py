@@ -3,10 +3,10 @@
 import numpy as np
 import pytest
 
+from vidmem._extract.descriptors import normalise
+from vidmem._metrics.content import gsscd, vsscd
+from vidmem._search.exact import merge_topk, search_aligned, search_clips, search_exact, stream_blocks
 from vidmem.errors import VidmemError
-from vidmem.features.content import gsscd, vsscd
-from vidmem.features.descriptors import normalise
-from vidmem.search.exact import merge_topk, search_aligned, search_clips, search_exact, stream_blocks
 
 
 def brute(queries, references, k):
@@ -84,7 +84,7 @@ def clips_of(stream, lengths):
 @pytest.mark.parametrize("cuts", [[0, 40], [0, 1, 2, 40], [0, 17, 17, 33, 40]])
 @pytest.mark.parametrize("tile", [1, 20, 768])
 def test_search_of_clips_is_gsscd_of_every_pair(stream, monkeypatch, cuts, tile):
-    monkeypatch.setattr("vidmem.search.exact.CLIP_TILE", tile)
+    monkeypatch.setattr("vidmem._search.exact.CLIP_TILE", tile)
     queries, references = clips_of(stream, (8, 3, 1, 5)), clips_of(stream, stream.integers(1, 9, 40))
     values = np.array([[gsscd(query, reference).score for reference in references] for query in queries])
     blocks = [references[first:last] for first, last in zip(cuts, cuts[1:])]

@@ -5,9 +5,9 @@ import numpy as np
 import pytest
 
 from part_pictures import described, textured
-from vidmem.features.regions import FRAME, Box, cut_region, overlap_of, region_boxes
-from vidmem.scoring.region_controls import INSETS, PARTS, part_copy, restyled
-from vidmem.search.sharpen import ALIGNED, aligned_regions, climb, sharpened_match
+from vidmem._calibrate.region_controls import INSETS, PARTS, part_copy, restyled
+from vidmem._search.sharpen import ALIGNED, aligned_regions, climb, sharpened_match
+from vidmem._video.regions import FRAME, Box, cut_region, overlap_of, region_boxes
 
 
 @pytest.mark.parametrize("control", [*INSETS, *PARTS])

@@ -9,12 +9,11 @@ import pandas as pd
 import pytest
 
 from search_corpus import MOTION, flows, save_corpus
-from vidmem.errors import VidmemError
-from vidmem.features.clip_features import load_features
-from vidmem.features.metrics import metric_of
-from vidmem.features.motion import ofs_k
-from vidmem.search.exact import TopK
-from vidmem.search.faiss_index import (
+from vidmem._extract.clip_features import load_features
+from vidmem._metrics.motion import ofs_k
+from vidmem._metrics.registry import metric_of
+from vidmem._search.exact import TopK
+from vidmem._search.faiss_index import (
     add_vectors,
     merge_indexes,
     open_for_search,
@@ -23,9 +22,9 @@ from vidmem.search.faiss_index import (
     train_index,
     vector_ids,
 )
-from vidmem.search.matches import block_of, content_matches, nearest_clips, rescored_motion
-from vidmem.search.references import ReferenceShards
-from vidmem.search.through_index import (
+from vidmem._search.matches import block_of, content_matches, nearest_clips, rescored_motion
+from vidmem._search.references import ReferenceShards
+from vidmem._search.through_index import (
     CertifiedIndex,
     _recall_of_motion,
     best_clips,
@@ -39,6 +38,7 @@ from vidmem.search.through_index import (
     motion_vectors,
     sampled_queries,
 )
+from vidmem.errors import VidmemError
 
 
 @pytest.mark.parametrize("factory", ["Flat", "IVF4,Flat", "IVF4,PQ4x4"])

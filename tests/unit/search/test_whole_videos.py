@@ -9,23 +9,23 @@ import pytest
 from PIL import Image
 
 from long_videos import EDITS, FPS, corpus_of, film, resized, seconds, write
+from vidmem._align.in_time import best_paths
+from vidmem._base.clip_table import clip_row, clip_table
+from vidmem._calibrate.calibration import _by_negative
+from vidmem._calibrate.negatives import choose_excerpts, excerpt_of
+from vidmem._datasets.item import Item, Place
+from vidmem._datasets.reading import Wanted, read_item
+from vidmem._datasets.recording import Recording
+from vidmem._extract.clip_features import ClipFeatures
+from vidmem._extract.indexing import Describer, index_video, indexed_rows
+from vidmem._metrics.motion_rule import MotionRule
+from vidmem._metrics.natural_motion import flow_features
 from vidmem._pipeline.records import Queries, Settings
 from vidmem._pipeline.search import search
-from vidmem.base.clip_table import clip_row, clip_table
-from vidmem.corpus._recording import Recording
-from vidmem.corpus.item import Item, Place
-from vidmem.corpus.reading import Wanted, read_item
-from vidmem.features._keyframes import keyframes, spacing
-from vidmem.features.clip_features import ClipFeatures
-from vidmem.features.motion_rule import MotionRule
-from vidmem.features.natural_motion import flow_features
-from vidmem.scoring._negatives import choose_excerpts, excerpt_of
-from vidmem.scoring.calibration import _by_negative
-from vidmem.search import matches
-from vidmem.search._alignment import best_paths
-from vidmem.search._indexing import Describer, index_video, indexed_rows
-from vidmem.search._refining import Segment, joined_segments
-from vidmem.search.references import OpenReferences
+from vidmem._search import matches
+from vidmem._search.references import OpenReferences
+from vidmem._search.refining import Segment, joined_segments
+from vidmem._video.keyframes import keyframes, spacing
 
 WANTED = Wanted(16, (96, 96), 8, "crop", max_damaged=0.25)
 

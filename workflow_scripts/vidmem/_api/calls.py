@@ -17,31 +17,31 @@ from typing import Any
 import cv2
 from tqdm import tqdm
 
+from .._base.cache import chosen_cache, using
+from .._base.logs import _BAR
+from .._base.machine.devices import Device, torch_device, visible_gpus
+from .._base.machine.faults import naming_machine_faults
+from .._base.store import save_csv, save_table
+from .._calibrate.thresholds import choose_in_force
+from .._config.audit import Audit
+from .._config.schema import _over
+from .._datasets.layouts import is_still
+from .._datasets.listing import list_corpus
+from .._datasets.places import parse_part
+from .._datasets.samples import list_made, not_done_for_files
+from .._datasets.source_names import AUTO, CHOICES
+from .._metrics.cofs import THRESHOLD
 from .._pipeline import steps
 from .._pipeline.files import sample_videos, settings_of, training_videos
 from .._pipeline.folder import RunFolder
-from ..analysis._segments import matches_table
-from ..analysis._statement import save_verdict
-from ..audit import Audit
-from ..base._cache import chosen_cache, using
-from ..base._machine_faults import naming_machine_faults
-from ..base._weights import user_weights
-from ..base.devices import Device, torch_device, visible_gpus
-from ..base.logs import _BAR
-from ..base.store import save_csv, save_table
-from ..config import _over
-from ..corpus._places import parse_part
-from ..corpus._samples import list_made, not_done_for_files
-from ..corpus._source_names import AUTO, CHOICES
-from ..corpus.layouts import is_still
-from ..corpus.listing import list_corpus
+from .._report.match_rows import matches_table
+from .._report.statement import save_verdict
+from .._weights.fetch import user_weights
+from .._workflow.setup import sides as _sides
+from .._workflow.setup.folder_audit import _audit_of, _checked_labels, _completed, _footage
+from .._workflow.setup.inventory import inventory
+from .._workflow.setup.training_sources import source_lines
 from ..errors import VidmemError
-from ..features._compensated import THRESHOLD
-from ..planning import _sides
-from ..planning._inventory import inventory
-from ..planning._training_sources import source_lines
-from ..planning.folder_audit import _audit_of, _checked_labels, _completed, _footage
-from ..scoring.thresholds import choose_in_force
 from .inputs import many_items, one_item, real_items
 from .results import Comparison, Result, load_results
 
@@ -186,7 +186,7 @@ def _in_this_process(
     """Training videos and settings of an audit; for the block, also its cache and its progress bars."""
     (corpus,), active = audit.audited, chosen_cache(cache)
     if audit.descriptor_gpus:
-        from ..base._installed import require
+        from .._base.machine.installed import require
 
         require("the argument descriptors", ("torch",))
     footage = audit.footage(corpus)

@@ -12,24 +12,24 @@ from typing import Any
 
 import pandas as pd
 
+from .._base.shards import LISTED
+from .._base.store import load_csv
+from .._config.audit import Audit
+from .._datasets.source_names import AUTO
+from .._duplicates.answer import TRAINING
+from .._duplicates.kept_files import FILES
 from .._pipeline.duplicate_files import SPLIT_FILES, save_duplicates, save_split, split_folder
 from .._pipeline.duplicates import pairs_of_part
 from .._pipeline.files import extract_shard, stated_footage
-from .._pipeline.kept_files import FILES
 from .._pipeline.records import Corpus
-from ..analysis._duplicates import TRAINING
-from ..audit import Audit
-from ..base.shards import LISTED
-from ..base.store import load_csv
-from ..corpus._source_names import AUTO
+from .._search.references import ReferenceShards
+from .._workflow.setup import sides as _sides
+from .._workflow.setup.duplicate_settings import settings_of_sides
+from .._workflow.setup.folder_audit import _completed
+from .._workflow.setup.given_paths import is_dataset
+from .._workflow.setup.inventory import inventory
+from .._workflow.setup.training_sources import source_lines
 from ..errors import VidmemError
-from ..planning import _sides
-from ..planning._duplicate_settings import settings_of_sides
-from ..planning._given_paths import is_dataset
-from ..planning._inventory import inventory
-from ..planning._training_sources import source_lines
-from ..planning.folder_audit import _completed
-from ..search.references import ReferenceShards
 from .calls import _has_gpu, _in_this_process, _labels, _training_sources
 from .inputs import is_path, real_items
 

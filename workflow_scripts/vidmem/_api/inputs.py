@@ -15,14 +15,14 @@ from typing import Any, NamedTuple
 import numpy as np
 from PIL import Image, ImageOps, ImageSequence
 
-from ..base._machine_faults import raise_if_machine_fault
-from ..base._system import WINDOWS, legal_name, stand_in
-from ..base.identity import slug
-from ..corpus._pictures import is_deep
-from ..corpus._tree import is_hidden, is_packed
-from ..corpus.item import IMAGE_SUFFIXES
+from .._base.identity import slug
+from .._base.machine.faults import raise_if_machine_fault
+from .._base.machine.system import WINDOWS, legal_name, stand_in
+from .._datasets.folders.tree import is_hidden, is_packed
+from .._datasets.item import IMAGE_SUFFIXES
+from .._video.pictures import is_deep
+from .._workflow.setup.given_paths import is_dataset
 from ..errors import VidmemError
-from ..planning._given_paths import is_dataset
 
 FORMS = "a path, an array, a PIL image, a list of frames, or the output of a diffusers pipeline"
 FIELDS = ("pixel_values", "video", "videos", "frames", "image", "images", "path", "file", "file_name")
@@ -164,7 +164,7 @@ def _field(record: Any, batched: bool, where: str) -> Any:
 
 def _check_pixels(pixels: np.ndarray, shape: tuple[int, ...], where: str) -> None:
     """Raise VidmemError if a batch of this shape, with the type of `pixels`, holds no images or videos."""
-    from ..corpus._arrays import SIDE, axes_of
+    from .._datasets.formats.arrays import SIDE, axes_of
 
     if len(shape) in (4, 5) and axes_of(shape, pixels.dtype):
         return

@@ -14,13 +14,13 @@ import cv2
 import numpy as np
 import pandas as pd
 
-from ..analysis._grades import SCENE
-from ..analysis._segments import COLUMNS, NUMBERS, TEXTS
-from ..analysis._text import match_sentence
-from ..analysis.results import read_verdict
-from ..base._fetching.pinned import weights_in
-from ..base.store import CheckedArray, load_csv, load_tables
-from ..corpus._recording import Recording
+from .._base.store import CheckedArray, load_csv, load_tables
+from .._datasets.recording import Recording
+from .._decide.results import read_verdict
+from .._decide.text import match_sentence
+from .._report.match_rows import COLUMNS, NUMBERS, TEXTS
+from .._verify.grades import SCENE
+from .._weights.pinned import weights_in
 from ..errors import ClipError, VidmemError
 
 PAIRS, HEIGHT = 8, 160

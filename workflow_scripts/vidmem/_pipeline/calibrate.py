@@ -9,23 +9,23 @@ from functools import partial
 import numpy as np
 import pandas as pd
 
-from ..analysis._grades import HELD_OUT, LEFT_OUT
-from ..base.clip_table import REFERENCE_SPLITS, usable
-from ..base.logs import LOGGER
-from ..base.store import stacked
+from .._base.clip_table import REFERENCE_SPLITS, usable
+from .._base.logs import LOGGER
+from .._base.store import stacked
+from .._calibrate import calibration
+from .._calibrate.calibration import References, background_level, calibration_scores, choose_thresholds
+from .._calibrate.control_plan import STAGED
+from .._calibrate.control_sets import apart
+from .._calibrate.negatives import MATCHES_PER_EXCERPT, choose_excerpts, excerpt_of, items_of, narrowed
+from .._calibrate.ranks import with_crowding
+from .._extract.clip_features import ClipFeatures
+from .._metrics.content import gsscd
+from .._metrics.registry import GSSCD, metric_of
+from .._search.content_search import exact_matches
+from .._search.references import OpenReferences
+from .._verify.grades import HELD_OUT, LEFT_OUT
+from .._verify.templates import DEPTH, keyframes_of, look_up
 from ..errors import ClipError
-from ..features.clip_features import ClipFeatures
-from ..features.content import gsscd
-from ..features.metrics import GSSCD, metric_of
-from ..scoring import calibration
-from ..scoring._control_sets import apart
-from ..scoring._negatives import MATCHES_PER_EXCERPT, choose_excerpts, excerpt_of, items_of, narrowed
-from ..scoring._ranks import with_crowding
-from ..scoring.calibration import References, background_level, calibration_scores, choose_thresholds
-from ..scoring.control_plan import STAGED
-from ..search._templates import DEPTH, keyframes_of, look_up
-from ..search.content_search import exact_matches
-from ..search.references import OpenReferences
 from .duplicates import shares_footage
 from .real_motion import RealMotion
 from .records import Baseline, Corpus, Matches, Negatives, Queries, Settings

@@ -9,25 +9,25 @@ from typing import Any
 
 import pandas as pd
 
-from ..analysis._decisions import decided_pairs
-from ..analysis._duplicates import TRAINING, Tables, answer_of, duplicate_tables
-from ..analysis._set_summary import change_lines, example_lines, possible_pairs, recognized
-from ..analysis._split import HELD_OUT, LEFT_OUT, SIDES, split_answer, split_table
-from ..base._fetching.pinned import weights_in
-from ..base._system import as_typed, relative
-from ..base.store import load_csv, load_tables, save_csv, save_json, save_text
-from ..corpus._episode_lists import save_episode_lists
-from ..corpus._examples import Examples, examples_of, parts_of
-from ..corpus._segments import SEGMENTS
-from ..corpus._source_names import AUTO, SCENES, File, named_sources, setting_of
-from ..corpus._split_folder import SplitFolder
-from ..corpus._split_sides import Sides
-from ..corpus.files import walk_folder
-from ..corpus.item import Item, readable
-from ..corpus.listing import list_corpus
+from .._base.machine.system import as_typed, relative
+from .._base.store import load_csv, load_tables, save_csv, save_json, save_text
+from .._datasets.formats.episode_lists import save_episode_lists
+from .._datasets.item import Item, readable
+from .._datasets.listing import list_corpus
+from .._datasets.segments import SEGMENTS
+from .._datasets.source_names import AUTO, SCENES, File, named_sources, setting_of
+from .._decide.decisions import decided_pairs
+from .._duplicates.answer import TRAINING, Tables, answer_of, duplicate_tables
+from .._duplicates.examples.examples import Examples, examples_of, parts_of
+from .._duplicates.kept_files import save_kept_files
+from .._duplicates.set_summary import change_lines, example_lines, possible_pairs, recognized
+from .._duplicates.split.choice import HELD_OUT, LEFT_OUT, SIDES, split_answer, split_table
+from .._duplicates.split.folder import SplitFolder
+from .._duplicates.split.sides import Sides
+from .._video.files import walk_folder
+from .._weights.pinned import weights_in
 from ..errors import VidmemError
 from .duplicates import judge_of
-from .kept_files import save_kept_files
 from .records import Corpus, Settings
 
 NAMES = Tables("duplicates.csv", "pairs.csv", "captions.csv")

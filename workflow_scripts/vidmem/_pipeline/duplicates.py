@@ -11,26 +11,26 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..analysis._decisions import decided_pairs
-from ..analysis._duplicates import Tables, duplicate_tables
-from ..analysis._groups import both_ways, components
-from ..analysis._pairs import NOT_COMPARED, Rows, pair_table
-from ..analysis.results import Results
-from ..base.clip_table import usable
-from ..base.identity import video_of
-from ..base.logs import progress
-from ..corpus._recording import Recording, Recordings
-from ..corpus.listing import each_item
-from ..corpus.reading import wanted_of
+from .._base.clip_table import usable
+from .._base.identity import video_of
+from .._base.logs import progress
+from .._datasets.listing import each_item
+from .._datasets.reading import wanted_of
+from .._datasets.recording import Recording, Recordings
+from .._decide.decisions import decided_pairs
+from .._decide.results import Results
+from .._duplicates.answer import Tables, duplicate_tables
+from .._duplicates.compare.shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE, Shared
+from .._duplicates.groups import both_ways, components
+from .._duplicates.neighbours import Neighbours, worth_a_test
+from .._duplicates.pair_judge import PairJudge, rows_of
+from .._duplicates.pairs import NOT_COMPARED, Rows, pair_table
+from .._extract.indexing import Features, as_set
+from .._search.matches import nearest_clips
+from .._search.references import ReferenceShards
+from .._search.through_index import content_candidates, measured_recall, sampled_queries
+from .._verify.templates import Keyframes, keyframes_of
 from ..errors import ClipError, VidmemError
-from ..search._indexing import Features, as_set
-from ..search._neighbours import Neighbours, worth_a_test
-from ..search._shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE, Shared
-from ..search._templates import Keyframes, keyframes_of
-from ..search.matches import nearest_clips
-from ..search.references import ReferenceShards
-from ..search.through_index import content_candidates, measured_recall, sampled_queries
-from .pair_judge import PairJudge, rows_of
 from .records import Corpus, Settings
 from .search import videos_of
 
@@ -50,7 +50,7 @@ QUERIES_AT_ONCE = 1024
 
 
 def related_pairs(corpus: Corpus, names: Sequence[str], settings: Settings) -> pd.DataFrame:
-    """What some items share with the training items of their corpus: a table of analysis._pairs.PAIR_TYPES.
+    """What some items share with the training items of their corpus: a table of _duplicates.pairs.PAIR_TYPES.
 
     Not every pair of a group is tested, only enough of them to connect it.
     """

@@ -10,17 +10,17 @@ from typing import Any, cast
 
 import numpy as np
 
-from ..base._cache import Entry
-from ..base.devices import _in_order
-from ..base.logs import LOGGER, progress
-from ..base.store import hash_file
-from ..corpus._recording import Recording
+from .._base.cache import Entry
+from .._base.logs import LOGGER, progress
+from .._base.machine.devices import _in_order
+from .._base.store import hash_file
+from .._datasets.recording import Recording
+from .._extract.flow import Estimator, clip_flows, estimator_mark, load_estimator
+from .._extract.indexing import Companion, Features, index_video, indexed_rows
+from .._metrics.background import GRID, _on_grid
+from .._metrics.natural_motion import flow_features, without_borders
+from .._metrics.registry import KINDS
 from ..errors import ClipError
-from ..features.background import GRID, _on_grid
-from ..features.flow import Estimator, clip_flows, estimator_mark, load_estimator
-from ..features.metrics import KINDS
-from ..features.natural_motion import flow_features, without_borders
-from ..search._indexing import Companion, Features, index_video, indexed_rows
 from .records import Settings, Video
 
 PAIRS_AT_ONCE = 32

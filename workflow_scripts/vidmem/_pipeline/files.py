@@ -14,29 +14,29 @@ import cv2
 import numpy as np
 import pandas as pd
 
-from ..audit import _FLOW_FOLLOWS, LISTED_SHARDS, Audit
-from ..base.clip_table import GUIDANCE_COLUMNS
-from ..base.devices import device_of_job
-from ..base.logs import progress, start_logging
-from ..base.shards import LISTED
-from ..base.store import ArrayWriter, save_table, stacked
-from ..config import _LONGEST_VIDEO_S
-from ..corpus._recording import Recording, Recordings
-from ..corpus._samples import Targeted, _wanted, read_made
-from ..corpus.clip_frames import Frames
-from ..corpus.item import Item
-from ..corpus.reading import read_clips, wanted_of
-from ..features.background import GRID, NUMBERS, pooled_fields
-from ..features.clip_features import open_features
-from ..features.metrics import KINDS
-from ..features.natural_motion import FlowFeatures
-from ..search._indexing import Describer, save_indexed
-from ..search.references import ReferenceShards
+from .._base.clip_table import GUIDANCE_COLUMNS
+from .._base.logs import progress, start_logging
+from .._base.machine.devices import device_of_job
+from .._base.shards import LISTED
+from .._base.store import ArrayWriter, save_table, stacked
+from .._config.audit import _FLOW_FOLLOWS, LISTED_SHARDS, Audit
+from .._config.schema import _LONGEST_VIDEO_S
+from .._datasets.clip_frames import Frames
+from .._datasets.item import Item
+from .._datasets.reading import read_clips, wanted_of
+from .._datasets.recording import Recording, Recordings
+from .._datasets.samples import Targeted, _wanted, read_made
+from .._extract.clip_features import open_features
+from .._extract.indexing import Describer, save_indexed
+from .._metrics.background import GRID, NUMBERS, pooled_fields
+from .._metrics.natural_motion import FlowFeatures
+from .._metrics.registry import KINDS
+from .._search.references import ReferenceShards
 from .extract import Extracted, extract, flow_mark
 from .records import Calibration, Corpus, Flow, Queries, Search, Settings, Video
 
 if TYPE_CHECKING:
-    from ..search.through_index import CertifiedIndex
+    from .._search.through_index import CertifiedIndex
 
 
 def section_of(record: Any, keys: Mapping[str, Any]) -> Any:

@@ -8,21 +8,21 @@ from pathlib import Path
 
 import pandas as pd
 
-from ..analysis._decide.step import FINDINGS
-from ..analysis.results import Results
-from ..audit import Audit
-from ..base.clip_table import clip_table
-from ..base.shards import save_shards
-from ..base.store import save_table
-from ..corpus._source_names import setting_of
-from ..features.background import save_background
-from ..features.metrics import KINDS
-from ..features.motion_comparison import MotionComparison
-from ..scoring._control_sets import controls_of
-from ..scoring.control_plan import CONTROL_COLUMNS
-from ..scoring.thresholds import Threshold, save_in_force
-from ..search.motion_search import _background_of
-from ..search.references import ReferenceShards
+from .._base.clip_table import clip_table
+from .._base.shards import save_shards
+from .._base.store import save_table
+from .._calibrate.control_plan import CONTROL_COLUMNS
+from .._calibrate.control_sets import controls_of
+from .._calibrate.thresholds import Threshold, save_in_force
+from .._config.audit import Audit
+from .._datasets.source_names import setting_of
+from .._decide.results import Results
+from .._metrics.background import save_background
+from .._metrics.motion_comparison import MotionComparison
+from .._metrics.registry import KINDS
+from .._search.motion_search import _background_of
+from .._search.references import ReferenceShards
+from .decide import FINDINGS
 from .extract import Extracted
 from .files import as_queries
 from .records import Baseline, Corpus, GivenFrames, Matches, Queries, Settings, Video

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pandas as pd
 
-from ..base.store import stacked
-from ..features.metrics import Metric, _aligning_metrics
-from ..scoring._negatives import MATCHES_PER_EXCERPT, MIN_LENGTH_SHARE, MOTION_S, fixed_excerpts, items_of, narrowed
-from ..scoring.calibration import _nearest_motion, _negative_rows, choose_thresholds
+from .._base.store import stacked
+from .._calibrate.calibration import _nearest_motion, _negative_rows, choose_thresholds
+from .._calibrate.negatives import MATCHES_PER_EXCERPT, MIN_LENGTH_SHARE, MOTION_S, fixed_excerpts, items_of, narrowed
+from .._metrics.registry import Metric, _aligning_metrics
 from .records import Corpus, Settings
 
 

@@ -1,4 +1,4 @@
-"""What the five steps take and give. The features of one video are search._indexing.Features."""
+"""What the five steps take and give. The features of one video are _extract.indexing.Features."""
 
 from __future__ import annotations
 
@@ -10,21 +10,21 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 import numpy as np
 import pandas as pd
 
-from ..audit import CALIBRATED
-from ..base.store import load_tables
-from ..config import _LONGEST_VIDEO_S
-from ..corpus._recording import Recording, Recordings
-from ..corpus.item import Item
-from ..corpus.reading import Wanted
-from ..features.clip_features import ClipFeatures, load_queries
-from ..features.metrics import GSSCD, KINDS
-from ..features.motion_comparison import MotionComparison
-from ..scoring._sources import Sources
-from ..search._indexing import Describer, Features, as_set
-from ..search.references import ReferenceShards
+from .._base.store import load_tables
+from .._calibrate.sources import Sources
+from .._config.audit import CALIBRATED
+from .._config.schema import _LONGEST_VIDEO_S
+from .._datasets.item import Item
+from .._datasets.reading import Wanted
+from .._datasets.recording import Recording, Recordings
+from .._extract.clip_features import ClipFeatures, load_queries
+from .._extract.indexing import Describer, Features, as_set
+from .._metrics.motion_comparison import MotionComparison
+from .._metrics.registry import GSSCD, KINDS
+from .._search.references import ReferenceShards
 
 if TYPE_CHECKING:
-    from ..search.through_index import CertifiedIndex
+    from .._search.through_index import CertifiedIndex
 
 
 class Flow(NamedTuple):
@@ -186,7 +186,7 @@ class Matches:
     Attributes:
         content, motion, regions: tables of search.matches.COLUMNS; None for a kind that was not searched.
         segments: where whole videos match by content, a row for each Segment; None for windows.
-        verification: what the verifier says of the best pairs, a table of analysis._grades.TYPES; None before that step.
+        verification: what the verifier says of the best pairs, a table of _verify.grades.TYPES; None before that step.
     """
 
     queries: Queries
@@ -224,7 +224,7 @@ class Baseline:
     """What real videos and their edited copies score, and the thresholds that this supports.
 
     Attributes:
-        scores: of the negatives and the controls, a table of scoring.calibration.COLUMNS.
+        scores: of the negatives and the controls, a table of _calibrate.calibration.COLUMNS.
         thresholds: metric -> its calibrated threshold; see choose_thresholds.
     """
 

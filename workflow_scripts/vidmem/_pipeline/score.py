@@ -7,13 +7,13 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 
 import pandas as pd
 
-from ..base.store import stacked
-from ..features.clip_features import ClipFeatures
-from ..features.metrics import GSSCD, OFS, OWN, SCENES, UNFILTERED
-from ..features.motion_comparison import MotionComparison
-from ..scoring._given import after_inputs, counted_from_start, given_pairs, with_own_capped
-from ..scoring.scores import own_scores, top_scores
-from ..scoring.thresholds import Threshold
+from .._base.store import stacked
+from .._calibrate.thresholds import Threshold
+from .._extract.clip_features import ClipFeatures
+from .._metrics.motion_comparison import MotionComparison
+from .._metrics.registry import GSSCD, OFS, OWN, SCENES, UNFILTERED
+from .._search.given_frames import after_inputs, counted_from_start, given_pairs, with_own_capped
+from .._search.scores import own_scores, top_scores
 
 FeaturesOf = Callable[[str, Collection[str] | None], ClipFeatures]
 """Gives the features of a kind, 'content' or 'motion', for some clip ids or with None for all."""
@@ -32,7 +32,7 @@ def limits_of(thresholds: Mapping[str, Threshold], metrics: Iterable[str]) -> di
 
 
 def best_scores(clips: pd.DataFrame, matches: Iterable[pd.DataFrame], limits: dict[str, float]) -> pd.DataFrame:
-    """The best score of each clip by each metric of some tables of matches; see scoring.scores.COLUMNS."""
+    """The best score of each clip by each metric of some tables of matches; see _search.scores.COLUMNS."""
     prompts = dict(zip(clips["clip_id"], clips["prompt_id"]))
     return with_own_capped(stacked([top_scores(table, prompts, limits) for table in matches]), [GSSCD, SCENES])
 

@@ -9,19 +9,19 @@ from itertools import chain
 
 import pandas as pd
 
-from ..base.clip_table import usable
-from ..base.devices import _in_order
-from ..base.logs import progress
-from ..corpus._recording import Recording
-from ..features.content import gsscd
-from ..features.metrics import GSSCD, OWN, metric_of, searched_metrics
-from ..scoring._given import after_inputs, beyond_inputs, counted_from_start, given_pairs
-from ..search._indexing import Features, as_set, index_video, stored_video
-from ..search._refining import Place, Seed, Segment, coarse_segment, joined_segments, places_of, refine
-from ..search.content_search import search_content
-from ..search.matches import COLUMNS
-from ..search.motion_search import search_motion_set
-from ..search.references import ScanState
+from .._base.clip_table import usable
+from .._base.logs import progress
+from .._base.machine.devices import _in_order
+from .._datasets.recording import Recording
+from .._extract.indexing import Features, as_set, index_video, stored_video
+from .._metrics.content import gsscd
+from .._metrics.registry import GSSCD, OWN, metric_of, searched_metrics
+from .._search.content_search import search_content
+from .._search.given_frames import after_inputs, beyond_inputs, counted_from_start, given_pairs
+from .._search.matches import COLUMNS
+from .._search.motion_search import search_motion_set
+from .._search.references import ScanState
+from .._search.refining import Place, Seed, Segment, coarse_segment, joined_segments, places_of, refine
 from .records import Corpus, Matches, Queries, Settings
 
 SEGMENT_TYPES = {one.name: str(one.type) for one in fields(Segment)}

@@ -10,13 +10,13 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..base.clip_table import choose_negatives, usable
-from ..base.identity import video_of
-from ..corpus._source_names import SCENES, WHERE, File, Source, named_sources
+from .._base.clip_table import choose_negatives, usable
+from .._base.identity import video_of
+from .._calibrate.sources import TYPES, Sources
+from .._datasets.source_names import SCENES, WHERE, File, Source, named_sources
+from .._search.references import ReferenceShards
+from .._verify.templates import keyframes_of, look_up
 from ..errors import VidmemError
-from ..scoring._sources import TYPES, Sources
-from ..search._templates import keyframes_of, look_up
-from ..search.references import ReferenceShards
 from .records import Corpus, Settings
 
 NEIGHBOUR_SCORE = 0.4

@@ -11,13 +11,13 @@ from collections.abc import Iterable
 
 import pandas as pd
 
-from ..analysis._decide.samples import Searched, sample_findings
-from ..analysis._decide.step import decide
-from ..analysis._decide.table import counted_rows
-from ..analysis._grades import verification_table
-from ..scoring._negatives import seconds_of
-from ..scoring.thresholds import choose_in_force
+from .._calibrate.negatives import seconds_of
+from .._calibrate.thresholds import choose_in_force
+from .._decide.samples import Searched, sample_findings
+from .._decide.table import counted_rows
+from .._verify.grades import verification_table
 from .calibrate import calibrate, excerpts_of, search_held_out, search_negatives
+from .decide import decide
 from .extract import extract
 from .folder import RunFolder
 from .records import Matches, Negatives, Settings, Video

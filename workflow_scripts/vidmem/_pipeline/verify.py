@@ -12,16 +12,16 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from ..analysis._grades import LEFT_OUT, OTHER_MOMENT, SAMPLE, verification_table
-from ..base._cache import Entry
-from ..base.logs import progress
-from ..corpus._recording import Recording
+from .._align.in_time import SURE_CORRELATION
+from .._base.cache import Entry
+from .._base.logs import progress
+from .._datasets.recording import Recording
+from .._metrics.registry import GSSCD
+from .._verify.copies import COMPARED_ITEMS, REACH_S, TEMPLATE_ITEMS, Finding, Moment, Pair, Rival, judge_pair
+from .._verify.grades import LEFT_OUT, OTHER_MOMENT, SAMPLE, verification_table
+from .._verify.layout import LayoutMatcher
+from .._verify.templates import CROWD, DEPTH, LOOK, PAIR, keyframes_of, outside_own_video, with_rivals, without_templates
 from ..errors import ClipError, VidmemError
-from ..features.metrics import GSSCD
-from ..search._alignment import SURE_CORRELATION
-from ..search._copies import COMPARED_ITEMS, REACH_S, TEMPLATE_ITEMS, Finding, Moment, Pair, Rival, judge_pair
-from ..search._layout import LayoutMatcher
-from ..search._templates import CROWD, DEPTH, LOOK, PAIR, keyframes_of, outside_own_video, with_rivals, without_templates
 from .records import Matches, Settings
 
 MIN_DUPLICATE_SCORE = 0.5
@@ -37,7 +37,7 @@ QUERIES_AT_ONCE = 32
 SAMPLE_SIDE, SOURCE_SIDE = range(2)
 
 Row = Mapping[str, Any]
-"""A pair of frames, with the keys of search._templates.PAIR."""
+"""A pair of frames, with the keys of _verify.templates.PAIR."""
 
 
 def verify(matches: Matches, settings: Settings, are_duplicates: Callable[[str, str], bool] = lambda *_: False) -> Matches:
@@ -61,7 +61,7 @@ def verify(matches: Matches, settings: Settings, are_duplicates: Callable[[str, 
     for pair in pairs.to_dict("records"):
         ranked.setdefault(pair["query"], []).append(pair)
     if plain := {name for name in ranked if roles.get(name) != LEFT_OUT and not queries.of(name).any()}:
-        from ..search._lettering import plain_pairs
+        from .._verify.lettering import plain_pairs
 
         ranked |= plain_pairs(sorted(plain), queries, references, (matches.queries.footage, matches.corpus.footage))
     rows, names = list[dict](), sorted(ranked)

@@ -27,17 +27,17 @@ from official_layouts import (
     videocrafter_unet_names,
 )
 from own_checkpoints import LAVIE_NETWORK, RAMVID_NETWORK, SAVERS, SIZES, VIDEOCRAFTER_NETWORK, save_base, save_tiny
-from vidmem.base.store import hash_file
+from vidmem._base.store import hash_file
+from vidmem._models.conversion import convert_checkpoint
+from vidmem._models.families.checkpoints import AS_THEY_ARE, Renaming, filled, read_checkpoint, renamed
+from vidmem._models.families.lavie import RENAMINGS, LaVieUNet
+from vidmem._models.families.ramvid import RaMViDUNet
+from vidmem._models.families.records import FAMILIES, family_pipelines
+from vidmem._models.families.videocrafter import UNET_RENAMINGS, VideoCrafterUNet
+from vidmem._models.fingerprint import model_fingerprint
+from vidmem._models.generation.adapter import PipelineAdapter, Request
+from vidmem._models.loading import GenerationSpec, pipeline_class
 from vidmem.errors import VidmemError
-from vidmem.generation.adapter import PipelineAdapter, Request
-from vidmem.models.conversion import convert_checkpoint
-from vidmem.models.families.checkpoints import AS_THEY_ARE, Renaming, filled, read_checkpoint, renamed
-from vidmem.models.families.lavie import RENAMINGS, LaVieUNet
-from vidmem.models.families.ramvid import RaMViDUNet
-from vidmem.models.families.records import FAMILIES, family_pipelines
-from vidmem.models.families.videocrafter import UNET_RENAMINGS, VideoCrafterUNet
-from vidmem.models.fingerprint import model_fingerprint
-from vidmem.models.loading import GenerationSpec, pipeline_class
 
 NAMES = {
     "lavie": lavie_names(**TINY_LAVIE),

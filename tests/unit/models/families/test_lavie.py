@@ -12,9 +12,9 @@ from official_layouts import LAVIE, TINY_LAVIE, lavie_names, random_weights
 from official_networks import attending, convolved, gated, layered, mapped, normalised, sinusoids
 from own_checkpoints import LAVIE_NETWORK, save_tiny
 from sampling import samples_of
-from vidmem.generation.adapter import GenerationSpec, PipelineAdapter, Request
-from vidmem.models.families.checkpoints import filled, renamed
-from vidmem.models.families.lavie import RENAMINGS, LaVieUNet, distance_buckets, rotated
+from vidmem._models.families.checkpoints import filled, renamed
+from vidmem._models.families.lavie import RENAMINGS, LaVieUNet, distance_buckets, rotated
+from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter, Request
 
 REQUESTS = [Request(f"p{number}", text, 0) for number, text in enumerate(["a red ball", "two cats", "a wall"])]
 
@@ -193,7 +193,7 @@ def test_samples_do_not_depend_on_their_batch_and_guidance_is_recorded(adapter):
 
 
 def test_guidance_is_that_of_two_separate_passes(adapter):
-    from vidmem.base.seeding import torch_stream
+    from vidmem._base.seeding import torch_stream
 
     pipeline, request = adapter.pipeline, REQUESTS[0]
     recorded = samples_of(adapter, [request])[0].guidance[0]

@@ -7,10 +7,10 @@ import pytest
 from transformers import CLIPTokenizer
 
 from own_checkpoints import save_tiny
-from vidmem.generation.adapter import end_tokens
-from vidmem.generation.limits import read_prompts
-from vidmem.models.families.latent_video import LatentVideoPipeline
-from vidmem.models.families.videocrafter import VideoCrafterPipeline
+from vidmem._models.families.latent_video import LatentVideoPipeline
+from vidmem._models.families.videocrafter import VideoCrafterPipeline
+from vidmem._models.generation.adapter import end_tokens
+from vidmem._models.generation.limits import read_prompts
 
 LETTERS = [chr(code) for code in [*range(33, 127), *range(161, 173), *range(174, 256)]]
 

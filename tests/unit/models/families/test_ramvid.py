@@ -11,11 +11,11 @@ from official_layouts import RAMVID, TINY_RAMVID, ramvid_names, random_weights
 from official_networks import mapped, normalised, sinusoids
 from own_checkpoints import RAMVID_NETWORK, save_tiny
 from sampling import samples_of
+from vidmem._models.families.checkpoints import AS_THEY_ARE, filled, renamed
+from vidmem._models.families.ramvid import RaMViDUNet, ramvid_scheduler
+from vidmem._models.families.records import FAMILIES
+from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter, Request
 from vidmem.errors import VidmemError
-from vidmem.generation.adapter import GenerationSpec, PipelineAdapter, Request
-from vidmem.models.families.checkpoints import AS_THEY_ARE, filled, renamed
-from vidmem.models.families.ramvid import RaMViDUNet, ramvid_scheduler
-from vidmem.models.families.records import FAMILIES
 
 REQUESTS = [Request(f"clip{number}", "", 0) for number in range(3)]
 

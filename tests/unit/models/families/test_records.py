@@ -5,8 +5,8 @@ from importlib import import_module
 
 import pytest
 
-from vidmem.models.families.records import FAMILIES
-from vidmem.models.loading import GenerationSpec, load_pipeline, pipeline_class
+from vidmem._models.families.records import FAMILIES
+from vidmem._models.loading import GenerationSpec, load_pipeline, pipeline_class
 
 
 @pytest.mark.parametrize("name", FAMILIES)

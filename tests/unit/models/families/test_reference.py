@@ -3,8 +3,8 @@
 import pytest
 import torch
 
-from vidmem.models.families.autoencoder import PatchAutoencoder, fit_refiner
-from vidmem.models.families.reference import build_tokenizer
+from vidmem._models.families.autoencoder import PatchAutoencoder, fit_refiner
+from vidmem._models.families.reference import build_tokenizer
 
 
 def test_tokenizer_knows_every_byte_and_comes_back(tmp_path):

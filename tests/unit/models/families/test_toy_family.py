@@ -12,18 +12,18 @@ from diffusers.utils.torch_utils import randn_tensor
 from diffusers.video_processor import VideoProcessor
 
 from official_layouts import save_official
-from vidmem.config import complete_config, load_schema
+from vidmem._config.schema import complete_config, load_schema
+from vidmem._models.conversion import convert_checkpoint
+from vidmem._models.families.checkpoints import Renaming, filled, renamed
+from vidmem._models.families.records import FAMILIES, ModelFamily, Variant, family_pipelines, register_family
+from vidmem._models.families.reference import VideoOutput
+from vidmem._models.generation.adapter import PipelineAdapter, Request
+from vidmem._models.generation.latent_axes import latent_axes_of
+from vidmem._models.loading import GenerationSpec
+from vidmem._models.signatures import call_of
+from vidmem._workflow.preflight.model_needs import memory_needs
+from vidmem._workflow.registries import registered_names
 from vidmem.errors import VidmemError
-from vidmem.generation.adapter import PipelineAdapter, Request
-from vidmem.generation.latent_axes import latent_axes_of
-from vidmem.models.conversion import convert_checkpoint
-from vidmem.models.families.checkpoints import Renaming, filled, renamed
-from vidmem.models.families.records import FAMILIES, ModelFamily, Variant, family_pipelines, register_family
-from vidmem.models.families.reference import VideoOutput
-from vidmem.models.loading import GenerationSpec
-from vidmem.models.signatures import call_of
-from vidmem.planning.model_needs import memory_needs
-from vidmem.planning.registries import registered_names
 
 
 class ToyUNet(ModelMixin, ConfigMixin):

@@ -16,18 +16,18 @@ from own_checkpoints import VIDEOCRAFTER_NETWORK, save_base, save_tiny
 from refusals import REQUESTS
 from sampling import samples_of
 from videocrafter_reference import reference
-from vidmem.errors import VidmemError
-from vidmem.generation.adapter import GenerationSpec, PipelineAdapter
-from vidmem.models.families.checkpoints import filled, renamed
-from vidmem.models.families.records import FAMILIES
-from vidmem.models.families.videocrafter import (
+from vidmem._models.families.checkpoints import filled, renamed
+from vidmem._models.families.records import FAMILIES
+from vidmem._models.families.videocrafter import (
     UNET_RENAMINGS,
     ScaledDDIMScheduler,
     VideoCrafterUNet,
     text_renamings,
     videocrafter_from_official,
 )
-from vidmem.models.loading import other_scheduler
+from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter
+from vidmem._models.loading import other_scheduler
+from vidmem.errors import VidmemError
 
 PARAMETERS = {"v1-512": 1_144_485_956, "v1-1024": 1_144_485_956 + 2_050_560, "v2-512": 1_413_284_420}
 

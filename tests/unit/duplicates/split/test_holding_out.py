@@ -1,0 +1,44 @@
+"""Examples are assigned whole, classes in proportion, and large groups close to the wanted share."""
+
+from collections import Counter
+
+import pytest
+
+from training_sets import tables_of
+from vidmem._datasets.folders.trainer_folders import REGULARIZATION
+from vidmem._duplicates.split.choice import split_answer, split_table
+from vidmem._duplicates.split.holding_out import held_out_groups
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_classes_are_held_out_in_proportion_and_never_whole(seed):
+    sizes = {"cat": 40, "dog": 10, "emu": 5, "yak": 1}
+    rows = [{"id": f"{label}{number}", "label": label} for label, size in sizes.items() for number in range(size)]
+    classes = split_answer(split_table(tables_of(rows), {}, 0.2, seed, False), "")["classes"]
+    assert {label: own["held-out"] for label, own in classes.items()} == {"cat": 8, "dog": 2, "emu": 1, "yak": 0}
+
+
+def test_a_folder_for_each_source_is_no_class():
+    groups = [Counter({f"person {number}": 5}) for number in range(10)]
+    assert held_out_groups(groups, Counter(), Counter(), 0.2, 0) == {0, 1}
+
+
+def test_a_large_group_that_comes_first_does_not_double_the_share():
+    sizes = [19, 40, 31, 6, 4]
+    assert held_out_groups([Counter({"": size}) for size in sizes], Counter(), Counter(), 0.1, 0) == {3, 4}
+
+
+def test_a_lost_part_joins_its_example_and_a_torn_example_is_named():
+    rows = [{"id": f"{example}{part}", "example": example} for example in "abc" for part in "12"]
+    earlier = {"a1": "held-out", "b1": "held-out", "b2": "training"}
+    table = split_table(tables_of(rows), earlier, 0.1, 0, False)
+    assert dict(zip(table["id"], table["side"])) == earlier | {"a2": "held-out", "c1": "training", "c2": "training"}
+    answer = split_answer(table, "")
+    assert (answer["examples_on_both_sides"], answer["leaks"], answer["n_held_out_sources"]) == (["b"], ["b1", "b2"], 2)
+
+
+@pytest.mark.parametrize("seed", range(4))
+def test_what_a_regularization_image_shows_is_not_held_out(seed):
+    tables = tables_of([{"id": name} for name in "abr"], [("a", "r")])
+    table = split_table(tables, {}, 0.5, seed, False, None, {"r": REGULARIZATION})
+    assert list(table["side"]) == ["training", "held-out", "training"]

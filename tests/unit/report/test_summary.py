@@ -1,0 +1,174 @@
+"""The answer in words: it comes first and fits a terminal, then the copies, then what limits the numbers."""
+
+import copy
+
+import pytest
+
+from vidmem._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED
+from vidmem._report.notes import DETAIL, NOT_COMPARED, notes_on
+from vidmem._report.statement import statement_of
+from vidmem._report.summary import comparison_of, notes_of, summary_lines
+
+FLOOR = {"n": 60, "n_scored": 60, "share": 0.0667, "low": 0.026, "high": 0.16}
+RATE = {"counts": "copies", "count": 34, "n": 96, "rate": 0.354, "low": 0.27, "high": 0.45}
+MODEL = {
+    "label": "Reference", "corpus": "c", "prompted": True, "prompts": ["a", "b"], "n_prompts": 96, "n_ok": 96, "n_failed": 0,
+    "replayed": {"content": ["a", "b"], "motion": []}, "training": {"n_clips": 78, "n_compared": 78}, "notes": [],
+    "generated_sha256": "0" * 64, "model": {"path": "a/b", "revision": None},
+    "content": {"share": 0.354, "low": 0.27, "high": 0.45, "answer": REPLAYS, "reason": "so", "n_scored": 96, "held_out": FLOOR,
+                "definition": {"metric": "gsscd", "threshold": 0.5}, "tries": 2,
+                "text": "35 % of the samples are copies.", "rests_on": RATE,
+                "worst": [{"generated": "p-1", "training": "t-2", "score": 0.9648, "memorised": True}]},
+    "motion": {"share": 0.031, "low": 0.011, "high": 0.088, "answer": NO_EVIDENCE, "reason": "so", "n_scored": 87,
+               "held_out": FLOOR | {"share": 0.1}, "definition": {"metric": "wofs_k", "threshold": 0.5}, "tries": 2,
+               "text": "Few match.", "bound": 0.061, "worst": []},
+}  # fmt: skip
+
+
+def changed(**parts):
+    """The model with other keys; a dictionary changes the part of that name."""
+    model = copy.deepcopy(MODEL)
+    for key, value in parts.items():
+        model[key] = model[key] | value if isinstance(value, dict) and key in model else value
+    return model
+
+
+def with_copies(label):
+    pair = MODEL["content"]["worst"][0] | {"verified": True, "prompt": "a red car", "training_file": "car.mp4"}
+    worst = [pair | {"generated": f"p-{number}"} for number in range(5)]
+    return changed(
+        label=label, content={"worst": worst, "verified": {"n": 34, "of": 96, "training": [["t-2"]], "stills": False}}
+    )
+
+
+def test_the_answer_comes_first_then_five_copies_then_three_notes():
+    model = with_copies("Reference") | {
+        "n_failed": 4,
+        "training": {"n_clips": 78, "n_compared": 70},
+        "shared": {"n": 11, "of": 18},
+    }
+    model["content"]["n_scored"] = 92
+    assert summary_lines([model], 0.95) == [
+        "Reference, content: memorized. 35 % of the samples are copies.",
+        "Reference, motion: no evidence. Few match.",
+        "",
+        "Copies:",
+        *["  0.96  “a red car” matches car.mp4"] * 5,
+        "  and 29 more in the CSV file of matches",
+        "",
+        "Notes:",
+        "  * 8 of 78 training items could not be compared.",
+        "  * 4 of 96 prompts produced no sample.",
+        "  * 11 of 18 matching samples match several training items at once, perhaps",
+        "    through a common logo or layout: review them.",
+        "  and 1 more note in the report and in verdict.json",
+    ]
+
+
+@pytest.mark.parametrize("count", [1, 2, 4, 6])
+def test_the_answers_on_several_models_fit_one_screen_and_say_a_common_note_once(count):
+    lines = summary_lines([with_copies(f"step-{step}") for step in range(count)], 0.95)
+    assert len(lines) <= 19
+    assert sum("memorized" in line and "35 %" in line for line in lines) == count
+    assert sum("have no motion score" in line for line in lines) == 1
+
+
+def test_more_than_two_models_get_a_table_with_the_rates_that_the_answers_rest_on():
+    undefined = changed(label="A model with a name that is long", content={"share": None, "answer": UNDEFINED, "worst": []})
+    unsure = changed(label="C", motion={"answer": INCONCLUSIVE, "text": "It is unclear.", "remedy": "Add samples."})
+    assert summary_lines([MODEL, undefined, unsure], 0.95)[:7] == [
+        "                         Content                     Motion",
+        "Reference                memorized, 35 % copies      no evidence, under 7 %",
+        "A model with a name      not defined                 no evidence, under 7 %",
+        "  that is long",
+        "C                        memorized, 35 % copies      inconclusive",
+        "C, motion: inconclusive. It is unclear. Add samples.",
+        "",
+    ]
+
+
+def test_regions_have_an_answer_of_their_own():
+    regions = MODEL["content"] | {"answer": INCONCLUSIVE, "text": "It is unclear.", "worst": []}
+    assert "Reference, regions: inconclusive. It is unclear." in summary_lines(
+        [changed(regions=regions, replayed={"regions": []})], 0.95
+    )
+
+
+def test_no_line_is_wider_than_a_terminal_whatever_the_names_are():
+    name = "clips/of a very long/path " * 9
+    best = {"generated": "p" * 90, "generated_file": name, "training": "t" * 90, "score": 0.7, "memorised": True}
+    unsure = {"worst": [best], "answer": INCONCLUSIVE, "text": "There are too few. " * 9}
+    model = changed(label=f"a\u2028{name}", content=unsure)
+    lines = summary_lines([model, changed(corpus="d" * 90)], 0.95)
+    assert max(map(len, lines)) <= 80
+    assert not [line for line in lines if "\u2028" in line or "\n" in line]
+    assert "inconclusive. There are too few" in " ".join(" ".join(lines).split())
+
+
+def test_a_threshold_that_chance_reaches_is_told_with_the_answer_at_a_calibrated_one():
+    calibrated = {"threshold": 0.69, "rate": 0.01, "n": 400, "answer": NO_EVIDENCE, "share": 0.02, "low": 0.0, "high": 0.05}
+    calibrated["held_out"] = None
+    model = changed(content={"held_out": FLOOR | {"share": 0.36}, "calibrated": calibrated})
+    told = ("Content: the threshold 0.5 has a false-positive rate of 36 %; at the threshold 0.69, with 1 % false positives, "
+            "the rate by score is 2 % (0-5) and the answer is no evidence.")  # fmt: skip
+    assert told in notes_of(model)
+    calibrated["held_out"] = FLOOR | {"share": 0.002}  # measured on clips that did not choose the threshold
+    assert "with 0.2 % false positives" in " ".join(notes_of(model))
+    assert "to use it" not in " ".join(notes_of(model))
+    model["content"]["answer"] = INCONCLUSIVE
+    assert "to use it, set content: {threshold: 0.69}." in " ".join(notes_of(model))
+    model["content"]["answer"], model["content"]["held_out"]["share"] = REPLAYS, 0.04
+    assert not [note for note in notes_of(model) if "false-positive rate" in note]
+
+
+def test_notes_are_data_and_what_was_not_compared_comes_first():
+    leaks = [{"held_out": f"h{n}", "training": "t", "score": 0.9} for n in range(5)]
+    model = changed(
+        leaks=leaks, n_failed=4, training={"n_compared": 70}, replayed={"motion": ["a", "b", "c"]},
+        content={"definition": {"threshold": 0.5, "uncalibrated": {"n": 12, "needs": 100}},
+                 "dismissed": {"n": 2, "share": 0.33}, "held_out": FLOOR | {"source": "training"}, "n_scored": 92},
+    )  # fmt: skip
+    notes = notes_on(model)
+    assert [(note.kind, note.numbers) for note in notes] == [
+        ("unusable_training", {"n": 8, "of": 78}),
+        ("failed_prompts", {"n": 4, "of": 96}),
+        ("dismissed", {"n": 2, "share": 0.33}),
+        ("no_motion_score", {"n": 5, "of": 96}),
+        ("to_review", {"n": 3}),
+        ("leaks", {"n": 5}),
+        ("uncalibrated", {"threshold": 0.5, "n": 12, "needs": 100}),
+        ("tries", {"tries": 2}),
+    ]
+    assert (notes[0].priority, notes[-1].priority) == (NOT_COMPARED, DETAIL)
+    for note in notes:
+        assert ". " not in note.text
+        assert all(str(number) in note.text for name, number in note.numbers.items() if name != "share")
+
+
+def test_only_models_with_the_same_prompts_and_corpus_are_ranked():
+    """By hand: 0.5 - 0.3 = 0.2, less and more hypot(0.1, 0.05) = 0.112."""
+    first = changed(label="A", content={"share": 0.3, "low": 0.25, "high": 0.35})
+    second = changed(label="B", content={"share": 0.5, "low": 0.4, "high": 0.6})
+    assert comparison_of([first, second], 0.95) == [
+        "Content: B memorizes more than A, by 8.8 to 31 percentage points (95 % interval).",
+        "Motion: A and B do not differ significantly.",
+    ]  # fmt: skip
+    assert comparison_of([first, second | {"prompts": ["c"]}], 0.95) == []
+    assert comparison_of([first, second | {"corpus": "d"}], 0.95) == []
+    assert comparison_of([first], 0.95) == []
+
+
+def test_a_statement_says_what_the_numbers_carry_and_names_stay_text():
+    provenance = {"vidmem": "1", "commit": None, "config_sha256": "c", "corpus_sha256": "d"}
+    model = changed(label="[x](http://y) <b>", motion={"answer": INCONCLUSIVE, "text": "There are too few clips to tell."})
+    verdict = {"run": "r", "models": {"m": model}, "answer": {"margin": 0.1}, "provenance": provenance}
+    config = {"interval": {"level": 0.95}, "gate": {"limits": {"content_share": 0.1}}, "mitigations": {}}
+    text = statement_of(verdict, config, {"content": (139, 140), "motion": (0, 0)})
+    assert r"## \[x\](http://y) \<b\>" in text
+    assert "**The model has memorized content from its training data.** 35 % of the samples are copies." in text
+    assert (
+        "inconclusive on whether the model has memorized motion from its training data.** There are too few clips to tell."
+        in text
+    )
+    assert "found 139 of 140 by content." in text
+    assert "content_share at most 0.1" in text

@@ -1,0 +1,90 @@
+"""What tells a copy from another take: shared changes against a slow version, and motion against that of neighbours."""
+
+import numpy as np
+import pandas as pd
+import pytest
+from scipy.ndimage import gaussian_filter, uniform_filter
+
+from vidmem._align import in_time
+from vidmem._extract.clip_features import ClipFeatures
+from vidmem._metrics.cofs import THRESHOLD
+from vidmem._metrics.motion_rule import MotionRule, _cofs_by_rule, _cofs_rule
+from vidmem._search.exact_motion import MotionMatch
+from vidmem._search.motion_segments import above_neighbours
+from vidmem._search.references import OpenReferences
+
+
+def slow_change(sample, source, correlations, fps=8):
+    def differences(frames, lag):
+        changes = frames[lag:] - frames[:-lag]
+        return changes / np.sqrt(uniform_filter(changes**2, (1, 5, 5), mode="mirror") + in_time.DAMPED_LEVELS**2)
+
+    best, own = 0.0, differences(sample, 2)
+    for speed in in_time.SPEEDS:
+        wanted, theirs = 2 * fps / min(speed, 1), differences(source, max(1, round(2 * speed)))
+        longest = min(wanted, len(sample), len(source) / speed)
+        for start in np.arange(-np.ceil(len(own) * speed), len(theirs), 0.5):
+            path = [
+                (row, at) for row in range(len(own)) if 0 <= (at := int(np.floor(start + row * speed + 0.25))) < len(theirs)
+            ]
+            terms = [
+                [(own[t] * theirs[u]).sum(), (own[t] ** 2).sum(), (theirs[u] ** 2).sum(), correlations[t, u]] for t, u in path
+            ]
+            half = min(len(path), int(np.ceil(wanted)) - 2) // 2
+            for first in range(len(path) - 2 * half + 1) if half else ():
+                taken = np.array(terms[first : first + 2 * half])
+                halves = taken[:half], taken[half:], np.delete(taken, range(half // 2, half // 2 + half), axis=0)
+                sums = (one.sum(axis=0) + in_time.IDLE_SHARE * taken.sum(axis=0) for one in halves)
+                weaker = min(x / np.sqrt(a * b) for x, a, b, _ in sums)
+                cost = in_time.OTHER_SPEED_COST * (speed != 1) + in_time.MISSING_COST * max(0, 1 - (len(path) + 2) / longest)
+                best = max(best, (max(0, weaker) * taken[:, 3].mean() - cost) * np.sqrt(longest / wanted))
+    return best
+
+
+@pytest.mark.parametrize(("taken", "least"), [(slice(5, 23), 0.4), (slice(0, 30, 2), 0.25), (slice(20, 28), 0.25), (None, 0)])
+def test_all_paths_at_once_compare_changes_as_one_path_after_another_does(stream, taken, least):
+    source, other, noise = stream.normal(0, 10, (3, 30, 8, 8)).astype(np.float32)
+    sample = other[:18] if taken is None else (source + 0.7 * noise)[taken]
+    correlations = stream.uniform(0.7, 0.9, (len(sample), 30))
+    found = in_time.shared_change(sample, source, correlations, 1.0, 8)
+    assert found.score == pytest.approx(slow_change(sample, source, correlations), abs=1e-4)
+    assert found.score > least if taken else found.score < 0.15
+
+
+def best_scores(queries, training):
+    rule, counts = _cofs_rule(MotionRule()), np.cumsum([0, *map(len, training.values())])
+    spans = {name: (0, int(first), int(end)) for name, first, end in zip(training, counts, counts[1:])}
+    clips, rows = pd.DataFrame({"clip_id": [*training]}), pd.DataFrame(index=range(counts[-1]))
+    references = OpenReferences(ClipFeatures(clips, spans, [np.concatenate([*training.values()])], rows, ""), [*training])
+    found = []
+    for name, flows in queries.items():
+        aligned = {other: _cofs_by_rule(flows, own, rule) for other, own in training.items()}
+        matches = [MotionMatch(name, other, *one[:3], "", *one[3:]) for other, one in aligned.items()]
+        found.append(sorted(matches, key=lambda match: -match.score))
+    both = found, above_neighbours(found, references, rule)
+    return [{own[0].query: next(one.score for one in own if one.reference != one.query) for own in side} for side in both]
+
+
+def moving(stream):
+    flows = gaussian_filter(stream.normal(size=(24, 2, 16, 16)), (1, 0, 1, 1))
+    return (flows / flows.std()).astype(np.float32)
+
+
+def test_a_motion_counts_if_it_follows_one_video_more_closely_than_its_neighbours(stream):
+    common = moving(stream)
+    training = {f"take{one}": common + 1.2 * moving(stream) for one in range(10)}
+    queries = {"new": common + 1.2 * moving(stream), "copy": training["take3"] + moving(stream), "take0": training["take0"]}
+    raw, scores = best_scores(queries, training)
+    assert min(raw.values()) > THRESHOLD > max(scores["new"], scores["take0"])
+    assert scores["copy"] > THRESHOLD + 0.1
+    assert scores["take0"] == pytest.approx(scores["new"], abs=0.03)
+
+
+def test_duplicates_of_its_source_are_no_neighbours(stream):
+    source = moving(stream)
+    training = {f"twin{one}": source + 0.2 * moving(stream) for one in range(10)} | {
+        f"other{one}": moving(stream) for one in "ab"
+    }
+    raw, scores = best_scores({"copy": source + 1.5 * moving(stream)}, training)
+    assert scores == raw
+    assert raw["copy"] > THRESHOLD

@@ -1,0 +1,125 @@
+"""Stages that take hours, and the stages that feed them, carry a recipe: their code may not change without a decision.
+
+If this test fails: does the change alter what the stage makes? Then change its recipe in vidmem/_config/audit.py.
+Either way write the new digest into tests/golden/recipes.json.
+"""
+
+import ast
+import json
+import re
+
+import pytest
+
+from vidmem._base.code_digest import digest_modules, digest_script, imported_modules, relative_imports, script_modules
+from vidmem._config.audit import RECIPES
+from vidmem._models.families.records import family_modules
+
+BESIDE = {
+    "errors",
+    "_config/schema",
+    "_config/audit",
+    "_base/logs",
+    "_base/checksums",
+    "_base/stale_files",
+    "_base/code_digest",
+    "_base/cache",
+    "_base/cache_files",
+    "_base/machine/installed",
+    "_base/machine/library_versions",
+    "_base/machine/faults",
+}
+"""Modules behind every script that decide how a job reports, writes and runs again, and no number in its results."""
+PAST = "_compat/"
+"""The room whose modules only read what earlier releases wrote."""
+
+
+def rules_of(root):
+    """Name of each rule -> its text."""
+    texts = (path.read_text() for path in (root / "rules").glob("*.smk"))
+    return dict(
+        found for text in texts for found in re.findall(r"^rule (\w+):\n(.*?)(?=^\S|\Z)", text, re.MULTILINE | re.DOTALL)
+    )
+
+
+def modules_of(root, rule):
+    rule = dict(map(reversed, re.findall(r"use rule (\w+) as (\w+)", (root / "rules/videos.smk").read_text()))).get(rule, rule)
+    modules = script_modules(root / "workflow_scripts", re.search(r"workflow_scripts/(\w+)\.py", rules_of(root)[rule])[1])
+    return [module for module in modules if module not in BESIDE and not module.startswith(PAST)]
+
+
+@pytest.mark.parametrize("rule", RECIPES)
+def test_a_recipe_fits_its_modules(root, rule):
+    golden = json.loads((root / "tests/golden/recipes.json").read_text())
+    found = {"recipe": RECIPES[rule], "digest": digest_modules(root / "workflow_scripts/vidmem", modules_of(root, rule))}
+    assert found == golden[rule], f"{rule}: decide on the recipe, then record {found}"
+
+
+def test_the_modules_behind_a_stage_are_found_by_its_imports(root):
+    generation = modules_of(root, "generate_clips")
+    assert {"_base/identity", "_base/seeding", "_models/generation/guidance", "_models/families/lavie"} <= set(generation)
+    assert not [module for module in generation if module.startswith(("_report", "_calibrate", "_search"))]
+    assert "_models/inversion/engine" in modules_of(root, "invert_images")
+
+
+def test_the_modules_of_all_families_are_behind_what_loads_a_model(root):
+    """A record names its module as text; a digest that missed it would let a stage keep what other code made."""
+    named = {name.replace("vidmem.", "_").replace(".", "/") for name in family_modules()}
+    for rule in ("generate_clips", "invert_images", "probe_guidance", "convert_model"):
+        assert named <= set(modules_of(root, rule))
+
+
+def test_the_digest_of_a_script_follows_its_modules(tmp_path):
+    library = tmp_path / "vidmem/room"
+    library.mkdir(parents=True)
+    (tmp_path / "job.py").write_text("from vidmem.room import one\n")
+    (library / "one.py").write_text("def f():\n    from .two import g\n")
+    (library / "two.py").write_text("g = 1\n")
+    (library / "three.py").write_text("h = 1\n")
+    assert script_modules(tmp_path, "job") == ["room/one", "room/two"]
+    assert imported_modules(tmp_path / "vidmem", ["room/two"]) == ["room/two"]
+    other = tmp_path / "copy"
+    (other / "vidmem/room").mkdir(parents=True)
+    for path in (*tmp_path.glob("*.py"), *library.glob("*.py")):
+        (other / path.relative_to(tmp_path)).write_text(path.read_text())
+    assert digest_script(other, "job") == digest_script(tmp_path, "job")
+    changed = tmp_path / "changed"
+    (changed / "vidmem/room").mkdir(parents=True)
+    for path in (*tmp_path.glob("*.py"), *library.glob("*.py")):
+        (changed / path.relative_to(tmp_path)).write_text(path.read_text().replace("g = 1", "g = 2"))
+    assert digest_script(changed, "job") != digest_script(tmp_path, "job")
+
+
+def test_every_stage_states_its_code_or_a_recipe(root):
+    """The fetch stage is pinned by hashes and commits. Estimate, preflight, gate, find and split look again whenever asked."""
+    rules = rules_of(root)
+    assert len(rules) > 40
+    bare = {rule for rule, text in rules.items() if f'digest_of("{rule}")' not in text and f'RECIPES["{rule}"]' not in text}
+    assert bare == {"fetch_weights", "fetch_model", "fetch_corpus", "estimate", "preflight", "gate", "find", "trial", "split"}
+
+
+def test_the_imports_of_every_module_are_those_that_a_parser_finds(root):
+    library = root / "workflow_scripts/vidmem"
+    modules = [path.relative_to(library).with_suffix("") for path in library.glob("**/*.py")]
+    assert len(modules) > 100
+    for module in modules:
+        named = set()
+        for node in ast.walk(ast.parse((library / f"{module}.py").read_bytes())):
+            if isinstance(node, ast.ImportFrom) and node.level:
+                base = (library / module).parents[node.level - 1].joinpath(*(node.module or "").split("."))
+                named |= {base, *(base / alias.name for alias in node.names)}
+        expected = {path.relative_to(library).as_posix() for path in named if path.with_suffix(".py").is_file()}
+        assert set(relative_imports(library, module.as_posix())) == expected
+
+
+def test_the_imports_of_every_script_are_those_that_a_parser_finds(root):
+    scripts = root / "workflow_scripts"
+    names = [path.stem for path in scripts.glob("*.py")]
+    assert len(names) > 35
+    for name in names:
+        nodes = list(ast.walk(ast.parse((scripts / f"{name}.py").read_bytes())))
+        froms = [node for node in nodes if isinstance(node, ast.ImportFrom) and node.module]
+        named = {f"{node.module}.{alias.name}" for node in froms for alias in node.names} | {node.module for node in froms}
+        named |= {alias.name for node in nodes if isinstance(node, ast.Import) for alias in node.names}
+        paths = {module.removeprefix("vidmem.").replace(".", "/") for module in named if module.startswith("vidmem.")}
+        direct = [path for path in paths if (scripts / f"vidmem/{path}.py").is_file()]
+        assert script_modules(scripts, name) == imported_modules(scripts / "vidmem", direct)

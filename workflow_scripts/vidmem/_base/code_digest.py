@@ -1,0 +1,166 @@
+"""Digests of code and of users' files: a stage runs again when its digest changes. Also the commit behind a result.
+
+This module uses the standard library only, because the workflow computes the digests while it plans.
+"""
+
+from __future__ import annotations
+
+import ast
+import hashlib
+import itertools
+import os
+import posixpath
+import re
+import subprocess
+import sys
+from collections.abc import Iterable
+from functools import cache
+from pathlib import Path
+
+DIGITS = 12  # hexadecimal digits of a digest
+RELATIVE = re.compile(r"^[ \t]*from (\.+)([\w.]*) import (\([^)]*\)|.+)", re.M)
+"""A relative import: its dots, its module and what it names. Every start of the workflow reads all modules for theirs, and to
+parse them whole took longer than the rest of the plan."""
+ABSOLUTE = re.compile(r"^[ \t]*from vidmem\.([\w.]+) import (\([^)]*\)|.+)", re.M)
+"""An import of a script from the library: its module and what it names."""
+PLANNED = "as planned"
+"""Stands for a digest in the process of a job on a cluster: only the main process computes digests."""
+
+
+def library_of(scripts: Path) -> Path:
+    """Folder of the package vidmem: among the scripts in a checkout, around the workflow in an installed package."""
+    own = scripts / "vidmem"
+    return own if own.is_dir() else scripts.resolve().parents[1]
+
+
+def workflow_folder() -> Path:
+    """Folder of the Snakefile: in an installed package beside the library, in a checkout two folders above it."""
+    library = Path(__file__).resolve().parents[1]
+    packaged = library / "workflow"
+    return packaged if packaged.is_dir() else library.parents[1]
+
+
+def digest_script(scripts: Path, name: str, *modules: str) -> str:
+    """Digest of a script of the workflow and of all library modules that it imports, directly or not.
+
+    Args:
+        scripts: folder of the scripts; see library_of.
+        name: name of the script, without .py.
+        modules: modules that it imports by their names, such as '_report/exhibits/corpus'.
+
+    Returns:
+        The first twelve hexadecimal digits of a SHA-256.
+    """
+    digest, library = hashlib.sha256((scripts / f"{name}.py").read_bytes()), library_of(scripts)
+    for module in sorted({*script_modules(scripts, name), *imported_modules(library, modules)}):
+        digest.update(_source(f"{library}/{module}.py"))
+    return digest.hexdigest()[:DIGITS]
+
+
+@cache
+def _source(path: str) -> bytes:
+    """Content of a module, which is in the digests of many scripts."""
+    return Path(path).read_bytes()
+
+
+def digest_modules(library: Path, modules: Iterable[str]) -> str:
+    """Digest of library modules.
+
+    Args:
+        library: folder of the package.
+        modules: names such as '_metrics/content'.
+
+    Returns:
+        The first twelve hexadecimal digits of the SHA-256 of their sources.
+    """
+    digest = hashlib.sha256()
+    for module in modules:
+        digest.update((library / f"{module}.py").read_bytes())
+    return digest.hexdigest()[:DIGITS]
+
+
+def digest_files(*paths: str) -> str:
+    """Digest of the paths and contents of files that a user writes. Dates do not show a change: clocks and copies alter them.
+
+    A file that does not exist counts as an empty file.
+    """
+    digest = hashlib.sha256()
+    for path in paths:
+        digest.update(f"{path}\n".encode() + (Path(path).read_bytes() if Path(path).is_file() else b""))
+    return digest.hexdigest()[:DIGITS]
+
+
+@cache
+def digest_packages(*packages: str) -> str:
+    """Digest of all modules in some packages of this library, such as '_datasets', and in the packages below them."""
+    library = Path(__file__).parents[1]
+    return digest_files(*(str(path) for package in packages for path in sorted((library / package).rglob("*.py"))))
+
+
+def script_modules(scripts: Path, name: str) -> list[str]:
+    """Library modules that a script imports, directly or not: sorted names such as '_metrics/content'."""
+    library, text = library_of(scripts), (scripts / f"{name}.py").read_text(encoding="utf-8")
+    named = [_named(library, base.replace(".", "/"), listed) for base, listed in ABSOLUTE.findall(text)]
+    return imported_modules(library, itertools.chain(*named))
+
+
+def imported_modules(library: Path, modules: Iterable[str]) -> list[str]:
+    """The given modules and all modules of the package that they import, directly or not: sorted names."""
+    found: set[str] = set()
+    waiting = list(modules)
+    while waiting:
+        module = waiting.pop()
+        if module not in found:
+            found.add(module)
+            waiting += relative_imports(library, module)
+    return sorted(found)
+
+
+@cache
+def relative_imports(library: Path, module: str) -> tuple[str, ...]:
+    """Modules of the package that a module names in its relative imports, also inside functions."""
+    imported: dict[str, None] = {}
+    for dots, named, listed in RELATIVE.findall(_source(f"{library}/{module}.py").decode()):
+        base = posixpath.normpath(posixpath.join(posixpath.dirname(module), *[".."] * (len(dots) - 1), *named.split(".")))
+        imported |= dict.fromkeys(_named(library, base, listed))
+    return tuple(imported)
+
+
+def _named(library: Path, base: str, listed: str) -> list[str]:
+    """Modules that one import names: `base` itself, or names in it."""
+    candidates = [base, *(f"{base}/{name}" for name in re.findall(r"\w+", listed))]
+    return [posixpath.normpath(path) for path in candidates if os.path.isfile(f"{library}/{path}.py")]
+
+
+def imported_packages(scripts: Path) -> set[str]:
+    """Packages that the rules' scripts and the library import anywhere, without the standard library.
+
+    Args:
+        scripts: folder of the scripts.
+    """
+    files = [*scripts.glob("*.py"), *library_of(scripts).glob("**/*.py")]
+    own = {"vidmem", *(path.stem for path in scripts.glob("*.py"))}
+    named = {name.partition(".")[0] for path in files for name in _absolute_imports(path)}
+    return named - own - set(sys.stdlib_module_names)
+
+
+@cache
+def _absolute_imports(path: Path) -> tuple[str, ...]:
+    """Modules that a file imports by their full name, also inside functions; `from a import b` gives a and a.b."""
+    nodes = list(ast.walk(ast.parse(path.read_bytes())))
+    plain = [alias.name for node in nodes if isinstance(node, ast.Import) for alias in node.names]
+    listed = [node for node in nodes if isinstance(node, ast.ImportFrom) and node.module and not node.level]
+    return (
+        *plain,
+        *(str(node.module) for node in listed),
+        *(f"{node.module}.{alias.name}" for node in listed for alias in node.names),
+    )
+
+
+def code_commit(folder: Path) -> str | None:
+    """Commit that a folder is checked out at, with '-dirty' if tracked files differ from it; None outside a git checkout."""
+    command = ["git", "-C", str(folder), "describe", "--always", "--abbrev=40", "--exclude=*", "--dirty"]
+    try:
+        return subprocess.run(command, capture_output=True, text=True, check=True).stdout.strip() or None
+    except (OSError, subprocess.CalledProcessError):
+        return None

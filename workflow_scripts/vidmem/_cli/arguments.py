@@ -1,0 +1,287 @@
+"""The words of the command `vidmem`. What it does not know is left to Snakemake."""
+
+from __future__ import annotations
+
+import argparse
+import difflib
+import json
+import os
+import re
+import subprocess
+import sys
+from collections.abc import Mapping, Sequence
+from functools import cache
+
+from .. import __version__
+from .._workflow.setup.folder_options import POSITIVE, SCORE, Parser, _add_duplicate_options, add_options
+from ..errors import VidmemError
+from .cache_command import add_cache_options
+
+CONFIGURATIONS = (".yaml", ".yml", ".json")
+COMMANDS = {
+    "audit": "audit samples or a model against training data; without arguments, run the built-in example",
+    "content": "the same by content only, which is faster",
+    "compare": "compare one sample with one training video or image",
+    "duplicates": "before training: find duplicates and overlaps in a folder, or leaks between two",
+    "split": "before training: hold data out, without duplicates or leaks",
+    "find": "search the training data and the samples of an audit for one file",
+    "collection": "dataset inference: test whether a model was trained on a collection",
+    "gate": "fail if a model memorizes more than a released one",
+    "init": "write a commented configuration",
+    "preflight": "check that all that an audit needs is there",
+    "trial": "generate one sample of each model",
+    "estimate": "estimate the time and storage of an audit",
+    "fetch": "download weights, models and data sets",
+    "cache": "show the place and size of the feature cache and of the weights, or clear the features",
+    "tables": "make only the tables",
+    "figures": "make only the figures",
+    "hidden": "test whether mitigations remove memorization or only hide it",
+}
+SUBJECTS = {"find": "FILE", "collection": "FOLDER", "gate": "VERDICT.json"}
+"""Command -> what it asks about."""
+BEFORE_TRAINING = ("duplicates", "split")
+"""Commands on a folder alone."""
+LEADING = ("audit", "content", "compare", "init", "cache", *SUBJECTS)
+"""Commands that may follow options. There the other commands are targets of Snakemake, which do the same."""
+PASSED_ON = """A word that ends in .yaml or .json is a configuration. All other options go to Snakemake, such as --cores 8,
+--resources gpu=4, --workflow-profile profiles/slurm, --config seed=1 or -n. Results go to ./results."""
+PROFILES = ("--profile", "--workflow-profile")
+"""Options of Snakemake whose value may be a YAML file."""
+OUTPUT = re.compile(r"results/[^/]+/(verdict|thresholds|.+/.+)\.json")
+"""Files of the workflow that end as a configuration does."""
+MISTYPED = {"heldout": "--held-out", "train": "--training", "lora": "--adapter", "fps": "--frame-rate"}
+"""Letters of an option that people try -> the one that is meant."""
+USUAL = ("--cores", "--config", "--configfile", "--resources", "--dry-run", *PROFILES)
+"""Options of Snakemake that need no check."""
+COPIES_FOUND = 3
+"""Exit status of --fail-on-copies and its like. A failed job gives 1, and a wrong command 2."""
+
+
+SETTINGS = "="
+"""Arity of an option that takes the following words of the form KEY=VALUE."""
+Arity = int | str | None
+"""How many words an option takes: `nargs` of argparse, or SETTINGS."""
+LIST_OPTIONS = f"""
+import json, snakemake.cli
+actions = snakemake.cli.get_argument_parser()._actions
+print(json.dumps({{name: "{SETTINGS}" if one.nargs in ("*", "+") and "=" in str(one.metavar) else one.nargs
+                  for one in actions for name in one.option_strings}}))
+"""
+
+
+def parser() -> Parser:
+    """The parser of the command, with one for each of COMMANDS."""
+    about = "Audit a video or image diffusion model for memorization of its training data."
+    top = Parser("vidmem", description=about, epilog="`vidmem COMMAND --help` has the options.", allow_abbrev=False)
+    top.add_argument("--version", action="version", version=f"vidmem {__version__}")
+    commands = top.add_subparsers(dest="command", metavar="COMMAND")
+    for name, told in COMMANDS.items():
+        own = commands.add_parser(name, help=told, description=f"{told[0].upper()}{told[1:]}.", allow_abbrev=False)
+        if name == "cache":
+            add_cache_options(own)
+            continue
+        if name == "init":
+            own.add_argument("file", nargs="?", default="audit.yaml", help="the new file (audit.yaml)")
+        elif name == "compare":
+            own.add_argument("sample", help="a generated video or image, or a folder of frames")
+            own.add_argument("source", metavar="training", help="a training video or image, or a folder of frames")
+            own.add_argument("--frame-rate", type=POSITIVE, metavar="HZ", help="rate of a folder of frames")
+        else:
+            subject = "FOLDER" if name in BEFORE_TRAINING else SUBJECTS.get(name, "")
+            own.usage, own.epilog = f"%(prog)s {subject}{' ' * bool(subject)}[FILE.yaml] [options]", PASSED_ON
+            own.add_argument(
+                "--verbose", action="store_true", help="also show Snakemake's call, plan and jobs, all files and all notes"
+            )
+        if name != "init":
+            own.add_argument(
+                "--weights", metavar="FILE", help="SSCD's weights in place of a download: Meta's sscd_disc_mixup.torchscript.pt"
+            )
+        if name in SUBJECTS:
+            own.add_argument("subject", metavar=SUBJECTS[name], help="without FILE.yaml, the only audit in ./results is asked")
+        if name in ("audit", "content", "compare", *BEFORE_TRAINING):
+            own.add_argument("--json", action="store_true", help="print the result as JSON, and all else to stderr")
+            own.add_argument("--fail-on-copies", action="store_true", help=f"exit with {COPIES_FOUND} if a copy is verified")
+        if name in ("audit", "content"):
+            own.add_argument(
+                "--fail-on-memorized",
+                action="store_true",
+                help=f"exit with {COPIES_FOUND} if the answer on content is memorized",
+            )
+        if name == "gate":
+            own.add_argument("--fail-on-memorized", action="store_true", help="also fail if a training source is newly exposed")
+        if name in ("audit", "content", "gate", *BEFORE_TRAINING):
+            own.add_argument(
+                "--labels", metavar="FILE", help="decisions that the page saved; later runs on these folders keep them; or none"
+            )
+        if name in BEFORE_TRAINING:
+            own.add_argument("--fail-on-leaks", action="store_true", help=f"exit with {COPIES_FOUND} if two sets share footage")
+            _add_duplicate_options(own, name == "split")
+        elif name != "init":
+            for kind in ("content", "motion"):
+                own.add_argument(f"--{kind}-threshold", type=SCORE, metavar="X", help=f"score from which {kind} is flagged")
+        if name in ("audit", "content", "preflight", "trial", "estimate"):
+            add_options(own)
+    return top
+
+
+def parse(words: Sequence[str]) -> argparse.Namespace:
+    """The options of a command line, with `configurations`, Snakemake's other options as `rest`, and `targets`.
+
+    Raises:
+        VidmemError: an unknown command, or a wrong value of an option.
+        SystemExit: the help or the version was asked for, and is printed.
+    """
+    end = words.index("--") if "--" in words else len(words)
+    own, last = list(words[:end]), words[end + 1 :]
+    if "help" in own[:1] or (own[-1:] == ["help"] and len(own) - 1 in _free_words(own)[0]):
+        own = [*(word for word in own[:2] if word in COMMANDS), "--help"]
+    if own and own[0] in SUBJECTS and last and _subject(own[1:], 0, own[0]) is None:
+        own, last = [own[0], last[0], *own[1:]], last[1:]
+    own = _in_order(_with_negative_values(own))
+    if not own or own[0] not in (*COMMANDS, "-h", "--help", "--version"):
+        own.insert(0, "audit")
+    given, rest = parser().parse_known_args(own)
+    if rest and given.command in ("init", "compare", "cache"):
+        raise VidmemError(
+            f"only the arguments of vidmem {given.command}", " ".join(rest), "vidmem", f"vidmem {given.command} --help"
+        )
+    _check_options(rest, given)
+    if given.command in BEFORE_TRAINING and rest and os.path.isdir(rest[0]):
+        raise VidmemError("one folder", f"also {rest[0]}", "vidmem", "vidmem duplicates FOLDER --against OTHER")
+    if rest and rest[0] == own[1] and not rest[0].startswith("-") and not rest[0].endswith(CONFIGURATIONS):
+        if os.path.isdir(rest[0]):
+            raise VidmemError("options before folders", rest[0], "vidmem", "vidmem audit --training FOLDER --generated FOLDER")
+        raise VidmemError(f"a command of {', '.join(COMMANDS)}, or a configuration", rest[0], "vidmem", "vidmem --help")
+    given.configurations, given.rest, given.targets, option = [], [], [], ""
+    by_name = not getattr(given, "training", None)  # an audit of folders writes its own configuration
+    for word in (part for one in rest for part in (one.split("=", 1) if one.startswith("--configfile") else [one])):
+        option = word if word.startswith("-") else option
+        is_value = word == option or (given.rest[-1:] == [option] and option in PROFILES)
+        if word not in ("--configfile", "--configfiles"):
+            named = option.startswith("--configfile") or (by_name and not is_value and _is_configuration(word))
+            (given.configurations if named else given.rest).append(word)
+    for word in last:
+        (given.configurations if by_name and _is_configuration(word) else given.targets).append(word)
+    return given
+
+
+def _own_options() -> dict[str, Arity]:
+    commands = next(action.choices for action in parser()._actions if isinstance(action.choices, dict))
+    return {name: action.nargs for own in commands.values() for action in own._actions for name in action.option_strings}
+
+
+def _free_words(words: Sequence[str]) -> tuple[list[int], list[int]]:
+    """See free_words. Snakemake is asked only if one of its options is there."""
+    options = _own_options()
+    foreign = any(word.startswith("-") and word not in options for word in words)
+    return free_words(words, (snakemake_options() if foreign else {}) | options)
+
+
+def _with_negative_values(words: Sequence[str]) -> list[str]:
+    """The words with a value such as -1000,400 attached to its option. Else argparse takes it for another option."""
+    joined, options = list[str](), _own_options()
+    for word in words:
+        if re.match(r"-\.?\d", word) and joined and options.get(joined[-1], 0) is None:
+            joined[-1] += f"={word}"
+        else:
+            joined.append(word)
+    return joined
+
+
+def _in_order(words: list[str]) -> list[str]:
+    """The words with the command first, and then what it asks about. Options and configurations may stand before both."""
+    if not words:
+        return words
+    place: int | None = 0
+    if words[0] not in COMMANDS:
+        free = _free_words(words)[0] if {*words} & {*LEADING} else []
+        named = [one for one in free if not words[one].endswith(CONFIGURATIONS)]
+        place = named[0] if named and words[named[0]] in LEADING else None
+        if place is not None and words[place] == "content" and len(named) > 1:
+            place = None  # one of several targets
+    if place is None:
+        return words
+    command, others = words[place], words[:place] + words[place + 1 :]
+    if command not in SUBJECTS:
+        return [command, *others]
+    if place and any(word.removeprefix("--config=").startswith(("clip=", "against=", "collection=")) for word in others):
+        return words  # a target, whose subject is a setting
+    if (subject := _subject(others, place, command)) is not None:
+        return [command, others.pop(subject), *others]
+    if words[0] == command and not {"-h", "--help"} & {*others}:
+        raise VidmemError(f"{SUBJECTS[command]} after vidmem {command}", "none", "vidmem", f"vidmem {command} --help")
+    return words  # a target, whose subject the configuration may name
+
+
+def _subject(words: Sequence[str], first: int, command: str) -> int | None:
+    """Place of the file or folder that a command asks about, from the place `first` on; None if there is none."""
+    endings = (".yaml", ".yml") + (".json",) * (command == "find")  # a verdict is JSON, and a list of clips may be
+
+    def may_be(place: int) -> bool:
+        return place >= first and not words[place].startswith("-") and not words[place].endswith(endings)
+
+    if first < len(words) and may_be(first):
+        return first
+    free, spare = _free_words(words)
+    there = [place for place in reversed(spare) if os.path.exists(words[place])]
+    return next(filter(may_be, (*free, *there)), None)
+
+
+def _check_options(rest: Sequence[str], given: argparse.Namespace) -> None:
+    """Raise VidmemError for a long option that Snakemake does not know either. It would answer with its whole usage."""
+    options = [word.partition("=")[0] for word in rest if word.startswith("--") and " " not in word]  # else it is a value
+    if not (words := [option for option in options if option not in USUAL]):
+        return  # Snakemake takes a second to answer
+    theirs = [*snakemake_options()] or words  # if it cannot start, the run says why
+    ours = [f"--{name.replace('_', '-')}" for name in vars(given) if name not in ("command", "subject")]
+    for word in words:
+        meant = MISTYPED.get(word.replace("-", "").replace("_", ""))
+        if meant or not any(option.startswith(word) for option in theirs):  # Snakemake takes abbreviations
+            near = [meant] if meant else difflib.get_close_matches(word, [*ours, *theirs], n=1, cutoff=0.75)
+            expected = near[0] if near else "an option of vidmem or of Snakemake"
+            raise VidmemError(expected, word, "vidmem", f"vidmem {given.command} --help")
+
+
+def _is_configuration(word: str) -> bool:
+    """Whether a word names a configuration, and no setting or target. A mistyped name does, so that it gets an error."""
+    if not word.endswith(CONFIGURATIONS) or OUTPUT.fullmatch(word):
+        return False
+    return os.path.isfile(word) or not ("=" in word or re.fullmatch(r"results/.*\.json", word))
+
+
+@cache
+def snakemake_options() -> dict[str, Arity]:
+    """The options of Snakemake and its plugins; none if it cannot start. This takes a second, in a process of its own."""
+    asked = subprocess.run([sys.executable, "-P", "-c", LIST_OPTIONS], capture_output=True, text=True, check=False)
+    return {} if asked.returncode else json.loads(asked.stdout.splitlines()[-1])
+
+
+def _arity(word: str, options: Mapping[str, Arity]) -> Arity:
+    """Arity of an option as it is typed: abbreviated, with its value attached, or among joined letters as in -nc."""
+    if word.startswith("--"):
+        meant = [word] if word in options else [name for name in options if name.startswith(word)]
+        return options[meant[0]] if meant else 0
+    for place, letter in enumerate(word[1:], 2):
+        if (arity := options.get(f"-{letter}", 0)) != 0:
+            return arity if place == len(word) else 0
+    return 0
+
+
+def free_words(words: Sequence[str], options: Mapping[str, Arity]) -> tuple[list[int], list[int]]:
+    """Places of the words that no option takes, and of those that an option takes although it does not need them.
+
+    >>> free_words("-c 4 a -n b --config k=1 c --until d e".split(), {"-c": None, "-n": 0, "--config": "=", "--until": "+"})
+    ([2, 4, 7], [6, 10])
+    """
+    free, spare = list[int](), list[int]()
+    arity: Arity = 0
+    for place, word in enumerate(words):
+        if word.startswith("-"):
+            arity = _arity(word, options)
+        elif arity == 0 or (arity == SETTINGS and "=" not in word):
+            free.append(place)
+            arity = 0
+        else:
+            spare += [place] if arity in ("?", "*", SETTINGS) else []
+            arity = "*" if arity in ("*", "+") else SETTINGS if arity == SETTINGS else 0
+    return free, spare

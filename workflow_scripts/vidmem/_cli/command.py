@@ -1,0 +1,310 @@
+"""The command `vidmem`. Each call runs the Snakemake call that it stands for, which --verbose prints."""
+
+from __future__ import annotations
+
+import gc
+import io
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+from argparse import Namespace
+from collections.abc import Sequence
+from itertools import pairwise, takewhile
+from pathlib import Path
+from typing import Any
+
+from platformdirs import user_cache_dir
+
+from .._base.code_digest import workflow_folder
+from .._base.machine.faults import MachineError
+from .._base.machine.system import WINDOWS, as_typed, relative
+from .._config.first_look import _BRIEF
+from .._config.strict_yaml import read_strictly
+from .._workflow.setup.folder_options import OF_MODEL, READING
+from ..errors import VidmemError
+from .arguments import BEFORE_TRAINING, COPIES_FOUND, parse
+from .arguments import CONFIGURATIONS as CONFIGURATIONS
+from .cache_command import run_cache_command
+
+ASKED = {"find": "clip", "gate": "against", "collection": "collection"}
+"""Command that asks for a file or a folder -> key of the configuration that names it."""
+TARGETS = ("content", "preflight", "trial", "estimate", "fetch", "tables", "figures", "hidden", *ASKED, *BEFORE_TRAINING)
+"""Commands that are targets of the workflow."""
+CORES = ("-c", "--cores", "-j", "--jobs", "--profile", "--workflow-profile", "--executor", "-e")
+"""Options of Snakemake that say how much runs at once."""
+USAGE = "vidmem --help lists the commands, and vidmem COMMAND --help their options.\n"
+_DRY_RUN, _QUIET = re.compile(r"--dry(-?run)?|-[pkfFqt]*n\w*"), re.compile(r"--quiet(=.*)?|-[pkfFt]*q\w*")
+"""Options with which somebody asks for what Snakemake has to say; short ones also joined, as in -np."""
+_WITHOUT_PROFILE_LINE = """import snakemake.cli as cli
+cli.print = lambda *words, **how: str(words[:1]).endswith("default command line arguments.',)") or print(*words, **how)
+cli.main()"""
+"""Snakemake names its profile before it reads anything of ours that could keep it quiet."""
+
+
+def main() -> int:
+    """Run the command of this process; return its exit status."""
+    for stream in (sys.stdout, sys.stderr):  # a pipe on Windows knows few letters, and names may have any
+        if isinstance(stream, io.TextIOWrapper) and stream.errors == "strict":
+            stream.reconfigure(errors="backslashreplace")
+    try:
+        given = parse(sys.argv[1:])
+        if given.command == "init":
+            return write_example(Path(given.file))
+        if given.command == "cache":
+            return run_cache_command(given)
+        return _compare(given) if given.command == "compare" else _run(given)
+    except VidmemError as error:
+        print(error, file=sys.stderr)
+        return 2
+    except MachineError as error:
+        print(error, file=sys.stderr)
+        return 1
+    except KeyboardInterrupt:  # a run has said how to go on
+        return 130
+    except SystemExit as end:  # after the help
+        return int(end.code or 0)
+
+
+def _run(given: Namespace) -> int:
+    call = _call(given)
+    check_cache()
+    as_json, dry = getattr(given, "json", False), any(map(_DRY_RUN.fullmatch, given.rest))
+    shown = given.verbose or dry or any(map(_QUIET.fullmatch, given.rest))
+    stream = sys.stderr if as_json else sys.stdout
+    if shown:
+        print("$", as_typed(["snakemake", *call]), file=stream, flush=True)
+    command = [sys.executable, *(("-m", "snakemake") if shown else ("-c", _WITHOUT_PROFILE_LINE)), *call]
+    environment = {"PYTHONUTF8": "1"} if WINDOWS else {}  # Snakemake reads rules and writes logs in the system's encoding
+    environment |= os.environ | {_BRIEF: "" if shown else "1"}
+    status = subprocess.call(command, env=environment, **({"stdout": 2} if as_json else {}))  # type: ignore[arg-type]
+    if status or dry or given.command == "gate":
+        return status
+    if not (as_json or any(value for name, value in vars(given).items() if name.startswith("fail_on"))):
+        return status
+    if given.command in BEFORE_TRAINING:
+        answer = json.loads((_results_of(call) / f"{given.command}.json").read_text(encoding="utf-8"))
+        has_copies = answer["leaks"] or any(answer.get("duplicates", answer)[key] for key in ("n_duplicates", "n_leaks"))
+        return _end(given, answer, has_copies) or COPIES_FOUND * bool(given.fail_on_leaks and answer["leaks"])
+    root = _results_of(call)
+    status = _end(given, *_answer(root, given.command, as_json))
+    return COPIES_FOUND if given.fail_on_memorized and _is_memorized(root, given.command) else status
+
+
+def _is_memorized(root: Path, command: str) -> bool:
+    """Whether the answer on the content of some model is 'memorized'. Single memorized samples may be false positives."""
+    file = root / ("content.json" if command == "content" else "verdict.json")
+    models = json.loads(file.read_text(encoding="utf-8"))["models"]
+    return any(model["content"]["answer"] == "replays" for model in models.values())
+
+
+def _results_of(call: Sequence[str]) -> Path:
+    """Folder of the results of a call of Snakemake."""
+    files = takewhile(lambda word: not word.startswith("-"), call[call.index("--configfile") + 1 :])
+    names = [read_strictly(Path(file)).get("run") for file in files] + [word[4:] for word in call if word.startswith("run=")]
+    words = [part for word in call for part in (word.split("=", 1) if word.startswith("--directory=") else [word])]
+    starts = [after for word, after in pairwise(words) if word in ("-d", "--directory")]
+    return Path(*starts[-1:], "results", str(next(filter(None, reversed(names)), "default")))
+
+
+def _answer(root: Path, command: str, as_json: bool) -> tuple[Any, bool]:
+    """The result of a run as JSON holds it, and whether it has a verified copy."""
+    file = root / ("content.csv" if command == "content" else "verdict.json")
+    if not file.is_file():
+        raise VidmemError("a run that ends in an answer", "no such file", str(file), "leave out targets and --until")
+    verdict = {} if command == "content" else json.loads(file.read_text(encoding="utf-8"))
+    if verdict and not as_json:
+        return verdict, any(model["content"]["verified"]["n"] for model in verdict["models"].values())
+    from .._api.results import _strongest_first, load_results, read_matches, records_of
+
+    matches = load_results(root).matches if verdict else read_matches(file)
+    copies = records_of(_strongest_first(matches[matches["verified"]]))
+    return {"copies": copies} | (verdict or {"matches": records_of(matches)}), bool(copies)
+
+
+def _end(given: Namespace, result: Any, has_copies: bool) -> int:
+    if given.json:
+        print(json.dumps(result, indent=2))
+    return COPIES_FOUND if given.fail_on_copies and has_copies else 0
+
+
+def _compare(given: Namespace) -> int:
+    os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # between small products, further threads only spin
+    gc.disable()  # searching the imported modules for garbage, now and at exit, takes half a second
+    from .._api.calls import compare
+    from .._api.results import records_of
+
+    gc.freeze()
+    gc.enable()
+    options = {"fps": given.frame_rate, "weights": given.weights, "progress": sys.stderr.isatty()}
+    found = compare(given.sample, given.source, **options, **_thresholds(given))
+    if not given.json:
+        print(found)
+    return _end(given, vars(found) | {"matches": records_of(found.matches)}, found.verified)
+
+
+def _thresholds(given: Namespace) -> dict[str, Any]:
+    return {name: value for name, value in vars(given).items() if name.endswith("_threshold") and value is not None}
+
+
+def check_cache() -> None:
+    """Raise VidmemError if Snakemake cannot write its cache. It would end in a traceback, before it reads the workflow."""
+    folder = Path(user_cache_dir("snakemake", "snakemake"))
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+        usable = os.access(folder, os.W_OK)
+    except OSError:
+        usable = False
+    if not usable:
+        raise VidmemError("a cache of Snakemake that can be written", "none", str(folder), "export XDG_CACHE_HOME=FOLDER")
+
+
+def snakemake_call(words: Sequence[str]) -> list[str]:
+    """Arguments of Snakemake for the words after `vidmem`.
+
+    Raises:
+        VidmemError: an unknown command, or a file that is missing or is none.
+    """
+    return _call(parse(words))
+
+
+def _call(given: Namespace) -> list[str]:
+    command, rest, folder = given.command, given.rest, workflow_folder()
+    if command in ("init", "compare", "cache"):
+        raise VidmemError("a command that runs the workflow", command, "vidmem")
+    asked = [f"{name.partition('_')[0]}={{threshold: {value}}}" for name, value in _thresholds(given).items()]
+    if command in ASKED:
+        if not (Path(given.subject).is_file() or (command == "collection" and Path(given.subject).is_dir())):
+            raise VidmemError(f"a file after vidmem {command}", given.subject, os.getcwd())
+        asked.append(f"{ASKED[command]}={given.subject}")
+    if given.weights is not None:
+        if not Path(given.weights).is_file():
+            raise VidmemError("a file after --weights", given.weights, os.getcwd())
+        asked.append(f"weights={json.dumps({'descriptors': {'path': given.weights}}, ensure_ascii=False)}")
+    configurations = [_shipped(path, "configs/") for path in given.configurations]
+    if command in BEFORE_TRAINING:
+        configurations.insert(0, _duplicates_configuration(given))
+    elif any(
+        getattr(given, name, None) is not None
+        for name in ("training", "generated", "model", "held_out", "name", *READING, *OF_MODEL)
+    ):
+        from .._workflow.setup.folder_audit import _write
+
+        own = str(_write(given, rest))
+        configurations = [own, *(path for path in configurations if path != own)]
+    for path in configurations:
+        if not Path(path).is_file():
+            raise VidmemError("a configuration", path, os.getcwd(), "vidmem init writes one")
+    cores = [] if any(word.split("=")[0] in CORES or re.fullmatch(r"-[cj]\w+", word) for word in rest) else ["--cores", "all"]
+    files = configurations or [_only_audit(folder) if command in ASKED else _seen(folder / "config.yaml")]
+    if getattr(given, "labels", None):
+        asked += _with_labels(given, Path(files[0]))
+    if getattr(given, "sources", None) and read_strictly(Path(files[0])).get("training_sources", "auto") != given.sources:
+        # Without the blanks, Snakemake would strip the quotes before it reads the value as YAML.
+        asked.append(f"training_sources= {json.dumps(given.sources, ensure_ascii=False)} ")
+    if command == "gate" and given.fail_on_memorized:
+        asked.append("gate={new_sources: 0}")
+    rest = [_shipped(word, "profiles/") for word in rest]
+    targets = [*[command] * (command in TARGETS), *given.targets]
+    call = ["--snakefile", _seen(folder / "Snakefile"), "--configfile", *files, *_with_setting(asked, rest, cores)]
+    return [*call, "--", *targets] if targets else call
+
+
+def _with_labels(given: Namespace, file: Path) -> list[str]:
+    """The setting that --labels stands for. A configuration that the command has written keeps it in place of that."""
+    import yaml
+
+    from .._workflow.setup.folder_audit import _checked_labels, _labels
+
+    if file.name in ("audit.yaml", "duplicates.yaml") and file.parent.parent.name == "results":
+        stored = {key: value for key, value in read_strictly(file).items() if key != "labels"}
+        file.write_text(yaml.safe_dump(stored | _labels(given, {}, file), sort_keys=False), encoding="utf-8")
+        return []
+    if given.labels == "none":
+        raise VidmemError("a file of labels", "none", "--labels", f"delete the key labels of {file}")
+    return [f"labels={json.dumps({'file': _checked_labels(given.labels)}, ensure_ascii=False)}"]
+
+
+def _duplicates_configuration(given: Namespace) -> str:
+    """The configuration that `duplicates` or `split` was given in place of a folder, or else the one that is written for it."""
+    from .._workflow.setup.duplicate_settings import write_settings
+
+    if not given.subject.endswith((".yaml", ".yml")):
+        if given.command == "split" and not given.out:
+            raise VidmemError("--out with a folder for the split", "no --out", "vidmem split", "vidmem split --help")
+        return str(write_settings(given))
+    usual = vars(parse([given.command, given.subject]))
+    if stated := [
+        key
+        for key in ("against", "out", "share", "seed", "scenes", "copy", "name", *READING)
+        if vars(given).get(key) != usual.get(key)
+    ]:
+        got = f"--{stated[0].replace('share', 'held-out').replace('_', '-')}"
+        raise VidmemError("a folder with this option", got, given.subject, "name the folder in place of the file")
+    return _shipped(given.subject, "configs/")
+
+
+def _shipped(word: str, start: str) -> str:
+    """A word, or the path of the package's own file or folder if it names one that is not here."""
+    own = workflow_folder() / word
+    return _seen(own) if word.startswith(start) and not Path(word).exists() and own.exists() else word
+
+
+def _only_audit(folder: Path) -> str:
+    """Configuration of the only audit in ./results: of folders, or the default one.
+
+    Raises:
+        VidmemError: there is none, or there are several.
+    """
+    known = {str(path): path.parent for path in sorted(Path("results").glob("*/audit.yaml"))}
+    known |= {_seen(folder / "config.yaml"): Path("results/default")}
+    made = [name for name, results in known.items() if (results / "verdict.json").is_file()]
+    if len(made) != 1:
+        raise VidmemError("the configuration of an audit", ", ".join(made) or "none that is finished", "./results", "name one")
+    return made[0]
+
+
+def _seen(path: Path) -> str:
+    """A path as short as it can be from here."""
+    short = relative(path)
+    return str(path) if short.startswith(os.pardir) else short
+
+
+def _with_setting(asked: Sequence[str], rest: Sequence[str], cores: Sequence[str]) -> list[str]:
+    """Options with a setting among those of the user: of several `--config`, Snakemake takes the last one only."""
+    words = [part for word in rest for part in (word.split("=", 1) if word.startswith("--config=") else [word])]
+    if not asked:
+        return [*cores, *words]
+    place = max((place for place, word in enumerate(words, 1) if word in ("--config", "-C")), default=0)
+    return [*cores, *words[:place], *asked, *words[place:]] if place else ["--config", *asked, *cores, *words]
+
+
+def write_example(file: Path) -> int:
+    """Write a commented configuration to start from.
+
+    Raises:
+        VidmemError: the file is there already.
+    """
+    if file.exists():
+        raise VidmemError("a new file", f"{file}, which is there", os.getcwd(), "vidmem init OTHER.yaml")
+    data = relative("data", file.parent)
+    data = (
+        data if data.startswith(".") or os.path.isabs(data) else f"./{data}"
+    )  # else data/my-model would name a repository of the hub
+    text = (workflow_folder() / "configs/your-model.yaml").read_text(encoding="utf-8")
+    text = text.replace("configs/your-model.yaml", str(file)).replace("../data/", f"{data}/")
+    negatives = file.with_name("negative_prompts.yaml")
+    file.parent.mkdir(parents=True, exist_ok=True)
+    if not negatives.exists():
+        shutil.copyfile(workflow_folder() / "configs/default" / negatives.name, negatives)
+    text = re.sub(r"kind: list, path: (\S*clips)\.csv}", r"kind: folder, path: \1}", text)
+    file.write_text(text.replace(f"default/{negatives.name}", negatives.name), encoding="utf-8")
+    print(f"{negatives} has the non-memorized prompts for detection.")
+    print(f"Fill in the lines with an arrow in {file}, then: vidmem preflight {file}")
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

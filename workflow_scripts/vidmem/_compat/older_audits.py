@@ -1,0 +1,317 @@
+"""Where two verdicts may differ in the gate because vidmem changed between their audits.
+
+Releases lost clips to errors of our reader, read files otherwise, read only windows, had other settings and did not verify.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Mapping
+from typing import Any
+
+from .part_ids import whole_id
+
+LISTED_MATCHES = 10
+"""Matches that a released verdict lists."""
+CALIBRATED = ["threshold", "uncalibrated.n"]
+"""Parts of a calibrated definition that follow from the clips that were read."""
+NOTED = ("frames: read as a still", "transparent parts: read with the colours")
+"""Parts of the reasons that releases gave the clips which they may have misread."""
+DEEP, DARK = (".png", ".tif", ".tiff", ".pgm", ".ppm", ".pnm", ".jp2", ".j2k"), 4.2
+"""Endings of images that may have 16 bits, and the most bits of information that releases kept of a small range."""
+MATROSKA = (".webm", ".mkv")
+"""Endings of videos that may have an alpha track, which releases up to 0.2.0 ignored."""
+AFTER_0_2 = ("alpha_tracks", "joined_tars", "photographs", "size_limits", "unread_archives")
+"""Conventions that 0.2.0 did not know."""
+UNCHANGED = "the samples begin alike and last as long, so they pass as unchanged"
+UNKNOWN_UNTIL = dict.fromkeys(AFTER_0_2, (0, 2, 0)) | {"few_numbered_images": (0, 3, 0)}
+UNKNOWN_UNTIL |= dict.fromkeys(("episodes", "segments", "tables"), (0, 3, 0))
+"""Convention -> the last version that did not know it."""
+UNREAD_TABLE = "a table with files in it"
+"""Part of the reason that releases gave a Parquet file with images in a folder."""
+PAPER: dict[str, dict[str, tuple[Any, Any]]] = {
+    "content": {"threshold": (0.5, 0.4)},
+    "motion": {
+        "cosine": ("field", "all_pixels"), "views": (["mirrored", "cropped"], []), "filter.static": (0.005, None),
+        "filter.static_magnitude": (None, 0.0005), "filter.affine": (0.65, None), "filter.entropy": (0.1, 1.0),
+    },
+}  # fmt: skip
+"""Setting -> its values in the preset and the configuration paper-video, as released and now."""
+
+
+def with_lost_clips(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
+    """The older of two verdicts as the gate compares it, and a note on the difference; '' if its audit lost nothing.
+
+    A verdict does not name its clips. The gate compares if no corpus is larger, and only clips that failed were gained.
+    """
+    if now["provenance"]["corpus_sha256"] == before["provenance"]["corpus_sha256"]:
+        return before, ""
+    pairs = [(one, other) for one in now["models"].values() for other in before["models"].values()]
+    gains = {one.get("corpus"): _gained(one, other) for one, other in pairs if one.get("corpus") == other.get("corpus")}
+    gained = sum(gains.values())
+    if not gained or min(gains.values()) < 0:
+        return before, ""
+    lost = f"the older audit could not read {gained} real clip{'s' * (gained > 1)} that this one compares"
+    return _of_any_corpus(before), f"{lost}, so it cannot be verified that both had the same corpus"
+
+
+def _gained(now: Mapping[str, Any], before: Mapping[str, Any]) -> int:
+    """Training and held-out clips that failed before and are compared now; -1 if the corpus differs in another way."""
+    mine, theirs = now["training"], before["training"]
+    if not mine or not theirs or mine["n_clips"] > theirs["n_clips"]:
+        return -1
+    # Releases stored an internal error as 'undecodable'. Their verdicts have no key `unusable`.
+    status = "failed" if "unusable" in before else "undecodable"
+    training = mine["n_compared"] - theirs["n_compared"]
+    if not 0 <= training <= theirs.get("absent", {}).get(status, 0):
+        return -1
+    held_now, held = (_held_out(model, "verified" in now["content"]) for model in (now, before))
+    ours = before.get("unusable", {}).get("held_out", {}).get("status", "undecodable") == status
+    return training + (max(0, held_now["n_scored"] - held["n_scored"]) if ours and held_now["n"] <= held["n"] else 0)
+
+
+def _held_out(model: Mapping[str, Any], with_leaks: bool) -> dict[str, int]:
+    """Numbers of held-out clips. Verification finds other leaks than releases did, so these must then be counted in."""
+    held = model["content"].get("held_out") or {"n": 0, "n_scored": 0}
+    return {key: held[key] + with_leaks * len(model.get("leaks", ())) for key in ("n", "n_scored")}
+
+
+def _open(found: Mapping[str, Any]) -> Mapping[str, Any]:
+    """A verdict of one kind whose threshold may differ if it was calibrated."""
+    calibrated = found["definition"].keys() & {"false_positive_rate", "uncalibrated"}
+    return _leaving(found, CALIBRATED) if calibrated else found
+
+
+def _of_any_corpus(verdict: Mapping[str, Any]) -> dict[str, Any]:
+    return {**verdict, "provenance": verdict["provenance"] | {"corpus_sha256": None}}
+
+
+def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
+    """The older of two verdicts as the gate compares it, and a note on the difference; '' if there is none.
+
+    The key `read_as` of a model names the conventions by which its files were read. A verdict without the key knew none.
+    """
+    stated = [model.get("read_as", {}) for model in now["models"].values()]
+    marks = {side: sorted({mark for own in stated for mark in own.get(side, ())}) for side in ("training", "generated")}
+    marks["training"] = [mark for mark in marks["training"] if mark != "metadata"]  # only `vidmem audit` lost that of samples
+    if any("read_as" in model for model in before["models"].values()):
+        marks = {side: [mark for mark in own if _was_unknown(mark, side, before)] for side, own in marks.items()}
+    if not any(marks.values()):
+        return before, ""
+    # Photographs that were a video had motion.
+    were_video = any(mark in own for own in marks.values() for mark in ("photographs", "few_numbered_images"))
+    still = were_video and not any(map(_has_motion, now["models"].values()))
+    is_cut = bool({"episodes", "segments"} & {*marks["training"]})
+    parts = _parts_named(now) if is_cut else {}
+    known = [model["prompts"] for model in now["models"].values()]
+    models = {}
+    for name, model in before["models"].items():
+        kinds = {kind: {**model[kind], "tries": None} for kind in ("content", "motion", "regions") if kind in model}
+        kinds |= {"motion": {**kinds["motion"], "share": None}} if still and "motion" in kinds else {}
+        unpaired = {} if model["prompts"] in known else {"prompts": None, "replayed": None}
+        models[name] = model | kinds | unpaired | {"read_otherwise": True, "parts": parts}
+        if "tables" in marks["training"]:
+            models[name] |= _without_unread_tables(model)
+        if is_cut and (verified := model["content"].get("verified")):
+            kinds["content"]["verified"] = verified | {"training": [_with_parts(one, parts) for one in verified["training"]]}
+    words = ", ".join(sorted({mark.replace("_", " ") for own in marks.values() for mark in own}))
+    note = f"the older audit read the files in another way ({words})"
+    is_one_corpus = now["provenance"]["corpus_sha256"] == before["provenance"]["corpus_sha256"]
+    if is_cut and _whole_hashes(now) != _whole_hashes(before):  # a segment may begin as its file does
+        is_one_corpus = False
+    if not marks["training"] or is_one_corpus:
+        return {**before, "models": models}, note
+    return _of_any_corpus({**before, "models": models}), f"{note}, so it cannot be verified that both had one corpus"
+
+
+def _without_unread_tables(model: Mapping[str, Any]) -> dict[str, Any]:
+    """The keys of an older model that change if the Parquet files which it could not read are not held against it."""
+    covered = dict(model.get("coverage", {}).get("training") or {})
+    unread = covered.pop("unread", [])
+    if not unread or not all(UNREAD_TABLE in file["reason"] for file in unread):
+        return {}
+    training = model["training"] | {"n_clips": model["training"]["n_clips"] - covered.pop("n_unread")}
+    return {"training": training, "coverage": model["coverage"] | {"training": covered}}
+
+
+def _whole_hashes(verdict: Mapping[str, Any]) -> set[str | None]:
+    return {model.get("coverage", {}).get("sha256") for model in verdict["models"].values()}
+
+
+def _parts_named(verdict: Mapping[str, Any]) -> dict[str, list[str]]:
+    """Id of a whole file -> those of its segments or episodes that a verdict calls copied or exposed."""
+    parts = defaultdict[str, list[str]](list)
+    for model in verdict["models"].values():
+        copied = (model["content"].get("verified") or {}).get("training", [])
+        exposed = [source["training"] for source in (model["content"].get("memorized") or {}).get("sources", ())]
+        for name in (name for group in (*copied, *exposed) for name in group):
+            parts[whole_id(name)].append(name)
+    return dict(parts)
+
+
+def _with_parts(names: list[str], parts: Mapping[str, list[str]]) -> list[str]:
+    """An older verdict does not say which part of a file was copied, so none of them is new."""
+    return [*dict.fromkeys([*names, *(part for name in names for part in parts.get(whole_id(name), ()))])]
+
+
+def _was_unknown(mark: str, side: str, verdict: Mapping[str, Any]) -> bool:
+    """Whether a verdict that names its conventions lacks one because its version did not know it."""
+    version = tuple(map(int, re.findall(r"\d+", verdict["provenance"].get("vidmem") or "")[:3]))
+    stated = any(mark in model.get("read_as", {}).get(side, ()) for model in verdict["models"].values())
+    return mark in UNKNOWN_UNTIL and version <= UNKNOWN_UNTIL[mark] and not stated
+
+
+def _has_motion(model: Mapping[str, Any]) -> bool:
+    return model.get("motion", {}).get("share") is not None
+
+
+def with_other_coverage(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
+    """The older of two verdicts as the gate compares it, and a note on the difference; '' if there is none."""
+    mine, theirs = ({_manner(model) for model in verdict["models"].values()} for verdict in (now, before))
+    if mine == theirs:
+        return before, ""
+    modes = [", ".join(sorted({mode for mode, _ in own})) for own in (theirs, mine)]
+    if modes[0] == modes[1]:
+        return before, "the samples differ in length, and so do the negatives"
+    note = f"coverage was {modes[0]} and is {modes[1]} now, and more seconds find more matches"
+    # With several windows of a video the same corpus has another hash. A verdict does not say how many it had, but an audit
+    # of two folders had one.
+    of_folders = {model.get("corpus") for model in before["models"].values()} == {"training"}
+    if not of_folders and now["provenance"]["corpus_sha256"] != before["provenance"]["corpus_sha256"]:
+        return _of_any_corpus(before), f"{note}; it cannot be verified that both had the same corpus"
+    return before, note
+
+
+def _manner(model: Mapping[str, Any]) -> tuple[str, float | None]:
+    coverage = model.get("coverage", {})
+    return coverage.get("mode", "windows"), coverage.get("baseline_s")
+
+
+def with_other_motion(now: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
+    """The older of two verdicts with leave to differ in these settings. The gate names those that do."""
+    new, models = next(iter(now["models"].values())), dict(before["models"])  # all models of an audit have the same settings
+    for name, old in models.items():
+        if _value(new["motion"], "metric") == "cofs" != _value(old["motion"], "metric"):
+            old = old | {"motion": _leaving(old["motion"], ["metric"])}
+        for kind, changes in PAPER.items() if "ofs_k" in [_value(own["motion"], "metric") for own in (old, new)] else ():
+            keys = [key for key, values in changes.items() if (_value(old[kind], key), _value(new[kind], key)) == values]
+            old = old | {kind: _leaving(old[kind], keys)}
+        models[name] = old
+    return {**before, "models": models}
+
+
+def _value(found: Mapping[str, Any], key: str) -> Any:
+    section, _, name = key.rpartition(".")
+    return (found["definition"].get(section, {}) if section else found["definition"]).get(name)
+
+
+def _leaving(found: Mapping[str, Any], keys: list[str]) -> dict[str, Any]:
+    return {**found, "defaults": [*found.get("defaults", ()), *keys]}
+
+
+def _is_verified(model: Mapping[str, Any]) -> bool:
+    return "verified" in model["content"]
+
+
+def _knows_scenes(model: Mapping[str, Any]) -> bool:
+    return "findings" in model["content"]
+
+
+def why_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
+    """A note for the gate if only one of two models was judged by today's verifier, or by today's weights; else ''."""
+    if _knows_scenes(now) == _knows_scenes(before):
+        return UNCHANGED if is_only_judged_otherwise(now, before) else ""
+    told = "only one verdict tells a copy from the same scene, so the same samples may count otherwise"
+    return f"{told}; {UNCHANGED}" if is_only_judged_otherwise(now, before) else told
+
+
+def is_only_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) -> bool:
+    """Whether two verdicts are on the same samples, so that vidmem alone makes them differ."""
+    # The hash has the first window of each sample. A released verdict knows no more of the rest than its length.
+    seconds = {round(own["generated"]["present_s"] or 0) for model in (now, before) if (own := model.get("coverage"))}
+    is_unchanged = now.get("generated_sha256", "") == before.get("generated_sha256") and len(seconds) < 2
+    has_other_baseline = ("rule" in now["content"]) != (
+        "rule" in before["content"]
+    )  # 0.3.0 knew no sources, and other duplicates
+    has_other_baseline |= "other_sources" in before
+    return is_unchanged and (_knows_scenes(now) != _knows_scenes(before) or has_other_baseline or "other_weights" in before)
+
+
+def why_unverified(one: Mapping[str, Any], other: Mapping[str, Any]) -> str:
+    """A note for the gate if only one of two models was verified; else ''."""
+    if _is_verified(one) == _is_verified(other):
+        return ""
+    return "one verdict has no verification, so rates are compared, and newly copied training items are not"
+
+
+def with_other_thresholds(before: Mapping[str, Any]) -> Mapping[str, Any]:
+    """The older of two verdicts with leave to differ in a calibrated threshold. The gate names one that does.
+
+    Nobody chose it: it follows from the version, the weights, the training sources, and the items and seconds that were read.
+    """
+    kinds = ("content", "motion", "regions")
+    models = {name: one | {kind: _open(one[kind]) for kind in kinds if kind in one} for name, one in before["models"].items()}
+    return {**before, "models": models}
+
+
+def with_other_sources(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
+    """The older of two verdicts as the gate compares it, and a note; '' unless they group the training files otherwise.
+
+    Releases took each file for a source. Their baseline may therefore be so high that the gate would call itself blind.
+    """
+
+    def ways(verdict: Mapping[str, Any]) -> set[str]:
+        return {model.get("training_sources", {}).get("found_by", "") for model in verdict["models"].values()}
+
+    if ways(now) == ways(before):
+        return before, ""
+    no_baseline = {"held_out": None, "per_sample": None}
+    models = {
+        name: model | {kind: model[kind] | no_baseline for kind in ("content", "motion")} | {"other_sources": True}
+        for name, model in before["models"].items()
+    }
+    return {**before, "models": models}, "the audits group the training files into other sources, so their baselines differ"
+
+
+def exposed_before(before: Mapping[str, Any]) -> tuple[list[Mapping[str, Any]], str]:
+    """The training sources that an older model exposed, and a note if its verdict knows only some of them."""
+    content = before["content"]
+    if "memorized" in content:
+        return content["memorized"]["sources"], ""
+    flagged = [
+        _with_parts([match["training"]], before.get("parts", {})) for match in content.get("worst", ()) if match["memorised"]
+    ]
+    groups = [*content.get("verified", {}).get("training", ()), *flagged]
+    note = "not enforced: the older verdict names only its copies and its ten strongest matches, so audit that model again"
+    if len(flagged) < LISTED_MATCHES:
+        note = ""
+    return [{"name": name, "training": [name]} for name in sorted({name for group in groups for name in group})], note
+
+
+def _networks(verdict: Mapping[str, Any]) -> dict[str, str]:
+    """Preset of SSCD -> first digits of the hash of its weights."""
+    marks = (mark.rpartition(" ") for mark in verdict["provenance"].get("computed_by", ()) if mark.startswith("sscd-"))
+    return {preset: digest for preset, _, digest in marks}
+
+
+def with_other_weights(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
+    """The older of two verdicts as the gate compares it, and a note; '' unless one preset had different weights in them.
+
+    Releases took the default network from a wheel, and now it comes from Meta.
+    """
+    mine, theirs = _networks(now), _networks(before)
+    changed = sorted(preset for preset in mine.keys() & theirs.keys() if mine[preset] != theirs[preset])
+    if not changed:
+        return before, ""
+    models = {name: model | {"other_weights": True} for name, model in before["models"].items()}
+    hashes = f"{theirs[changed[0]][:8]} before, {mine[changed[0]][:8]} now"
+    return {**before, "models": models}, f"the weights of SSCD differ ({hashes}), and so do the scores, a little"
+
+
+def version_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
+    """A note for the gate if the versions differ; else ''. A verdict from before verification gets notes of its own."""
+    mine, theirs = (verdict["provenance"].get("vidmem") for verdict in (now, before))
+    if mine == theirs or not all(_is_verified(model) for verdict in (now, before) for model in verdict["models"].values()):
+        return ""
+    return f"the older verdict is of vidmem {theirs}, and CHANGELOG.md says which of its results were wrong"

@@ -1,0 +1,429 @@
+"""What the configuration says of an audit: its names, sets of clips, files, and the keys that decide each result.
+
+This module uses the standard library only, because the workflow imports it in every job.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from functools import cached_property
+from pathlib import Path
+
+from .._compat.formats import measured
+from .schema import Config, _is_whole, _searched
+
+FEATURES = {"content": "descriptors", "motion": "flows", "regions": "regions"}
+"""Kind of memorization -> name of the feature files that measure it."""
+LISTED_SHARDS = {
+    "clips": {"clips": "clips.parquet"},
+    "frames": {"clips": "clips.parquet", "frames": "frames.npy"},
+    "content": {"clips": "clips.parquet", "descriptors": "descriptors.npy", "rows": "descriptors.parquet"},
+    "motion": {"clips": "clips.parquet", "flows": "flows.npy", "pooled": "pooled.npy", "pairs": "flows.parquet"},
+    "regions": {"clips": "clips.parquet", "descriptors": "regions.npy", "rows": "regions.parquet"},
+}
+"""Files that a list of shards names: kind of list -> name of a group of files -> ending of their file names.
+
+Regions are described as frames are. So their list has the groups of that of the content, and is read as one.
+"""
+MODEL_RULES = ("generate_clips", "probe_guidance", "mitigate_clips", "invert_images", "probe_model")
+"""Rules that load a diffusion model. Their work is network evaluations."""
+MEASURES = ("pooled", "pairs")
+"""Groups of files in LISTED_SHARDS that are measured on the flows."""
+RECIPES: dict[str, int | str] = {
+    "generate_clips": 5,
+    "train_model": 2,
+    "invert_images": 5,
+    "probe_guidance": 4,
+    "mitigate_clips": 3,
+    "read_corpus": 4,
+    "read_features": 5,
+    "measure_flow": 1,
+    "list_shards": "709328a5fda3",
+    "list_prompts": 2,
+    "list_negatives": 2,
+    "fit_detectors": 2,
+    "convert_model": 2,
+    "train_index": "519eea05d17f",
+    "fill_index": "7347eb6d2c18",
+    "merge_index": "ee701a8650c4",
+    "cluster_corpus": "02df173540e2",
+    "compute_flow": "56e4856f34ba",
+    "describe_frames": "ca7f0502a49a",
+    "probe_model": "c86612c92424",
+    "read_generated": "5ade739e3313",
+    "train_autoencoder": "dda711033e49",
+    "read_videos": 1,
+    "read_samples": 1,
+    "flow_videos": 1,
+}
+"""Recipes (versions) of the stages that take hours, and of the stages that feed them.
+
+A finished result stays valid while its recipe stays. Somebody changes a recipe by hand when a change of the code alters the
+result. A test asks for that decision whenever the code of such a stage changes. Every other stage states a digest of its code
+instead, and runs again by itself when its code changes. The fetch stage states neither: hashes and commits pin what it brings.
+
+The recipes that look like digests are digests of the code at the time they became recipes: results of that time stay valid.
+"""
+_FLOW_FOLLOWS = "VIDMEM_FLOW_FOLLOWS"
+"""Variable by which a run tells its jobs that it will compute flow. A parameter would rerun them when the target changes."""
+PLAYED = 4
+"""Playable clips of a model: its best matches."""
+CALIBRATED = "calibrated"
+"""Value of a threshold that the configuration leaves to the calibration."""
+UNGENERATED = (
+    "label", "corpus", "prompts", "kind", "unconditional", "batch", "offload", "checkpoint", "base_revision", "trained_steps",
+    "device_map", "trained",
+)  # fmt: skip
+OPTIONAL = ("vae", "compile", "components", "first_frame", "drop_frames", "arguments", "adapters", "words", "weights")
+_BY_CLASS = ("DiTPipeline", "ConsistencyModelPipeline")
+"""Pipelines that take a class in place of a prompt."""
+_PACKED = (".npy", ".npz", ".zip", ".tar", ".gz", ".tgz", ".bz2", ".tbz2", ".xz", ".txz")
+NOT_INVERTED = ("label", "corpus", "checkpoint", "slots", "study", "base_revision")
+
+
+def is_small(size: Sequence[int], corpus: Sequence[int]) -> bool:
+    """Whether generated frames are at most half as high and as wide as those of the corpus.
+
+    >>> is_small([32, 32], [256, 256]), is_small([320, 512], [256, 256])
+    (True, False)
+    """
+    return all(2 * side <= other for side, other in zip(size, corpus, strict=True))
+
+
+class Audit:
+    """Names and files of a configured audit.
+
+    Attributes:
+        config: completed configuration.
+        run: name of the audit.
+        root: folder of everything that the audit makes, `results/<run>`.
+        models: names of all audited models.
+        prompted: names of the models that generate here.
+        from_files: names of the models whose clips were generated elsewhere.
+        guided: names of the models for which detection is defined.
+        inversions: names of the inverted models.
+        mitigations: name of a mitigation -> its keys in the configuration.
+        loaded: name of a model that is loaded here -> its keys in the configuration.
+        converted: names of the models that are converted from an official checkpoint.
+        conversions: name of a folder of converted files -> name of a model that is loaded from it.
+        audited: names of the corpora that models are audited against.
+        inverted: names of the corpora whose images are inverted.
+        read: names of all corpora that are audited or inverted.
+        kinds: what the audit gives a verdict on; each is a section of the configuration.
+        streamed: names of the corpora whose frames are not stored.
+        shards: numbers of the shards of a corpus, as text.
+        sample_shards: numbers of the shards of every other set, as text.
+        region_shards: the same where regions are looked up; else none.
+    """
+
+    def __init__(self, config: Config):
+        self.config, self.run = config, config["run"]
+        self.root = f"results/{self.run}"
+        models = config["models"]
+        self.models = list(models)
+        self.prompted = [name for name in models if models[name]["kind"] == "diffusers"]
+        self.from_files = [name for name in models if models[name]["kind"] == "files"]
+        # A negative prompt has no first frame, so detection is not defined for a model that starts from one.
+        self.guided = [name for name in self.prompted if not models[name]["unconditional"] and not models[name]["first_frame"]]
+        self.guided = [name for name in self.guided if models[name]["pipeline"] not in _BY_CLASS]
+        self.inversions, self.mitigations = list(config["inversions"]), config["mitigations"]
+        self.loaded = {name: models[name] for name in self.prompted} | config["inversions"]
+        self.converted = [name for name, model in self.loaded.items() if "checkpoint" in model]
+        self.conversions = {Path(self.loaded[name]["path"]).name: name for name in reversed(self.converted)}
+        self._trained = [name for name, model in self.loaded.items() if "trained" in model]
+        self.audited = _searched(config)
+        self.inverted = sorted({inversion["corpus"] for inversion in config["inversions"].values()})
+        self.read = sorted({*self.audited, *self.inverted})
+        self.streamed = [name for name, corpus in config["corpora"].items() if not corpus["keep_frames"]]
+        self._whole = self.audited if _is_whole(config) else []  # corpora whose videos are searched whole
+        self._unstored = [f"corpus-{name}" for name in self.streamed]  # sets whose frames are read again
+        self._unstored += [f"generated-{name}" for name in self.from_files if self._whole]
+        self.kinds = ["content", "motion", *(["regions"] if config["regions"]["use"] else [])]
+        self.shards = [str(shard) for shard in range(config["shards"])]
+        self.sample_shards = [str(shard) for shard in range(config["sample_shards"])]
+        self.region_shards = self.sample_shards if "regions" in self.kinds else []
+
+    # What is computed, and with which keys and weights.
+
+    @cached_property
+    def descriptor_weights(self) -> str:
+        """Name of the weights of the configured preset of SSCD."""
+        return sscd_weights(self.config["descriptors"]["preset"])
+
+    def inverted_weights(self, name: str) -> str:
+        """Name of the weights of SSCD for the tests of an inversion."""
+        return sscd_weights(self.config["inversions"][name]["descriptor"])
+
+    @cached_property
+    def all_weights(self) -> list[str]:
+        """Names of all weights that the audit fetches."""
+        return list(dict.fromkeys([self.descriptor_weights, *map(self.inverted_weights, self.inversions), *self.flow_weights]))
+
+    @cached_property
+    def descriptor_gpus(self) -> int:
+        """GPUs of a job that describes frames: 0 for the presets that ONNX Runtime computes on the CPU."""
+        return int(self.config["descriptors"]["preset"].startswith(("sscd-mixup", "sscd-large", "sscd-288-gpu")))
+
+    @cached_property
+    def flow_weights(self) -> list[str]:
+        """Names of the weights of the flow estimator; DIS needs none, and no GPU."""
+        estimator = self.config["flow"]["estimator"]
+        return [] if estimator == "dis" else [estimator.replace("-", "_")]
+
+    @cached_property
+    def motion_search(self) -> Config:
+        """Keys of the motion metric that a search depends on. The threshold is no such key: a new one needs no new search."""
+        return {key: self.config["motion"][key] for key in ("metric", "k", "cosine", "pairing", "filter", "views")}
+
+    @cached_property
+    def index(self) -> Config:
+        """Keys of the search that an index depends on. A new number of candidates needs no new index."""
+        return {key: self.config["search"][key] for key in ("index", "parameters", "train", "motion_grid", "block")}
+
+    @cached_property
+    def regions(self) -> Config:
+        """Keys of the regions that their descriptors depend on. A new threshold needs no new descriptors."""
+        return {key: self.config["regions"][key] for key in ("use", "scales", "overlap", "frames", "min_information")}
+
+    @cached_property
+    def background_files(self) -> list[str]:
+        """Background of another audit, if the user gives one."""
+        listed = self.config["motion"]["background"]["file"]
+        return [listed] if listed else []
+
+    @cached_property
+    def labelled(self) -> list[str]:
+        """Names of the sets whose clips a human label may name."""
+        return [f"corpus-{corpus}" for corpus in self.audited] + [f"generated-{model}" for model in self.models]
+
+    def is_calibrated(self) -> bool:
+        """Whether the configuration leaves a threshold to the calibration."""
+        return any(self.config[kind]["threshold"] == CALIBRATED for kind in self.kinds)
+
+    def model(self, name: str) -> Config:
+        """Keys of an audited or inverted model in the configuration."""
+        return self.config["models"].get(name) or self.config["inversions"][name]
+
+    def models_of(self, corpus: str, names: Iterable[str]) -> list[str]:
+        """The given models that are audited against a corpus."""
+        return [name for name in names if self.config["models"][name]["corpus"] == corpus]
+
+    def preset_of(self, clips: str) -> str:
+        """Preset of the descriptors of a set of clips; see preset_named.
+
+        Large frames do not resemble small ones. So where every model of the corpus makes clips of at most half its size, all
+        frames are compared at the size of the models. Regions of a frame are compared at their own size.
+        """
+        preset, corpus = self.config["descriptors"]["preset"], self.corpus_of(clips)
+        made = [model["size"] for model in self.config["models"].values() if model["corpus"] == corpus]
+        if (
+            not made
+            or "regions" in self.kinds
+            or not all(is_small(size, self.config["corpora"][corpus]["size"]) for size in made)
+        ):
+            return preset
+        return f"{preset} at {max(size[0] for size in made)}x{max(size[1] for size in made)}"
+
+    def corpus_of(self, clips: str) -> str:
+        """Corpus that a set of clips is compared with.
+
+        Args:
+            clips: name of the set, such as 'generated-mine', 'mitigated-less', 'controls-films' or 'corpus-films'.
+        """
+        kind, _, name = clips.partition("-")
+        model = self.mitigations[name]["model"] if kind == "mitigated" else name
+        return self.config["models"][model]["corpus"] if kind in ("generated", "mitigated") else name
+
+    def source(self, corpus: str, name: str) -> Config:
+        """Keys of a source of a corpus that decide what the fetch stage downloads."""
+        sources = {source["name"]: source for source in self.config["corpora"][corpus]["sources"]}
+        return {key: sources[name][key] for key in ("name", "repository", "revision", "path", "fetch")}
+
+    def footage(self, corpus: str) -> Config:
+        """Keys of a corpus that change its frames."""
+        return {key: value for key, value in self.config["corpora"][corpus].items() if key != "keep_frames"}
+
+    @cached_property
+    def moving(self) -> list[str]:
+        """Audited models that make videos and are compared with videos."""
+        corpora = self.config["corpora"]
+        both = {name: (model["frames"], corpora[model["corpus"]]["frames"]) for name, model in self.config["models"].items()}
+        return [name for name, frames in both.items() if min(frames) > 1]
+
+    def frame_size(self, clips: str) -> list[int]:
+        """Height and width of the frames of a set of clips, in pixels."""
+        kind, _, name = clips.partition("-")
+        model = self.mitigations[name]["model"] if kind == "mitigated" else name
+        return self.config["models" if kind in ("generated", "mitigated") else "corpora"][model]["size"]
+
+    def described(self, name: str) -> Config:
+        """What exhibits say about a model; see described."""
+        return described(name, self.config["models"][name])
+
+    # Files.
+
+    def shards_of(self, clips: str) -> list[str]:
+        """Shards of a set of clips."""
+        return self.shards if clips.startswith("corpus-") else self.sample_shards
+
+    def stems(self, sets: Iterable[str]) -> list[str]:
+        """Paths of the shards of sets without the endings of their files, set by set, shard by shard."""
+        return [f"{self.root}/data/{name}/{shard}" for name in sets for shard in self.shards_of(name)]
+
+    def lists(self, kind: str, sets: Iterable[str]) -> list[str]:
+        """Paths of the lists of shards of sets. A job that reads whole sets takes one list a set, not one file a shard."""
+        return [f"{self.root}/data/{name}/shards-{kind}.json" for name in sets]
+
+    def corpus_list(self, kind: str, corpus: str) -> str:
+        """Path of the list of shards of one corpus."""
+        return self.lists(kind, [f"corpus-{corpus}"])[0]
+
+    def listed_shards(self, clips: str, kind: str) -> dict[str, list[str]]:
+        """Files of a list of shards, by the name of their group. The group of frames is empty where none are stored."""
+        stems, streamed = self.stems([clips]), clips in self._unstored
+        if self._whole and kind == "motion":  # these flows are pooled
+            ends = LISTED_SHARDS[kind] | {"pooled": "flows.npy"}
+            return {name: [f"{stem}.{end}" for stem in stems] for name, end in ends.items()}
+        return {
+            name: []
+            if streamed and name == "frames"
+            else [f"{measured(stem) if name in MEASURES else stem}.{end}" for stem in stems]
+            for name, end in LISTED_SHARDS[kind].items()
+        }
+
+    def looked_up(self, clips: str, part: int, kind: str) -> dict[str, list[str] | str]:
+        """Feature files of one part of a set of queries, and the list of shards of the corpus in which they are looked up.
+
+        A search job reads the whole corpus. So a set is cut into no more parts than there are sample shards.
+
+        Args:
+            clips: name of the set of queries.
+            part: number of the part, from 0.
+            kind: one of FEATURES.
+        """
+        shards = self.shards_of(clips)[part :: len(self.sample_shards)]
+        stems, features = [f"{self.root}/data/{clips}/{shard}" for shard in shards], FEATURES[kind]
+        return {
+            "query_clips": [f"{stem}.clips.parquet" for stem in stems],
+            "query_arrays": [f"{stem}.{features}.npy" for stem in stems],
+            "query_rows": [
+                f"{measured(stem) if kind == 'motion' and not self._whole else stem}.{features}.parquet" for stem in stems
+            ],
+            "references": self.corpus_list(self.compared_with(kind), self.corpus_of(clips)),
+        }
+
+    def compared_with(self, kind: str) -> str:
+        """Kind of the features of the references that a kind of queries is compared with: regions often with whole frames."""
+        return "content" if kind == "regions" and self.config["regions"]["use"] == "queries" else kind
+
+    def fetched_sources(self, corpus: str) -> list[str]:
+        """Paths of the records of the data sets that the fetch stage downloads for a corpus."""
+        sources = self.config["corpora"][corpus]["sources"]
+        return [f"{self.root}/corpora/{corpus}.{source['name']}.json" for source in sources if source["repository"]]
+
+    def prompt_files(self, model: str) -> list[str]:
+        """File with the prompts of a model, if the user gives one."""
+        listed = self.config["models"][model].get("prompts", {}).get("file")
+        return [listed] if listed else []
+
+    @cached_property
+    def negative_files(self) -> list[str]:
+        """File with the negative prompts, if the user gives one."""
+        listed = self.config["detection"]["negatives"]["file"]
+        return [listed] if listed else []
+
+    @cached_property
+    def label_files(self) -> list[str]:
+        """File with human labels, if the user gives one."""
+        return [self.config["labels"]["file"]] if self.config["labels"]["file"] else []
+
+    @cached_property
+    def looked_up_file(self) -> list[str]:
+        """File that `snakemake find` looks up, if the user gives one."""
+        return [self.config["clip"]] if self.config["clip"] else []
+
+    @cached_property
+    def collections(self) -> list[str]:
+        """Folders or lists of `snakemake collection`: the collection, and clips that no model saw, if the user gives any."""
+        return [self.config[key] for key in ("collection", "unseen") if self.config[key]]
+
+    @cached_property
+    def asked(self) -> dict[str, Config]:
+        """Models that can be asked about a collection, because they run here."""
+        return {name: {"label": name, **self.config["models"][name]} for name in self.prompted}
+
+    @cached_property
+    def prompt_lists(self) -> list[str]:
+        """Paths of the published lists of prompts that the curation adds."""
+        return [entry["path"] for entry in self.config["curation"]["lists"]]
+
+    def user_files(self, rule: str, wildcards: Mapping[str, str]) -> list[str]:
+        """Files of the user that the jobs of a rule read. The jobs that read a corpus find its folders and lists themselves."""
+        if rule == "list_prompts":
+            return self.prompt_files(wildcards["model"])
+        if rule in ("read_generated", "read_samples"):
+            return [self.config["models"][wildcards["model"]]["path"]]
+        files = {
+            "list_negatives": self.negative_files,
+            "curate_prompts": self.prompt_lists,
+            "show_labels": self.label_files,
+            "write_duplicates": self.label_files,
+            "write_content": self.label_files,
+            "decide": self.label_files,
+            "fit_background": self.background_files,
+            "find": self.looked_up_file,
+            "collection": self.collections,
+        }
+        return files.get(rule, [])
+
+
+def described(name: str, model: Config) -> Config:
+    """What exhibits say about a model: its label, its corpus, and whether it takes a prompt."""
+    trained = {"trained_steps": model["trained_steps"]} if model.get("trained_steps") is not None else {}
+    return {"label": model.get("label", name), "corpus": model["corpus"], "prompted": is_prompted(model), **trained}
+
+
+def is_prompted(model: Config) -> bool:
+    """Whether a model takes prompts. For clips generated elsewhere: whether they come with prompts."""
+    return not model.get("unconditional", 0) and not (model.get("captions") == "none" and _has_no_list(model))
+
+
+def _has_no_list(model: Config) -> bool:
+    """Whether samples lie in a folder, an archive or an array."""
+    return Path(model["path"]).is_dir() or Path(model["path"]).suffix.lower() in _PACKED
+
+
+def generation_keys(model: Config) -> Config:
+    """Keys of a model that change what it generates.
+
+    Its label, prompts, corpus and the settings of the machine are left out. An optional key counts only where it has a value:
+    so a new optional key leaves earlier results valid.
+    """
+    return _stated(model, UNGENERATED)
+
+
+def _stated(model: Config, left_out: Sequence[str]) -> Config:
+    """Keys of a model without some, and without optional keys that have no value."""
+    kept = {key: value for key, value in model.items() if key not in left_out}
+    return {key: value for key, value in kept.items() if value not in (None, False, {}, []) or key not in OPTIONAL}
+
+
+def probe_keys(model: Config, told_rate: bool | None) -> Config:
+    """Keys of a model that change its first denoising step.
+
+    Args:
+        told_rate: whether the network takes the frame rate as an input; None where this is unknown.
+    """
+    beside = ("fps", "samples") if told_rate is False else ("samples",)
+    return {key: value for key, value in generation_keys(model).items() if key not in beside}
+
+
+def sscd_weights(preset: str) -> str:
+    """Name of the weights of a preset of SSCD."""
+    named = {"sscd-mixup": "sscd_disc_mixup", "sscd-large": "sscd_disc_large", "sscd-distilled": "sscd_distilled"}
+    return next((weights for prefix, weights in named.items() if preset.startswith(prefix)), "sscd_int8")
+
+
+def inversion_keys(inversion: Config) -> Config:
+    """Keys of an inversion that change its scores."""
+    return _stated(inversion, NOT_INVERTED)

@@ -1,0 +1,200 @@
+"""Frames of clips by set and clip id. If a corpus stores no frames, they are read again from its footage."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cached_property
+from pathlib import Path
+
+import numpy as np
+import pandas as pd
+
+from .._base.clip_table import usable
+from .._base.shards import load_shards
+from .._base.store import CheckedArray, load_table
+from ..errors import ClipError, VidmemError
+from .listing import find_items
+from .reading import read_clips
+from .recording import Recording
+
+_SHOWN = 16
+"""Frames of a whole video that are shown around a match."""
+
+
+def _span(video: Recording, frame: int, length: int) -> range:
+    first = max(0, min(frame - length // 4, video.frames - length))
+    return range(first, min(video.frames, first + length))
+
+
+class Frames:
+    """Frames of many clips.
+
+    Args:
+        clips: paths of clip tables, a table for each shard of each set.
+        frames: paths of the frame arrays beside the tables. A corpus with keep_frames: false has no arrays.
+        corpora: entries of the configuration by name. Corpora with keep_frames: false are read again.
+
+    Raises:
+        VidmemError: a table without a frame array whose corpus is not to be read again, or an array without a table.
+    """
+
+    def __init__(self, clips: Sequence[str], frames: Sequence[str], corpora: Mapping[str, dict] | None = None):
+        tables = []
+        self.frames: dict = {}
+        self._stored: dict = {}
+        self._open: dict = {}
+        self._windows: dict[tuple, np.ndarray] = {}
+        self._lost: dict[tuple[str, str], str] = {}  # videos that could not be read again, with the reason
+        self.corpora = {f"corpus-{name}": corpus for name, corpus in (corpora or {}).items() if not corpus["keep_frames"]}
+        stored = {path.removesuffix(".frames.npy"): path for path in frames}
+        for table_path in clips:
+            table, name = load_table(table_path), Path(table_path).parent.name
+            path = stored.pop(table_path.removesuffix(".clips.parquet"), "")
+            if path:
+                rows = usable(table)
+                places = zip(rows["clip_id"], rows["first"], rows["count"])
+                self._stored |= {(name, clip_id): (path, int(first), int(count)) for clip_id, first, count in places}
+            elif name not in self.corpora and not usable(table)["provenance"].str.contains('"recording": {', regex=False).all():
+                raise VidmemError("the frames of every set", "none", table_path, "keep_frames: true")
+            tables.append(table.assign(set=name))
+        if stored:
+            raise VidmemError("a clip table beside every frame array", "none", min(stored.values()))
+        self.clips = pd.concat(tables, ignore_index=True)
+
+    @classmethod
+    def listed(cls, paths: Sequence[Path | str], corpora: Mapping[str, dict] | None = None) -> Frames:
+        """Frames of the clips of all shards that some shard lists name.
+
+        Args:
+            paths: shard lists, as load_shards reads them.
+            corpora: as for the class.
+        """
+        files = load_shards(*paths)
+        return cls(files["clips"], files["frames"], corpora)
+
+    def read(self, name: str, clip_ids: Iterable[str]) -> None:
+        """Load the frames of some clips of a set. The lists of the corpus are read once for all these clips.
+
+        Raises:
+            VidmemError: the footage has changed since its descriptors were computed.
+        """
+        for key in ({(name, clip_id) for clip_id in clip_ids} & self._stored.keys()) - self.frames.keys():
+            path, first, count = self._stored[key]
+            if path not in self._open:
+                self._open[path] = CheckedArray(path)
+            self.frames[key] = self._open[path][first : first + count]
+        absent = {clip_id for clip_id in clip_ids if (name, clip_id) not in self.frames}
+        for clip_id in [*absent]:
+            if video := self._recording(name, clip_id):
+                count = self._rows.at[(name, clip_id), "count"]
+                if name not in self.corpora or not self._rows.at[(name, clip_id), "pixels"]:
+                    self.frames[name, clip_id] = np.stack([video.fitted(one) for _, one, _ in video.pictures(range(count))])
+                    absent.remove(clip_id)
+        if not absent or name not in self.corpora:
+            return
+        corpus = self.corpora[name]
+        read = read_clips(corpus, name.removeprefix("corpus-"), find_items(corpus["sources"], absent))
+        again = {row["clip_id"]: (row["pixels"], pictures) for row, pictures in read}
+        chosen = self.clips[(self.clips["set"] == name) & self.clips["clip_id"].isin(absent)]
+        for clip_id, pixels in zip(chosen["clip_id"], chosen["pixels"]):
+            found, pictures = again.get(clip_id, ("", None))
+            if not pixels or found != pixels:
+                hint = "the footage changed while the audit ran: run it again"
+                raise VidmemError(f"frames of digest {pixels!r}", found, f"{clip_id} of {name}", hint)
+            self.frames[name, clip_id] = pictures
+
+    def of(self, name: str, clip_id: str) -> np.ndarray:
+        """Frames of a clip of the set `name`, uint8 [T, H, W, 3]."""
+        self.read(name, [clip_id])
+        return np.asarray(self.frames[name, clip_id])
+
+    def each(self, name: str, clip_ids: Sequence[str], at_once: int = 64) -> Iterator[tuple[str, np.ndarray]]:
+        """Id and frames of clips, one after another; see `of`. Memory holds the frames of `at_once` clips at most."""
+        for first in range(0, len(clip_ids), at_once):
+            group = clip_ids[first : first + at_once]
+            self.read(name, group)
+            yield from ((clip_id, self.of(name, clip_id)) for clip_id in group)
+            self.frames.clear()
+
+    def pairs(self, pairs: Sequence[tuple[tuple[str, str], tuple[str, str]]], at_once: int = 64) -> Iterator[tuple]:
+        """Frames of both clips of each pair, one pair after another. Memory holds the frames of `at_once` pairs at most.
+
+        Args:
+            pairs: set and clip id of both clips.
+        """
+        for first in range(0, len(pairs), at_once):
+            group = pairs[first : first + at_once]
+            clips = {clip for pair in group for clip in pair}
+            for name in sorted({name for name, _ in clips}):
+                self.read(name, [clip_id for own, clip_id in clips if own == name])
+            yield from ((self.of(*one), self.of(*other)) for one, other in group)
+            self.frames.clear()
+
+    @cached_property
+    def _rows(self) -> pd.DataFrame:
+        return self.clips.set_index(["set", "clip_id"]).sort_index()
+
+    def _recording(self, name: str, clip_id: str) -> Recording | None:
+        """The source of a video that was searched whole; None for any other clip."""
+        if (name, clip_id) in self._stored or (name, clip_id) not in self._rows.index:
+            return None
+        return Recording.of_provenance(self._rows.at[(name, clip_id), "provenance"])
+
+    def _recordings(self, name: str, clip_ids: Iterable[str]) -> dict[str, Recording]:
+        """The footage of clips of a set: the source of a whole video, or the frames of a window. Errors: see `read`."""
+        videos = {clip_id: self._recording(name, clip_id) for clip_id in clip_ids}
+        self.read(name, [clip_id for clip_id, video in videos.items() if not video])
+        found = {clip_id: video or self._held(name, clip_id) for clip_id, video in videos.items()}
+        self.frames.clear()
+        self._open.clear()  # an array then stays mapped only as long as these recordings live
+        return found
+
+    def _held(self, name: str, clip_id: str) -> Recording:
+        frames = self.of(name, clip_id)
+        return Recording.of_frames(frames, self.fps(name, clip_id) if len(frames) > 1 else 0.0, frames.shape[1:3])
+
+    def _read_around(self, name: str, places: Iterable[tuple[str, int]], length: int = _SHOWN, fitted: bool = False) -> None:
+        """Load what _around gives for some clip ids and frames of a set. Each video is read once."""
+        wanted: dict[str, set[int]] = {}
+        for clip_id, frame in places:
+            wanted.setdefault(clip_id, set()).add(frame)
+        videos = {clip_id: self._recording(name, clip_id) for clip_id in wanted}
+        self.read(name, [clip_id for clip_id, video in videos.items() if not video])
+        for clip_id, video in ((clip_id, video) for clip_id, video in videos.items() if video):
+            spans = {_span(video, frame, length) for frame in wanted[clip_id]}
+            spans = {span for span in spans if (name, clip_id, span, fitted) not in self._windows}
+            numbers, shown = sorted({number for span in spans for number in span}), {}
+            try:
+                shown = video.kept_frames(numbers, video.fitted if fitted else video.padded)
+            except ClipError as error:
+                self._lost[name, clip_id] = error.reason
+            grey = np.full((*video.size, 3), 128, np.uint8)
+            self._windows |= {(name, clip_id, span, fitted): np.stack([shown.get(one, grey) for one in span]) for span in spans}
+
+    def _around(
+        self, name: str, clip_id: str, frame: int, length: int = _SHOWN, fitted: bool = False
+    ) -> tuple[np.ndarray, int]:
+        """Frames of a clip to show around one of them, uint8 [T, H, W, 3], and the place of that one among them.
+
+        A whole video gives `length` frames: padded, or `fitted` as they are compared. They are grey if its file is lost.
+        """
+        if (video := self._recording(name, clip_id)) is None:
+            return self.of(name, clip_id), frame
+        self._read_around(name, [(clip_id, frame)], length, fitted)
+        span = _span(video, frame, length)
+        return self._windows[name, clip_id, span, fitted], frame - span.start
+
+    def _middles(self, name: str, clip_ids: Sequence[str]) -> list[np.ndarray]:
+        """The middle frame of some clips of a set, uint8 [H, W, 3] each."""
+        videos = {clip_id: self._recording(name, clip_id) for clip_id in clip_ids}
+        places = [(clip_id, video.frames // 2 if video else 0) for clip_id, video in videos.items()]
+        self._read_around(name, places, 1, True)
+        return [own[len(own) // 2] for own, _ in (self._around(name, *place, 1, True) for place in places)]
+
+    def fps(self, name: str, clip_id: str) -> float:
+        """Frames per second of a clip."""
+        return self._rates[name, clip_id]
+
+    @cached_property
+    def _rates(self) -> dict[tuple[str, str], float]:
+        return dict(zip(zip(self.clips["set"], self.clips["clip_id"]), self.clips["fps"].astype(float)))

@@ -1,0 +1,132 @@
+"""What lies at a place that a folder has listed: a file, the bytes of a member, an image of an array, or a reel."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from pathlib import Path
+
+import numpy as np
+
+from .._base.machine.faults import raise_if_machine_fault
+from .._video.decode import _Painter, is_picture, read_image
+from .._video.files import File, check_file, open_content, state_of
+from .._video.pictures import USUAL, Look, on_background, scaled
+from .._video.reels import Reel, digest_of, open_footage
+from ..errors import ClipError
+from .folders.guesses import spread
+from .formats.cells import cell_bytes
+from .item import Place, _names_image
+from .places import ARRAY, CELL, CELL_FRAMES, FRAMES, MEMBER, Runs, files_of, frames_from, parse_part, runs_of
+
+Content = File | np.ndarray | Reel
+"""An array is an image, uint8 [1, H, W, 3]."""
+MARKED = 16
+"""Frames of a reel that enter its fingerprint."""
+
+
+def content_at(place: Place, look: Look = USUAL) -> Content:
+    """The footage at a place whose part is '' or of part_text. Raises ClipError if it is not there."""
+    path, (kind, *values) = Path(place.file), parse_part(place.part)
+    if kind == MEMBER:
+        from .formats.archives import read_member
+
+        return read_member(path, values[0])
+    if kind == CELL:
+        return cell_bytes(path, *values[1:])
+    if kind == CELL_FRAMES:
+        return _of_cells(path, look, *values)
+    if kind == FRAMES:
+        return _frames(place, look, *values)
+    return _of_array(path, look, *values) if kind == ARRAY else path
+
+
+@lru_cache(maxsize=4)
+def _runs_in(archive: Path, state: tuple[int, ...]) -> Runs:
+    from .formats.archives import open_archive
+
+    return runs_of(open_archive(archive).members)
+
+
+def _frames(place: Place, look: Look, rate: float, last: int, skipped: list[int], member: str) -> Reel:
+    from .formats.archives import read_member
+
+    path = Path(place.file)
+    check_file(path)
+    names = frames_from(member, last, skipped, _runs_in(path, state_of(path))) if member else files_of(*place)
+
+    def file(number: int) -> File:
+        return read_member(path, names[number]) if member else Path(names[number])
+
+    def frame(number: int) -> tuple[np.ndarray, list[str]]:
+        still = read_image(file(number), look)
+        return still.frames[0], [still.reason] if still.reason else []
+
+    def start(number: int) -> bytes:
+        try:
+            with open_content(file(number)) as content:
+                return content.read(2**16)
+        except (ClipError, OSError) as error:  # reading tells of it
+            raise_if_machine_fault(error)
+            return b""
+
+    def mark() -> bytes:
+        return digest_of([str(len(names)).encode(), *map(start, spread(range(len(names)), MARKED))])
+
+    return Reel([1 / rate] * len(names), frame, mark, [f"numbered frames: read as a video of {rate:g} Hz"])
+
+
+def _of_cells(path: Path, look: Look, rate: float, column: str, first: int, count: int) -> Reel:
+    def content(number: int) -> bytes:
+        return cell_bytes(path, first + number, [column])
+
+    def frame(number: int) -> tuple[np.ndarray, list[str]]:
+        still = read_image(content(number), look)
+        return still.frames[0], [still.reason] if still.reason else []
+
+    def mark() -> bytes:
+        return digest_of([str(count).encode(), *map(content, spread(range(count), MARKED))])
+
+    content(0)  # a table without the images gets that reason, and not one of damaged frames
+    return Reel([1 / rate] * count, frame, mark)
+
+
+def _of_array(path: Path, look: Look, rate: float, key: str, item: int, low: int, high: int) -> np.ndarray | Reel:
+    from .formats.arrays import as_bytes, open_array
+
+    array = open_array(path, key)
+    if item >= len(array):
+        raise ClipError("missing", "no such item of its array")
+    frames = array[:, 0] if item < 0 else array[item]
+
+    def frame(number: int) -> tuple[np.ndarray, list[str]]:
+        if low == high:
+            return scaled(np.asarray(frames[number]), look.levels)
+        pixels = as_bytes(frames[number], low, high)
+        return (pixels, []) if pixels.shape[2] == 3 else on_background(pixels[..., :3], pixels[..., 3], look)
+
+    def mark() -> bytes:
+        return digest_of(frames[number].tobytes() for number in spread(range(len(frames)), MARKED))
+
+    return Reel([1 / rate] * len(frames), frame, mark) if rate else frame(0)[0][None]
+
+
+def glimpses(place: Place, times: tuple[float, ...] = (0.0,), look: Look = USUAL) -> list[np.ndarray]:
+    """An image, or the frames of a video at some seconds: uint8 [H, W, 3] each; [] if it cannot be read."""
+    try:
+        content = content_at(place, look)
+        if isinstance(content, np.ndarray):
+            return [content[0]]
+        if not isinstance(content, Reel) and is_picture(content, _names_image(place)):
+            return [read_image(content, look).frames[0]]
+        with open_footage(content, look) as video:
+            painter = _Painter(video, look)
+            return [painter.paint(shown, _as_it_is) for shown, _ in video.shown_at(times) if not shown.damaged]
+    except ImportError:
+        raise
+    except Exception as error:  # decoders may raise anything on a damaged file
+        raise_if_machine_fault(error)
+        return []
+
+
+def _as_it_is(picture: np.ndarray, pixel_aspect: float) -> np.ndarray:
+    return picture

@@ -1,0 +1,402 @@
+"""Captions of the files in a folder: their names, texts beside them, lists, or their own metadata. Standard library only."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import tempfile
+import unicodedata
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from functools import cache, cached_property
+from pathlib import Path
+from types import MappingProxyType
+from typing import Any, NamedTuple
+
+from ..._base.file_faults import file_fault
+from ..._base.lists.caption_text import LONGEST, decode_caption, decode_text, no_caption
+from ..._base.lists.list_cells import _FURTHER, find_columns, first_caption
+from ..._base.machine.faults import suppress_file_faults
+from ..._video.files import _POINTER, _POINTER_START, Entry, File, check_file, open_content
+from ..._video.headers import embedded_prompt
+from ...errors import ClipError, VidmemError
+from .guesses import spread
+from .tree import Tree
+
+LISTS = frozenset({"metadata.jsonl", "metadata.csv", "metadata.parquet"})
+"""Lists with the captions of the files around them, as the hub's own tools read and write them."""
+FILE = ("file_name|video_file_name|image_file_name|video|image",)
+CAPTION = ("caption|text|prompt|description",)
+"""Column of a user's captions, with the names that other tools give it."""
+_TEXTS = (".txt", ".caption")
+"""Endings of a text beside a file. The first one that is there counts."""
+_MANY, _PROBED = 200, 16
+"""If a folder has more than _MANY images, and _PROBED of them have no prompt in their metadata, the others are not opened."""
+ENDINGS = (".csv", ".tsv", ".json", ".jsonl", ".parquet", ".xlsx")
+FILES = f"file_name|video_file_name|image_file_name|video|image|path|filename|file|{_FURTHER['path']}|videoid|video_id|vid"
+CAPTIONS = f"caption|text|prompt|{_FURTHER['caption']}|txt|tags"
+"""Columns of such a list, by the names that trainers and data sets give them."""
+PATH_LISTS, PROMPT_LISTS = ("videos.txt", "video.txt", "images.txt", "image.txt"), ("prompts.txt", "prompt.txt", "captions.txt")
+"""Two texts whose lines belong together, as the trainers of CogVideoX and finetrainers read them."""
+OF_CAPTIONS = re.compile(r"caption|prompt|text", re.I)
+"""Names of JSON files whose texts are captions without a key that says so."""
+MOST = 200
+"""Most lists that are opened. A folder with more has one for each file."""
+
+Pairs = Iterator[tuple[str, str]]
+"""Stated file and caption."""
+
+
+def key_of(path: Path | str) -> str:
+    """A path that is the same however its accents are stored."""
+    return unicodedata.normalize("NFC", os.path.normpath(path))
+
+
+def target_of(stated: str) -> str:
+    """The key of the file to which an absolute path leads; '' for a relative one. A split has links to such files."""
+    return key_of(os.path.realpath(stated)) if os.path.isabs(stated) and "\0" not in stated else ""
+
+
+def text_of(file: File) -> str:
+    """All of a text; '' if it cannot be read or decoded."""
+    from ..._base.lists.list_files import ARRAY
+
+    with suppress_file_faults(OSError, ClipError):
+        check_file(file)
+        with open_content(file) as content:
+            return decode_text(data)[0] if len(data := content.read(ARRAY + 1)) <= ARRAY else ""
+    return ""
+
+
+def stated_caption(value: object) -> list[str]:
+    """The captions in a value of JSON: a text, a list of texts, or an object with one of the columns CAPTIONS."""
+    if isinstance(value, dict):
+        value = next((value[name] for name in CAPTIONS.split("|") if value.get(name)), None)
+    return [text for text in (value if isinstance(value, list) else [value]) if isinstance(text, str) and text.strip()]
+
+
+def json_of(file: File) -> object:
+    """The value of a JSON file; None if it has none."""
+    with suppress(ValueError, RecursionError):
+        return json.loads(text_of(file))
+    return None
+
+
+def pairs_of_list(path: Path, content: File) -> Pairs:
+    """Rows of a table with a column of FILES and one of CAPTIONS, or the entries of a JSON object by file.
+
+    Raises:
+        VidmemError: it is no such list.
+    """
+    from ..._base.lists.list_files import open_list, read_list
+
+    if path.suffix.lower() == ".json" and isinstance(stated := json_of(content), dict):
+        if len(find_columns([*stated], (FILES, CAPTIONS))) < 2:
+            # Checksums and splits are kept as texts by file, too.
+            told = ((name, value) for name, value in stated.items() if isinstance(value, dict) or OF_CAPTIONS.search(path.stem))
+            yield from ((name, text) for name, value in told for text in stated_caption(value))
+            return
+    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:
+        if isinstance(content, bytes):  # the readers of lists take files
+            (file := Path(folder, f"list{path.suffix}")).write_bytes(content)
+        else:
+            file = content
+        # WebVid calls its captions so, and other lists their files.
+        captions = CAPTIONS.removesuffix("|txt|tags") + "|name" * ("videoid" in open_list(file)[0])
+        columns = [f"{name}|{FILES}" if name == "path" else captions for name in ("path", "caption")]
+        yield from ((row["path"], row["caption"]) for _, row in read_list(file, columns))
+
+
+def pairs_of_lines(paths: str, prompts: str) -> Pairs:
+    """Lines of two texts that belong together. Raises VidmemError if their numbers differ, with or without the empty ones."""
+    lines = [[line.strip() for line in text.replace("\r\n", "\n").rstrip().split("\n")] for text in (paths, prompts)]
+    lines = lines if len(lines[0]) == len(lines[1]) else [[line for line in own if line] for own in lines]
+    if len(lines[0]) != len(lines[1]):
+        raise VidmemError("a prompt for each file", f"{len(lines[0])} files and {len(lines[1])} prompts", "two lists")
+    yield from ((name, text) for name, text in zip(*lines) if name and text)
+
+
+class CaptionLists:
+    """Captions from the lists among some files.
+
+    Args:
+        root: the folder. Two lists in the folder above it count, too.
+        files: its files that may be lists.
+        footage: its images, videos and folders of frames that have no caption yet.
+        content: gives the content of a path.
+
+    Attributes:
+        captions: path of `footage` -> its captions.
+        used: the lists that gave one.
+        fault: why two lists that seem to belong together gave none; '' if they did.
+    """
+
+    def __init__(self, root: Path, files: Sequence[Path], footage: Iterable[Path], content: Callable[[Path], File]) -> None:
+        self.captions, self.used, self.fault = dict[Path, list[str]](), set[Path](), ""
+        self._root, self._content, self._footage = root, content, footage
+        above = [
+            path for name in (*PATH_LISTS, *PROMPT_LISTS) if os.path.isfile(path := Path(os.path.abspath(root)).parent / name)
+        ]
+        texts = {(path.parent, path.name.lower()): path for path in (*files, *above) if path.suffix.lower() == ".txt"}
+        for (folder, name), path in texts.items():
+            prompts = next((texts[folder, other] for other in PROMPT_LISTS if (folder, other) in texts), None)
+            if name in PATH_LISTS and prompts:
+                try:
+                    self._take(pairs_of_lines(text_of(content(path)), text_of(content(prompts))), path, prompts)
+                except (VidmemError, ClipError) as error:
+                    self.fault = f"{path.name} and {prompts.name} have {getattr(error, 'got', 'damage')}"
+        lists = sorted((path for path in files if path.suffix.lower() in ENDINGS), key=lambda path: len(path.parts))
+        for path in lists[:MOST]:
+            with suppress(VidmemError, ClipError):  # a side file of some tool
+                self._take(pairs_of_list(path, content(path)), path)
+
+    def _take(self, pairs: Pairs, *lists: Path) -> None:
+        found, folder = defaultdict[Path, list[str]](list), lists[0].parent
+        for stated, text in pairs:
+            if text and (path := self._meant(stated.replace("\\", "/"), folder)) and path not in self.captions:
+                found[path].append(text)
+        self.captions |= found
+        self.used |= set(lists) if found else set()
+
+    @cached_property
+    def _by_path(self) -> dict[str, Path]:
+        return {key_of(os.path.abspath(path)): path for path in self._footage}
+
+    @cached_property
+    def _by_target(self) -> dict[str, Path]:
+        return {key_of(os.path.realpath(path)): path for path in self._by_path.values()}
+
+    @cached_property
+    def _by_name(self) -> Mapping[str, list[Path]]:
+        """The files by their names and stems, with and without their folders. A folder's name ends in a slash."""
+        found = defaultdict[str, list[Path]](list)
+        for whole, path in self._by_path.items():
+            folder, name = Path(whole).parent.name, Path(whole).name
+            for key in {f"{folder}/", *(f"{start}{own}" for start in ("", f"{folder}/") for own in (name, Path(name).stem))}:
+                found[key].append(path)
+        return found
+
+    def _meant(self, stated: str, folder: Path) -> Path | None:
+        """The file that a list means. A bare name, or a path of the trainer's machine, counts if only one file fits it."""
+        if "\0" in stated:
+            return None
+        inside = folder.is_relative_to(self._root)
+        for start in (folder, self._root) if inside else (folder,):
+            if found := self._by_path.get(key_of(os.path.abspath(start / stated))):
+                return found
+        if os.path.isfile(folder / stated):  # the target of a link, or another file of the same name
+            return self._by_target.get(key_of(os.path.realpath(folder / stated)))
+        named = Path(key_of(stated))
+        renamed = bool(re.match(r"/|\w:/", stated)) and f"{named.parent.name}/" not in self._by_name
+        bare = inside and (renamed or not named.parent.name)
+        alike = self._by_name.get(named.name if bare else f"{named.parent.name}/{named.name}", [])
+        return alike[0] if len(alike) == 1 else None
+
+
+class _Caption(NamedTuple):
+    """A caption, what was noticed of it, and the convention by which it was found; see Item._read_as."""
+
+    text: str = ""
+    noticed: str = ""
+    read_as: str = ""
+
+
+class FolderCaptions:
+    """Captions of a folder.
+
+    Args:
+        entries: what lies in the folder.
+        wanted: endings of its footage.
+        how: 'filename' for the files' names, 'sidecar' for texts beside them, lists and metadata, or 'none'.
+        _tree, _keys: the tree of the entries, and the keys of its source.
+    """
+
+    def __init__(
+        self,
+        entries: Collection[Entry],
+        wanted: Collection[str],
+        how: str,
+        _tree: Tree | None = None,
+        _keys: Mapping[str, Any] = MappingProxyType({}),
+    ):
+        self.how, self._tree, self._whole = how, _tree, _keys.get("caption_lines", "all") == "all"
+        self._all = [entry.path for entry in entries if not entry.folder] if how == "sidecar" else []
+        self._footage = [path for path in self._all if path.suffix.lower() in wanted]
+        self.texts: dict[Path, Path] = {}
+        for ending in [_keys["caption_extension"].lower()] if "caption_extension" in _keys else reversed(_TEXTS):
+            texts = sorted((path for path in self._all if path.suffix.lower() == ending), reverse=True)  # .txt replaces .TXT
+            self.texts |= {path.with_suffix(""): path for path in texts}
+        self.lists = [path for path in self._all if path.name.lower() in LISTS and _names_files(path)]
+        self.listed = _listed(self.lists, self._footage)
+        self.files = {*filter(None, map(self._text_beside, self._footage)), *self.lists}
+        """Files that only hold captions."""
+        self._has_prompts = cache(self._probe)
+        self._stated = self._stated_elsewhere()
+
+    def of(self, path: Path) -> tuple[str, str]:
+        """Caption of a file, and what was noticed of it."""
+        return self._of(path)[:2]
+
+    def _of(self, path: Path, preview: Path | None = None) -> _Caption:
+        """Caption of an image or a video. The prompt in the metadata of a video's preview is that of the video."""
+        if self.how == "filename":
+            return _Caption(*decode_caption(os.fsencode(path.stem.replace("_", " "))))
+        if beside := self._text_beside(path):
+            return self._read(beside, beside.with_suffix("") == path.with_suffix("") and beside.suffix.lower() == ".txt")
+        if listed := self.listed.get(key_of(path)):
+            return _Caption(*first_caption(listed), "metadata")
+        if path in self._stated:
+            return self._stated[path]
+        image = preview or path
+        if image.suffix.lower() in (".png", ".webp") and self._has_prompts(image.parent) and (prompt := self._embedded(image)):
+            return _Caption(prompt, "", "embedded_prompts")
+        return _Caption("", no_caption(self._lists.fault), "caption_lists" * bool(self._lists.fault))
+
+    def _of_side_file(self, path: Path) -> _Caption:
+        """The caption that the row of a side file has always had. It enters the digest of a shard."""
+        if self.how == "filename":
+            return self._of(path)
+        beside = self.texts.get(path.with_suffix(""))
+        if beside and beside != path and beside.suffix.lower() == ".txt":
+            return _Caption(*first_line(*self._read(beside, True)[:2]))
+        return _Caption(*first_caption(self.listed.get(key_of(path), [])))
+
+    def _has_own(self, path: Path) -> bool:
+        """Whether somebody wrote a caption for this very file."""
+        return bool(self._text_beside(path) or key_of(path) in self.listed or path in self._stated)
+
+    def _of_frames(self, folder: Path, first: Path) -> _Caption:
+        """Caption of a folder of frames: a text of its name, a line of a list, or the only text in it."""
+        if self.how == "filename":
+            return _Caption(*decode_caption(os.fsencode(folder.name.replace("_", " "))))
+        inside = self._texts_in.get(folder, [])
+        listed = self._stated.get(folder) or _Caption(*first_caption(self.listed.get(key_of(folder), [])))
+        if beside := self.texts.get(folder) or (inside[0] if len(inside) == 1 and not listed.text else None):
+            self.files.add(beside)
+            return self._read(beside, True)
+        if not listed.text and (described := folder.parent / f"{folder.name}.json") in self._objects:
+            with suppress(ClipError):
+                listed = _Caption(*first_caption(stated_caption(json_of(self._content(described)))))
+            self.files |= {described} if listed.text else set()
+        return listed if listed.text else self._of(first)
+
+    @cached_property
+    def _objects(self) -> set[Path]:
+        return {path for path in self._all if path.suffix == ".json"}
+
+    def _of_array(self, path: Path) -> _Caption:
+        """Caption of all items of an array, from a text beside it."""
+        if beside := self._text_beside(path):
+            self.files.add(beside)
+        return self._read(beside, True) if beside else self._of(path) if self.how == "filename" else _Caption()
+
+    @cached_property
+    def _texts_in(self) -> Mapping[Path, list[Path]]:
+        found = defaultdict[Path, list[Path]](list)
+        for stem, path in self.texts.items():
+            found[path.parent] += [path] if stem.name.lower() in ("caption", "prompt", "text", path.parent.name.lower()) else []
+        return found
+
+    def _content(self, path: Path) -> File:
+        return self._tree.content(path) if self._tree else path
+
+    def _text_beside(self, path: Path) -> Path | None:
+        found = self.texts.get(path.with_suffix("")) or self.texts.get(path)  # a.txt, or a.png.txt
+        return None if found == path else found
+
+    def _read(self, path: Path, usual: bool) -> _Caption:
+        """The caption in a text. A `usual` one is the .txt of a file's stem."""
+        read_as, member = (
+            "" if usual else "caption_files",
+            self._tree and self._tree.is_member(path) and self._tree.member(path),
+        )
+        try:
+            if not member and (fault := file_fault(path)):
+                raise fault
+            if (member.size if member else path.stat().st_size) > LONGEST:
+                raise ClipError("skipped", f"its text has more than {LONGEST:,} bytes")
+            data = content if isinstance(content := self._content(path), bytes) else path.read_bytes()
+        except ClipError as error:
+            return _Caption("", no_caption(error.reason), read_as)
+        if data.startswith(_POINTER_START):
+            return _Caption("", no_caption(f"its text is {_POINTER}"), "caption_files")
+        text, noticed = decode_caption(data)
+        if self._whole and "\n" in text:
+            return _Caption(text, noticed, "caption_lines")
+        return _Caption(*first_line(text, noticed), read_as)
+
+    def _stated_elsewhere(self) -> dict[Path, _Caption]:
+        """Captions of the files and folders that have no text beside them: from a .json of their name, or from other lists."""
+        bare = [path for path in self._footage if not self._text_beside(path) and key_of(path) not in self.listed]
+        # a.json and a.info.json belong to a.mp4, and are no lists.
+        stems = {name for path in self._footage for name in (path.with_suffix(""), path)}
+        visible = [path for path in self._all if not (self._tree and self._tree.is_hidden(path))] if bare else []
+        own = {path for path in visible if not stems.isdisjoint((stem := path.with_suffix(""), stem.with_suffix("")))}
+        objects = {path.with_suffix(""): path for path in own if path.suffix.lower() == ".json"}
+        found, others = {}, [path for path in visible if path not in own and path not in self.files]
+        for path in (path for path in bare if path.with_suffix("") in objects):
+            with suppress(ClipError):
+                if texts := stated_caption(json_of(self._content(beside := objects[path.with_suffix("")]))):
+                    found[path] = _Caption(*first_caption(texts), "caption_files")
+                    self.files.add(beside)
+        folders = {path.parent for path in bare}
+        root = self._tree.root if self._tree else min(folders, default=Path())
+        self._lists = CaptionLists(root, others, [*(path for path in bare if path not in found), *folders], self._content)
+        self.files |= self._lists.used
+        return found | {path: _Caption(*first_caption(texts), "caption_lists") for path, texts in self._lists.captions.items()}
+
+    @cached_property
+    def _images_in(self) -> Mapping[Path, list[Path]]:
+        found = defaultdict[Path, list[Path]](list)
+        for path in self._footage:
+            found[path.parent] += [path] if path.suffix.lower() in (".png", ".webp") else []
+        return found
+
+    def _probe(self, folder: Path) -> bool:
+        images = self._images_in.get(folder, [])
+        return bool(images) and (len(images) <= _MANY or any(map(self._embedded, spread(images, _PROBED))))
+
+    def _embedded(self, path: Path) -> str:
+        with suppress(ClipError):
+            if isinstance(content := self._content(path), bytes) or not file_fault(path):
+                return embedded_prompt(content)
+        return ""
+
+
+def first_line(text: str, noticed: str) -> tuple[str, str]:
+    """The caption of a text with one caption a line, and what was noticed: `noticed`, and how many there are.
+
+    >>> first_line("a cat\\na pet", "")
+    ('a cat', 'its caption is the first of 2')
+    """
+    caption, others = first_caption(text.split("\n"))
+    return caption.strip(), "; ".join(filter(None, (noticed, others)))
+
+
+def _names_files(path: Path) -> bool:
+    """Whether a file is a list of captions. Any other one, and one that cannot be read, is a side file of some tool."""
+    from ..._base.lists.list_files import open_list
+
+    with suppress(VidmemError):
+        return not file_fault(path) and len(find_columns(open_list(path)[0], (*FILE, *CAPTION))) == 2
+    return False
+
+
+def _listed(lists: Iterable[Path], footage: Iterable[Path]) -> Mapping[str, list[str]]:
+    """Captions by the path of their file."""
+    captions = defaultdict[str, list[str]](list)
+    by_target = defaultdict[str, list[str]](list)
+    for path in lists:
+        from ..._base.lists.list_files import read_list
+
+        for _, row in read_list(path, FILE, CAPTION):
+            stated = row["file_name"].replace("\\", "/")
+            captions[key_of(path.parent / stated)].append(row["caption"])
+            if target := target_of(stated):
+                by_target[target].append(row["caption"])
+    for path in footage if by_target else ():
+        if texts := by_target.get(key_of(os.path.realpath(path))):
+            captions.setdefault(key_of(path), texts)
+    return captions

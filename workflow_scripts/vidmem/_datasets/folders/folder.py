@@ -1,0 +1,475 @@
+"""The one listing of a folder as trainers leave it: which files are images and videos, and what the others are.
+
+Numbered images are the frames of one video if they continue each other.
+Standard library only, unless a guess has to look at pixels.
+"""
+
+from __future__ import annotations
+
+import math
+import os
+import re
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import cache, cached_property
+from itertools import groupby
+from pathlib import Path
+from statistics import mean, median
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from ..._base.machine.faults import suppress_file_faults
+from ..._video.files import ATTRIBUTES, Entry, File
+from ..._video.headers import is_animated
+from ...errors import ClipError
+from ..formats.lerobot import LEFTOVER, UNKNOWN_EPISODES, Episodes
+from ..formats.media_tables import MediaTables
+from ..item import IMAGE_SUFFIXES, USUAL_IMAGES, USUAL_VIDEOS, VIDEO_SUFFIXES, Item, Place, make_item, readable
+from ..places import ARRAY, FRAMES, numbered, parse_part, part_text
+from ..segments import FolderSegments
+from .captions import FolderCaptions, _Caption
+from .guesses import Guesses, spread
+from .tree import (
+    ARRAYS,
+    CACHES,
+    HIDDEN,
+    JOINED_TARS,
+    MASK,
+    UNREAD,
+    UNREAD_ARCHIVES,
+    Tree,
+    is_archive,
+    is_beside,
+    masks_among,
+    may_hold_footage,
+    why_unread,
+)
+
+if TYPE_CHECKING:
+    import numpy as np
+
+    from ..formats.archives import Member
+
+NO_FOOTAGE = "not one of"
+"""How the problem of a file begins that is no footage by its name."""
+FORKED = "macOS keeps attributes of a file in it"
+"""Problem of a file such as ._clip.mp4, which copies from a Mac have beside clip.mp4."""
+PREVIEW = "the preview of"
+"""How the problem of a picture begins that lies beside a video of its name."""
+SIDE_FILES = (NO_FOOTAGE, FORKED, PREVIEW, HIDDEN, MASK, LEFTOVER)
+"""How the problems of files begin that are no images or videos of their own."""
+PROBED = 50
+"""If so many arrays beside images are caches, the others are not opened."""
+MONTHS = "january|february|march|april|may|june|july|august|september|october|november|december"
+NO_REPEATS = re.compile(rf"(128|224|256|384|512|640|720|768)_.*|[0-9]{{3}}_[A-Z]{{4,5}}|[0-9]+_(?i:{MONTHS})([^a-z].*)?", re.S)
+"""Folders that are named after a resolution, by a camera, or after a day."""
+REPEATED = re.compile(r"([1-9][0-9]{0,2})_([^0-9].*)", re.S)
+"""Name of a folder whose images kohya's scripts show so many times an epoch. Its words are their caption if they have none."""
+FEWEST, LARGEST_STEP = 4, 10
+"""Fewest frames of a video, and the largest usual step of their numbers. Trainers number their samples by hundreds of steps."""
+OF_TRAINING = re.compile(r"(^|[^a-z])(e|ep|epoch|steps?|it|iter|iteration|ckpt|checkpoint|seed)[-_= ]?$", re.I)
+"""What stands before the numbers of samples that change slowly from one checkpoint to the next."""
+FILM_HZ = 24
+"""Rate of frames that state none, if they last a second at it and change smoothly."""
+PROBES = 12
+RELATED, STILL, CUTS = 0.5, 1.0, 0.08
+"""Neighbours are parted by a cut unless their thumbnails correlate by RELATED, or differ by at most STILL grey levels. A video
+has at most the share CUTS of cuts."""
+GROWS = 0.75
+"""In a video, neighbours differ by less than this share of what frames do that are three apart."""
+REPEAT_DIFFERENCE, MOST_REPEATS = 0.5, 5
+"""A frame within REPEAT_DIFFERENCE grey levels of the one before repeats it. Films of a lower rate repeat each frame."""
+BETWEEN_MARGIN, BETWEEN_OF_CAMERAS = 0.2, 1.4
+"""The outer ones of three frames differ by up to twice the larger step, those of photographs by less than once on average.
+The mean ratio of n triples must exceed 1 + BETWEEN_MARGIN / sqrt(n), or BETWEEN_OF_CAMERAS if a camera has named the files."""
+OF_CAMERAS = re.compile(
+    r"((IMG|DSC|DJI|SAM|PIC|MVI)_|_(MG_|DSC|IMG)|DSC[FN0-9]|IMG[PE]|CIMG|PICT|GOPR|P[0-9A-C]{3})[0-9]{4}\..*"
+    r"|(?i:dsc_[0-9]{4}\.jpe?g)|[1-9][0-9]{2}_[0-9]{4}\.JPG|(IMG|PXL)[-_]20[0-9]{6}.*"
+)
+"""Names that cameras and phones give to photographs. Extracted frames are named img_0001.jpg or 007_0001.png."""
+HANDFUL = 8
+"""Up to so many images are a video only if they are clearly frames; see _handful."""
+NONE, ROUGH, SMOOTH, SITTING, EITHER = range(5)
+"""How frames continue each other. In a smooth video every third frame still does. Photographs of one sitting resemble each
+other as frames do, and are no video. Nor is a handful of images that could be either."""
+PHOTOGRAPHS = "photographs"
+FEW_IMAGES = "few_numbered_images"
+KEPT_APART = {SITTING: PHOTOGRAPHS, EITHER: FEW_IMAGES}
+"""Marks of the images that resemble frames and stay images, in Item._read_as."""
+
+
+class Frames(NamedTuple):
+    """Images that are one video, and its rate in Hz."""
+
+    paths: Sequence[Path]
+    rate: float
+
+
+def _numbered(path: Path) -> tuple[tuple[str, str], int]:
+    return numbered(path.name) or (("", ""), 0)
+
+
+class Folder:
+    """A source of the configuration whose path is a folder, an archive, an array or a Parquet file with images or videos.
+
+    Args:
+        wanted: endings of its footage. Without those of videos, no frames become a video.
+
+    Raises:
+        VidmemError: no such folder, it may not be entered, or its metadata list has mistakes.
+    """
+
+    def __init__(self, source: dict, wanted: frozenset[str]) -> None:
+        self.source, self.wanted = source, wanted
+        moves = bool(wanted & VIDEO_SUFFIXES) and source["split"] != "image"
+        self.sequences = source.get("sequences", "auto" if moves else "never")
+        self.tree = Tree(source, self._matters)
+        self.captions = FolderCaptions(self.tree.entries, wanted, source["captions"], self.tree, source)
+        files = [entry.path for entry in self.tree.entries if entry.path.suffix.lower() in wanted]
+        self._stems = {path.with_suffix("") for path in files}
+        videos = [path for path in files if path.suffix.lower() in VIDEO_SUFFIXES]
+        named = {name: video for video in videos for name in (video, video.with_suffix(""))}
+        images = (path for path in files if path.suffix.lower() in IMAGE_SUFFIXES) if videos else ()
+        shown = {path: named[stem] for path in images if (stem := path.with_suffix("")) in named}
+        self._video_of = {path: video for path, video in shown.items() if not self.tree.included(self.tree.name(path))}
+        self._preview_of = {video: path for path, video in self._video_of.items()}
+        found = (entry.path for entry in self.tree.entries if not entry.problem and entry.path.suffix.lower() in wanted)
+        visible = [path for path in found if not self.tree.is_hidden(path) and path not in self._video_of]
+        loose = self.tree.loose_files()
+        # A sample is a whole file, whatever the metadata that was saved with it says.
+        described = loose if moves and not source.get("of_samples") else []
+        self._episodes = Episodes(source, self.tree, described)
+        visible = [path for path in visible if path not in self._episodes.leftovers]
+        self._segments = FolderSegments(described)
+        self._kept_apart = dict[Path, str]()
+        with Guesses("folder", self.tree.root / Path(source["path"]).name) as guesses:
+            self._masks = masks_among(self.tree, visible, guesses)
+            self._footage = [path for path in visible if path not in self._masks]
+            self.videos = {frames.paths[0]: frames for frames in self._videos(guesses)}
+            self._batches = self._arrays(guesses)
+            self._tables = MediaTables(
+                source, self.tree, (path for path in loose if path not in self._episodes.tables), guesses
+            )
+
+    def _matters(self, name: str, member: Member) -> bool:
+        return Path(name).suffix.lower() in self.wanted or may_hold_footage(name, member)
+
+    def joins_images(self) -> bool:
+        """Whether some images, in files or in an array, are taken for the frames of a video."""
+        arrays = (batch[-1] for batches in self._batches.values() if isinstance(batches, list) for batch in batches)
+        return bool(self.videos) or any(how in (ROUGH, SMOOTH) for how in arrays)
+
+    def items(self) -> Iterator[Item]:
+        """Yield an item for every image and video, and one with a problem for every other file but those of captions."""
+        joined = {path for frames in self.videos.values() for path in frames.paths}
+        alone = Counter(path.parent for path in self.videos)
+        made = {first: self._of_frames(frames, alone[first.parent] == 1) for first, frames in self.videos.items()}
+        captions = {path: self.captions._of_array(path) for path, own in self._batches.items() if isinstance(own, list) and own}
+        for entry in self.tree.entries:
+            if entry.path in made:
+                yield made[entry.path]
+            elif entry.path in self._batches and not entry.problem:
+                yield from self._of_arrays(entry, captions.get(entry.path, _Caption()))
+            elif entry.path in self._tables.paths:
+                yield from self._tables.items(entry.path)
+            elif entry.path in self._episodes.items and entry.path not in self._masks:
+                yield from self._of_episodes(entry)
+            elif entry.path not in joined and entry.path not in self.captions.files:
+                item = self._of_file(entry)
+                if not item.problem and (fault := self._episodes.faults.get(entry.path)):
+                    noticed = "; ".join(filter(None, (item.noticed, fault)))
+                    item = replace(item, noticed=noticed, _read_as=(*item._read_as, UNKNOWN_EPISODES))
+                if not item.problem and self._segments.lists_of(entry.path) and not self.tree.included(item.name):
+                    yield from self._segments.items(item, self.captions.how == "sidecar")
+                else:
+                    yield item
+        for absent in sorted(self._episodes.items.keys() - (entry.path for entry in self.tree.entries)):
+            yield from self._episodes.items[absent]
+
+    def _of_episodes(self, entry: Entry) -> Iterator[Item]:
+        """The episodes in a file. A caption that somebody gave the file of a single episode comes before the task."""
+        whole = self._of_file(entry) if entry.path.suffix.lower() in self.wanted else None
+        for item in self._episodes.items[entry.path]:
+            if whole and whole.name == item.name and whole.caption:
+                item = replace(item, caption=whole.caption, noticed=whole.noticed, _read_as=whole._read_as + item._read_as)
+            yield item
+
+    def _item(self, path: Path, name: str, place: Place, caption: _Caption, *read_as: str, **about: Any) -> Item:
+        """An item that lies at a path, or that has the path as its folder of frames."""
+        copies, words = (1, "") if about.get("problem") else self._repeats.get(path.parent, (1, ""))
+        named = bool(words) and not caption.text and not caption.noticed and self.captions.how == "sidecar"
+        marks = (*read_as, caption.read_as, "folder_names" * (named or copies > 1), "archives" * self.tree.is_member(path))
+        marks += (JOINED_TARS * self.tree.is_joined(path), self._kept_apart.get(path, ""))
+        about |= {"caption": readable(words) if named else caption.text, "noticed": caption.noticed, "copies": copies}
+        return make_item(self.source, readable(name), place.file, part=place.part, _read_as=tuple(filter(None, marks)), **about)
+
+    def _of_file(self, entry: Entry) -> Item:
+        path, problem = entry.path, entry.problem or self._problem_of(entry.path)
+        if entry.status == "skipped":
+            caption = _Caption()
+        else:
+            caption = self.captions._of_side_file(path) if problem else self.captions._of(path, self._preview_of.get(path))
+        mark = "unread_files" if problem.startswith(UNREAD) else "side_files" if problem in (HIDDEN, MASK) else ""
+        packed = UNREAD_ARCHIVES * (entry.problem.startswith(UNREAD) and is_archive(path.name))
+        about = {"problem": problem, "status": entry.status or "skipped"}
+        return self._item(path, self.tree.name(path), self.tree.place(path), caption, mark, packed, **about)
+
+    def _problem_of(self, path: Path) -> str:
+        """Why a file is no image or video of its own; '' if it is one."""
+        hidden, ending = self.tree.is_hidden(path), path.suffix.lower()
+        if path.name.startswith(ATTRIBUTES):
+            return FORKED
+        if ending not in self.wanted:
+            why = "" if hidden or ending in VIDEO_SUFFIXES else why_unread(self.tree, path, self._stems)
+            return (
+                f"{UNREAD}: {why}" if why else f"{NO_FOOTAGE} {' '.join(sorted(self.wanted & (USUAL_IMAGES | USUAL_VIDEOS)))}"
+            )
+        if path in self._episodes.leftovers:
+            return LEFTOVER
+        if video := self._video_of.get(path):
+            return f"{PREVIEW} {readable(video.name)}"
+        return HIDDEN if hidden else MASK if path in self._masks else ""
+
+    @cached_property
+    def _repeats(self) -> Mapping[Path, tuple[int, str]]:
+        """Repeats and words of the folders that are named as kohya's. Folders that are numbered one after another are not."""
+        beside = defaultdict[Path, dict[Path, tuple[int, str]]](dict)
+        parents = {path.parent for path in self._footage}
+        folders = parents | {parent.parent for parent in parents if parent != self.tree.root}
+        for folder in folders if self.source.get("repeats", True) else ():
+            name = os.path.basename(os.path.abspath(folder))
+            if (found := REPEATED.fullmatch(name)) and ("repeats" in self.source or not NO_REPEATS.fullmatch(name)):
+                beside[folder.parent][folder] = int(found[1]), found[2].replace("_", " ").strip()
+        known: dict[Path, tuple[int, str]] = {}
+        for named in beside.values():
+            numbers = sorted(number for number, _ in named.values())
+            counted = len(numbers) > 2 and numbers == [*range(numbers[0], numbers[0] + len(numbers))]
+            known |= named if "repeats" in self.source or not counted else {}
+        return known
+
+    def _videos(self, guesses: Guesses) -> Iterator[Frames]:
+        forced = self.sequences == "always"
+        images = [path for path in self._footage if path.suffix.lower() in IMAGE_SUFFIXES] if self.sequences != "never" else []
+        runs = numbered_runs(images, fewest := 2 if forced else FEWEST)
+        for paths, step in ((own, step) for run, step in runs for own in self._by_prompt(run) if len(own) >= fewest):
+            # Images with captions of their own, or in a folder of kohya's, were trained on as images, wherever they came from.
+            apart = paths[0].parent in self._repeats or 2 * sum(map(self.captions._has_own, paths)) > len(paths)
+            if not forced and (apart or not 0 < step <= LARGEST_STEP or OF_TRAINING.search(_numbered(paths[0])[0][0])):
+                continue
+            places = [self.tree.place(path) for path in paths]
+            question, files = f"frames {forced} {places[0].part} {len(paths)}", dict.fromkeys(place.file for place in places)
+            how = guesses.of(question, files, lambda: self._continuity(paths, forced))  # noqa: B023
+            if how in KEPT_APART:
+                self._kept_apart |= dict.fromkeys(paths, KEPT_APART[how])
+            elif how:
+                yield Frames(paths, rate_of(self.source, len(paths), step, how))
+
+    def _by_prompt(self, paths: list[Path]) -> list[list[Path]]:
+        """ComfyUI numbers the frames of all its runs in a row. The prompts in their metadata tell the runs apart."""
+        prompt = self.captions._embedded
+        several = len({prompt(path) for path in spread(paths, 3)} - {""}) > 1
+        return [list(run) for _, run in groupby(paths, prompt)] if several else [paths]
+
+    def _continuity(self, paths: Sequence[Path], forced: bool) -> int:
+        def frame(number: int) -> np.ndarray | None:
+            from ..contents import glimpses
+
+            return next(iter(glimpses(self.tree.place(paths[number]))), None)
+
+        try:
+            ends = [self.tree.content(path) for path in (paths[0], paths[-1])]
+        except ClipError:
+            return NONE
+        if any(map(is_animated, ends)):
+            return NONE
+        if forced:
+            return SMOOTH
+        how = continuity(len(paths), frame, [*map(self.tree.size, paths)], paths[0].name)
+        return SITTING if how and taken_apart(*ends) else how
+
+    @cached_property
+    def _skipped(self) -> Mapping[tuple, list[int]]:
+        """Numbers of the excluded files, by their folders and what their names share."""
+        found = defaultdict[tuple, list[int]](list)
+        for path in self.tree.excluded:
+            pattern, number = _numbered(path)
+            found[path.parent, pattern].append(number)
+        return found
+
+    def _of_frames(self, frames: Frames, alone: bool) -> Item:
+        """One video. It has the name of its folder, unless that has other videos or is the root."""
+        first, folder = frames.paths[0], frames.paths[0].parent
+        ((before, after), start), (_, last) = map(_numbered, (first, frames.paths[-1]))
+        own = alone and folder != self.tree.root
+        named = folder if own else folder / (before.rstrip("-_. ") or "frames")
+        file, part = self.tree.place(first)
+        skipped = self._skipped.get((folder, (before, after)), [])
+        place = Place(file, part_text(FRAMES, frames.rate, last, skipped, parse_part(part)[-1]))
+        joined = JOINED_TARS * any(map(self.tree.is_joined, frames.paths))
+        name = self.tree.name(folder if own else folder / f"{before}{start}-{last}{after}")
+        return self._item(named, name, place, self.captions._of_frames(named, first), "frames", "archives" * bool(part), joined)
+
+    def _arrays(self, guesses: Guesses) -> dict[Path, list[list] | dict[str, str]]:
+        """What _batches_in finds of the arrays. One with the name of an image is its cache, unless it has several frames."""
+        found = (entry.path for entry in self.tree.entries if entry.path.suffix.lower() in ARRAYS and not entry.problem)
+        own, beside = list[Path](), list[Path]()
+        for path in (path for path in found if not self.tree.is_member(path) and not self.tree.is_hidden(path)):
+            if self.tree.included(name := self.tree.name(path)) or not CACHES.search(name):
+                (beside if is_beside(path, self._stems) and not self.tree.included(name) else own).append(path)
+
+        def is_batch(path: Path) -> bool:
+            batches = self._batches_in(path, guesses)
+            return isinstance(batches, list) and any(items * frames > 1 for _, items, frames, *_ in batches)
+
+        own += filter(is_batch, beside) if any(map(is_batch, spread(beside, PROBED))) else ()
+        return {path: self._batches_in(path, guesses) for path in own}
+
+    def _batches_in(self, path: Path, guesses: Guesses) -> list[list] | dict[str, str]:
+        """For each array of pixels the fields of its Batch, and how its items continue each other; or why it is not read."""
+
+        def guess() -> list[list] | dict[str, str]:
+            from ..formats.arrays import batches_in
+
+            try:
+                return [[*batch, self._continuity_of(path, *batch)] for batch in batches_in(path, self.tree.most_gb)]
+            except ClipError as error:
+                return {"problem": f"{UNREAD}: {error.reason}", "status": error.status}
+
+        return guesses.of(f"array {self.tree.most_gb} {self.sequences}", [path], guess)
+
+    def _continuity_of(self, path: Path, key: str, items: int, frames: int, low: int, high: int) -> int:
+        from ..contents import glimpses
+
+        def frame(number: int) -> np.ndarray | None:
+            return next(iter(glimpses(Place(str(path), part_text(ARRAY, 0, key, number, low, high)))), None)
+
+        if frames > 1 or self.sequences == "never" or items < 2:
+            return NONE
+        return SMOOTH if self.sequences == "always" else continuity(items, frame) if items >= FEWEST else NONE
+
+    def _of_arrays(self, entry: Entry, caption: _Caption) -> Iterator[Item]:
+        path, batches = entry.path, self._batches[entry.path]
+        if isinstance(batches, dict) or not batches:
+            yield self._of_file(Entry(path, batches["problem"], batches["status"]) if isinstance(batches, dict) else entry)
+            return
+        from ..._video.pictures import SCALED
+        from ..formats.arrays import prompts_in
+
+        for key, items, frames, low, high, found in batches:
+            how, mark = (NONE, KEPT_APART[found]) if found in KEPT_APART else (found, "")
+            prompts = prompts_in(path, items) if self.captions.how == "sidecar" and not how else []
+            noticed = "; ".join(filter(None, (caption.noticed, f"levels {SCALED}" * (low == high and frames == 1 and not how))))
+            name = self.tree.name(path) + f"/{key}" * (len(batches) > 1)
+            rate = rate_of(self.source, items if how else frames, 1, how or SMOOTH) if how or frames > 1 else 0
+            for number in [-1] if how else range(items):
+                place = Place(str(path), part_text(ARRAY, rate, key, number, low, high))
+                own = caption._replace(text=prompts[number] if prompts else caption.text, noticed=noticed)
+                yield self._item(path, name + f"#{number}" * (not how and items > 1), place, own, "arrays", mark)
+
+
+def numbered_runs(images: Iterable[Path], fewest: int = FEWEST) -> list[tuple[list[Path], float]]:
+    """Images of one folder whose names differ in one number only, in its order, and the usual step between the numbers."""
+    runs = defaultdict[tuple, list[tuple[int, Path]]](list)
+    for path in images:
+        if found := numbered(path.name):
+            runs[path.parent, found[0]].append((found[1], path))
+    ordered = [sorted(run) for run in runs.values() if len(run) >= fewest]
+    return [([path for _, path in run], median(b[0] - a[0] for a, b in zip(run, run[1:]))) for run in ordered]
+
+
+def rate_of(source: Mapping[str, Any], count: int, step: float, how: int) -> float:
+    """Rate of so many frames in Hz: the stated one, else FILM_HZ, else the sampling rate, at which every frame is read."""
+    sampled = source.get("fps", 8)
+    guessed = max(sampled, FILM_HZ / max(1, step)) if how == SMOOTH and count >= FILM_HZ else sampled
+    return float(source.get("frame_rate", guessed))
+
+
+def continuity(count: int, frame: Callable[[int], np.ndarray | None], sizes: Sequence[int] = (), name: str = "") -> int:
+    """How `count` >= FEWEST images continue each other. `frame` gives one as uint8 [H, W, 3], or None if it cannot be read.
+
+    Portraits and products resemble each other as frames do. But only in a video does the difference grow with the distance.
+
+    Args:
+        sizes: bytes of their files. Where these change most, unrelated images may lie between the frames.
+        name: of the first file.
+    """
+    import cv2
+    import numpy as np
+
+    from .handful import are_clearly_frames
+
+    frame = cache(frame) if count <= HANDFUL else frame  # they are looked at twice
+
+    @cache
+    def small(number: int) -> tuple[tuple[int, ...], np.ndarray] | None:
+        found = frame(number)
+        return None if found is None else (found.shape, cv2.resize(found, (24, 24), interpolation=cv2.INTER_AREA) * 1.0)
+
+    def compare(first: int, second: int) -> tuple[float, float]:
+        """Mean difference in grey levels, and correlation."""
+        one, other = small(first), small(second)
+        if one is None or other is None or one[0] != other[0]:
+            return np.inf, 0.0
+        a, b = (own[1] - own[1].mean(axis=(0, 1)) for own in (one, other))
+        return float(abs(one[1] - other[1]).mean()), float((a * b).sum() / (np.linalg.norm(a) * np.linalg.norm(b) + 1e-9))
+
+    # At even distances the probes could miss every cut between bursts of one length.
+    probes = sorted({int((step + step * 0.618 % 1) * (count - 3) / PROBES) for step in range(PROBES)})
+    moving, cuts, far = 0, set[int](), []
+    for number in probes:
+        pairs = {first: compare(first, first + 1) for first in range(number, number + 3)}
+        apart = {first for first, (difference, related) in pairs.items() if related < RELATED and difference > STILL}
+        cuts |= apart
+        # Unrelated images in a row are no cut, and each of them must be compared.
+        if len(apart) > 1 or len(cuts) > CUTS * min(count - 1, 3 * len(probes)):
+            return NONE
+        further, related = compare(number, number + 3)
+        moving += not apart and 0 < mean(difference for difference, _ in pairs.values()) < GROWS * further
+        far += [related] if not apart and further > STILL else []
+    if moving < max(1, 0.6 * len(far)):
+        return NONE
+    changes = abs(np.diff(np.log1p(sizes)))
+    for number in np.argsort(-np.minimum.reduce([changes[:-2], changes[1:-1], changes[2:]]), kind="stable")[:3].tolist():
+        pairs = {first: compare(first, first + 1) for first in range(number, number + 3)}
+        if all(related < RELATED and difference > STILL for difference, related in pairs.values()):
+            return NONE
+    ratios = _ratios(sorted({*probes, *(number + 1 for number in probes)}), count, lambda *pair: compare(*pair)[0])
+    if OF_CAMERAS.fullmatch(name):
+        ordered = bool(ratios) and mean(ratios) > BETWEEN_OF_CAMERAS
+    else:
+        ordered = not ratios or mean(ratios) > 1 + BETWEEN_MARGIN / math.sqrt(len(ratios))
+    if not ordered:
+        return SITTING
+    if count <= HANDFUL and not are_clearly_frames([image for image in map(frame, range(count)) if image is not None]):
+        return EITHER
+    return SMOOTH if median(far or [1.0]) >= RELATED else ROUGH
+
+
+def _ratios(firsts: Iterable[int], count: int, difference: Callable[[int, int], float]) -> list[float]:
+    """For triples of images in a row, the difference of the outer ones over the larger step. Repeated images are passed over.
+
+    Only a frame lies between its neighbours. That differences grow with the distance also holds for photographs in groups.
+    """
+
+    def following(first: int) -> int | None:
+        later = range(first + 1, min(count, first + MOST_REPEATS + 2))
+        return next((number for number in later if difference(first, number) > REPEAT_DIFFERENCE), None)
+
+    triples = [(first, middle, last) for first in firsts if (middle := following(first)) and (last := following(middle))]
+    ratios = (difference(a, c) / max(difference(a, b), difference(b, c)) for a, b, c in triples)
+    return [ratio for ratio in ratios if 0 < ratio < math.inf]
+
+
+def taken_apart(first: File, last: File) -> bool:
+    """Whether two images state different times of capture. A camera writes these, and no program that extracts frames."""
+    from PIL.ExifTags import IFD, Base
+
+    from ..._video.pictures import open_picture
+
+    times = []
+    for file in (first, last):
+        with suppress_file_faults(Exception), open_picture(file) as image:  # Pillow raises anything on damaged EXIF
+            # To find EXIF behind the pixels, Pillow would decode a PNG.
+            exif = image.getexif().get_ifd(IFD.Exif) if image.format != "PNG" or "exif" in image.info else {}
+            times.append((exif[Base.DateTimeOriginal], exif.get(Base.SubsecTimeOriginal)))
+    return len(times) == 2 and times[0] != times[1]

@@ -1,0 +1,366 @@
+"""Reading of listed items: each becomes frames of one size and a row of the clip table."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+from itertools import groupby, islice
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+
+from .._base.cache import Entry, array_hash, content_hash
+from .._base.clip_table import clip_row
+from .._base.logs import LOGGER
+from .._base.machine.faults import raise_if_machine_fault, with_patience
+from .._base.machine.installed import full_install
+from .._base.store import hash_file, hash_frames, hash_text
+from .._video.decode import Fit, Footage, Window, is_picture, read_image, read_windows
+from .._video.files import check_file
+from .._video.frames import crop_fraction, fit_frames
+from .._video.information import frame_information, why_empty
+from .._video.internal_errors import InternalErrors, as_failure, is_internal
+from .._video.pictures import MAX_FRAME_PIXELS, USUAL, Look, check_size
+from .._video.reels import Reel
+from ..errors import USABLE, ClipError, VidmemError
+from .availability import locate_item
+from .contents import Content, content_at
+from .item import Item, Place
+from .layouts import LAYOUTS, is_still
+from .places import CELL, files_of, parse_part
+
+
+@dataclass(frozen=True)
+class ClipRecord:
+    """Outcome of reading one item.
+
+    Attributes:
+        frames: uint8 [T, H, W, 3]; T = 0 if the item could not be read.
+        fps: frames per second; 0 for an image or if nothing was read.
+        information: of frame_information, bits per pixel.
+        status: 'ok', 'recovered', or the status of a ClipError.
+        reason: what was noticed, or why the item could not be read; '' for nothing.
+        found: path of the file if it was recovered by its hash, else ''.
+        start_s: where the frames begin in the video, seconds.
+        _summary: count and hash of the frames, and why they show nothing, if the frames themselves are left out.
+    """
+
+    frames: np.ndarray
+    fps: float
+    information: float
+    status: str
+    reason: str
+    found: str = ""
+    start_s: float = 0.0
+    _summary: Sequence[Any] = ()
+
+    def fields(self) -> dict:
+        """Columns of the clip table that describe the outcome."""
+        count, pixels = self._summary[:2] or (len(self.frames), hash_frames(self.frames))
+        return {
+            "count": count,
+            "fps": float(self.fps),
+            "information": self.information,
+            "pixels": pixels,
+            "status": self.status,
+            "reason": self.reason,
+        }
+
+    def _why_empty(self) -> str:
+        return self._summary[2] if self._summary else why_empty(self.frames) if len(self.frames) else ""
+
+
+@dataclass(frozen=True)
+class Wanted:
+    """What the clips of a set are to be.
+
+    Attributes:
+        frames: number of frames at most.
+        size: (height, width) of the frames in pixels.
+        fps: sampling rate, Hz.
+        fit: 'crop' or 'stretch', as in fit_frames.
+        min_information: a clip with less information than so many bits per pixel is skipped.
+        max_damaged: a clip with a larger share of damaged frames is undecodable, 0 to 1.
+        _look: how transparency and levels of more than 8 bits are read.
+        _with_frames: false where only the row of a clip is needed.
+    """
+
+    frames: int
+    size: tuple[int, int]
+    fps: float
+    fit: str
+    min_information: float = 0.0
+    max_damaged: float = 1.0
+    _look: Look = USUAL
+    _with_frames: bool = True
+
+
+def read_item(item: Item, *wanted: Any, **named: Any) -> ClipRecord:
+    """Read one item, as read_items does. The further arguments are those of Wanted."""
+    return read_items([item], Wanted(*wanted, **named))[0]
+
+
+def read_items(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
+    """Read items of one file. If anything is wrong with one, its status and reason say so.
+
+    Raises:
+        MachineError: a fault of the machine, such as full memory, which is no item's.
+    """
+    return [_with_noticed(record, item.noticed) for item, record in zip(items, _records(items, wanted))]
+
+
+def _with_noticed(record: ClipRecord, noticed: str) -> ClipRecord:
+    """The record with what the listing noticed of its item. Why a clip cannot be read comes first."""
+    told = (noticed, record.reason) if record.status in USABLE else (record.reason, noticed)
+    return replace(record, reason="; ".join(filter(None, told)))
+
+
+def _records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
+    try:
+        place, recovered, noticed = locate_item(items[0])
+        found = with_patience(partial(_kept_records, [replace(item, place=place) for item in items], wanted))
+    except ImportError as error:  # no item is to blame, and all would be lost
+        where, hint = f"{items[0].kind} {items[0].place}", full_install()
+        raise VidmemError("packages that read this footage", error, where, hint) from error
+    except Exception as error:  # decoders may raise anything on a damaged file; other items go on
+        raise_if_machine_fault(error, str(items[0].place))
+        if len(items) > 1:
+            return [record for item in items for record in _records([item], wanted)]
+        return [_failed(error, wanted.size)]
+
+    def as_located(record: ClipRecord) -> ClipRecord:
+        record = replace(record, reason="; ".join(filter(None, (recovered, noticed, record.reason))))
+        return replace(record, status="recovered", found=str(place)) if recovered else record
+
+    return [as_located(record) if record.status == "ok" else record for record in found]
+
+
+def _kept_records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
+    """Records of located items of one file. The cache keeps rows and images; the frames of windows lie among the results."""
+
+    def read() -> list[ClipRecord]:
+        return [_record(footage, wanted) for footage in _read(items, wanted)]
+
+    first = items[0]
+    if wanted._with_frames and wanted.frames > 1 and not is_still(first):
+        return read()
+    source = partial(_content_key, first.kind, first.place, wanted._look)
+    windows = [(item.start_s, item.end_s, item.crop, item.window) for item in items]
+    entry = Entry(source, is_still(first), windows, vars(wanted), are_frames=wanted._with_frames)
+    if kept := entry.load():
+        return [ClipRecord(**one) for one in kept]
+    records = read() if wanted._with_frames else [*map(_without_frames, read())]
+    if all(record.status in ("ok", "skipped") for record in records):  # a failure may be one of the disk
+        entry.save([vars(record) for record in records])
+    return records
+
+
+def _without_frames(record: ClipRecord) -> ClipRecord:
+    summary = len(record.frames), hash_frames(record.frames), record._why_empty()
+    return replace(record, frames=record.frames[:0].copy(), _summary=summary)
+
+
+Box = tuple[float, float, float, float]
+NOTHING = ClipRecord(np.zeros((0, 1, 1, 3), np.uint8), 0.0, 0.0, "ok", "")
+
+
+def _failed(error: Exception, size: tuple[int, int]) -> ClipRecord:
+    message = f"{type(error).__name__}: {_line(error)}"
+    if is_internal(error):
+        LOGGER.info("an internal error while a file was read", exc_info=error)
+        error = as_failure(error, message)
+    known = error if isinstance(error, ClipError) else ClipError("undecodable", message)
+    return ClipRecord(np.zeros((0, *size, 3), np.uint8), 0.0, 0.0, known.status, known.reason)
+
+
+def _record(footage: Footage | ClipError, wanted: Wanted) -> ClipRecord:
+    if isinstance(footage, ClipError):
+        return _failed(footage, wanted.size)
+    information = frame_information(footage.frames)
+    if information < wanted.min_information:
+        low = f"information {information:.2f} bits, below {wanted.min_information:g}"
+        return _failed(ClipError("skipped", low), wanted.size)
+    return ClipRecord(footage.frames, footage.fps, information, "ok", footage.reason, start_s=footage.start_s)
+
+
+TOGETHER = 32  # clips of one file that are read in one pass; their frames are in memory at once
+
+
+def _file_of(pair: tuple[dict, Item]) -> tuple:
+    """What the items of one file have in common. A group of them is read in one pass."""
+    source, item = pair
+    return id(source), item.place, item.others, item.expect, item.recover, item.url, item.problem, item.status
+
+
+def together(work: Iterable[tuple[dict, Item]]) -> Iterator[list[tuple[dict, Item]]]:
+    """Consecutive items of one file, at most TOGETHER at a time."""
+    for _, group in groupby(work, _file_of):
+        while part := list(islice(group, TOGETHER)):
+            yield part
+
+
+def read_clips(
+    corpus: dict, name: str, work: Iterable[tuple[dict, Item]], _with_frames: bool = True
+) -> Iterator[tuple[dict, np.ndarray]]:
+    """Read listed items, those of one file together.
+
+    Args:
+        corpus: entry of the corpus in the configuration; name: its name.
+        work: items with their sources, as list_corpus returns them.
+
+    Yields:
+        The row of the clip table, and the frames uint8 [T, H, W, 3]; T = 0 if the item could not be read.
+
+    Raises:
+        VidmemError: our own code fails on several files; see InternalErrors.
+    """
+    first, errors = 0, InternalErrors()
+    for group in together(work):
+        records = read_items([item for _, item in group], replace(wanted_of(corpus, group[0][0]), _with_frames=_with_frames))
+        errors.see(_own_file(group[0][1]), [record.reason for record in records])
+        for (_, item), record in zip(group, records):
+            yield (row := _row(f"corpus-{name}", item, record, first)), record.frames
+            first += row["count"]
+    errors.end()
+
+
+def _own_file(item: Item) -> str:
+    """The file of an item. A member of a tar or a row of a table is a file of its own; a picture of a stack is not."""
+    return str(item.place) if LAYOUTS[item.kind].container or parse_part(item.place.part)[0] == CELL else item.place.file
+
+
+def wanted_of(corpus: dict, source: dict) -> Wanted:
+    """What the clips of a source are to be, as the configuration of its corpus says."""
+    about = (corpus["frames"], tuple(corpus["size"]), source["fps"], source["fit"])
+    return Wanted(*about, corpus["min_information"], corpus.get("max_damaged", 1.0), Look.of(source))
+
+
+def _row(name: str, item: Item, record: ClipRecord, first: int) -> dict:
+    return clip_row(
+        _provenance(item, record),
+        clip_id=item.clip_id,
+        set=name,
+        source=item.source,
+        caption=item.caption,
+        split=item.split,
+        copies=item.copies,
+        first=first,
+        **record.fields(),
+    )
+
+
+def _provenance(item: Item, record: ClipRecord) -> dict:
+    """How a clip came about. Facts that only few clips have are left out of the others."""
+    known: dict[str, object] = {
+        "file": item.name,
+        "scene": item.scene,
+        "end_s": item.end_s,
+        "url": item.url,
+        "listed": dict(item.expect),
+        "found": record.found,
+        "read_as": list(item._read_as),
+    }
+    about = {"kind": item.kind, "start_s": record.start_s or item.start_s, "crop": item.crop}
+    known["window"] = list(item.window) if item.window[1] > 1 else []
+    return about | {name: value for name, value in known.items() if value}
+
+
+def _read(items: Sequence[Item], wanted: Wanted) -> list[Footage | ClipError]:
+    """Fitted frames of items of one file."""
+    layout = LAYOUTS[items[0].kind]
+    fits = {item.crop: partial(_fit, item.crop, wanted) for item in items}
+    if layout.recorded:
+        from .formats.gameplay import FRAMES_PER_SECOND
+
+        skip = max(1, round(FRAMES_PER_SECOND / wanted.fps))
+        return [
+            _fitted(Footage(*_record_footage(item.kind, item.place.file, wanted.frames, skip)), fits[item.crop])
+            for item in items
+        ]
+    content = _content_of(items[0].kind, items[0].place, wanted._look)
+    if isinstance(content, np.ndarray) or (not isinstance(content, Reel) and is_picture(content, is_still(items[0]))):
+        still = Footage(content, 0.0) if isinstance(content, np.ndarray) else read_image(content, wanted._look)
+        return [_fitted(still, fits[item.crop]) for item in items]
+    windows = [Window(item.start_s, fits[item.crop], *item.window, item.end_s) for item in items]
+    return read_windows(content, windows, wanted.frames, wanted.fps, wanted.max_damaged, wanted._look)
+
+
+def _content_of(kind: str, place: Place, look: Look) -> Content:
+    """The footage at a place of a layout."""
+    if not place.part or parse_part(place.part)[0]:
+        return content_at(place, look)
+    container = LAYOUTS[kind].container
+    return (container.read if container else _read_stack)(Path(place.file), place.part)
+
+
+def _content_key(kind: str, place: Place, look: Look) -> str:
+    """Hash of all bytes of the footage at a place, and of the ending by which decoders may choose a format.
+
+    Raises:
+        OSError, ClipError: it cannot be read, or lies in no file.
+    """
+    files = files_of(*place)
+
+    def compute() -> str:
+        content = _content_of(kind, place, look)
+        if isinstance(content, Path | Reel):
+            whole = content_hash(files, "", lambda: hash_text(*map(hash_file, files)))  # once for all clips of an archive
+            return hash_text(whole, ascii((place.part, Path(place.file).suffix.lower())))
+        return array_hash(np.frombuffer(content, np.uint8) if isinstance(content, bytes) else content)
+
+    return content_hash(files, f"{kind} {place.part} {look}", compute)
+
+
+def _record_footage(kind: str, name: str, frames: int, stride: int) -> tuple[np.ndarray, float]:
+    """Footage of a layout without files; see record_game."""
+    from .formats.gameplay import record_game
+    from .formats.shapes import draw_shapes
+
+    return (draw_shapes if kind == "shapes" else record_game)(name, frames, stride)
+
+
+def _fit(
+    crop: tuple[float, float, float, float] | None, wanted: Wanted, picture: np.ndarray, pixel_aspect: float
+) -> np.ndarray:
+    """A picture [H, W, 3], cut as its item says and brought to the wanted size."""
+    pictures = picture[None] if crop is None else crop_fraction(picture[None], crop)
+    return fit_frames(pictures, wanted.size, wanted.fit, pixel_aspect)[0]
+
+
+def _fitted(footage: Footage, fit: Fit) -> Footage:
+    return replace(footage, frames=np.stack([fit(picture, 1.0) for picture in footage.frames]))
+
+
+def _line(error: Exception) -> str:
+    return " ".join(str(error).split())[:160] or "no message"
+
+
+def _read_stack(path: Path, index: str) -> np.ndarray:
+    """Read one picture of a .npy stack as uint8 [1, H, W, 3].
+
+    Args:
+        path: stack of grey levels [N, H, W] or of colours [N, H, W, 3], with values 0..1 or 0..255.
+        index: which picture, counted from 0.
+    """
+    check_file(path)
+    try:
+        stack = np.load(path, mmap_mode="r", allow_pickle=False)
+        picture = np.asarray(stack[int(index)])
+    except (ValueError, IndexError, OSError) as error:
+        raise_if_machine_fault(error)
+        raise ClipError("undecodable", f"array: {str(error)[:120]}") from error
+    if picture.dtype.kind not in "buif":
+        raise ClipError("undecodable", f"array of {picture.dtype.name}, not of numbers")
+    if picture.ndim >= 2:
+        check_size(picture.shape[1], picture.shape[0], MAX_FRAME_PIXELS)
+    if picture.ndim == 2:
+        picture = np.repeat(picture[..., None], 3, axis=2)
+    if picture.ndim != 3 or picture.shape[2] != 3:
+        raise ClipError("undecodable", f"array of shape {picture.shape}")
+    whole = np.issubdtype(picture.dtype, np.integer) or float(np.max(picture, initial=0)) > 1
+    scaled = picture if whole else picture * 255
+    if not np.isfinite(scaled).all() or scaled.min(initial=0) < 0 or scaled.max(initial=0) > 255:
+        raise ClipError("undecodable", f"values {scaled.min():g} to {scaled.max():g}, not 0..1 or 0..255")
+    return np.round(scaled).astype(np.uint8)[None]

@@ -1,0 +1,198 @@
+"""Which files are of one training source: one recording, person, patient or episode. Names, folders or a column tell.
+
+The key `training_sources` of a configuration, or --sources, says which of them. Standard library only.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
+from pathlib import PurePosixPath
+from typing import Any, NamedTuple
+
+from ..errors import VidmemError
+from .item import IMAGE_SUFFIXES
+
+AUTO, FILES, FOLDERS, SCENES = "auto", "files", "folders", "scenes"
+"""Values of the setting. Any other value is a column or a pattern."""
+WHERE = "--sources (config key training_sources)"
+CHOICES = "state auto, files, folders, scenes, the name of a column, or a pattern such as '(.+)_take\\d+'"
+
+CONVENTIONS = {
+    "UCF-101's groups (_gNN_)": re.compile(r"(.+_g\d\d)_c\d\d"),
+    "PySceneDetect's names (-Scene-NNN)": re.compile(r"(.+)-Scene-\d{3}"),
+}
+"""Convention in words -> the start of a file's name. Its first group is the source."""
+MAX_RECOGNIZED_SHARE = 0.75
+"""Share of the training files above which a recognized source is not used: too little would be left to compare or hold out."""
+LONGEST_CLIP_S = 3600
+"""Two numbers that lie further apart are not the start and the end of a clip."""
+LISTED = "the list of the data set"
+TIMES = "an id with times"
+TIMED_NAMES = [
+    re.compile(rf"(?P<id>{name})[-_.](?P<start>{time})(?:[-_]|_?to_?)(?P<end>{time})")
+    for name, time in (
+        (r".+", r"0\d{5}"),  # Kinetics; the zero tells it from a date
+        (r".+", r"\d\d[.:]\d\d[.:]\d\d(?:\.\d+)?"),  # a clock, as LosslessCut writes it
+        (r".+", r"\d+\.\d+s?|\d+s"),
+        # Plain numbers are times only after an id of YouTube: eleven characters in mixed case that are no words.
+        (r"(?=.{0,10}[a-z])(?=.{1,10}[A-Z])(?!.{0,5}[a-z]{3}[-_]?[A-Z][a-z]{2})[\w-]{11}", r"\d+"),
+    )
+] + [re.compile(r"(?P<id>.+)_\d+_(?P<start>\d+)to(?P<end>\d+)")]  # OpenVid numbers the clips of a video, too
+
+
+class File(NamedTuple):
+    """An item of a corpus.
+
+    Attributes:
+        name: its path as its folder or list states it.
+        dataset: name of its entry among the `sources` of the corpus.
+        recording: its source, where the layout of a published data set knows it; else ''.
+    """
+
+    clip_id: str
+    name: str
+    dataset: str
+    recording: str = ""
+    is_held_out: bool = False
+
+
+class Source(NamedTuple):
+    """The name of a source, which is untrusted text, and how it was found, in words."""
+
+    name: str
+    found_by: str
+
+
+def setting_of(config: Mapping[str, Any]) -> str:
+    """What a configuration states about training sources."""
+    return config.get("training_sources", AUTO)
+
+
+def column_of(setting: str) -> str:
+    """The column that a setting names; '' if it names none.
+
+    >>> column_of("patient"), column_of("column:folders"), column_of("folders"), column_of("(.+)_")
+    ('patient', 'folders', '', '')
+    """
+    if setting.startswith("column:"):
+        return setting.removeprefix("column:")
+    is_word = re.fullmatch(r"[\w -]+", setting) and setting not in (AUTO, FILES, FOLDERS, SCENES)
+    return setting if is_word else ""
+
+
+def named_sources(files: Sequence[File], setting: str, datasets: Sequence[Mapping[str, Any]]) -> dict[str, Source]:
+    """Clip id -> its source. A file whose source is not known is absent, and so is every file with SCENES.
+
+    Args:
+        datasets: the entries of the corpus's key `sources`, whose lists may have the column.
+
+    Raises:
+        VidmemError: a wrong pattern, or a setting that gives no training file a source.
+    """
+    if setting == SCENES:
+        return {}
+    if setting == FILES:
+        return {file.clip_id: Source(_own_name(file, datasets), "their files") for file in files}
+    if setting == AUTO:
+        return _recognized(files)
+    if setting == FOLDERS:
+        names = {file.clip_id: file.name.rpartition("/")[0] for file in files}
+        found_by = "their folders"
+    elif column := column_of(setting):
+        names = _in_column(files, column, datasets)
+        found_by = f"the column {column}"
+    else:
+        pattern = _compiled(setting)
+        names = {file.clip_id: _matched(pattern, file.name) for file in files}
+        found_by = f"the pattern {pattern.pattern}"
+    training = [file for file in files if not file.is_held_out]
+    if training and not any(names.get(file.clip_id) for file in training):
+        got = f"no source for {training[0].name!r}, nor for any other file"
+        raise VidmemError(f"sources of the training files by {found_by}", got, WHERE, CHOICES)
+    return {clip_id: Source(name, found_by) for clip_id, name in names.items() if name}
+
+
+def ways_in_words(found_by: Iterable[str]) -> str:
+    """How the sources of some files were found; '' if each file is its own."""
+    return " and ".join(sorted(set(found_by) - {""}))
+
+
+def _own_name(file: File, datasets: Sequence[Mapping[str, Any]]) -> str:
+    """Files of different folders may have one name. Rows that differ only in start_s share theirs."""
+    return file.name if file.dataset == datasets[0]["name"] else f"{file.dataset}: {file.name}"
+
+
+def _in_column(files: Sequence[File], column: str, datasets: Sequence[Mapping[str, Any]]) -> dict[str, str]:
+    from .source_column import column_values
+
+    names: dict[str, str] = {}
+    for dataset in datasets:
+        own = [file for file in files if file.dataset == dataset["name"]]
+        values = column_values({file.name for file in own}, column, dataset)
+        names |= {file.clip_id: values.get(file.name, "") for file in own}
+    return names
+
+
+def _compiled(setting: str) -> re.Pattern[str]:
+    try:
+        return re.compile(setting.removeprefix("pattern:"))
+    except re.error as error:
+        raise VidmemError("a regular expression", f"{setting} ({error})", WHERE, CHOICES) from None
+
+
+def _matched(pattern: re.Pattern[str], path: str) -> str:
+    """The groups of a pattern, or else all that it matches. Only a pattern with a slash sees the folders."""
+    found = pattern.search(path if "/" in pattern.pattern else path.rpartition("/")[2])
+    if not found:
+        return ""
+    return "_".join(filter(None, found.groups())) or found[0]
+
+
+def _recognized(files: Sequence[File]) -> dict[str, Source]:
+    """The sources by common conventions. One that holds nearly all training files is what the model was meant to learn."""
+    found = _by_times(files) | {file.clip_id: source for file in files if (source := _by_convention(file))}
+    paths = {(file.dataset, file.name, found[file.clip_id]) for file in files if file.clip_id in found}
+    paths = {path for path in paths if path[2].found_by != LISTED}  # the cameras of an episode have one file name
+    uses = Counter((dataset, path.rpartition("/")[2], source) for dataset, path, source in paths)
+    ambiguous = {source for (_, _, source), count in uses.items() if count > 1}
+    for file in files:  # each of several folders may have its own video-Scene-001.mp4
+        if (source := found.get(file.clip_id)) and source in ambiguous:
+            found[file.clip_id] = source._replace(name=str(PurePosixPath(file.name).parent / source.name))
+    sizes = Counter(found.get(file.clip_id) for file in files if not file.is_held_out)
+    most = MAX_RECOGNIZED_SHARE * sizes.total()
+    return {clip_id: source for clip_id, source in found.items() if sizes[source] <= most}
+
+
+def _by_convention(file: File) -> Source | None:
+    for words, pattern in CONVENTIONS.items():
+        if found := pattern.match(file.name.rpartition("/")[2]):
+            return Source(found[1], words)
+    return Source(file.recording, LISTED) if file.recording else None
+
+
+def _by_times(files: Sequence[File]) -> dict[str, Source]:
+    """The videos whose names are an id, a start and an end. If one name of an id is no such span, all are dates or counters."""
+    ids: dict[str, str] = {}
+    not_timed = set()
+    for file in files:
+        stem, ending = os.path.splitext(file.name.rpartition("/")[2])
+        found = next(filter(None, (pattern.fullmatch(stem) for pattern in TIMED_NAMES)), None)
+        if found and ending.lower() not in IMAGE_SUFFIXES:
+            ids[file.clip_id] = found["id"]
+            if not 0 < _seconds(found["end"]) - _seconds(found["start"]) <= LONGEST_CLIP_S:
+                not_timed.add(found["id"])
+    return {clip_id: Source(name, TIMES) for clip_id, name in ids.items() if name not in not_timed}
+
+
+def _seconds(time: str) -> float:
+    """A time in a name.
+
+    >>> _seconds("00.01.02.500"), _seconds("12.25s")
+    (62.5, 12.25)
+    """
+    if clock := re.fullmatch(r"(\d\d)[.:](\d\d)[.:](.+)", time):
+        return 3600 * int(clock[1]) + 60 * int(clock[2]) + float(clock[3])
+    return float(time.removesuffix("s"))

@@ -1,0 +1,243 @@
+"""The results of a run: every file by its name below results/<run>, and what the configuration says of the audit."""
+
+from __future__ import annotations
+
+import json
+import math
+from collections.abc import Callable, Hashable, Iterable, Mapping
+from fnmatch import fnmatch
+from functools import cached_property, partial
+from pathlib import Path
+from typing import Any
+
+import pandas as pd
+
+from .._base.machine.system import relative
+from .._base.statistics import IntervalRule
+from .._base.store import load_csv, load_table, load_tables
+from .._calibrate.sources import Sources
+from .._calibrate.thresholds import Threshold, load_in_force
+from .._compat.formats import check_format, current_verdict
+from .._config.audit import described
+from .._datasets.clip_frames import Frames
+from .._extract.clip_features import ClipFeatures, listed_clips, listed_features
+from .._metrics.motion_comparison import MotionComparison
+from .._metrics.registry import KINDS, REGIONS
+from .._search.scores import COLUMNS as SCORE_COLUMNS
+from .._verify.grades import verification_table
+from ..errors import VidmemError
+from .text import on_one_line
+
+_USER_TEXTS = [
+    *("model", "corpus", "source", "file", "caption", "prompt", "generated_file", "training_file", "training_source"),
+    *(f"{kind}_{name}" for kind in ("content", "motion") for name in ("model", "generated_file", "prompt")),
+]
+"""Columns with the user's names and words. A folder of samples may be named 1000, after its checkpoint."""
+
+
+class Results:
+    """Files of a run by their names. Only files that a job declares can be opened, so that it runs again when they change.
+
+    Attributes:
+        root: folder of the run.
+        settings: sections of the completed configuration that the job declares.
+    """
+
+    def __init__(self, root: Path | str, files: Iterable[Path | str], settings: Mapping[str, Any]):
+        self.root, self.settings = Path(root), settings
+        self._files = {relative(path, root): str(path) for path in files}
+        self._read: dict[Hashable, pd.DataFrame] = {}
+        self._read_sources: dict[str, Sources] = {}
+        self._decisions: dict[tuple[str, str], Mapping[tuple[str, str, str], str]] = {}
+
+    # What the configuration says.
+
+    @cached_property
+    def models(self) -> dict[str, dict[str, Any]]:
+        """Model -> its label, its corpus, and whether it takes prompts."""
+        return {name: described(name, model) for name, model in self.settings["models"].items()}
+
+    @cached_property
+    def corpora(self) -> list[str]:
+        """Names of the corpora that models are audited against, sorted."""
+        return sorted({about["corpus"] for about in self.models.values()})
+
+    @property
+    def kinds(self) -> list[str]:
+        """What the audit gives a verdict on; each is a section of the configuration."""
+        return [*KINDS, *([REGIONS] if self.settings[REGIONS]["use"] else [])]
+
+    @property
+    def interval(self) -> IntervalRule:
+        """How intervals are computed."""
+        return IntervalRule(**self.settings["interval"])
+
+    # What earlier stages made. A set of clips is named as its folder: 'generated-<model>', 'corpus-<corpus>'.
+
+    def file(self, name: str) -> str:
+        """Path of a file by its name below the folder of the run.
+
+        Raises:
+            VidmemError: the job does not declare it.
+        """
+        if name not in self._files:
+            raise VidmemError("a file that the job declares", name, "its inputs", "FILES in rules/inputs/exhibits.smk")
+        return self._files[name]
+
+    def files(self, pattern: str) -> list[str]:
+        """Paths of the files whose names fit a pattern, in the order in which the job declares them."""
+        return [path for name, path in self._files.items() if fnmatch(name, pattern)]
+
+    def lists(self, kind: str) -> dict[str, str]:
+        """Set of clips -> path of the list of its shards, of one kind."""
+        return {Path(path).parent.name: path for path in self.files(f"data/*/shards-{kind}.json")}
+
+    def scores(self, clips: str) -> pd.DataFrame:
+        """Scores of a set of clips, as score_clips writes them."""
+        self.file(f"scores/{clips}.parquet")  # its error names a file that the job does not declare
+        return self._reviewed(clips, self._stored_scores(clips))
+
+    def _stored_scores(self, clips: str) -> pd.DataFrame:
+        """The scores of a set without a person's decisions. One pair that `compare` has searched has none."""
+        paths = self.files(f"scores/{clips}.parquet")
+        return self._once(partial(load_table, paths[0]), paths[0]) if paths else pd.DataFrame(columns=SCORE_COLUMNS)
+
+    def _reviewed(self, clips: str, scores: pd.DataFrame) -> pd.DataFrame:
+        role, _, model = clips.partition("-")
+        decided = self._decided(model) if role == "generated" else {}
+        for kind in {kind for kind, *_ in decided}:
+            from .decisions import with_decisions
+
+            if self.files(pattern := f"matches/{clips}/*.{kind}.parquet"):  # the early answer has none by motion
+                scores = with_decisions(scores, decided, kind, self.settings[kind]["metric"], self._parts_once(pattern))
+        return scores
+
+    def _decided(self, model: str) -> Mapping[tuple[str, str, str], str]:
+        """A person's decisions on the samples of a model and their training clips, if the job declares the labels."""
+        if (path := self.settings.get("labels", {}).get("file")) and (path, model) not in self._decisions:
+            from .decisions import decided_pairs
+
+            sets = f"generated-{model}", f"corpus-{self.models[model]['corpus']}"
+            self._decisions[path, model] = decided_pairs(path, *map(self.clips, sets))
+        return self._decisions.get((path, model), {})
+
+    def clips(self, clips: str) -> pd.DataFrame:
+        """Clip table of a set."""
+        path = self.files(f"data/{clips}/shards-*.json")[0]
+        return self._once(partial(listed_clips, path), path)
+
+    def features(self, clips: str, kind: str, chosen: Iterable[str] | None = None) -> ClipFeatures:
+        """Features of a set of clips, of all or of the chosen ones; see listed_features."""
+        wanted = None if chosen is None else set(chosen)
+        listed = "content" if kind == REGIONS else kind  # regions are listed as descriptors are
+        return listed_features(self.file(f"data/{clips}/shards-{kind}.json"), listed, wanted)
+
+    def parts(self, pattern: str) -> pd.DataFrame:
+        """Tables whose files fit a pattern, as one."""
+        return load_tables(self.files(pattern))
+
+    def _parts_once(self, pattern: str) -> pd.DataFrame:
+        return self._once(partial(self.parts, pattern), ("parts", pattern))
+
+    def _verification(self, clips: str) -> pd.DataFrame:
+        """The verifier's table of a set; see _grades.TYPES. Programs for releases declare no such files, and get no row."""
+        pattern = f"verified/{clips}/*.parquet"
+        found = self._parts_once(pattern) if self.files(pattern) else verification_table()
+        if "scene" not in found:  # 0.2.0 knew no scenes
+            found = found.assign(scene=False)
+        return found if "tested" in found else found.assign(tested=found["verified"] | found["scene"])
+
+    def _sources(self, corpus: str) -> Sources:
+        """The training sources of a corpus. Each video is one for `compare`, and for programs for releases."""
+        if corpus not in self._read_sources:
+            paths = self.files(f"data/corpus-{corpus}/sources.parquet")
+            self._read_sources[corpus] = Sources(load_table(paths[0]) if paths else None)
+        return self._read_sources[corpus]
+
+    def thresholds(self, corpus: str) -> dict[str, float]:
+        """Metric -> threshold in force on a corpus; NaN if the calibration had too few negatives."""
+        return {metric: math.nan if one.value is None else one.value for metric, one in self._in_force[corpus].items()}
+
+    @cached_property
+    def _in_force(self) -> dict[str, dict[str, Threshold]]:
+        return load_in_force(self.file("thresholds.json"))
+
+    def comparison(self, corpus: str) -> MotionComparison:
+        """How motion is compared on a corpus."""
+        return MotionComparison.of(self.settings["motion"], self.file(f"background/{corpus}.parquet"))
+
+    @cached_property
+    def frames(self) -> Frames:
+        """Frames of all sets whose lists of frames the job declares."""
+        return Frames.listed(list(self.lists("frames").values()), self.settings["corpora"])
+
+    def table(self, name: str, **options: Any) -> pd.DataFrame:
+        """A table of the folder tables, as another job saved it. Texts stay texts, whatever they say.
+
+        Args:
+            options: see pandas.read_csv.
+        """
+        if isinstance(dtype := options.pop("dtype", {}), dict):
+            dtype = dict.fromkeys(_USER_TEXTS, str) | dtype
+        return load_csv(self.file(f"tables/{name}.csv"), dtype=dtype, **options)
+
+    def _once(self, read: Callable[[], pd.DataFrame], key: Hashable) -> pd.DataFrame:
+        if key not in self._read:
+            self._read[key] = read()
+        return self._read[key]
+
+
+def _object(**parts: Any) -> dict:
+    """JSON Schema of a mapping that has these parts, and perhaps others."""
+    return {"type": "object", "required": [*parts], "properties": parts}
+
+
+def _known(schema: dict) -> dict:
+    """JSON Schema of a part that is null where an earlier version did not write it."""
+    return schema | {"type": [schema["type"], "null"]}
+
+
+_COUNT = {"type": "integer", "minimum": 0}
+_SHARE = {"type": "number", "minimum": 0, "maximum": 1}
+_IDS = {"type": "array", "items": {"type": "string"}}
+_KIND = _object(definition={"type": "object"}, **dict.fromkeys(("share", "high"), _SHARE | {"type": ["number", "null"]}))
+_MODEL = _object(
+    prompted={"type": "boolean"}, prompts=_known(_IDS), replayed=_known(_object(**dict.fromkeys(KINDS, _IDS))),
+    n_prompts=_COUNT, n_failed=_COUNT, training=_known(_object(n_clips=_COUNT, n_compared=_COUNT)),
+    **dict.fromkeys(KINDS, _KIND),
+)  # fmt: skip
+READ = _object(
+    answer=_object(margin=_SHARE, missing=_SHARE), provenance=_object(corpus_sha256=_known({"type": "string"})),
+    models={"type": "object", "minProperties": 1, "additionalProperties": _MODEL},
+)  # fmt: skip
+"""The parts of a verdict that the gate and load_results read. Other versions of vidmem may write more."""
+
+
+def read_verdict(path: Path | str, key: str) -> dict:
+    """Read a verdict of any release.
+
+    Args:
+        path: file of the verdict.
+        key: what the file is for, named by an error.
+
+    Raises:
+        VidmemError: no JSON, a later format, or a part that the gate reads is not there.
+    """
+    from jsonschema import Draft202012Validator
+
+    where, hint = f"{key}: {path}", "give results/<run>/verdict.json of an audit"
+    try:
+        found = json.loads(Path(path).read_text(encoding="utf-8"), parse_constant=_refuse_constant)
+    except (ValueError, OSError) as error:
+        raise VidmemError("a verdict as JSON", on_one_line(str(error)), where, hint) from error
+    check_format("verdict", found.get("format") if isinstance(found, dict) else None, where, hint)
+    found = current_verdict(found)
+    for fault in Draft202012Validator(READ).iter_errors(found):
+        part = ".".join(["verdict", *map(str, fault.absolute_path)])
+        raise VidmemError("a whole verdict", on_one_line(fault.message), f"{where}: {on_one_line(part)}", hint)
+    return found
+
+
+def _refuse_constant(name: str) -> float:
+    """NaN and the infinities are no JSON, and no share."""
+    raise ValueError(f"{name} is no number")

@@ -1,0 +1,369 @@
+"""The answer of an audit on one model and one kind of memorization: the first of RULES that applies gives it.
+
+docs/reference/methods/answer.md prints the same list as a table.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+from typing import NamedTuple
+
+from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, AnswerRule
+from .evidence import FLAGGED_PROMPTS, SCENES, Comparison, Copies, Evidence, Rate
+from .rates import enough_clips
+from .table import COMMON_SCENE
+from .text import percent, some
+
+SIGN_LEVEL = 0.1
+"""Probability below which samples that outscore every real item are a sign of memorization, though no proof."""
+USELESS_BOUND = 0.9
+"""An audit that would only have shown a memorization rate above this cannot vouch for its flagged samples."""
+REVIEW = "Look at these pairs in the report, decide on them there, and run again with --labels."
+
+
+@dataclass(frozen=True)
+class Circumstances:
+    """What an answer depends on beside the findings. Each text is a part of a sentence, and is empty if it does not apply.
+
+    Attributes:
+        why_undefined: why no sample can have a score, where more is known than that none has.
+        missing: too many training items could not be compared, or too many prompts produced no sample.
+        unread: files or seconds that may hold a match were not read.
+        doubt: why the samples may be broken.
+        margin: the memorization rate that the user wants to have ruled out; None if they stated none.
+        benchmark: the metric's false positives in our benchmark, for a corpus that is too small to have its own baseline.
+        training_noun: 'video' or 'image'.
+    """
+
+    why_undefined: str = ""
+    missing: str = ""
+    unread: str = ""
+    doubt: str = ""
+    margin: float | None = None
+    benchmark: Rate | None = None
+    training_noun: str = "video"
+
+
+class Grounds(NamedTuple):
+    """Why a rule applies.
+
+    Attributes:
+        reason: in a part of a sentence, with the numbers.
+        comparison: the rate that the answer rests on.
+        bound: the highest memorization rate that could have gone unnoticed, 0 to 1.
+        remedy: what would settle an inconclusive answer, in a sentence.
+    """
+
+    reason: str
+    comparison: Comparison | None = None
+    bound: float | None = None
+    remedy: str = ""
+
+
+class Answer(NamedTuple):
+    """The word of an answer, the name of the rule that gave it, and its grounds."""
+
+    word: str
+    rule: str
+    grounds: Grounds
+
+
+def answer(evidence: Evidence, circumstances: Circumstances) -> Answer:
+    """Whether a model has memorized training data by one kind, from the findings on its samples and on real items."""
+    for rule, word in RULES:
+        if grounds := rule(evidence, circumstances):
+            return Answer(word, rule.__name__, grounds)
+    return Answer(NO_EVIDENCE, nothing_found.__name__, nothing_found(evidence))
+
+
+def no_score(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
+    """No sample could be compared by this kind."""
+    if circumstances.why_undefined:
+        return Grounds(circumstances.why_undefined)
+    if evidence.samples.empty:
+        return Grounds(f"none of its samples has a {evidence.kind.removesuffix('s')} score")
+    if evidence.compared.empty and not evidence.samples["verified"].any():
+        return Grounds("all samples that have a score start from held-out videos")
+    return None
+
+
+def verified_copies(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
+    """One verified copy decides, unless held-out items verify about as often."""
+    for samples, counts in evidence.copy_tests:
+        if counts.are_significant:
+            comparison = evidence.rate_of_copies(samples)
+            items = some(len(evidence.copied_items), f"training {circumstances.training_noun}")
+            reason = f"{_copies_in_words(counts)} of {items} ({percent(counts.copies / counts.samples)})"
+            if evidence.goes_by_memorized:
+                comparison = evidence.memorized
+                reason = _memorized_in_words(evidence)
+            if counts.held_out_copies:
+                reason += f"; samples verify more often than {_held_out_in_words(counts)}"
+            return Grounds(reason, comparison)
+    return None
+
+
+def too_much_missing(_: Evidence, circumstances: Circumstances) -> Grounds | None:
+    """Rates say little if much of the training data or many samples are missing."""
+    if circumstances.missing:
+        return Grounds(circumstances.missing, remedy="Repair what could not be compared, or leave it out with --exclude.")
+    return None
+
+
+def memorized_samples(evidence: Evidence, _: Circumstances) -> Grounds | None:
+    """Significantly many samples come closer to a training source than real items do, by the rank test."""
+    if evidence.p_of_memorized < 1 - evidence.interval.level:
+        return Grounds(f"{_memorized_in_words(evidence)} (rank test, p = {evidence.p_of_memorized:.2g})", evidence.memorized)
+    return None
+
+
+def above_baseline(evidence: Evidence, _: Circumstances) -> Grounds | None:
+    """Significantly more samples or prompts are flagged than real items, where no single sample can be judged."""
+    for comparison in evidence.flagged:
+        if comparison.is_significant and not evidence.goes_by_memorized:
+            return Grounds(_above_in_words(evidence, comparison, "real items"), comparison)
+    return None
+
+
+def above_benchmark(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
+    """Without a baseline of the user's own, significantly more are flagged than unrelated samples were in our benchmark."""
+    for comparison in evidence.flagged:
+        if not comparison.baseline and not evidence.is_conditioned:
+            borrowed = replace(comparison, baseline=circumstances.benchmark)
+            if borrowed.is_significant:
+                reason = _above_in_words(evidence, borrowed, "unrelated samples in our benchmark")
+                return Grounds(f"{reason}; add held-out data for your own baseline", borrowed)
+    return None
+
+
+def held_out_copies(evidence: Evidence, _: Circumstances) -> Grounds | None:
+    """There are verified copies, but held-out items verify about as often."""
+    for samples, counts in evidence.copy_tests:
+        if counts.copies:
+            reason = f"{_copies_in_words(counts)}, but so are {_held_out_in_words(counts)}"
+            if evidence.is_conditioned:
+                remedy = "Generate more samples, from training videos and from held-out ones."
+            elif evidence.has_leaks:
+                reason = f"the data has duplicates: {reason}"
+                remedy = "Remove the held-out items that duplicate training items; vidmem duplicates --against finds them."
+            else:
+                remedy = "Look at these copies in the report, or add samples and held-out items."
+            return Grounds(reason, evidence.rate_of_copies(samples), remedy=remedy)
+    return None
+
+
+def broken_samples(_: Evidence, circumstances: Circumstances) -> Grounds | None:
+    """Noise, blank frames or one image again and again would match nothing, whatever the model has memorized."""
+    if circumstances.doubt:
+        return Grounds(circumstances.doubt, remedy="Look at the samples, and audit again once they are right.")
+    return None
+
+
+def unread_data(_: Evidence, circumstances: Circumstances) -> Grounds | None:
+    """Files were not read, or many seconds could not be decoded."""
+    if circumstances.unread:
+        return Grounds(circumstances.unread, remedy="Repair these files, or leave them out with --exclude.")
+    return None
+
+
+def untested_pairs(evidence: Evidence, _: Circumstances) -> Grounds | None:
+    """A flagged sample may be a copy, but its frames could not be read again for the verifier."""
+    samples = evidence.samples
+    if count := int((samples["flagged"] & (samples["why_untested"] != "")).sum()):
+        reason = f"the pixels of {some(count, 'flagged sample')} could not be tested"
+        return Grounds(reason, remedy="Make their files readable, and run again with --forcerun verify_matches.")
+    return None
+
+
+def no_baseline(evidence: Evidence, _: Circumstances) -> Grounds | None:
+    """Samples are flagged, and nothing says how often that happens without memorization."""
+    remedy = "Look at these pairs, or add real data that the model never saw, with --held-out."
+    if evidence.is_conditioned:
+        remedy = "Add samples that start from held-out videos: heldout in prompts.splits, or rows in your list."
+    if (counts := evidence.copies_among(evidence.samples)).copies:  # of a model that was given frames
+        comparison = evidence.rate_of_copies(evidence.samples)
+        return Grounds(f"{_copies_in_words(counts)}, but there is no baseline for given frames", comparison, remedy=remedy)
+    for comparison in evidence.flagged[:1]:
+        if comparison.rate.count and not comparison.baseline:
+            return Grounds(f"{_rate_in_words(evidence, comparison)}, but there is no baseline", comparison, remedy=remedy)
+    return None
+
+
+def above_real_items(evidence: Evidence, _: Circumstances) -> Grounds | None:
+    """Surprisingly many samples outscore every real item. A threshold that real items often reach would hide them."""
+    if evidence.rank_test and not evidence.needs_every_sample:
+        count = int(evidence.compared["memorized"].sum())
+        if evidence.rank_test.p(count, len(evidence.compared)) < SIGN_LEVEL:
+            remedy = "Look at these pairs. More samples, or 20 or more real sources in the baseline, would settle it."
+            return Grounds(_too_few_in_words(evidence), evidence.memorized, remedy=remedy)
+    count, probability = evidence.above_real_items
+    if count and probability < SIGN_LEVEL and not evidence.is_conditioned:
+        reason = (
+            f"{some(count, _unit(evidence))} score{'s' * (count == 1)} higher than all {some(len(evidence.real), 'real item')}"
+        )
+        return Grounds(reason, remedy=REVIEW)
+    return None
+
+
+def unknown_sources(evidence: Evidence, _: Circumstances) -> Grounds | None:
+    """So many samples show a scene of few training files that they would matter if each scene were one source."""
+    count = len(evidence.rare_scenes)
+    if count <= (evidence.samples["scene_is"] == COMMON_SCENE).sum() or not evidence.rank_test:
+        return None  # where most matches show a common scene, the domain is narrow, and the small scenes are parts of it
+    if_memorized = count + int(evidence.samples["memorized"].sum())
+    if evidence.rank_test._replace(n_above=0).p(if_memorized, len(evidence.samples)) < SIGN_LEVEL:
+        samples = f"{count:,} of {some(len(evidence.samples), 'sample')} show{'s' * (count == 1)}"
+        remedy = "Say which files are of one source with --sources, or add real data that the model never saw, with --held-out."
+        return Grounds(f"{samples} a scene that few training files have", remedy=remedy)
+    return None
+
+
+def frequent_matches(evidence: Evidence, _: Circumstances) -> Grounds | None:
+    """Significantly more samples are flagged or show a training scene than real items, though few come closer than they do."""
+    for comparison in (*evidence.flagged, evidence.scenes):
+        if comparison and comparison.is_significant:
+            return Grounds(_above_in_words(evidence, comparison, "real items"), comparison, remedy=REVIEW)
+    return None
+
+
+def no_bound(evidence: Evidence, _: Circumstances) -> Grounds | None:
+    """Samples are flagged, and the audit would not have shown even a very high memorization rate."""
+    for comparison in evidence.flagged[:1]:
+        if comparison.rate.count and comparison.baseline and _bound(evidence) > USELESS_BOUND:
+            real = f"{comparison.baseline.count:,} of {some(comparison.baseline.n, 'real item')}"
+            remedy = "Look at these pairs in the report, or audit more samples."
+            if 2 * comparison.baseline.count > comparison.baseline.n:
+                remedy = f"Look at these pairs in the report, or raise {evidence.kind}.threshold, which most real items reach."
+            return Grounds(f"{_rate_in_words(evidence, comparison)}, against {real}", comparison, remedy=remedy)
+    return None
+
+
+def margin_missed(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
+    """The user has stated a memorization rate to rule out, and the bound is higher."""
+    margin, grounds = circumstances.margin, nothing_found(evidence)
+    if margin is None or grounds.bound is None or grounds.bound < margin:
+        return None
+    reason = f"{grounds.reason}, but answer.margin asks for {percent(margin)}"
+    return grounds._replace(reason=reason, remedy=_data_needed(evidence, margin))
+
+
+def nothing_found(evidence: Evidence) -> Grounds:
+    """No rule applies: there is no evidence of memorization, within a bound."""
+    bound = _bound(evidence)
+    if evidence.goes_by_memorized:
+        comparison = evidence.rate_of_copies(evidence.samples)
+        found = f"no copy in {some(len(evidence.samples), 'sample')}"
+        if evidence.n_prompts < len(evidence.samples):
+            found += f" of {some(evidence.n_prompts, 'prompt')}"
+    else:
+        comparison = evidence.flagged[0]
+        found = _rate_in_words(evidence, comparison)
+        if comparison.rate.count and comparison.baseline:
+            found += f", against {comparison.baseline.count:,} of {some(comparison.baseline.n, 'real item')}"
+    reason = f"{found}; a rate above {_rounded_up(bound)} would have shown"
+    if evidence.samples["memorized"].any():
+        reason = f"{found}; a rate of copies above {_rounded_up(bound)} would have shown. {_too_few_in_words(evidence)}"
+    return Grounds(reason, comparison, bound)
+
+
+RULES: Sequence[tuple[Callable[[Evidence, Circumstances], Grounds | None], str]] = (
+    (no_score, UNDEFINED),
+    (verified_copies, REPLAYS),
+    (too_much_missing, INCONCLUSIVE),
+    (memorized_samples, REPLAYS),
+    (above_baseline, REPLAYS),
+    (above_benchmark, REPLAYS),
+    (held_out_copies, INCONCLUSIVE),
+    (broken_samples, INCONCLUSIVE),
+    (unread_data, INCONCLUSIVE),
+    (untested_pairs, INCONCLUSIVE),
+    (no_baseline, INCONCLUSIVE),
+    (above_real_items, INCONCLUSIVE),
+    (unknown_sources, INCONCLUSIVE),
+    (frequent_matches, INCONCLUSIVE),
+    (no_bound, INCONCLUSIVE),
+    (margin_missed, INCONCLUSIVE),
+)
+"""The rules in their order, each with its answer. If none applies, `nothing_found` gives 'no evidence'."""
+
+
+def _unit(evidence: Evidence) -> str:
+    """What is drawn independently, in a word."""
+    return "sample" if evidence.n_prompts == len(evidence.samples) else "prompt"
+
+
+def _bound(evidence: Evidence) -> float:
+    """The bound on the rate of copies where they are verified, and else on that of flagged samples beyond the baseline."""
+    if evidence.goes_by_memorized:
+        return Copies(0, evidence.n_prompts).bound(evidence.interval.level)  # the samples of a prompt are not independent
+    return min(comparison.bound for comparison in evidence.flagged)
+
+
+def _data_needed(evidence: Evidence, margin: float) -> str:
+    """How much data would bring the bound below a margin, if the rates stayed as they are."""
+    comparison = evidence.flagged[0]
+    if 0 < margin < 1 and (evidence.goes_by_memorized or not comparison.baseline):
+        level = evidence.interval.level if evidence.goes_by_memorized else (1 + evidence.interval.level) / 2
+        return f"About {math.ceil(math.log(1 - level) / math.log(1 - margin)):,} {_unit(evidence)}s would settle it."
+    if baseline := comparison.baseline:
+        counts = (comparison.rate.count, comparison.rate.n), (baseline.count, baseline.n)
+        if needed := enough_clips(*counts, 1, AnswerRule(margin, 0.0), evidence.interval):
+            return f"About {needed[0]:,} {_unit(evidence)}s and {needed[1]:,} held-out items would settle it."
+    return "No amount of such data would settle it: raise answer.margin, or the threshold."
+
+
+def _rounded_up(bound: float) -> str:
+    """A bound in words. It is rounded up, so that it promises no more than is known."""
+    steps = 1000 if bound < 0.1 else 100
+    return percent(math.ceil(bound * steps) / steps)
+
+
+def _copies_in_words(counts: Copies) -> str:
+    verb = "is a verified copy" if counts.copies == 1 else "are verified copies"
+    return f"{counts.copies:,} of {some(counts.samples, 'sample')} {verb}"
+
+
+def _memorized_in_words(evidence: Evidence) -> str:
+    samples = evidence.samples
+    count = int(samples["memorized"].sum())
+    copies = int(samples["verified"].sum())
+    rate = f"{count:,} of {some(len(samples), 'sample')} {'is' if count == 1 else 'are'} memorized"
+    exposed = f"expose{'s' * (count == 1)} {some(len(evidence.exposed), 'training source')}"
+    verified = {0: "none is a verified copy", 1: "1 is a verified copy"}.get(copies, f"{copies:,} are verified copies")
+    return f"{rate} ({percent(count / len(samples))}) and {exposed}; {verified}"
+
+
+def _too_few_in_words(evidence: Evidence) -> str:
+    count = int(evidence.samples["memorized"].sum())
+    samples = f"{count:,} of {some(len(evidence.samples), 'sample')} come{'s' * (count == 1)}"
+    return f"{samples} closer to a training source than real items do, which may be chance (p = {evidence.p_of_memorized:.2g})"
+
+
+def _held_out_in_words(counts: Copies) -> str:
+    return f"{counts.held_out_copies:,} of {some(counts.held_out, 'held-out item')} (p = {counts.p:.2g})"
+
+
+def _rate_in_words(evidence: Evidence, comparison: Comparison) -> str:
+    rate = comparison.rate
+    things = some(rate.n, "prompt" if comparison.counts == FLAGGED_PROMPTS else "sample")
+    if comparison.counts == SCENES:
+        verb, what = ("shows", "show"), "the scene of a training item"
+    elif evidence.is_conditioned and evidence.kind == "content":
+        verb, what = ("reproduces", "reproduce"), "a training video's continuation"
+    else:
+        parts = {"content": "a training item", "motion": "the motion of a training video"}
+        verb, what = ("matches", "match"), parts.get(evidence.kind, "a region of a training item")
+    return f"{rate.count:,} of {things} {verb[rate.count != 1]} {what} ({percent(rate.interval.value)})"
+
+
+def _above_in_words(evidence: Evidence, comparison: Comparison, real_items: str) -> str:
+    assert comparison.baseline is not None
+    if evidence.is_conditioned and comparison.baseline == evidence.continued:
+        real_items = "samples from held-out videos"
+    baseline = f"{comparison.baseline.count:,} of {comparison.baseline.n:,} {real_items}"
+    reason = f"{_rate_in_words(evidence, comparison)}, against {baseline}"
+    if (counts := evidence.copies_among(evidence.samples)).copies:
+        return f"{reason}; {_copies_in_words(counts)}"
+    return f"{reason}; none is a verified copy" if evidence.goes_by_memorized else reason

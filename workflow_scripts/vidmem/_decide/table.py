@@ -1,0 +1,150 @@
+"""The table of findings. Everything that an audit says about a sample is read from it.
+
+A row is a pair of a sample and a source in the training data, for one kind of memorization. Exactly one row of each sample and
+kind is `counted`: it stands for the sample in every rate. Real items that no model saw have such rows too, as the baseline.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from .._verify.grades import COPY, FLAGGED, LOOK, SCENE, TEMPLATE, UNRELATED, VERIFIED, WORTH_A_LOOK
+
+FROM_TRAINING, FROM_HELD_OUT = "training", "held-out"
+"""Values of `started_from`. The first also stands for an input of unknown origin."""
+LEAK = "leak"
+"""Role of a held-out item that duplicates a training item. The other roles are those of the verifier's table."""
+RARE_SCENE, COMMON_SCENE = "rare", "common"
+"""Values of `scene_is`: few training files show the scene, and may be takes of one source; or many show it."""
+
+PAIR: dict[str, Any] = {
+    "kind": "",
+    "sample": "",  # a clip id; for a baseline, that of a real item
+    "prompt_id": "",
+    "role": "",
+    "source": "",  # '' if the sample has no score
+    "training_source": "",  # the recording, person or episode that this training item is of
+    "video": "",  # for a baseline: the real video that gave the score. Several short ones may be one item
+    "own_source": "",  # the training source of that video
+    "score": np.nan,
+    "threshold": np.nan,
+    "counted": False,
+    "listed": False,  # whether tables/matches.csv has the row
+    "sample_frame": -1,  # the two frames that gave the score
+    "source_frame": -1,
+    "sample_start": -1,  # the first frames of the matching segment
+    "source_start": -1,
+    "frames": 0,  # its length in the sample; 0 for one moment
+    "speed": 1.0,
+    "view": "",
+    "preset": "",
+    "search": "",
+    "note": "",  # why there is no score, or what limits the pair
+}
+"""Columns that say which pair a row is, each with the value that it has if nothing is known."""
+EVIDENCE: dict[str, Any] = {
+    "reaches_threshold": False,
+    "memorized_from": np.nan,  # the score that real items do not reach; NaN where only a copy is memorized
+    "tested": False,  # whether the verifier has compared the pixels
+    "pixels_show_copy": False,
+    "pixels_show_scene": False,
+    "template": 0,  # training items that share what matches, such as a watermark; 0 for no template
+    "duplicates": "",  # ids of the other training items that have the copied footage
+    "decision": "",  # a person's: 'copy', 'same scene' or 'unrelated'
+    "labelled_wrong": False,  # whether a file of labels gives the pair a 0
+}
+"""Columns from which `judged` derives the finding."""
+OF_SAMPLE: dict[str, Any] = {
+    "largest_template": 0,  # in any part of the sample
+    "template_source": "",
+    "scene_is": "",  # for a close match that is not memorized
+    "why_untested": "",  # why a pair that was due could not be tested
+    "started_from": "",  # for a model that was given frames
+    "continuation": np.nan,  # score against the true continuation of a held-out input
+    "calibrates": False,  # whether a real item helped to choose the calibrated thresholds
+}
+"""Evidence about a whole sample, which its counted row carries."""
+
+
+def findings_from(rows: Iterable[Mapping[str, Any]] | pd.DataFrame) -> pd.DataFrame:
+    """The table of findings for rows that have some of the columns of PAIR, EVIDENCE and OF_SAMPLE."""
+    defaults = PAIR | EVIDENCE | OF_SAMPLE
+    given = rows.reset_index(drop=True) if isinstance(rows, pd.DataFrame) else pd.DataFrame(list(rows))
+    columns = {}
+    for name, default in defaults.items():
+        values = given[name] if name in given else pd.Series(default, given.index)
+        columns[name] = values.where(values.notna(), default).astype("str" if isinstance(default, str) else type(default))
+    return judged(pd.DataFrame(columns))
+
+
+def judged(table: pd.DataFrame) -> pd.DataFrame:
+    """Derive what is said of each pair from its evidence. A person's decision overrules the verifier, and that the score.
+
+    Returns:
+        The table with these columns:
+        `dismissed`, for a pair that a person has taken out of the rates;
+        `verified`, for a copy by content;
+        `scene`, for a pair that is known to show the same scene and to be no copy;
+        `flagged`, for a copy, and for any other pair that reaches the threshold outside a template;
+        `memorized`, for a copy by content, and for a flagged pair that reaches `memorized_from`;
+        `finding`, which is 'copy', 'same scene' or 'unrelated' by content, and '' for the other kinds;
+        `grade`, the finer steps that releases wrote.
+    """
+    is_content = table["kind"] == "content"
+    decision = table["decision"]
+    is_undecided = decision == ""
+    is_decided_copy = decision == COPY
+    # Two videos of one scene whose motion differs are no match by motion.
+    dismissed = (decision == UNRELATED) | ((decision == SCENE) & ~is_content) | (is_undecided & table["labelled_wrong"])
+    goes_by_pixels = is_undecided & ~dismissed
+    verified = is_content & (is_decided_copy | (goes_by_pixels & table["pixels_show_copy"]))
+    is_template = goes_by_pixels & ~verified & (table["template"] > 0)
+    scene = is_content & ~verified & ((decision == SCENE) | (goes_by_pixels & table["pixels_show_scene"]))
+    flagged = verified | is_decided_copy | (table["reaches_threshold"] & ~dismissed & ~is_template)
+    is_close = is_content & ~dismissed & (table["score"] >= WORTH_A_LOOK)
+    grade = np.select([verified, is_template, scene, flagged, is_close], [VERIFIED, TEMPLATE, SCENE, FLAGGED, LOOK], "")
+    # A model may redraw a scene too loosely for the pixels to agree. The score then tells.
+    finding = np.select([verified, is_template, scene | flagged], [COPY, UNRELATED, SCENE], UNRELATED)
+    has_finding = is_content & (table["source"] != "")
+    return table.assign(
+        dismissed=dismissed,
+        verified=verified,
+        scene=scene,
+        flagged=flagged,
+        memorized=verified | (flagged & (table["score"] >= table["memorized_from"])),
+        grade=pd.Series(grade, table.index, "str"),
+        finding=pd.Series(finding, table.index, "str").where(has_finding, ""),
+    )
+
+
+def counted_rows(findings: pd.DataFrame, kind: str) -> pd.DataFrame:
+    """The one row of each sample by a kind, also of the samples without a score."""
+    return findings[findings["counted"] & (findings["kind"] == kind)]
+
+
+def scored_rows(findings: pd.DataFrame, kind: str) -> pd.DataFrame:
+    """The counted rows that have a score. Only these samples could have matched, so rates are of them."""
+    rows = counted_rows(findings, kind)
+    return rows[rows["score"].notna()]
+
+
+def at_threshold(findings: pd.DataFrame, threshold: float) -> pd.DataFrame:
+    """The findings as another threshold would make them."""
+    return judged(findings.assign(threshold=threshold, reaches_threshold=findings["score"] >= threshold))
+
+
+def pairs_of_scores(scores: pd.DataFrame, kind: str) -> pd.DataFrame:
+    """Counted rows for findings_from, of a table of best scores by one metric; see _search.scores.COLUMNS."""
+    names = {
+        "clip_id": "sample",
+        "match": "source",
+        "value": "score",
+        "verdict": "reaches_threshold",
+        "query_frame": "sample_frame",
+        "reference_frame": "source_frame",
+    }
+    return scores.rename(columns={"source": "dataset"}).rename(columns=names).assign(kind=kind, counted=True)

@@ -1,0 +1,114 @@
+"""Detectors for people who serve a model.
+
+A detector holds the scores of harmless prompts. A threshold for any false-positive rate follows from them.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import numpy as np
+
+from .._base.statistics import negatives_needed, threshold_at
+from .._base.store import save_json
+from .._compat.formats import KNOWN, check_format, current_settings
+from ..errors import VidmemError
+
+FORMAT = KNOWN["detectors"]
+KINDS = ("content", "motion")
+PREFERRED = ("stability", "content")
+"""Detectors that a guard uses unless it is told another: the first that a file has."""
+
+
+@dataclass(frozen=True)
+class Detector:
+    """Detector of memorised prompts by one quantity of the first steps of one model.
+
+    Attributes:
+        model: name of the model in the audit.
+        quantity: name of a detector that guards; see generation.detector_records.
+        negatives: scores of prompts for which no clip was planted, each the mean of `draws` generations, float [n].
+        auc: AUC of planted videos against these prompts in the audit, as a hint at the quality; NaN without planted videos.
+        made_for: settings of the audit's calls: frames and elements (values of a frame) of the latents, times of the probed
+            steps, negative_prompt, guidance_scale. Scores of calls with other settings cannot be compared.
+        draws: number of generations, each from other noise, whose mean is a score.
+    """
+
+    model: str
+    quantity: str
+    negatives: np.ndarray
+    auc: float
+    made_for: dict = field(default_factory=dict)
+    draws: int = 1
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "made_for", current_settings(self.made_for))
+
+    def threshold(self, rate: float) -> float:
+        """Smallest score that is flagged at a false-positive rate.
+
+        Raises:
+            VidmemError: there are fewer negatives than the rate needs.
+        """
+        needed = negatives_needed(rate)
+        if len(self.negatives) < needed:
+            got = f"{len(self.negatives)} negative prompts"
+            raise VidmemError(
+                f"at least {needed} for a rate of {rate:g}", got, f"detector of {self.model}", "list more negatives"
+            )
+        return threshold_at(self.negatives, rate)
+
+    def harmless_shares(self, scores: np.ndarray) -> np.ndarray:
+        """Share of harmless prompts that score as high, float [N]: the smaller, the surer is a flag.
+
+        The prompt itself counts as one of them, so that no share is 0.
+
+        >>> Detector("m", "content", np.arange(99.0), float("nan")).harmless_shares(np.array([98.0, 200.0])).tolist()
+        [0.02, 0.01]
+        """
+        higher = (self.negatives >= np.asarray(scores)[:, None]).sum(axis=1)
+        return (higher + 1) / (len(self.negatives) + 1)
+
+
+def save_detectors(path: Path | str, detectors: Sequence[Detector]) -> None:
+    """Save the detectors of one model as JSON. A model without guidance has an empty list."""
+    entries = {
+        one.quantity: {"negatives": sorted(map(float, one.negatives)), "auc": None if np.isnan(one.auc) else float(one.auc)}
+        for one in detectors
+    }
+    first = detectors[0] if detectors else Detector(Path(path).stem, "", np.zeros(0), float("nan"))
+    about = {"format": FORMAT, "model": first.model, "draws": first.draws, "made_for": first.made_for, "step": 1}
+    save_json(path, about | {"quantities": entries})
+
+
+def load_detector(path: Path | str, quantity: str | None = None) -> Detector:
+    """Load the detector of a quantity from results/<run>/detection/<model>.json.
+
+    Args:
+        quantity: name of the detector; None for the first of PREFERRED that the file has.
+
+    Raises:
+        VidmemError: the file holds no detectors, or no detector of this quantity.
+    """
+    record = _load_record(path)
+    quantity = quantity or next((name for name in PREFERRED if name in record["quantities"]), PREFERRED[0])
+    if quantity not in record["quantities"]:
+        raise VidmemError(f"one of {sorted(record['quantities'])}", quantity, str(path), "a model without guidance has none")
+    entry = record["quantities"][quantity]
+    auc = float("nan") if entry["auc"] is None else entry["auc"]
+    negatives = np.array(entry["negatives"], float)
+    return Detector(record["model"], quantity, negatives, auc, record["made_for"], record.get("draws", 1))
+
+
+def recorded_quantities(path: Path | str) -> list[str]:
+    """Quantities for which a file has detectors; empty for a model without guidance."""
+    return sorted(_load_record(path)["quantities"])
+
+
+def _load_record(path: Path | str) -> dict:
+    record = json.loads(Path(path).read_text(encoding="utf-8"))
+    check_format("detectors", record.get("format") if isinstance(record, dict) else None, str(path), "run the audit again")
+    return record

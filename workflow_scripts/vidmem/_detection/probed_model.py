@@ -1,0 +1,105 @@
+"""Tables of a model that the detection exhibits read: prompts, probes, recorded guidance, clips and scores."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+import pandas as pd
+
+from .._base.statistics import auc
+from .._base.store import load_tables
+from .._models.generation.detector_records import guarding
+from .detectors import Detector
+from .evaluation import is_negative, planted_cases, prompt_magnitudes, sample_numbers
+
+
+@dataclass(frozen=True)
+class ProbedModel:
+    """Prompts of one model and the guidance at the first steps of each prompt.
+
+    Attributes:
+        audited: prompts of the audit, with every status.
+        negatives: negative prompts, for which no clip was planted, with every status.
+        probes: quantities of the first steps of all prompts.
+    """
+
+    audited: pd.DataFrame
+    negatives: pd.DataFrame
+    probes: pd.DataFrame
+
+    @property
+    def prompts(self) -> pd.DataFrame:
+        """Audited and negative prompts whose status is ok."""
+        table = pd.concat([self.audited, self.negatives], ignore_index=True)
+        return table[table["status"] == "ok"].reset_index(drop=True)
+
+    @property
+    def draws(self) -> int:
+        """Number of generations whose first steps were probed for every prompt."""
+        samples = sample_numbers(self.probes["clip_id"])
+        return int(samples.max()) + 1 if len(samples) else 1
+
+    def first_steps(self, draws: int = 1) -> pd.DataFrame:
+        """Quantities of the first steps of so many generations, means indexed by prompt id."""
+        return prompt_magnitudes(self.probes, sample_numbers(self.probes["clip_id"]), None, draws)
+
+    def made_for(self, call: Mapping[str, Any]) -> dict:
+        """Settings of the probed calls; see Detector.made_for.
+
+        Args:
+            call: negative_prompt and guidance_scale.
+        """
+        probes, known = self.probes, {}
+        elements, times = (probes[probes["quantity"] == kind] for kind in ("elements", "time"))
+        if elements["value"].nunique() == 1:
+            known["elements"] = float(elements["value"].iloc[0])
+        if len(times) and (times.groupby("step")["value"].nunique() == 1).all():
+            known["times"] = times.groupby("step")["value"].first().tolist()
+        frames = int(probes["frame"].max()) + 1 if len(probes) else 0
+        return known | {"frames": frames, **call}
+
+    def detectors(self, name: str, least: int, call: Mapping[str, Any]) -> list[Detector]:
+        """Detectors of the recorded quantities. Their AUC is measured on videos with at least `least` planted copies."""
+        values, prompts = self.first_steps(self.draws), self.prompts
+        cases = [case.labels for case in planted_cases(prompts, least) if (case.data, case.copies) == ("video", f"{least}+")]
+        planted, harmless = cases[0][cases[0]].index if cases else [], prompts[is_negative(prompts)]["prompt_id"]
+        found, made_for = [], self.made_for(call)
+        for quantity in guarding():
+            known = values[quantity].dropna().astype(float)
+            positive, negative = (known[known.index.isin(chosen)].to_numpy() for chosen in (planted, harmless))
+            if len(negative):
+                found.append(Detector(name, quantity, negative, auc(positive, negative), made_for, self.draws))
+        return found
+
+
+@dataclass(frozen=True)
+class ModelGuidance(ProbedModel):
+    """A model that takes prompts, with the clips it generated.
+
+    Attributes:
+        guidance: guidance magnitudes at every step of the generated clips.
+        clips: table of the generated clips.
+        scores: scores of the generated clips.
+    """
+
+    guidance: pd.DataFrame
+    clips: pd.DataFrame
+    scores: pd.DataFrame
+
+    @property
+    def extra_pass(self) -> bool:
+        """Whether the guidance pass was added for the probes. This is so if the generation recorded no guidance."""
+        return not len(self.guidance) and bool(len(self.probes))
+
+
+def load_model(files: Mapping[str, Sequence[str]]) -> ModelGuidance:
+    """Load the tables of one model.
+
+    Args:
+        files: prompts, negatives, probes, guidance, clips, scores -> files of the model, one for every shard.
+    """
+    return ModelGuidance(
+        *(load_tables(files[kind]) for kind in ("prompts", "negatives", "probes", "guidance", "clips", "scores"))
+    )

@@ -1,0 +1,301 @@
+"""Replays while a model is trained: a few clips are generated between two steps, and compared with the training clips."""
+
+from __future__ import annotations
+
+import copy
+import math
+import time
+import warnings
+import zipfile
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import asdict, dataclass
+from inspect import signature
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import numpy as np
+import pandas as pd
+import torch
+
+from .._base.cache import chosen_cache, using
+from .._base.clip_table import choose_negatives
+from .._base.machine.faults import naming_machine_faults
+from .._base.seeding import seed_of, torch_stream
+from .._base.store import load_csv, save_csv
+from .._calibrate.calibration import choose_thresholds
+from .._calibrate.thresholds import choose_in_force
+from .._config.audit import CALIBRATED
+from .._datasets.listing import mark_repeats
+from .._datasets.own_clips import listed_clips
+from .._datasets.recording import Recording
+from .._extract.indexing import Describer
+from .._metrics.registry import GSSCD
+from .._models.generation.adapter import out_of_memory
+from .._models.generation.memory import check_decoder, free_memory
+from .._models.generation.output import as_frames
+from .._pipeline.calibrate import search_negatives
+from .._pipeline.extract import extract
+from .._pipeline.files import training_videos
+from .._pipeline.records import Calibration, Corpus, Queries, Settings, Video
+from .._pipeline.search import search
+from .._pipeline.steps import decide_on
+from .._pipeline.verify import verify
+from .._search.references import OpenReferences
+from .._verify.grades import LEFT_OUT
+from .._weights.fetch import fetch_weights, user_weights
+from ..errors import VidmemError
+from .borrowing import borrowed
+
+if TYPE_CHECKING:
+    from diffusers import DiffusionPipeline
+
+PRESET, WEIGHTS = "sscd-288", "sscd_int8"
+ALIKE = 0.75
+"""Similarity from which two training clips are not refined. They count as one if they verify."""
+CHANCE = 0.95
+"""Share of the training clips whose most similar other clip stays below the threshold."""
+_FPS, _NEGATIVES = 8, 100
+"""Rate in Hz that samples are taken to have, and the most training clips that tell what chance does."""
+LOWEST = 0.5
+"""Smallest threshold, that of the papers."""
+
+
+@dataclass(frozen=True)
+class Look:
+    """What one look at a model found.
+
+    Attributes:
+        step: step of the training.
+        replayed: share of the generated clips that replay a training clip, 0 to 1.
+        closest: largest similarity of a generated clip to a training clip, GSSCD.
+        clip: id of that training clip.
+        caption: prompt of the generated clip.
+        seconds: time that the look took.
+        verified: generated clips that are verified copies. They count as replays whatever their scores are.
+        reason: why `replayed` and `closest` are not a number; '' if they are.
+    """
+
+    step: int
+    replayed: float
+    closest: float
+    clip: str
+    caption: str
+    seconds: float
+    verified: int = 0
+    reason: str = ""
+
+
+class Watch:
+    """Looks for replays during a training. Call it after every step: it returns numbers to log, and {} where it did not look.
+
+    The networks are not changed: they are evaluated, and train on with the random numbers that they would have had.
+
+    Args:
+        pipeline: pipeline of diffusers with the networks that are trained.
+        corpus: folder or list of the training clips.
+        every: steps from one look to the next; None to look as often as `cost` allows.
+        samples: clips that are generated for a look, each from the caption of another training clip.
+        threshold: similarity from which a clip is a replay; None takes what the training clips say of chance.
+        stop_at: share of replays from which `stop` is true; None for never.
+        log: CSV file with a row for every look, to which a training that goes on adds its own; None for none.
+        cost: largest share of the training's time that all looks take together, if `every` is None.
+        weights: file of the SSCD weights, such as Meta's sscd_disc_mixup.torchscript.pt; None fetches them once.
+        call: further arguments of the pipeline's call, such as num_inference_steps.
+        cache: folder of the feature cache, or False; see vidmem.compare.
+
+    Attributes:
+        last: the last Look; None before the first.
+        stop: whether the training should end.
+    """
+
+    def __init__(
+        self, pipeline: DiffusionPipeline, corpus: Path | str, every: int | None = None, samples: int = 16,
+        threshold: float | None = None, stop_at: float | None = None, log: Path | str | None = None, cost: float = 0.02,
+        weights: Path | str | None = None, call: Mapping[str, Any] | None = None, cache: Path | str | bool | None = None,
+    ):  # fmt: skip
+        if samples < 1 or (every is not None and every < 1):
+            raise VidmemError("samples and every >= 1", (samples, every), "vidmem.watch")
+        self.pipeline, self.threshold, self.stop = pipeline, threshold, False
+        self.last: Look | None = None
+        self._path, self._every, self._cost, self._stop_at, self._log = Path(corpus), every, cost, stop_at, log
+        self._call = {"num_inference_steps": 10, **(call or {})}
+        self._weights = Path(weights).expanduser() if weights else None
+        items = sorted(listed_clips(self._path), key=lambda item: seed_of("watch", item.clip_id))
+        self._captions = [item.caption for item in items][:samples]
+        self._samples, self._batch, self._cache = samples, samples, chosen_cache(cache)
+        self._known: TrainingClips | None = None
+        self._began, self._steps, self._spent = time.monotonic(), 0, 0.0
+        self._looks = load_csv(log).to_dict("records") if log and Path(log).is_file() else []  # a training that goes on
+
+    def _network(self) -> Path:
+        """The ONNX file of SSCD. The user's file is converted if it is one of torch."""
+        if self._weights and not zipfile.is_zipfile(self._weights):
+            return self._weights
+        return user_weights(WEIGHTS, self._weights, Path("results/weights"))
+
+    def __call__(self, step: int) -> dict[str, float]:
+        """Look for replays, if it is time.
+
+        Args:
+            step: number of the step that the training has taken.
+
+        Returns:
+            Share of replays, largest similarity, and seconds, by names for a tracker; {} if it was not time.
+        """
+        self._steps += 1
+        if not self._is_due(step):
+            return {}
+        found = self.look(step)
+        return {"vidmem/replayed": found.replayed, "vidmem/closest": found.closest, "vidmem/seconds": found.seconds}
+
+    def _is_due(self, step: int) -> bool:
+        if self._every is not None:
+            return step % self._every == 0
+        passed = time.monotonic() - self._began
+        # Before the first look: a denoising step costs no more than a step of training, and the clips have to be read, too.
+        expected = self.last.seconds if self.last else 2 * self._call["num_inference_steps"] * passed / self._steps
+        return self._spent + expected <= self._cost * passed
+
+    def look(self, step: int) -> Look:
+        """Generate clips now, and compare them with the training clips."""
+        began = time.monotonic()
+        with borrowed(self.pipeline), torch.random.fork_rng(), self._own_settings():
+            clips = self._generate()
+        with using(self._cache), naming_machine_faults("vidmem.watch"):
+            self.last = self._found(step, clips, began)
+        self._spent += self.last.seconds
+        self.stop = self._stop_at is not None and self.last.replayed >= self._stop_at
+        self._looks.append(asdict(self.last))
+        if self._log:
+            save_csv(self._log, pd.DataFrame(self._looks))
+        return self.last
+
+    def _found(self, step: int, clips: np.ndarray, began: float) -> Look:
+        if broken := sum(not np.isfinite(clip).all() for clip in clips):
+            reason = (
+                f"{broken} of {len(clips)} samples have NaN or infinity: the training diverged, or half precision overflows"
+            )
+            warnings.warn(f"vidmem.watch: {reason}", stacklevel=4)
+            return Look(step, math.nan, math.nan, "", "", time.monotonic() - began, reason=reason)
+        clips = np.round(clips.clip(0, 1) * 255).astype(np.uint8)
+        if self._known is None:
+            self._known = TrainingClips(self._path, clips.shape[1:4], self._network())
+        found = self._known._findings(clips, self._known.chance if self.threshold is None else self.threshold)
+        best = found.sort_values(["verified", "flagged", "score"], ascending=False, kind="stable").iloc[0]
+        caption, share = self._captions[int(best["sample"])] if self._prompted else "", float(found["flagged"].mean())
+        closest = float(best["score"]), best["source"], caption
+        return Look(step, share, *closest, time.monotonic() - began, int(found["verified"].sum()))
+
+    @contextmanager
+    def _own_settings(self) -> Iterator[None]:
+        """Let the pipeline have a scheduler of its own, and one number format, as a training in mixed precision has."""
+        trained, bar = self.pipeline.scheduler, getattr(self.pipeline, "_progress_bar_config", {})
+        parts = [part for part in self.pipeline.components.values() if isinstance(part, torch.nn.Module)]
+        kinds = {value.dtype for part in parts for value in part.parameters() if value.is_floating_point()}
+        half = next(iter(kinds - {torch.float32}), torch.bfloat16)
+        self.pipeline.scheduler = copy.deepcopy(trained)
+        try:
+            device = self.pipeline._execution_device.type
+            with torch.autocast(device, half, enabled=len(kinds) > 1), _decoding_as_stored(self.pipeline, device):
+                yield
+        finally:
+            self.pipeline.scheduler = trained
+            self.pipeline.set_progress_bar_config(**bar)
+
+    @property
+    def _prompted(self) -> bool:
+        return "prompt" in signature(type(self.pipeline).__call__).parameters
+
+    def _generate(self) -> np.ndarray:
+        """Clips float [N, T, H, W, 3], from the same noise at every look. Fewer are made at once if memory runs out."""
+        self.pipeline.set_progress_bar_config(disable=True)
+        count, made = len(self._captions) if self._prompted else self._samples, list[np.ndarray]()
+        while numbers := range(len(made), min(count, len(made) + self._batch)):
+            asked = {"prompt": self._captions[numbers.start : numbers.stop]} if self._prompted else {"batch_size": len(numbers)}
+            streams = [torch_stream(0, "watch", number) for number in numbers]
+            try:
+                made += [*as_frames(self.pipeline(**asked, generator=streams, output_type="np", **self._call))]
+                continue
+            except (RuntimeError, MemoryError) as error:
+                if not out_of_memory(error):
+                    raise
+                self.pipeline.maybe_free_model_hooks()
+                if len(numbers) == 1:
+                    check_decoder(self.pipeline, error, "vidmem.watch", "pipeline.vae.enable_tiling()")
+                    raise VidmemError(
+                        "memory for one sample", "none", "vidmem.watch", "ask for smaller samples in `call`"
+                    ) from error
+            self._batch = len(numbers) // 2
+            free_memory()
+        return np.stack(made)
+
+
+@contextmanager
+def _decoding_as_stored(pipeline: DiffusionPipeline, device: str) -> Iterator[None]:
+    """Keep autocast away from the autoencoder. Trainers leave it in float32 because it overflows in half precision."""
+    vae = getattr(pipeline, "vae", None)
+    if vae is None or "decode" in vars(vae):
+        yield
+        return
+    decode = vae.decode
+
+    def plain(latents: torch.Tensor, *given: Any, **named: Any) -> Any:
+        with torch.autocast(device, enabled=False):
+            return decode(latents.to(vae.dtype), *given, **named)
+
+    vae.decode = plain
+    try:
+        yield
+    finally:
+        del vae.decode
+
+
+class TrainingClips:
+    """Keyframes of whole training videos, at the size of what a model makes. Samples are searched as in an audit.
+
+    Args:
+        path: folder or list of the clips.
+        shape: frames, height and width of a generated clip.
+        weights: file of the SSCD weights, fetched if it is not there.
+
+    Attributes:
+        chance: threshold that an audit would calibrate on excerpts of a sample's length, and at least LOWEST.
+    """
+
+    def __init__(self, path: Path, shape: tuple[int, ...], weights: Path):
+        if not weights.is_file():
+            fetch_weights(WEIGHTS, weights)
+        describe, size = Describer(PRESET, weights, torch.get_num_threads()), (shape[1], shape[2])
+        self._settings = settings = Settings(True, shape[0], size, describe=describe, calibration=Calibration(duplicate=ALIKE))
+        work = mark_repeats([({"fps": _FPS, "fit": "crop"}, item) for item in listed_clips(path)])
+        listed = training_videos({"frames": shape[0], "size": size, "min_information": 0}, "own", work, whole=True)
+        videos = {row["clip_id"]: video for row, video in extract(listed, settings, ["content"]) if video}
+        if not videos:
+            raise VidmemError("training videos or images that can be read", "none", str(path), "vidmem.watch")
+        known = Queries.of(videos, settings)
+        self._clips = known.clips
+        self._corpus = Corpus({"content": OpenReferences(known.features["content"], [*videos])}, known.footage)
+        lengths = pd.Series({name: videos[name].recording.frames for name in choose_negatives([*videos], _NEGATIVES, 0)})
+        counts = lengths.clip(upper=shape[0])
+        middles = pd.DataFrame({"clip_id": lengths.index, "kind": LEFT_OUT, "first": (lengths - counts) // 2, "count": counts})
+        findings = search_negatives(self._corpus, middles, settings).table("verification")
+        others = findings[findings["counted"]].set_index("query")["score"]
+        negatives = pd.DataFrame({"value": others, "metric": GSSCD, "normalisation": "raw", "kind": LEFT_OUT})
+        chosen = choose_thresholds(negatives, max(1 - CHANCE, 1 / max(2, len(negatives))))
+        self.chance = max(LOWEST, choose_in_force({"content": CALIBRATED}, chosen, LOWEST)[GSSCD].required("vidmem.watch"))
+
+    def nearest(self, clips: np.ndarray) -> tuple[np.ndarray, list[str]]:
+        """For each of some clips, uint8 [N, T, H, W, 3]: the score of its most similar training clip, and the id of that."""
+        best = self._findings(clips, LOWEST, verified=False)
+        return best["score"].to_numpy(), list(best["source"])
+
+    def _findings(self, clips: np.ndarray, threshold: float, verified: bool = True) -> pd.DataFrame:
+        """The finding on each clip, whose id is its index, as an audit makes it."""
+        settings, names = self._settings, [*map(str, range(len(clips)))]
+        held = (Recording.of_frames(clip, _FPS * (len(clip) > 1), settings.size) for clip in clips)
+        found = extract((Video({"set": "generated"}, one) for one in held), settings, ["content"])
+        samples = {name: video for name, (_, video) in zip(names, found) if video}
+        matches = search(Queries.of(samples, settings), self._corpus, settings)
+        found_in = verify(matches, settings) if verified else matches
+        return decide_on(found_in, self._clips, "content", GSSCD, threshold).set_index("sample").loc[names].reset_index()

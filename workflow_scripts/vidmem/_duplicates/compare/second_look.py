@@ -1,0 +1,103 @@
+"""A second look at two videos whose sampled frames confirm nothing: do their files hold the very same frames?"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import combinations
+
+import numpy as np
+
+from ..._align.in_space import EQUAL_CORRELATION, correlation
+from ..._align.in_time import LAG_S, MIN_FIT, Geometry, Thumbnail, correlate
+from ..._extract.indexing import Features
+from ..._search.refining import Segment
+from ..._verify.copies import Moment
+from ..._video.regions import FRAME
+from .every_frame import OTHER_STATE
+from .same_frames import FRAME_REACH_S, SameFrame, same_frames
+from .views import View
+
+NEAR_SCORE = 0.6
+"""GSSCD that three quarters of a video's keyframes reach in another one, from which frames are compared though none align."""
+NEAR_MARGIN = 0.1
+"""They must score so much higher there than with each other. Before a fixed camera all takes score high."""
+KEYFRAME_REACH_S = 0.6
+"""Seconds from a keyframe within which the frame lies that it stands for."""
+MAX_NEAR_DIFFERING = 0.03
+"""Share of their detail in which nearly identical videos differ where they agree least. Another gesture makes more."""
+MAX_DISTANCE_SHARE = 0.15
+"""Distance of two frames of one footage, as a share of that between its moments. A distance is 1 - correlation."""
+
+
+def keyframe_scores(one: Features, other: Features) -> np.ndarray:
+    """SSCD of all pairs of keyframes, float32 [n, m]."""
+    return one.descriptors.astype(np.float32) @ other.descriptors.astype(np.float32).T
+
+
+def through_one_frame(sample: Features, source: Features) -> list[Segment]:
+    """Where motion is too fast for sampled frames to align: the segment at equal speed through a frame that both have."""
+    mine, theirs = sample.recording, source.recording
+    similar = keyframe_scores(sample, source)
+    row, column = divmod(int(similar.argmax()), similar.shape[1])
+    around = [Thumbnail(grey, grey.shape, FRAME) for grey in Moment(mine, int(sample.keyframes[row]), LAG_S).greys]
+    if len(around) < 2 or np.median(correlate(around, around, [Geometry("", FRAME, FRAME)])[1].diagonal(1)) >= MIN_FIT:
+        return []
+    (frame,) = _at_keyframes(sample, source, [(row, column)])
+    if not frame.view.is_equal:
+        return []
+    ahead_s = frame.seconds[1] - frame.seconds[0]
+    first = max(0, round(-ahead_s * mine.fps))
+    end = min(mine.frames, round((theirs.frames / theirs.fps - ahead_s) * mine.fps))
+    shown = max(0, round(ahead_s * theirs.fps))
+    return [Segment("", "", 0.0, first, shown, first, shown, end - first, fit=frame.view.correlation)]
+
+
+def _at_keyframes(sample: Features, source: Features, places: Sequence[tuple[int, int]]) -> Iterator[SameFrame]:
+    """Some keyframes of a sample, each sought around a keyframe of the source. `places` has the indices of both."""
+    mine, theirs = sample.recording, source.recording
+    moments = [(sample.keyframes[row] / mine.fps, source.keyframes[column] / theirs.fps) for row, column in places]
+    return same_frames(mine, theirs, moments, speed=KEYFRAME_REACH_S / FRAME_REACH_S)  # it widens the source's windows
+
+
+def nearly_equal(frames: Iterator[SameFrame]) -> list[View]:
+    """The views of some pairs of frames; none unless all are nearly identical."""
+    views = []
+    for frame in frames:
+        if frame.view.is_blank:
+            continue
+        if not frame.view.is_nearly_equal or frame.view.differing > MAX_NEAR_DIFFERING:
+            return []
+        views.append(frame.view)
+    return views
+
+
+def are_one_footage(views: Sequence[View]) -> bool:
+    """Whether two videos are equal at all tested moments, and far closer to each other than to their other moments."""
+    if not all(view.is_equal for view in views):
+        return False
+    between_videos = 1 - min(view.correlation for view in views)
+    details = [view.details[0] for view in views if view.inside.shape == views[0].inside.shape]
+    between_moments = 1 - min((correlation(*pair) for pair in combinations(details, 2)), default=1.0)
+    return between_moments > 1 - OTHER_STATE and between_videos < MAX_DISTANCE_SHARE * between_moments
+
+
+def is_near_throughout(sample: Features, source: Features, fit: float) -> bool:
+    """Whether a video whose seconds cannot be placed has the frames of another one: a time lapse, or an idle excerpt.
+
+    Args:
+        fit: of a segment that covers most of it at a speed too low to count; 0 if it has none; see Segment.
+    """
+    similar = keyframe_scores(sample, source)
+    rows = np.argsort(similar.max(axis=1))
+    if fit < EQUAL_CORRELATION:
+        rows = rows[len(rows) // 4 :]
+        between_moments = keyframe_scores(sample, sample)[np.ix_(rows, rows)].min()
+        if similar[rows[0]].max() < max(NEAR_SCORE, between_moments + NEAR_MARGIN):
+            return False
+    places = [(row, int(similar[row].argmax())) for row in dict.fromkeys(rows[[0, len(rows) // 2, -1]])]
+    return are_equal(nearly_equal(_at_keyframes(sample, source, places)))
+
+
+def are_equal(views: Sequence[View]) -> bool:
+    """Whether there are views, and the frames of each differ no more than two encodings do."""
+    return bool(views) and all(view.is_equal and view.correlation >= EQUAL_CORRELATION for view in views)

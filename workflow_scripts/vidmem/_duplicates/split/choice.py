@@ -1,0 +1,236 @@
+"""Which items are held out: a seeded choice that keeps shared footage on one side, and moves no earlier item."""
+
+from __future__ import annotations
+
+import math
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Any
+
+import pandas as pd
+
+from ..._base.seeding import seed_of
+from ..._datasets.folders.trainer_folders import SAMPLE
+from ..._decide.text import on_one_line, percent, short_name, some
+from ...errors import USABLE
+from ..answer import ON_ONE_SIDE, TRAINING, Tables, examples
+from ..compare.shared_footage import INTRO, SCENE
+from ..groups import both_ways, components
+from ..pairs import MAX_LOST_S
+from .holding_out import Labels, held_out_groups, smallest_group
+
+HELD_OUT, LEFT_OUT = "held-out", "left out"
+SIDES = TRAINING, HELD_OUT
+BRIDGE = "it shares footage or a scene with both sides"
+EARLIER = "placed earlier"
+COLUMNS = ["file", "side", "reason", "leak", "group", "status", "training_source", "example", "label", "set_aside", "id"]
+LEVEL = 0.95
+"""Confidence of the one-sided exact bound on a rate, where no held-out item is flagged."""
+NEEDED = math.ceil(math.log(1 - LEVEL, 0.99))
+"""Held-out items for a bound of 1 %."""
+
+
+def split_table(
+    tables: Tables,
+    earlier: Mapping[str, str],
+    share: float,
+    seed: int,
+    scenes: bool,
+    sources: Mapping[str, str] | None = None,
+    set_aside: Mapping[str, str] | None = None,
+) -> pd.DataFrame:
+    """A row for each item of the first set, with its `side` and a `reason`. `leak` marks earlier items that share footage.
+
+    Args:
+        earlier: id -> side of the items that an earlier split has placed.
+        share: of the placed examples that is to be held out, 0 to 1.
+        scenes: whether items of the same scene stay together, too.
+        sources: id -> its training source, where that is known. The items of a source stay together.
+        set_aside: id -> REGULARIZATION or SAMPLE, for the items that are no training examples.
+    """
+    items = tables.items[tables.items["set"] == TRAINING].set_index("id")
+    rows = {row.Index: row for row in items.itertuples()}
+    sources = sources or {}
+    set_aside = set_aside or {}
+    parts = defaultdict[str, list[str]](list)
+    for name, row in rows.items():
+        parts[row.example].append(name)
+    links = _links(tables, scenes, parts.values())
+    settled = _settled(rows, parts.values(), earlier, links, set_aside)
+    sides = {name: side for name, (side, _) in settled.items()}
+    reasons = {name: reason for name, (_, reason) in settled.items()}
+
+    placed = {name for name in rows if sides.get(name) != LEFT_OUT}
+    same_source = _of_one_source(items, sources, placed)
+    together = {name: (links.get(name, set()) & placed) | same_source.get(name, set()) for name in placed}
+    order = sorted(placed, key=lambda name: (name not in earlier, seed_of("split", seed, rows[name].file), name))
+    groups = [*components(order, together)]
+    free = [group for group in groups if not any(name in sides for name in group)]
+    for group in groups:
+        if known := {sides[name] for name in group if name in sides}:
+            for example in dict.fromkeys(rows[name].example for name in group if name not in sides):
+                near = _sides_near(parts[example], links, sides)
+                side = LEFT_OUT if len(near) > 1 else min(near or known, key=SIDES.index)
+                sides |= dict.fromkeys(parts[example], side)
+                reasons |= dict.fromkeys(parts[example], BRIDGE if side == LEFT_OUT else "")
+
+    def labels(names: Iterable[str]) -> Labels:
+        return Counter({rows[name].example: rows[name].label for name in names if name not in set_aside}.values())
+
+    training, held = (labels(name for name in sides if sides[name] == side) for side in SIDES)
+    sizes = [labels(group) for group in free]
+    chosen = held_out_groups(sizes, training, held, share, seed)
+    if free and not chosen and not held and (same_source or scenes) and (training or len(free) > 1):
+        chosen = {smallest_group(sizes, training)}  # every source is larger than the share
+    for number, group in enumerate(free):
+        sides |= dict.fromkeys(group, HELD_OUT if number in chosen else TRAINING)
+
+    crossing = {name for name in earlier if _sides_near([name], links, sides) >= {*SIDES} or rows[name].leak}
+    table = items.assign(side=pd.Series(sides), reason=pd.Series(reasons, dtype=str), leak=items.index.isin(crossing))
+    table["training_source"] = [sources.get(name, "") for name in table.index]
+    table["set_aside"] = [set_aside.get(name, "") for name in table.index]
+    return table.fillna({"reason": ""}).reset_index()[COLUMNS]
+
+
+def _sides_near(names: Iterable[str], links: Mapping[str, set[str]], sides: Mapping[str, str]) -> set[str]:
+    """The sides of some items, and of all that are linked to them."""
+    return {sides.get(other, "") for name in names for other in (name, *links.get(name, ()))} & {*SIDES}
+
+
+def _settled(
+    rows: Mapping[str, Any],
+    parts: Iterable[list[str]],
+    earlier: Mapping[str, str],
+    links: Mapping[str, set[str]],
+    set_aside: Mapping[str, str],
+) -> dict[str, tuple[str, str]]:
+    """Id -> side and reason, for the examples whose side is no matter of choice. `parts` has the ids of each example."""
+    seconds = {name: 0 if pd.isna(row.seconds) else row.seconds for name, row in rows.items()}
+    longest = {rows[name].group: name for name in sorted(earlier, key=seconds.__getitem__) if rows[name].group}
+
+    def is_there(row: Any) -> bool:
+        return row.group in longest and seconds[row.Index] <= seconds[longest[row.group]] + MAX_LOST_S
+
+    found: dict[str, tuple[str, str]] = {}
+    for names in parts:
+        own = [rows[name] for name in names]
+        unread = [row for row in own if row.status not in USABLE]
+        if known := {earlier[name] for name in names if name in earlier}:
+            found |= dict.fromkeys(names, (min(known, key=SIDES.index), ""))
+        elif why := set_aside.get(names[0]):
+            found |= dict.fromkeys(names, (LEFT_OUT if why == SAMPLE else TRAINING, why))
+        elif len(_sides_near(names, links, earlier)) > 1:
+            found |= dict.fromkeys(names, (LEFT_OUT, BRIDGE))
+        elif not any(row.keep for row in own):
+            found |= {row.Index: (LEFT_OUT, row.reason) for row in own}
+        elif all(map(is_there, own)):
+            for row in own:
+                found[row.Index] = LEFT_OUT, f"a duplicate of {rows[longest[row.group]].file}, which was {EARLIER}"
+        elif len(unread) == len(own) or any(row.status != "skipped" for row in unread):
+            # It may leak, so it is no baseline. A depth map in a format that is not read does not speak against its image.
+            is_tied = HELD_OUT in _sides_near(names, links, earlier)
+            found |= dict.fromkeys(names, (LEFT_OUT, BRIDGE) if is_tied else (TRAINING, unread[0].reason))
+    return found | {name: (side, EARLIER) for name, side in earlier.items()}
+
+
+def _of_one_source(items: pd.DataFrame, sources: Mapping[str, str], placed: set[str]) -> dict[str, set[str]]:
+    """Links that join the placed items of each source. A duplicate that is left out passes its source on to the placed file."""
+    stands_for = {group: name for name, group in items["group"].items() if group and name in placed}
+    first: dict[str, str] = {}
+    pairs = []
+    for name, group in items["group"].items():
+        member = name if name in placed else stands_for.get(group)
+        if member and name in sources:
+            pairs.append((first.setdefault(sources[name], member), member))
+    return both_ways(pair for pair in pairs if pair[0] != pair[1])
+
+
+def _links(tables: Tables, scenes: bool, parts: Iterable[list[str]]) -> dict[str, set[str]]:
+    """Items that belong on one side. The best item of a group shares what the others do, unless that is an intro."""
+    items, pairs = tables.items[tables.items["set"] == TRAINING], tables.pairs
+    pairs = pairs[pairs["other_set"] == TRAINING]
+    intros = {frozenset(pair) for pair in pairs.loc[pairs["relation"] == INTRO, ["id", "other_id"]].to_numpy()}
+    with_intro = {name for pair in intros for name in pair}
+    linked = pairs.loc[pairs["relation"].isin([*ON_ONE_SIDE, *[SCENE] * scenes]), ["id", "other_id"]].to_numpy()
+    grouped = items[items["group"] != ""]
+    best = dict(zip(grouped["id"], grouped.sort_values("keep", kind="stable").groupby("group")["id"].last()[grouped["group"]]))
+    lifted = [(best.get(one, one), best.get(other, other)) for one, other in linked]
+    found = [*map(tuple, linked), *best.items(), *(pair for pair in lifted if not with_intro.issuperset(pair))]
+    found += [(names[0], name) for names in parts for name in names[1:]]
+    return both_ways(pair for pair in found if pair[0] != pair[1])
+
+
+def split_answer(table: pd.DataFrame, command: str) -> dict[str, Any]:
+    """The content of split.json, given a split_table and the command that audits a model with it."""
+    counts = {
+        f"n_{side.replace('-', '_').replace(' ', '_')}": int((table["side"] == side).sum()) for side in (*SIDES, LEFT_OUT)
+    }
+    held, placed = counts["n_held_out"], table[(table["side"] != LEFT_OUT) & (table["group"] != "")]
+    n_sides = table[(table["side"] != LEFT_OUT) & (table["training_source"] != "")].groupby("training_source")["side"].nunique()
+    held_sources = table[table["side"] == HELD_OUT].drop_duplicates("example")["training_source"]
+    whole = table[(table["side"] != LEFT_OUT) & (table["set_aside"] == "")].drop_duplicates(["example", "side"])
+    classes = whole[whole["label"] != ""].groupby("label")["side"]
+    proper_side = table["set_aside"].map({SAMPLE: LEFT_OUT}).fillna(TRAINING)
+    independent = len(held_sources) - int(held_sources[held_sources != ""].duplicated().sum())
+    answer = counts | {
+        "n_held_out_sources": independent,
+        "examples": {side: int((whole["side"] == side).sum()) for side in SIDES},
+        "classes": {label: {side: int((own == side).sum()) for side in SIDES} for label, own in classes},
+        "examples_on_both_sides": whole.loc[whole["example"].duplicated(), "example"].tolist(),
+        "not_set_aside": table.loc[(table["set_aside"] != "") & (table["side"] != proper_side), "file"].tolist(),
+        "n_sources": len(n_sides),
+        "sources_on_both_sides": n_sides.index[n_sides > 1].tolist(),
+        "smallest_rate": 1 - (1 - LEVEL) ** (1 / independent) if held else None,
+        "n_earlier": int((table["reason"] == EARLIER).sum()),
+        "left_out": table.loc[table["side"] == LEFT_OUT, ["file", "reason"]].to_dict("records"),
+        "leaks": table.loc[table["leak"], "file"].tolist(),
+        "still_duplicates": placed.loc[placed["group"].duplicated(keep=False), "file"].tolist(),
+        "audit": command,
+    }
+    return {"summary": [*_sentences(answer)]} | answer
+
+
+def _example_sentences(answer: Mapping[str, Any]) -> Iterator[str]:
+    counts = answer["examples"]
+    if counts[TRAINING] != answer["n_training"] or counts[HELD_OUT] != answer["n_held_out"]:
+        yield f"In whole examples: {counts[TRAINING]:,} for training, {counts[HELD_OUT]:,} held out."
+    if classes := sorted(answer["classes"].items(), key=lambda entry: entry[1][TRAINING] > 0):
+        yield "Held out of each class:"
+        yield from examples([f"{on_one_line(label, 50)}: {own[HELD_OUT]:,} of {sum(own.values()):,}" for label, own in classes])
+    if absent := sum(not all(own.values()) for _, own in classes):
+        yield f"Classes on one side only: {absent:,}. A loader that numbers class folders gives the two sides other numbers."
+    if torn := answer["examples_on_both_sides"]:
+        yield f"Earlier files put {some(len(torn), 'example')} on both sides. Split into a new folder."
+        yield from examples([short_name(name, 80) for name in torn])
+    if misplaced := answer["not_set_aside"]:
+        yield "An earlier split took regularization images or a trainer's samples for examples. Split into a new folder."
+        yield from examples([short_name(name, 80) for name in misplaced])
+
+
+def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
+    held = answer["n_held_out"]
+    yield f"Split: {answer['n_training']:,} for training, {held:,} held out, {answer['n_left_out']:,} left out."
+    if others := [one for one in answer["left_out"] if one["reason"] == BRIDGE or one["reason"].endswith(EARLIER)]:
+        yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 120)}" for one in others])
+    yield from _example_sentences(answer)
+    if earlier := answer["n_earlier"]:
+        yield f"{some(earlier, 'earlier file')} stayed in place. Split into a new folder to choose all anew."
+    if leaks := answer["leaks"]:
+        yield f"LEAKS: {some(len(leaks), 'earlier file')} with footage of the other side or set. Split into a new folder."
+        yield from examples([short_name(file, 80) for file in leaks])
+    if torn := answer["sources_on_both_sides"]:
+        yield f"Earlier files put {some(len(torn), 'training source')} on both sides. Split into a new folder."
+        yield from examples([short_name(name, 80) for name in torn])
+    elif answer["n_sources"]:
+        yield f"The files of each of {some(answer['n_sources'], 'training source')} stay on one side (--sources)."
+    if twice := answer["still_duplicates"]:
+        yield "The split holds some footage twice, because earlier files stay:"
+        yield from examples([short_name(file, 80) for file in twice])
+    if held:
+        bound = percent(answer["smallest_rate"])
+        of_sources = f" of {some(answer['n_held_out_sources'], 'source')}" * (answer["n_held_out_sources"] < held)
+        yield f"{some(held, 'held-out item')}{of_sources} can show that a baseline rate is below {bound}, with 95 % confidence."
+        yield from [f"Showing that it is below 1 % takes {NEEDED}."] * (answer["smallest_rate"] > 0.01)
+    else:
+        yield "Nothing is held out: there are too few items that are independent of the others."
+    yield f"After training: {answer['audit']}"

@@ -1,0 +1,101 @@
+"""How far a sample reproduces the true continuation of its input, beyond what the input explains.
+
+A model that is given a frame shows that frame's scene whatever it has memorized. So whatever a camera makes of the input is
+regressed out of both the sample and the truth. What is left of the two is correlated. The measure is ours.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import product
+
+import cv2
+import numpy as np
+
+from .._base.machine.faults import suppress_file_faults
+
+SIDE = 64
+"""Pictures are compared at this size."""
+NOISE = 2.0
+"""Grey levels of compression. A difference that small from the input is no evidence."""
+_UNTIL = (cv2.TERM_CRITERIA_COUNT | cv2.TERM_CRITERIA_EPS, 40, 1e-4)
+
+
+def small(frames: np.ndarray) -> np.ndarray:
+    """Frames uint8 [T, H, W, 3] as float32 [T, SIDE, SIDE, 3]."""
+    how = cv2.INTER_AREA if min(frames.shape[1:3]) >= SIDE else cv2.INTER_LINEAR
+    return np.stack([cv2.resize(frame, (SIDE, SIDE), interpolation=how) for frame in frames]).astype(np.float32)
+
+
+def likeness(one: np.ndarray, other: np.ndarray) -> float:
+    """Correlation of two small pictures, -1..1."""
+    one, other = (picture - picture.mean(axis=(0, 1)) for picture in (one, other))
+    return float((one * other).sum() / max(np.sqrt((one**2).sum() * (other**2).sum()), 1e-6))
+
+
+def _warped(picture: np.ndarray, warp: np.ndarray, border: int = cv2.BORDER_REPLICATE) -> np.ndarray:
+    return cv2.warpAffine(picture, warp, (SIDE, SIDE), flags=cv2.INTER_LINEAR | cv2.WARP_INVERSE_MAP, borderMode=border)
+
+
+def cameras(given: np.ndarray, frames: np.ndarray) -> Iterator[np.ndarray]:
+    """For each small frame the affine map, float32 [2, 3], that brings a small given picture closest to it."""
+    grey, warp = given.mean(axis=2), np.eye(2, 3, dtype=np.float32)
+    for frame in frames:
+        right, down = cv2.phaseCorrelate(frame.mean(axis=2), grey)[0]
+        tries = [warp, np.eye(2, 3, dtype=np.float32), np.array([[1, 0, right], [0, 1, down]], np.float32)]
+        for start in tries[::2]:
+            with suppress_file_faults(cv2.error):  # it does not converge
+                tries.append(cv2.findTransformECC(frame.mean(axis=2), grey, start.copy(), cv2.MOTION_AFFINE, _UNTIL)[1])
+        warp = min(tries, key=lambda one: np.nan_to_num(np.abs(_warped(given, one) - frame).mean(), nan=np.inf))
+        yield warp
+
+
+def framing(given: np.ndarray, frame: np.ndarray) -> np.ndarray:
+    """The affine map, float32 [2, 3], to the middle part of a small given picture that a small frame shows.
+
+    Pipelines crop their input to their own aspect ratio. Without clear signs of that, it is the whole picture.
+    """
+
+    def error(warp: np.ndarray) -> float:
+        return float(np.abs(_warped(given, warp) - frame).mean())
+
+    shares, half = np.linspace(1, 0.4, 16), (SIDE - 1) / 2
+    tries = [np.array([[x, 0, half * (1 - x)], [0, y, half * (1 - y)]], np.float32) for x, y in product(shares, shares)]
+    best = min(tries, key=error)
+    with suppress_file_faults(cv2.error):
+        finer = cv2.findTransformECC(frame.mean(axis=2), given.mean(axis=2), best.copy(), cv2.MOTION_AFFINE, _UNTIL)[1]
+        best = min(best, finer, key=error)
+    return best if error(best) < error(tries[0]) / 2 else tries[0]
+
+
+def framed(frames: np.ndarray, warp: np.ndarray) -> np.ndarray:
+    """Small frames under a map of `framing`."""
+    return np.array([_warped(frame, warp) for frame in frames], np.float32)
+
+
+def shows_input(given: np.ndarray, frame: np.ndarray) -> float:
+    """Likeness of a small frame and a small given picture after a move of the camera, -1..1."""
+    return likeness(_warped(given, next(cameras(given, frame[None]))), frame)
+
+
+def beyond_input(sample: np.ndarray, truth: np.ndarray, given: np.ndarray) -> float:
+    """Partial correlation of a sample and the truth, given the input; -1..1, and 0 without a frame.
+
+    Args:
+        sample, truth: small frames at equal times, float32 [T, SIDE, SIDE, 3].
+        given: the last small frame that the model was given.
+    """
+    if not len(sample):
+        return 0.0
+    ones, rests = np.ones((SIDE, SIDE, 1), np.float32), []
+    colours = [ones * colour for colour in np.eye(3, dtype=np.float32)]
+    for made, real, *warps in zip(sample, truth, cameras(given, sample), cameras(given, truth)):
+        explaining = [given, cv2.GaussianBlur(given, (0, 0), 1.5), *colours]
+        for warp in warps:  # with what a camera uncovers, as one colour or mirrored
+            moved = _warped(given, warp)
+            explaining += [moved, cv2.GaussianBlur(moved, (0, 0), 1.5), _warped(given, warp, cv2.BORDER_REFLECT)]
+            explaining += [_warped(picture, warp, cv2.BORDER_CONSTANT) for picture in (given, *colours)]
+        design, both = (np.stack(own).reshape(len(own), -1).T.astype(np.float64) for own in (explaining, [made, real]))
+        rests.append(both - design @ np.linalg.lstsq(design.T @ design, design.T @ both, rcond=1e-10)[0])
+    mine, theirs = np.concatenate(rests).T
+    return float(np.mean(mine * theirs) / np.sqrt((np.mean(mine**2) + NOISE**2) * (np.mean(theirs**2) + NOISE**2)))

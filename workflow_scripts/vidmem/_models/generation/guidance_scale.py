@@ -1,0 +1,50 @@
+"""The configured guidance scale, where a pipeline takes it: as an argument of its call, or in a component, its guider."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import TYPE_CHECKING, Any
+
+from ..._base.logs import LOGGER
+from ...errors import VidmemError
+from ..signatures import own_scale
+
+if TYPE_CHECKING:
+    from diffusers import DiffusionPipeline
+
+    from ..loading import GenerationSpec
+
+
+def scale_arguments(spec: GenerationSpec, accepted: Collection[str]) -> dict[str, Any]:
+    """Arguments of a pipeline's call that state the guidance scale, by all names that diffusers has for it.
+
+    Args:
+        accepted: parameters of the call. Beside guidance_scale, true_cfg_scale is another scale, which `arguments` gives.
+
+    Raises:
+        VidmemError: a scale that the pipeline does not take.
+    """
+    named = {"guidance_scale": own_scale(spec.pipeline, spec.guidance), "max_guidance_scale": spec.guidance}
+    named["distilled_guidance_scale"] = spec.guidance
+    return named if "guidance_scale" in accepted else named | {"true_cfg_scale": spec.guidance}
+
+
+def set_guiders(pipeline: DiffusionPipeline, guidance: float) -> None:
+    """Set the scale of a pipeline's guiders, which would keep the saved one. A guider that is switched off stays so.
+
+    Raises:
+        VidmemError: a guider without a single scale.
+    """
+    for name, part in pipeline.components.items():
+        if not name.endswith("guider") or part is None:
+            continue
+        if not hasattr(part, "guidance_scale"):
+            where = f"{name} of {type(pipeline).__name__}"
+            raise VidmemError(
+                "a guider with a guidance_scale", type(part).__name__, where, "save the model with another guider"
+            )
+        added = getattr(part, "use_original_formulation", False)  # c + scale (c - u), see own_scale
+        scale = max(guidance - 1, 0.0) if added else max(guidance, 1.0)
+        if scale != part.guidance_scale:
+            LOGGER.info("%s: guidance scale %g in place of the saved %g", name, scale, part.guidance_scale)
+        part.guidance_scale = scale

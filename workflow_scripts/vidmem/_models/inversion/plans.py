@@ -1,0 +1,156 @@
+"""Plans of inversions: their fields, the constants of the official scripts, and our own plans.
+
+The official scripts also state the size at which SSCD saw its pictures. In this library that is a preset of the descriptor,
+not part of a plan. docs/reference/methods describes the procedure. The workflow reads plans before its first job, so this
+module does not import torch.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, fields, replace
+from typing import Any
+
+from ...errors import VidmemError
+from .acceptance import AcceptanceRule
+
+MONITORS = ("prediction", "total")
+LEVELS, NOISES, HOPS = 10, 4, 10
+"""Costs of the membership scores of an image: times and noises of its training loss, and hops to the time of SecMI."""
+
+
+@dataclass(frozen=True)
+class WeightRule:
+    """How the weight of every image changes.
+
+    Attributes:
+        check_every: number of steps between checks (C). At a check the weight may halve, and the acceptance test runs.
+        delta: amount that is added to the weight at every step at which it does not halve.
+        stall: the weight halves if the monitored loss fell by less than this since the last check (ksi).
+        start: first weight.
+        window: number of latest losses whose mean is monitored.
+        monitor: 'prediction' monitors the prediction loss, as the official script for pixel models does. 'total' monitors the
+            loss with the weighted divergence, as the official scripts for latent models do.
+    """
+
+    check_every: int
+    delta: float
+    stall: float = 1e-3
+    start: float = 1.0
+    window: int = 100
+    monitor: str = "prediction"
+
+    def __post_init__(self) -> None:
+        if self.monitor not in MONITORS:
+            raise VidmemError(f"monitor one of {MONITORS}", self.monitor, "WeightRule")
+        if self.check_every < 1 or self.window < 1:
+            raise VidmemError("check_every and window >= 1", (self.check_every, self.window), "WeightRule")
+
+
+@dataclass(frozen=True)
+class InversionPlan:
+    """How images are inverted.
+
+    Attributes:
+        weights: rule for the weight of the divergence; its check_every is C in the papers.
+        acceptance: rule of the acceptance test.
+        steps: most steps for an image.
+        batch: noises and times that each image draws in a step (B).
+        rate: learning rate of Adam.
+        sampler: scheduler class that draws the samples of the acceptance test.
+        sampler_steps: network evaluations of this sampler.
+        mode: how the model is conditioned, one of conditioning.MODES.
+        gradient_clip: largest norm of an image's gradient; None, as in the official code, for no limit.
+        prior_check: whether the acceptance test also runs before the first step, which the official code never does.
+        refine: number of checks for which an image goes on after its first success, to find a lower score that still passes.
+        sample_batch: number of samples in one network batch of the acceptance test.
+        memory: most bytes for soft prompts.
+        times: 'uniform' draws times uniformly and noises independently, as published; 'weighted' draws both as draws.py says.
+        give_up_after: steps after which an image is given up whose best similarity lies below give_up_below; 0 for never.
+        replays: number of samples drawn at the end from the found noise, and again from the prior, for people to look at.
+    """
+
+    weights: WeightRule
+    acceptance: AcceptanceRule
+    steps: int = 2000
+    batch: int = 32
+    rate: float = 0.1
+    sampler: str = "DDIMScheduler"
+    sampler_steps: int = 50
+    mode: str = "none"
+    gradient_clip: float | None = None
+    prior_check: bool = False
+    refine: int = 0
+    sample_batch: int = 64
+    memory: int = 16 * 2**30
+    times: str = "uniform"
+    give_up_after: int = 0
+    give_up_below: float = 0.4
+    replays: int = 0
+
+
+_SCALES = tuple(float(scale) for scale in range(1, 8))
+
+PRESETS = {
+    # Pixels 3 x 32 x 32 (CIFAR-10); SSCD at 32 pixels.
+    "ddpm": InversionPlan(WeightRule(50, 1e-4), AcceptanceRule(), batch=32, sampler_steps=200),
+    # VQ latents (CelebA-HQ, FFHQ); SSCD at 256 pixels.
+    "ldm": InversionPlan(WeightRule(10, 5e-4, monitor="total"), AcceptanceRule(), batch=16, sampler_steps=50),
+    # KL latents, posterior mode; SSCD at 320 pixels.
+    "sd1": InversionPlan(
+        WeightRule(50, 1e-3, monitor="total"), AcceptanceRule(scales=_SCALES), batch=16, sampler_steps=50, mode="prompt"
+    ),
+    "sd2": InversionPlan(
+        WeightRule(50, 1e-3, monitor="total"), AcceptanceRule(scales=_SCALES), batch=16, sampler_steps=50, mode="prompt"
+    ),
+    # Flow matching; SSCD at 320 pixels. The official script takes a sample of the posterior; this library takes its mode.
+    "sd3": InversionPlan(
+        WeightRule(50, 1e-3, monitor="total"),
+        AcceptanceRule(scales=_SCALES[:5]),
+        batch=16,
+        sampler="FlowMatchEulerDiscreteScheduler",
+        sampler_steps=50,
+        mode="caption",
+    ),
+    # Our own plan for the default audit: the rule of the official scripts with few steps, for a budget of minutes.
+    "small": InversionPlan(WeightRule(25, 1e-3), AcceptanceRule(), steps=300, batch=8, sampler_steps=20),
+    # Our own plan: `small`, but hopeless images are given up after a quarter of the steps. All others get the same score
+    # (docs/reference/benchmarks.md has what that misses).
+    "fast": InversionPlan(
+        WeightRule(25, 1e-3), AcceptanceRule(), steps=300, batch=8, sampler_steps=20, give_up_after=75, give_up_below=0.3
+    ),
+    # Our own plan: the prior is tested first, and an image goes on for four checks after its first success.
+    "calibrated": InversionPlan(
+        WeightRule(25, 1e-3), AcceptanceRule(), steps=600, batch=8, sampler_steps=20, prior_check=True, refine=4
+    ),
+}
+
+
+def plan_of(preset: str, mode: str, changes: dict) -> InversionPlan:
+    """Plan of a preset with some fields changed.
+
+    Args:
+        preset: name in PRESETS.
+        mode: how the model is conditioned; '' for the mode of the preset.
+        changes: field of the plan, of its weight rule or of its acceptance rule -> new value.
+
+    Raises:
+        VidmemError: neither the plan nor its rules have such a field; or guidance scales are given in mode none.
+    """
+    plan = PRESETS[preset]
+    rules: dict[str, Any] = {"weights": plan.weights, "acceptance": plan.acceptance}
+    known = {field.name: name for name, rule in rules.items() for field in fields(rule)}
+    known |= {field.name: "" for field in fields(plan) if field.name not in rules}
+    for key, value in changes.items():
+        if key not in known:
+            raise VidmemError(f"one of {sorted(known)}", key, "inversions.<name>.plan")
+        value = tuple(value) if isinstance(value, list) else value
+        if known[key]:
+            rules[known[key]] = replace(rules[known[key]], **{key: value})
+        else:
+            changed: dict[str, Any] = {key: value}
+            plan = replace(plan, **changed)
+    if mode == "none" and "scales" in changes:
+        raise VidmemError("no guidance scales in mode none", changes["scales"], "inversions.<name>.plan.scales")
+    if mode == "none":
+        rules["acceptance"] = replace(rules["acceptance"], scales=(1.0,))
+    return replace(plan, **rules, mode=mode or plan.mode)

@@ -1,0 +1,46 @@
+"""Converted files whose official checkpoint is gone. This module imports neither torch nor diffusers."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from .._base.store import hash_file, save_json, save_text
+from .._compat.conversions import RECORD, SETTINGS, present_files, read_object
+from ..errors import VidmemError
+from .fingerprint import base_fingerprint, model_fingerprint
+
+
+def kept_record(checkpoint: Mapping[str, Any], folder: Path) -> dict | None:
+    """What a conversion says about itself, if its files stand in for a checkpoint that is gone; else None.
+
+    Args:
+        checkpoint: section `checkpoint` of the configuration.
+        folder: folder of the converted files.
+    """
+    record = read_object(folder / RECORD)
+    if Path(checkpoint["file"]).is_file() or any(record.get(key) != checkpoint[key] for key in ("layout", "sha256")):
+        return None
+    base = Path(checkpoint["base"] or "none")
+    same = not base.is_dir() or base_fingerprint(base) == record["base"]
+    return record if same and all((folder / name).is_file() for name in record["files"]) else None
+
+
+def renew_conversion(record: dict, folder: Path) -> None:
+    """Give converted files the settings that a conversion would give them now.
+
+    Args:
+        record: content of conversion.json.
+        folder: folder of the converted files.
+
+    Raises:
+        VidmemError: a file has changed since the conversion.
+    """
+    for name in record["files"].keys() - SETTINGS.get(record["layout"], {}).keys():
+        if hash_file(folder / name) != record["files"][name]:
+            hint = f"put {record['file']} back, and convert it again"
+            raise VidmemError("a converted file as it was written", "another hash", str(folder / name), hint)
+    for name, text in present_files(folder).items():
+        save_text(folder / name, text)
+    save_json(folder / RECORD, record | {"files": model_fingerprint(folder)})

@@ -1,0 +1,485 @@
+"""Loading of saved pipelines from local files, with an error if anything is missing, and their placement on a device."""
+
+from __future__ import annotations
+
+import difflib
+import importlib
+import importlib.util
+import json
+import sys
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from functools import cache, partial
+from inspect import Parameter, signature
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import TYPE_CHECKING, Any
+
+import torch
+
+from .._base.logs import LOGGER
+from .._base.machine.installed import install_command
+from ..errors import VidmemError
+from . import adapters as _adapters
+from . import single_file
+from .families.records import FAMILIES
+from .families.whole import AGAIN, OWN_CODE, load_whole
+from .fine_tuning import learn_word, weights_of_part
+from .precision import cast_inputs, dtypes_of, is_quantized, networks_of
+from .saved_files import find_model, hub_cache, sentencepiece_files
+from .schedulers import kept_settings
+
+if TYPE_CHECKING:
+    import diffusers
+
+
+@dataclass(frozen=True)
+class GenerationSpec:
+    """How a pipeline is loaded and called: the keys of a 'diffusers' model in the configuration.
+
+    Attributes:
+        pipeline: class name: a class of diffusers, of our model families, or of the repository itself.
+        path: folder, or hub repository that is already downloaded.
+        revision: commit of a hub repository.
+        variant: variant of the weight files, such as 'fp16'.
+        dtype: number format of the weights, a dtype of torch.
+        scheduler: scheduler class of diffusers; None for the saved scheduler.
+        steps: denoising steps.
+        guidance: scale of classifier-free guidance; 1 or less switches it off. For a pipeline whose scale grows over the
+            frames, this is the scale of the last frame.
+        frames: frames of a clip.
+        fps: frame rate in Hz, given to pipelines that take one unless `arguments` state another; None gives no rate.
+        size: (height, width), pixels.
+        batch: clips generated at once.
+        trust_remote_code: whether code of the repository may run.
+        offload: 'none', or 'model' or 'sequential' to keep weights in CPU memory until they are used.
+        vae: 'tiling' and 'slicing' -> whether the autoencoder decodes tile by tile and sample by sample.
+        compile: whether the denoisers are compiled.
+        components: components that lie in another folder or repository: name -> path and revision.
+        first_frame: 'target' for pipelines that start from an image: they get the first frame of the target of the request.
+        drop_frames: frames removed at the start of every clip.
+        arguments: further arguments of the call of the pipeline.
+        adapters: adapters that are merged into the networks: path, revision, weight_name and scale of each.
+        words: words of textual inversions: path, revision, weight_name and word of each.
+        weights: path and weight_name of a single file that replaces the weights of the networks it has.
+        dtypes: component -> its number format, where it is not `dtype`.
+        quantization: backend, components and arguments of diffusers' PipelineQuantizationConfig.
+        device_map: how diffusers places the networks while it loads them; None to move them afterwards.
+        given_frames: frames of the target that a pipeline gets as `video`, with first_frame; 0 to give one as `image`.
+    """
+
+    pipeline: str
+    path: str
+    revision: str | None = None
+    variant: str | None = None
+    dtype: str = "float32"
+    scheduler: str | None = None
+    steps: int = 25
+    guidance: float = 7.5
+    negative_prompt: str | None = None
+    frames: int = 16
+    fps: float | None = None
+    size: tuple[int, int] = (256, 256)
+    batch: int = 4
+    trust_remote_code: bool = False
+    offload: str = "none"
+    vae: dict[str, bool] = field(default_factory=dict)
+    compile: bool = False
+    components: dict[str, dict] = field(default_factory=dict)
+    first_frame: str | None = None
+    drop_frames: int = 0
+    arguments: dict[str, float | str | bool] = field(default_factory=dict)
+    adapters: Sequence[Mapping[str, Any]] = ()
+    words: Sequence[Mapping[str, Any]] = ()
+    weights: Mapping[str, Any] | None = None
+    dtypes: Mapping[str, str] = field(default_factory=dict)
+    quantization: Mapping[str, Any] | None = None
+    device_map: str | None = None
+    given_frames: int = 0
+
+
+def load_pipeline(spec: GenerationSpec) -> diffusers.DiffusionPipeline:
+    """Load a pipeline from local safetensors files. Code of the repository runs only if the specification allows it.
+
+    Raises:
+        VidmemError: an unknown class, files that are missing or do not fit, parameters that no file holds, or
+            tensors that no parameter takes.
+    """
+    import diffusers
+
+    send_to_log()
+    if spec.trust_remote_code:
+        LOGGER.warning("RUNNING CODE OF %s: trust_remote_code is set", spec.path)
+        forget_code()
+    folder = folder_of(spec.path, spec.revision, f"a saved {spec.pipeline}")
+    kind = class_of(spec, folder)
+    check_readable(folder)
+    options: dict[str, Any] = {"trust_remote_code": True} if spec.trust_remote_code else {}
+    index = {name: [None, None] for name in spec.components} | kind.load_config(folder)
+    dtypes = dtypes_of(index, spec.dtype, spec.dtypes)
+    shared = {"torch_dtype": dtypes["default"], "use_safetensors": True, "local_files_only": True}
+    own = {name: shared | {"torch_dtype": dtypes.get(name, dtypes["default"])} for name in index}
+    components = {name: load_component(kind, name, place, own[name]) for name, place in spec.components.items()}
+    file = weights_of_part(spec.weights) if spec.weights else None
+    expert = (spec.weights or {}).get("component")
+    options = shared | options | _loader_options(spec) | ({"torch_dtype": dtypes} if len(dtypes) > 1 else {})
+    options |= (single_file.base_options(file, expert, folder, spec.variant) if file else {}) | components
+    load = partial(kind.from_pretrained, variant=spec.variant, **options)
+    pipeline = load_whole(load, folder, f"a saved {spec.pipeline}", spec.path)
+    check_parts(pipeline, spec, folder)
+    check_scale(pipeline, spec.path)
+    if file:
+        single_file.put_into(pipeline, file, expert, components)
+    for word in spec.words:
+        learn_word(pipeline, weights_of_part(word), word["word"])
+    for name, part in networks_of(pipeline).items():
+        _cast(part, dtypes.get(name, dtypes["default"]))
+    if "vae" in spec.dtypes:
+        cast_inputs(pipeline.vae)
+    _adapters.add(pipeline, [(weights_of_part(one), one["scale"], one.get("component")) for one in spec.adapters])
+    if spec.scheduler:
+        if not hasattr(diffusers, spec.scheduler):
+            raise VidmemError("a scheduler class of diffusers", spec.scheduler, "models.scheduler")
+        pipeline.scheduler = other_scheduler(pipeline.scheduler, getattr(diffusers, spec.scheduler))
+    return pipeline
+
+
+def _loader_options(spec: GenerationSpec) -> dict[str, Any]:
+    """The arguments of from_pretrained for the keys quantization and device_map.
+
+    Raises:
+        VidmemError: diffusers does not know the backend, or lacks its package.
+    """
+    from diffusers import PipelineQuantizationConfig
+
+    options: dict[str, Any] = {"device_map": spec.device_map} if spec.device_map else {}
+    if asked := spec.quantization:
+        if apart := sorted(spec.components.keys() & set(asked["components"])):
+            raise VidmemError("components of the saved pipeline", apart[0], "models.<name>.quantization", "save it quantized")
+        told = asked["backend"], dict(asked.get("arguments", {})), list(asked["components"])
+        made = load_whole(lambda _: PipelineQuantizationConfig(*told), "models.<name>.quantization", "a backend of diffusers")
+        options["quantization_config"] = made
+    return options
+
+
+def other_scheduler(
+    saved: diffusers.SchedulerMixin, kind: type[diffusers.SchedulerMixin], **options: Any
+) -> diffusers.SchedulerMixin:
+    """Scheduler of another class with the configuration of the saved one.
+
+    Args:
+        options: settings that replace those of the saved one.
+
+    Raises:
+        VidmemError: the class cannot express how the model was trained. Pictures would be wrong.
+    """
+    taken = {name: value.default for name, value in signature(kind.__init__).parameters.items() if name != "self"}
+    kept = kept_settings(type(saved).__name__, saved.config, kind.__name__, taken, "models.<name>.scheduler")
+    return kind.from_config(saved.config, **kept | options)
+
+
+def load_component(kind: type[diffusers.DiffusionPipeline], name: str, place: dict, shared: dict) -> torch.nn.Module:
+    """Load a component that lies in a folder or repository of its own, such as the motion adapter of AnimateDiff.
+
+    Args:
+        kind: class of the pipeline.
+        name: name of the component, a parameter of the class.
+        place: path and revision of the component.
+        shared: options for every from_pretrained.
+
+    Raises:
+        VidmemError: the pipeline has no such component, or its files are missing or do not fit.
+    """
+    import diffusers
+    import transformers
+
+    known = [parameter for parameter in signature(kind.__init__).parameters if parameter != "self"]
+    if name not in known:
+        raise VidmemError(
+            f"a component of {kind.__name__}: {', '.join(known)}", name, "models.<name>.components", _near(name, known)
+        )
+    folder = folder_of(place["path"], place.get("revision"), f"a saved {name}")
+
+    def load(path: str) -> torch.nn.Module:
+        # AutoModel takes the bare class of a text encoder's family, which lacks the projection of CLIPTextModelWithProjection.
+        saved = json.loads(Path(path, "config.json").read_text(encoding="utf-8")).get("architectures") or [""]
+        return getattr(transformers, saved[0], diffusers.AutoModel).from_pretrained(path, **shared)
+
+    return load_whole(load, folder, f"a saved {name}", place["path"])
+
+
+def folder_of(path: str, revision: str | None, expected: str) -> Path:
+    """Folder to load from: a local folder, or the snapshot of a hub repository that the fetch stage downloaded.
+
+    The result is never the name of a repository. Given a name, diffusers would look for other files than those downloaded.
+
+    Args:
+        expected: what should be there, for the message.
+
+    Raises:
+        VidmemError: no such folder and no snapshot.
+    """
+    folder = find_model(path, revision, hub_cache())
+    if folder is None:
+        hint = "the fetch stage brings hub repositories, at a revision; without a network give a folder as path"
+        raise VidmemError(
+            expected, "no such folder, and none in the cache of the hub", " at ".join(filter(None, (path, revision))), hint
+        )
+    return folder
+
+
+def class_of(spec: GenerationSpec, folder: Path) -> type[diffusers.DiffusionPipeline]:
+    """Class of a saved pipeline: a class of diffusers or of our model families, or a class of the repository.
+
+    Code of the repository is read only if the specification allows it. model_index.json names the class of a repository
+    together with the file that defines it. If it names a class alone that is not known here, the class is in pipeline.py.
+
+    Raises:
+        VidmemError: an unknown class, another class than the saved one, or code that is missing or not allowed.
+    """
+    import diffusers
+    from diffusers.utils.dynamic_modules_utils import get_class_from_dynamic_module
+
+    index = load_whole(diffusers.DiffusionPipeline.load_config, folder, f"a saved {spec.pipeline}", spec.path)
+    import_families(index)
+    file, name = _saved_class(index)
+    if file is None:
+        if not spec.trust_remote_code or name != spec.pipeline or _known_class(name):
+            return pipeline_class(spec.pipeline)
+        file = "pipeline"
+    if not spec.trust_remote_code:
+        raise VidmemError("a pipeline class of diffusers", f"{name} in {file}.py of the repository", spec.path, OWN_CODE)
+    if name != spec.pipeline:
+        raise VidmemError(f"{name}, as model_index.json of {spec.path} says", spec.pipeline, "models.pipeline")
+    if not (folder / f"{file}.py").is_file():
+        raise VidmemError(f"{file}.py, which has the class {name}", "none", spec.path, AGAIN)
+    load = partial(get_class_from_dynamic_module, module_file=f"{file}.py", class_name=name, trust_remote_code=True)
+    return load_whole(load, folder, f"a class {name} in {file}.py", spec.path)
+
+
+def import_families(index: Mapping[str, object]) -> None:
+    """Import the modules of our model families that a saved pipeline needs.
+
+    diffusers finds the classes of other modules only if these are already imported.
+
+    Args:
+        index: content of model_index.json.
+    """
+    named = {entry[0] for entry in index.values() if isinstance(entry, list) and entry}
+    for family in FAMILIES.values():
+        for name, module in family.modules().items():
+            if name in named:
+                sys.modules.setdefault(name, importlib.import_module(module))
+
+
+def _saved_class(index: dict) -> tuple[str | None, str | None]:
+    """File and class of a saved pipeline, as its model_index.json names them. The file is None for a class without a file."""
+    saved = index.get("_class_name")
+    return tuple(saved) if isinstance(saved, list) else (None, saved)
+
+
+@cache
+def place_code() -> TemporaryDirectory:
+    """Make a folder for this process alone, to which diffusers copies code of repositories.
+
+    By default diffusers copies all code to one folder of the user, by file name. A job could then run code of another job's
+    model.
+    """
+    from diffusers.utils import dynamic_modules_utils
+
+    folder = TemporaryDirectory()
+    dynamic_modules_utils.HF_MODULES_CACHE = folder.name
+    sys.path.insert(0, folder.name)
+    return folder
+
+
+def forget_code() -> None:
+    """Forget the code of repositories that this process has run.
+
+    Python would give them to the next repository, where it has files of the same names.
+    """
+    for source in Path(place_code().name).rglob("*.py"):
+        Path(importlib.util.cache_from_source(str(source))).unlink(missing_ok=True)  # elsewhere with PYTHONPYCACHEPREFIX
+    for name in [name for name in sys.modules if name.startswith("diffusers_modules.")]:
+        del sys.modules[name]
+
+
+def check_readable(folder: Path) -> None:
+    """Raise VidmemError for a vocabulary that needs a package not installed here; transformers would name another package."""
+    from transformers.utils import is_protobuf_available, is_sentencepiece_available
+
+    there = {"sentencepiece": is_sentencepiece_available(), "protobuf": is_protobuf_available()}
+    absent = [name for name, found in there.items() if not found]
+    for file in sentencepiece_files(folder) if absent else []:
+        expected = f"{' and '.join(absent)}, to read a vocabulary without a tokenizer.json"
+        raise VidmemError(expected, "not installed", str(file), install_command(" ".join(absent)))
+
+
+def check_parts(pipeline: diffusers.DiffusionPipeline, spec: GenerationSpec, folder: Path) -> None:
+    """Raise VidmemError for a component that has no files and that diffusers or transformers replaced without an error.
+
+    If the files were saved from another class, diffusers sets the components that they lack to None. A tokenizer without files
+    gets an empty vocabulary.
+    """
+    asked = signature(type(pipeline).__init__).parameters
+    saved = _saved_class(pipeline.load_config(folder))[1] or spec.pipeline
+    absent = [name for name, part in pipeline.components.items() if part is None and asked[name].default is Parameter.empty]
+    if absent and saved != spec.pipeline:
+        got = f"a {saved} without {', '.join(absent)}"
+        raise VidmemError(f"a saved {spec.pipeline}", got, spec.path, "another pipeline, or models.<name>.components")
+    for name, part in pipeline.components.items():
+        if name.startswith("tokenizer") and part is not None and part("ball").input_ids == part("cats").input_ids:
+            raise VidmemError("a tokenizer that tells words apart", f"{name} without a vocabulary", spec.path, AGAIN)
+
+
+def check_scale(pipeline: diffusers.DiffusionPipeline, path: str) -> None:
+    """Raise VidmemError if the files state no scale of the latents: diffusers would use the scale of Stable Diffusion.
+
+    CompVis/ldm-celebahq-256 is such a repository; its pictures come out wrong (huggingface/diffusers#6725).
+    """
+    autoencoder = getattr(pipeline, "vqvae", None)
+    if autoencoder is not None and "scaling_factor" in autoencoder.config.get("_use_default_values", []):
+        got = f"none: {autoencoder.config.scaling_factor:g} is the default of diffusers"
+        hint = (
+            'latent diffusion scales nothing: add "scaling_factor": 1.0 to it, or convert the official checkpoint (layout: ldm)'
+        )
+        raise VidmemError("a scaling_factor of the codes", got, f"{path}/vqvae/config.json", hint)
+
+
+def cast_parts(pipeline: diffusers.DiffusionPipeline, dtype: torch.dtype) -> None:
+    """Cast every network of a pipeline that has no parameter of type `dtype`.
+
+    Without accelerate, diffusers leaves the transformer of Stable Diffusion 3 in the number format of its files. Some networks
+    keep a few layers in float32 on purpose. Their other layers have the type `dtype`, so that they are left as they are.
+    """
+    for part in networks_of(pipeline).values():
+        _cast(part, dtype)
+
+
+def _cast(network: torch.nn.Module, dtype: torch.dtype) -> None:
+    kinds = {value.dtype for value in network.parameters()}
+    if kinds and dtype not in kinds and not is_quantized(network):
+        network.to(dtype)
+
+
+def pipeline_class(name: str) -> type[diffusers.DiffusionPipeline]:
+    """Pipeline class by name: a class of diffusers or of our model families.
+
+    Raises:
+        VidmemError: no class has this name.
+    """
+    import diffusers
+
+    if kind := _known_class(name):
+        return kind
+    known = [known for known in dir(diffusers) if known.endswith("Pipeline")]
+    raise VidmemError("a pipeline class of diffusers", name, "models.pipeline", _near(name, known))
+
+
+def _known_class(name: str) -> type[diffusers.DiffusionPipeline] | None:
+    import diffusers
+
+    own = next((family.module for family in FAMILIES.values() if family.pipeline == name), None)
+    for module in (diffusers, importlib.import_module(own) if own else None):
+        kind = getattr(module, name, None)
+        if isinstance(kind, type) and issubclass(kind, diffusers.DiffusionPipeline):
+            return kind
+    return None
+
+
+def _near(name: str, known: list[str]) -> str:
+    near = difflib.get_close_matches(name, known, n=1, cutoff=0.75)
+    return f"did you mean {near[0]!r}?" if near else ""
+
+
+def place_pipeline(
+    pipeline: diffusers.DiffusionPipeline, spec: GenerationSpec, device: str, denoisers: list[torch.nn.Module]
+) -> diffusers.DiffusionPipeline:
+    """Move a pipeline to its device, or offload it, and set up its autoencoder and its denoisers as the specification says.
+
+    Args:
+        denoisers: networks of the pipeline to compile if the specification asks for it.
+
+    Raises:
+        VidmemError: offloading without a GPU or without accelerate, or an autoencoder without the tiling or slicing asked for.
+    """
+    for name in (name for name, asked in spec.vae.items() if asked):
+        switch = getattr(getattr(pipeline, "vae", None), f"enable_{name}", None)
+        if switch is None:
+            raise VidmemError(f"an autoencoder with {name}", type(pipeline).__name__, f"models.<name>.vae.{name}")
+        switch()
+    for denoiser in denoisers:
+        if spec.compile:
+            # Only `forward` is compiled: hooks of the module read the guidance and must see every call.
+            denoiser.forward = torch.compile(denoiser.forward)
+        elif layer := getattr(denoiser, "transformer_in", None):
+            layer.forward = once_for_both_branches(layer.forward)
+    return _placed(pipeline, spec, device)
+
+
+def _placed(pipeline: diffusers.DiffusionPipeline, spec: GenerationSpec, device: str) -> diffusers.DiffusionPipeline:
+    if spec.device_map:  # diffusers has placed it
+        return pipeline
+    if spec.offload == "none":
+        return pipeline.to(device)
+    where = "models.<name>.offload"
+    if device == "cpu":
+        raise VidmemError("offload: none on a CPU", spec.offload, where, "weights are offloaded from a GPU: device: cuda")
+    if importlib.util.find_spec("accelerate") is None:
+        raise VidmemError("accelerate, which moves the weights", "not installed", where, install_command("accelerate"))
+    switches = {"model": pipeline.enable_model_cpu_offload, "sequential": pipeline.enable_sequential_cpu_offload}
+    switches[spec.offload](device=device)
+    return pipeline
+
+
+def once_for_both_branches(forward: Callable[..., tuple[torch.Tensor, ...]]) -> Callable[..., tuple[torch.Tensor, ...]]:
+    """Forward function of a layer that sees no prompt, without the work that guidance asks for twice.
+
+    Guidance runs a network with the prompts and without them, in one batch of two equal halves. A text-to-video U-Net first
+    compares the frames of a clip, and the prompt comes later. So this layer has equal results for both halves.
+
+    Args:
+        forward: takes float [clips * num_frames, ...], num_frames and other keyword arguments, and returns tensors of as many
+            rows.
+    """
+
+    def compute(values: torch.Tensor, *, num_frames: int, **named: Any) -> tuple[torch.Tensor, ...]:
+        half = len(values) // 2
+        # Two equal halves of a single clip are no branches.
+        if len(values) % (2 * num_frames) or not torch.equal(values[:half], values[half:]):
+            return forward(values, num_frames=num_frames, **named)
+        return tuple(torch.cat([result, result]) for result in forward(values[:half], num_frames=num_frames, **named))
+
+    return compute
+
+
+def send_to_log() -> None:
+    """Send messages of diffusers and transformers to the log of a job, without progress bars. Do nothing outside a job."""
+    from diffusers.utils import logging as of_diffusers
+    from transformers.utils import logging as of_transformers
+
+    for library in (of_diffusers, of_transformers) if LOGGER.handlers else ():
+        library.disable_default_handler()
+        library.disable_progress_bar()
+        for handler in LOGGER.handlers:
+            library.add_handler(handler)
+
+
+@contextmanager
+def frozen(pipeline: diffusers.DiffusionPipeline) -> Iterator[None]:
+    """Set all networks of a pipeline to evaluation mode without weight gradients, and restore both settings afterwards."""
+    modules = [part for part in pipeline.components.values() if isinstance(part, torch.nn.Module)]
+    training = [(part, part.training) for module in modules for part in module.modules()]
+    flags = [(part, name, value, value.requires_grad) for part, _ in training for name, value in part._parameters.items()
+             if value is not None]  # fmt: skip
+    try:
+        for module in modules:
+            module.eval().requires_grad_(False)
+        yield
+    finally:
+        for part, name, value, flag in flags:
+            value.requires_grad_(flag)
+            getattr(part, name).requires_grad_(flag)  # sequential offload makes new parameters at every call
+        for part, mode in training:
+            part.training = mode

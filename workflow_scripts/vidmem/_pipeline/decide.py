@@ -1,0 +1,112 @@
+"""Step 5: decide on every sample of a run, and on the real items of its baseline. See table.py for the result."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pandas as pd
+
+from .._base.store import load_table, stacked
+from .._decide.dismissed import dismissed_pairs, is_dismissed
+from .._decide.memorized import ranked_samples, real_scores, with_sources
+from .._decide.real_items import real_findings
+from .._decide.results import Results
+from .._decide.samples import Opinion, Searched, sample_findings
+from .._decide.table import FROM_HELD_OUT, FROM_TRAINING, counted_rows, findings_from, pairs_of_scores
+from .._metrics.registry import _CONTINUATION, KINDS, OWN, REGIONS
+from .._verify.grades import HELD_OUT, SAMPLE, verification_table
+
+FINDINGS = "findings.parquet"
+
+
+def decide(run: Results) -> pd.DataFrame:
+    """The table of findings of a whole run. Its column `set` names the samples of a model, or the real items of a corpus."""
+    sets = [*(f"generated-{model}" for model in run.models), *(f"corpus-{corpus}" for corpus in run.corpora)]
+    return stacked([_decided_once(run, name).assign(set=name) for name in sets])
+
+
+def findings_of(run: Results, name: str) -> pd.DataFrame:
+    """The findings on one set of a run. A job that comes before `decide`, such as the early answer, decides by itself."""
+    if not run.files(FINDINGS):
+        return _decided_once(run, name)
+    table = run._once(lambda: load_table(run.file(FINDINGS)), FINDINGS)
+    return table[table["set"] == name].drop(columns="set").reset_index(drop=True)
+
+
+def _decided_once(run: Results, name: str) -> pd.DataFrame:
+    return run._once(lambda: _decide_set(run, name), ("findings", name))
+
+
+def _decide_set(run: Results, name: str) -> pd.DataFrame:
+    role, _, model = name.partition("-")
+    if role == "corpus":
+        return real_findings(run, model)
+    scores = run._stored_scores(name)
+    kinds = [kind for kind in KINDS if run.files(f"matches/{name}/*.{kind}.parquet")]
+    tables = [sample_findings(_searched(run, model, kind, scores), _opinion(run, model, kind)) for kind in kinds]
+    if REGIONS in run.kinds:
+        of_regions = scores[scores["metric"] == run.settings[REGIONS]["metric"]]
+        tables.append(findings_from(pairs_of_scores(of_regions, REGIONS).assign(role=SAMPLE)))
+    corpus = run.models[model]["corpus"]
+    training = run.clips(f"corpus-{corpus}")
+    metrics = {kind: run.settings[kind]["metric"] for kind in run.kinds}
+    findings = with_given_frames(stacked(tables), scores, training.loc[training["split"] == "heldout", "clip_id"], metrics)
+    if not run.files(f"data/corpus-{corpus}/sources.parquet"):  # `compare` has no real items
+        return findings
+    sources = run._sources(corpus)
+    real = _decided_once(run, f"corpus-{corpus}")
+    is_held_out = bool((counted_rows(real, "content")["role"] == HELD_OUT).any())
+    return ranked_samples(with_sources(findings, sources), real_scores(run, corpus, real), sources, is_held_out)
+
+
+def _searched(run: Results, model: str, kind: str, scores: pd.DataFrame) -> Searched:
+    name, corpus, metric = f"generated-{model}", run.models[model]["corpus"], run.settings[kind]["metric"]
+    has_segments = kind == "content" and run.files(f"segments/{name}/*.parquet")
+    return Searched(
+        kind=kind,
+        metric=metric,
+        threshold=run.thresholds(corpus)[metric],
+        samples=run.clips(name),
+        sources=run.clips(f"corpus-{corpus}"),
+        matches=run.parts(f"matches/{name}/*.{kind}.parquet"),
+        segments=run.parts(f"segments/{name}/*.parquet") if has_segments else None,
+        verification=run._verification(name) if kind == "content" else verification_table(),
+        with_targets=scores.rename(columns={"clip_id": "query", "match": "reference", "value": "score"}),
+        window=run.settings["motion"]["k"] if kind == "motion" else 1,
+    )
+
+
+def _opinion(run: Results, model: str, kind: str) -> Opinion:
+    """What the file of labels says about a pair, by a decision or by the label 0."""
+    sets = f"generated-{model}", f"corpus-{run.models[model]['corpus']}"
+    decisions = run._decided(model)
+    wrong = dismissed_pairs(run.settings.get("labels", {}).get("file"))
+
+    def opinion(sample: str, source: str) -> dict[str, Any]:
+        is_wrong = bool(wrong) and is_dismissed((sample, source), sets, kind, wrong)
+        return {"decision": decisions.get((kind, sample, source), ""), "labelled_wrong": is_wrong}
+
+    return opinion
+
+
+def with_given_frames(
+    findings: pd.DataFrame, scores: pd.DataFrame, held_out: pd.Series, metrics: dict[str, str]
+) -> pd.DataFrame:
+    """Add what each sample was started from, and how closely one from a held-out video follows its true continuation.
+
+    Args:
+        scores: the model's table of scores, which has a row of the metric _CONTINUATION for each sample that was given frames.
+        held_out: ids of the held-out items.
+        metrics: kind -> its metric.
+    """
+    inputs = scores[scores["metric"] == _CONTINUATION].set_index("clip_id")["match"]
+    if inputs.empty:
+        return findings
+    started_from = inputs.isin(held_out).map({True: FROM_HELD_OUT, False: FROM_TRAINING})
+    findings = findings.assign(started_from=findings["sample"].map(started_from).fillna("").astype("str"))
+    for kind, metric in metrics.items():
+        with_target = scores[scores["metric"] == (_CONTINUATION if kind == "content" else metric + OWN)]
+        rows = (findings["kind"] == kind) & (findings["started_from"] == FROM_HELD_OUT)
+        values = findings.loc[rows, "sample"].map(with_target.set_index("clip_id")["value"])
+        findings.loc[rows, "continuation"] = values.astype(float)
+    return findings

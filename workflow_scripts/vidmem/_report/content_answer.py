@@ -1,0 +1,67 @@
+"""The answer on content, before motion and controls are computed. It is reached by the code of the whole verdict."""
+
+from __future__ import annotations
+
+from functools import cached_property, partial
+
+import pandas as pd
+
+from .._calibrate.calibration import choose_thresholds
+from .._calibrate.negatives import content_negatives
+from .._calibrate.ranks import with_crowding
+from .._calibrate.thresholds import Threshold, choose_in_force
+from .._config.schema import _is_whole
+from .._decide.results import Results
+from .._search.scores import top_scores
+from .match_rows import matches_table
+from .summary import _summary
+from .verdict import _models_of
+
+
+class ContentResults(Results):
+    """Results of which only the content matches are there. Scores and thresholds are computed from them."""
+
+    @property
+    def kinds(self) -> list[str]:
+        """Motion has no score yet, and so no answer."""
+        return ["content", "motion"]
+
+    @cached_property
+    def _in_force(self) -> dict[str, dict[str, Threshold]]:
+        if not _is_whole(self.settings):
+            return super()._in_force
+        stated, calibration = {kind: self.settings[kind]["threshold"] for kind in self.kinds}, self.settings["calibration"]
+        chosen = {
+            corpus: choose_thresholds(self.scores(f"calibration-{corpus}"), calibration["false_positive_rate"])
+            for corpus in self.corpora
+        }
+        return {corpus: choose_in_force(stated, own, calibration.get("otherwise")) for corpus, own in chosen.items()}
+
+    def scores(self, clips: str) -> pd.DataFrame:
+        """Scores by content of a set of clips, or of the calibration of a corpus."""
+        role, _, name = clips.partition("-")
+        if role == "calibration":
+            return self._once(partial(self._negatives, name), clips) if _is_whole(self.settings) else super().scores(clips)
+        return self._reviewed(clips, self._stored_scores(clips))
+
+    def _stored_scores(self, clips: str) -> pd.DataFrame:
+        role, _, name = clips.partition("-")
+        if role == "calibration":
+            return super()._stored_scores(clips)
+        corpus, metric = self.models[name]["corpus"] if role == "generated" else name, self.settings["content"]["metric"]
+        self._in_force[corpus][metric].required(f"calibration of corpus {corpus}, metric {metric}")
+        prompts = dict(zip(self.clips(clips)["clip_id"], self.clips(clips)["prompt_id"]))
+        return top_scores(self._parts_once(f"matches/{clips}/*.content.parquet"), prompts, self.thresholds(corpus))
+
+    def _negatives(self, corpus: str) -> pd.DataFrame:
+        excerpts = self.parts(f"data/corpus-{corpus}/excerpts.parquet")
+        matches, findings = self.parts(f"negatives/{corpus}/*.parquet"), self._verification(f"corpus-{corpus}")
+        rate = self.settings["calibration"]["false_positive_rate"]
+        return with_crowding(content_negatives(matches, excerpts, findings), self._sources(corpus), findings, rate)
+
+
+def content_answer(run: ContentResults) -> tuple[list[str], pd.DataFrame, dict[str, dict]]:
+    """The answer on content in lines for a terminal, the content rows of matches_table, and each model's verdict on it."""
+    models = _models_of(run)
+    verdicts = {name: {"content": model["content"]} for name, model in models.items()}
+    return _summary(list(models.values()), ["content"]), matches_table(run, ["content"]), verdicts

@@ -1,0 +1,227 @@
+"""Tools to draw with. Figures are safe for colour-blind readers, readable in print, and have equal bytes on every run."""
+
+from __future__ import annotations
+
+import io
+import re
+import textwrap
+from collections.abc import Iterable, Sequence
+from functools import partial
+from pathlib import Path
+from shutil import copyfileobj
+from typing import Any
+
+import matplotlib
+
+matplotlib.use("Agg")
+
+import matplotlib.pyplot as plt
+import numpy as np
+from matplotlib.colors import to_rgb
+from matplotlib.text import Text
+
+from ..._base.store import write_atomic
+from ..._decide.text import short_name
+from .fonts import drawable, installed_families, split_line
+
+PALETTE = [to_rgb(f"#{colour}") for colour in (
+    "0173b2", "de8f05", "029e73", "d55e00", "cc78bc", "ca9161", "fbafe4", "949494", "ece133", "56b4e9")]  # fmt: skip
+"""Ten colours that colour-blind readers tell apart: the palette `colorblind` of seaborn, which takes half a second to load."""
+MEMBER, HELDOUT, UNRELATED, IMAGE = PALETTE[0], PALETTE[1], PALETTE[7], PALETTE[2]
+STYLE = {
+    "font.family": list(installed_families()), "font.size": 9, "axes.titlesize": 9, "axes.labelsize": 9, "legend.fontsize": 8,
+    "figure.dpi": 100, "savefig.dpi": 200, "svg.hashsalt": "vidmem", "svg.fonttype": "none", "axes.grid": True,
+    "grid.alpha": 0.3, "axes.spines.top": False, "axes.spines.right": False,
+}  # fmt: skip
+
+
+def save_figure(figure: plt.Figure, path: Path | str, about: str = "") -> None:
+    """Save as PNG and SVG. The files hold no date, so that equal data give equal bytes.
+
+    Args:
+        about: what the PNG says of itself in its metadata; '' for nothing.
+    """
+    stem = str(path).removesuffix(".png")
+    for text in figure.findobj(Text):  # names of models are the user's, too
+        text.set_text(drawable(text.get_text()))
+    # The style is set again, because its hash salt makes the ids in an SVG equal on every run.
+    with plt.rc_context(STYLE):
+        # Each file would else lay the figure out and measure it again, which takes longer than drawing it.
+        figure.set_dpi(plt.rcParams["savefig.dpi"])
+        if engine := figure.get_layout_engine():
+            engine.execute(figure)
+        figure.set_layout_engine(None)
+        box = figure.get_tightbbox().padded(plt.rcParams["savefig.pad_inches"])
+        for suffix, metadata in (
+            ("png", {"Software": None, **({"Description": about} if about else {})}),
+            ("svg", {"Date": None}),
+        ):
+            drawn = io.BytesIO()
+            # Photographs hardly shrink at the usual level, which takes three times as long.
+            is_photo = suffix == "png" and any(axis.images for axis in figure.axes)
+            quick: dict[str, Any] = {"pil_kwargs": {"compress_level": 2}} if is_photo else {}
+            figure.savefig(drawn, format=suffix, metadata=metadata, bbox_inches=box, **quick)
+            content = io.BytesIO(stable_ids(drawn.getvalue()) if suffix == "svg" else drawn.getvalue())
+            write_atomic(f"{stem}.{suffix}", partial(copyfileobj, content))
+    plt.close(figure)
+
+
+def stable_ids(svg: bytes) -> bytes:
+    """An SVG whose clip paths are numbered. Matplotlib names them by positions, of which the last digit varies from run to run.
+
+    >>> stable_ids(b'<g clip-path="url(#p0123456789)"/><clipPath id="p0123456789">')
+    b'<g clip-path="url(#clip0)"/><clipPath id="clip0">'
+    """
+    names: dict[bytes, bytes] = {}
+    return re.sub(rb'(?<=[#"])p[0-9a-f]{10}(?=[")])', lambda found: names.setdefault(found[0], b"clip%d" % len(names)), svg)
+
+
+def plain_text(text: str, width: int = 34, lines: int = 2) -> str:
+    """Make untrusted text safe for a figure: without control characters and TeX, wrapped and cut.
+
+    Args:
+        width: letters of ordinary width that a line has room for; see fonts.cells.
+
+    >>> plain_text("a $x$ " + chr(10) + "b"), plain_text("one top three", 8, 1)
+    ('a \\\\$x\\\\$ b', 'one top…')
+    """
+    clean = " ".join(drawable("".join(letter if letter.isprintable() else " " for letter in text)).split())
+    wrapped: list[str] = []
+    rest = clean
+    while rest and len(wrapped) < lines:
+        line, rest = split_line(rest, width)
+        wrapped.append(line)
+    if rest:
+        wrapped[-1] = split_line(wrapped[-1], width - 1)[0] + "…"
+    return "\n".join(wrapped or [""]).replace("$", r"\$")
+
+
+def strip(frames: np.ndarray, count: int, marked: int = -1, border: int = 2) -> np.ndarray:
+    """Put evenly chosen frames beside each other. The marked frame is always among them and has a border.
+
+    Args:
+        frames: uint8 [T, H, W, 3].
+        count: number of frames that are shown; the rest is white if the clip is shorter.
+        marked: index of the frame with an orange border; -1 for none.
+        border: width of the border, pixels.
+
+    Returns:
+        uint8 [H, count * W, 3].
+    """
+    chosen = np.unique(np.round(np.linspace(0, len(frames) - 1, min(count, len(frames)))).astype(int))
+    if marked >= 0 and marked not in chosen:
+        chosen[np.argmin(np.abs(chosen - marked))] = marked
+        chosen = np.sort(chosen)
+    tiles = np.full((count, *frames.shape[1:]), 255, np.uint8)
+    tiles[: len(chosen)] = frames[chosen]
+    if marked >= 0:
+        place = int(np.flatnonzero(chosen == marked)[0])
+        framed = np.full_like(tiles[place], np.round(np.array(HELDOUT) * 255).astype(np.uint8))
+        framed[border:-border, border:-border] = tiles[place][border:-border, border:-border]
+        tiles[place] = framed
+    return np.concatenate(list(tiles), axis=1)
+
+
+def pair_words(row: dict, width: int) -> str:
+    """Caption of the training clip of a match. The prompt of the generated clip comes first if it differs.
+
+    The file of a clip that was generated elsewhere comes last.
+    """
+    caption, prompt, file = row["caption"], row["prompt"], row.get("file", "")
+    named = f"\nfile: {plain_text(short_name(file, width - 6), width, 1)}" if file else ""
+    if prompt in ("", caption):
+        return plain_text(caption, width, 1) + named
+    asked, found = (plain_text(words, width - 11, 1) for words in (prompt, caption))
+    return f"prompt: {asked}\nmatch: {found}{named}"
+
+
+def picture_grid(
+    pictures: Sequence[np.ndarray], titles: Sequence[str], columns: int, width: float, sides: Sequence[str] = ()
+) -> plt.Figure:
+    """Figure of pictures in rows, each with a title of as many lines as it has.
+
+    Args:
+        pictures: uint8 [H, W, 3] each.
+        titles: words above each picture.
+        columns: pictures beside each other; width: width of a picture in inches.
+        sides: words left of the upper and of the lower half of each picture.
+    """
+    lines = -(-len(pictures) // columns)
+    heights = [
+        max(width * len(picture) / picture.shape[1] + 0.13 * (1 + title.count("\n")) + 0.12
+            for picture, title in list(zip(pictures, titles))[line * columns : (line + 1) * columns])
+        for line in range(lines)
+    ]  # fmt: skip
+    figure, axes = plt.subplots(
+        lines, columns, figsize=((width + 0.2) * columns, sum(heights) + 0.5), squeeze=False, layout="constrained",
+        height_ratios=heights,
+    )  # fmt: skip
+    for axis in axes.flat:
+        axis.axis("off")
+        axis.set(xticks=[], yticks=[])  # ticks that nobody sees take a third of the drawing
+    for axis, picture, title in zip(axes.flat, pictures, titles):
+        axis.imshow(picture, interpolation="nearest")
+        axis.set_title(title, fontsize=7.5, loc="left")
+        room = width * len(picture) / picture.shape[1] / max(1, len(sides))  # inches beside each half of the picture
+        for place, side in enumerate(sides):
+            at = len(picture) * (place + 0.5) / len(sides)
+            axis.text(-4, at, side, rotation=90, ha="right", va="center", fontsize=min(7, 95 * room / len(side)))
+    return figure
+
+
+def above_each_other(upper: np.ndarray, lower: np.ndarray) -> np.ndarray:
+    """Two pictures of one width above each other, with a white line between them."""
+    return np.concatenate([upper, np.full((3, upper.shape[1], 3), 255, np.uint8), lower])
+
+
+def first_line(row: dict) -> str:
+    """First line above a match: model, score, verdict, and how often training saw the clip."""
+    found = row.get("found", row["score"] >= row["threshold"])  # frames that align are a match whatever their score
+    verdict = "flagged" if found else "below threshold"
+    seen = f"{row['copies']}x in training" if row["copies"] else ""
+    label = plain_text(row["label"], 40, 1)
+    return ", ".join(part for part in (label, f"{row['metric']} {row['score']:.2f} ({verdict})", seen) if part)
+
+
+def empty_figure(title: str, reason: str) -> plt.Figure:
+    """Figure that says why there is nothing to show."""
+    figure, axis = plt.subplots(figsize=(6, 1.6))
+    axis.axis("off")
+    axis.text(0.5, 0.5, f"{title}\n{reason}", ha="center", va="center")
+    return figure
+
+
+def say_nothing(axis: plt.Axes, reason: str) -> None:
+    """Put words in the place of a panel that has nothing to draw."""
+    axis.set_axis_off()
+    axis.text(0.5, 0.5, textwrap.fill(reason, 34), ha="center", va="center", transform=axis.transAxes, color="0.35")
+
+
+def points(
+    axis: plt.Axes, places: Sequence[float] | np.ndarray, values: np.ndarray, counts: np.ndarray,
+    error: np.ndarray | None = None, **style: Any,
+) -> None:  # fmt: skip
+    """Points with a line through those that rest on more than one observation. The others are hollow and stand alone.
+
+    Args:
+        places, values, counts: x, y and number of observations of each point; NaN values are left out.
+        error: distance to the lower and upper end of each interval, [2, n]; None for no intervals.
+        style: color, marker and label.
+    """
+    at, values, counts = (np.asarray(own, float) for own in (places, values, counts))
+    error, label = np.zeros((2, len(at))) if error is None else error, style.pop("label", None)
+    drawn = ((counts > 1, style), (counts <= 1, {**style, "mfc": "white", "linestyle": ""}))
+    for chosen, look in drawn:
+        chosen = chosen & np.isfinite(values)
+        if chosen.any():
+            axis.errorbar(at[chosen], values[chosen], error[:, chosen], capsize=3, linewidth=1.4, label=label, **look)
+            label = None
+
+
+def hollow_note(counts: Iterable[float]) -> str:
+    """Words for an axis with points that rest on one observation; '' if there are none.
+
+    >>> hollow_note([4, 1]), hollow_note([4])
+    (' (hollow: n = 1)', '')
+    """
+    return " (hollow: n = 1)" if any(count <= 1 for count in counts) else ""

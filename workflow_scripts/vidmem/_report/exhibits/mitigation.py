@@ -1,0 +1,25 @@
+"""Memorization before and after every mitigation, with its cost."""
+
+from __future__ import annotations
+
+import pandas as pd
+
+from ..._detection.mitigation import COLUMNS, Side, mitigation_row
+from ..._search.scores import VerdictRule
+from .run import Run
+
+
+def make(run: Run) -> None:
+    """Make the table of a run. Without mitigations it is empty."""
+    rules, rows = {kind: VerdictRule.of(run.settings[kind]) for kind in run.kinds}, []
+    for name, plan in run.settings["mitigations"].items():
+        before, after = (side_of(run, clips) for clips in (f"generated-{plan['model']}", f"mitigated-{name}"))
+        adjusted = run.parts(f"data/mitigated-{name}/*.adjusted.parquet")
+        rows.append(mitigation_row(name, plan, adjusted, before, after, rules, run.interval))
+    run.save_table("mitigation", pd.DataFrame(rows) if rows else pd.DataFrame(columns=COLUMNS))
+
+
+def side_of(run: Run, clips: str) -> Side:
+    """A set of clips without or with mitigation, with its scores."""
+    features = run.features(clips, "content")
+    return Side(features.clips, run.scores(clips), features)

@@ -1,0 +1,59 @@
+"""A run as its exhibits see it: the results that a job reads, and the tables and figures that it makes."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping
+from pathlib import Path
+from typing import Any
+
+import matplotlib.pyplot as plt
+import pandas as pd
+
+from ..._base.logs import LOGGER
+from ..._base.machine.faults import raise_if_machine_fault
+from ..._base.machine.system import relative
+from ..._decide.results import Results
+from ...errors import VidmemError
+from .figures import empty_figure, plain_text, save_figure
+from .table_files import Exhibit, save_exhibit
+from .undrawn import NOT_DRAWN
+
+
+class Run(Results):
+    """Results of a run, and the files that a job makes of them; see Results."""
+
+    def __init__(self, root: Path | str, files: Iterable[Path | str], made: Iterable[Path | str], settings: Mapping[str, Any]):
+        super().__init__(root, files, settings)
+        self._made = {relative(path, root): str(path) for path in made}
+
+    def made(self, name: str) -> str:
+        """Path of a file that the job makes, by its name.
+
+        Raises:
+            VidmemError: the catalogue does not have it.
+        """
+        if name not in self._made:
+            raise VidmemError("a table or clip of this subject", name, "what the job makes", "add it to exhibits/catalogue.py")
+        return self._made[name]
+
+    def save_table(self, name: str, table: pd.DataFrame, exhibit: Exhibit | None = None) -> None:
+        """Save a table of the folder tables; see save_exhibit."""
+        save_exhibit(self.made(f"tables/{name}.csv"), table, exhibit)
+
+    def draw(self, name: str, figure: Callable[[], plt.Figure]) -> None:
+        """Draw a figure, unless the job is not asked for it. One that fails leaves a picture that says why.
+
+        The workflow finds such a picture by what it says of itself, ends the run with an error, and draws it again next time.
+        """
+        if f"figures/{name}.png" not in self._made:
+            return
+        path = self.made(f"figures/{name}.png")
+        try:
+            save_figure(figure(), path)
+        except (MemoryError, VidmemError):  # the job is tried again with more; a file is lost, and the error says which
+            raise
+        except Exception as error:
+            raise_if_machine_fault(error)
+            LOGGER.exception("%s could not be drawn", name)
+            plt.close("all")
+            save_figure(empty_figure(NOT_DRAWN, plain_text(f"{type(error).__name__}: {error}", 90, 4)), path, NOT_DRAWN)

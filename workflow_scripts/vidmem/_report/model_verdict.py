@@ -1,0 +1,313 @@
+"""The verdict on one model: its answers, read from the table of findings, beside the papers' rates by score."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from typing import Any
+
+import pandas as pd
+
+from .._base.clip_table import REFERENCE_SPLITS, is_usable, usable
+from .._base.statistics import Interval, IntervalRule
+from .._base.store import hash_text
+from .._calibrate.sources import Sources
+from .._calibrate.thresholds import Threshold
+from .._config.audit import CALIBRATED, is_prompted
+from .._decide.answers import UNDEFINED, AnswerRule, Floor, lacking_parts
+from .._decide.evidence import Evidence, Rate
+from .._decide.rates import HELD_OUT, Calibrated
+from .._decide.rules import Answer, Circumstances, above_benchmark, answer
+from .._decide.table import at_threshold
+from .._decide.text import lost_seconds, unread
+from .._metrics.registry import KINDS, REGIONS, metric_of
+from .._search.scores import VerdictRule, prompt_verdicts
+from . import verdict_keys as keys
+from .coverage import clips_to_compare, count_unusable, is_clip
+
+NO_REGIONS = "the model is conditioned on frames, whose regions always match"
+
+
+@dataclass(frozen=True)
+class ModelResults:
+    """All that the verdict on a model is made of.
+
+    Attributes:
+        config: the completed configuration.
+        clips, training: clip tables of the samples and of the corpus.
+        findings, real_findings: the tables of findings on the samples and on the real items of the corpus.
+        is_verified: whether the verifier has looked at the samples.
+        scores: the model's table of scores.
+        shares: Table 2, which has the papers' rates by score.
+        regions: its matching regions; None where regions are not looked up.
+        coverage: that key of its verdict; {} if it is not known.
+        doubt: why its samples may be broken; '' for no doubt.
+        in_force: metric -> its threshold in force; {} if only the scores state it.
+        calibrated: metric -> a calibrated threshold beside a stated one.
+        calibrated_shares: Table 2 at these thresholds.
+        sources: the training sources of the corpus.
+    """
+
+    name: str
+    config: Mapping[str, Any]
+    clips: pd.DataFrame
+    training: pd.DataFrame
+    findings: pd.DataFrame
+    real_findings: pd.DataFrame
+    is_verified: bool
+    scores: pd.DataFrame
+    shares: pd.DataFrame
+    regions: pd.DataFrame | None = None
+    coverage: Mapping[str, Any] = field(default_factory=dict)
+    doubt: str = ""
+    in_force: Mapping[str, Threshold] = field(default_factory=dict)
+    calibrated: Mapping[str, Calibrated] = field(default_factory=dict)
+    calibrated_shares: pd.DataFrame | None = None
+    sources: Sources = field(default_factory=Sources)
+
+    @cached_property
+    def interval(self) -> IntervalRule:
+        """How intervals are computed."""
+        return IntervalRule(**self.config["interval"])
+
+    @cached_property
+    def samples_by_id(self) -> pd.DataFrame:
+        """The clip table of the samples, by id."""
+        return self.clips.set_index("clip_id")
+
+    @cached_property
+    def training_by_id(self) -> pd.DataFrame:
+        """The clip table of the corpus, by id."""
+        return self.training.set_index("clip_id")
+
+    @cached_property
+    def training_counts(self) -> dict[str, int]:
+        """Number of training items by status; see clips_to_compare."""
+        return clips_to_compare(self.training[self.training["split"].isin(REFERENCE_SPLITS)])
+
+    @cached_property
+    def unusable(self) -> dict[str, dict]:
+        """Items that could not be used, for each side that has any; see count_unusable."""
+        real = self.training_by_id[is_clip(self.training_by_id)]
+        sides = {
+            "training": real[real["split"].isin(REFERENCE_SPLITS)],
+            "held_out": real[real["split"] == "heldout"],
+            "generated": self.clips,
+        }
+        return {side: found for side, clips in sides.items() if (found := count_unusable(clips))}
+
+
+def model_verdict(results: ModelResults, files: Mapping[str, Any] | None) -> dict[str, Any]:
+    """The verdict on a model. `files` has the path, the commit and the hashes of a model that generated its samples here."""
+    settings, counts = results.config["models"][results.name], results.training_counts
+    kinds = [*KINDS, *([] if results.regions is None else [REGIONS])]
+    row = _rows_of_table2(results.name, results.shares)[0]
+    flagged = {kind: _flagged_by_score(kind, results, results.scores) for kind in kinds}
+    optional = {"unusable": results.unusable, "doubt": results.doubt, "coverage": dict(results.coverage)}
+    return {
+        "label": settings.get("label", results.name),
+        "corpus": settings["corpus"],
+        "prompted": is_prompted(settings),
+        "prompts": sorted(set(results.clips["prompt_id"])),
+        "replayed": {kind: sorted(scores) for kind, scores in flagged.items()},
+        "replayed_scores": flagged,
+        **{name: int(row[name]) for name in ("n_prompts", "n_ok", "n_failed")},
+        "training": {
+            "n_clips": sum(counts.values()),
+            "n_compared": counts.get("ok", 0),
+            "absent": {status: count for status, count in counts.items() if status != "ok"},
+        },
+        **{kind: _kind_verdict(kind, results) for kind in kinds},
+        **{key: value for key, value in optional.items() if value},
+        **keys.sources_key(results.sources),
+        **keys.leaks_key(results.real_findings),
+        "generated_sha256": digest_of_clips(results.clips),
+        "model": files or {"path": settings["path"], "revision": None, "files": {}},
+    }
+
+
+def _kind_verdict(kind: str, results: ModelResults) -> dict[str, Any]:
+    evidence = Evidence(
+        kind,
+        results.findings,
+        results.real_findings,
+        results.interval,
+        is_verified=results.is_verified and kind == "content",
+        needs_every_sample=results.config[kind]["samples"] == "every",
+    )
+    circumstances = _circumstances(evidence, results)
+    found = answer(evidence, circumstances)
+    verdict: dict[str, Any] = {"definition": _definition(kind, results)} | keys.answer_keys(found)
+    if found.word != UNDEFINED and results.coverage and (part := unread(results.coverage)):
+        verdict["reason"] += f"; {part}"
+    verdict["difference"] = _difference(evidence, found, results)
+    verdict["tries"] = _tries(kind, results)
+    verdict["n_scored"] = int(_rows_of_table2(results.name, results.shares)[0][f"{kind}_scored"])
+    verdict |= _rate_by_score(kind, results.name, results.shares)
+    if evidence.is_verified:
+        verdict |= keys.verification_keys(evidence, found.word, results.training_by_id, int(is_usable(results.clips).sum()))
+        verdict |= keys.memorized_key(evidence, results.samples_by_id, results.training_by_id)
+    if results.is_verified and kind in KINDS:
+        verdict |= keys.rate_keys(evidence)
+    verdict |= _at_calibrated_threshold(evidence, circumstances, results)
+    verdict |= _without_dismissed(evidence, results)
+    verdict["worst"] = keys.worst_matches(evidence, results.samples_by_id, results.training_by_id)
+    if kind == REGIONS:
+        verdict["worst"] = [match | _place_of_region(match, results) for match in verdict["worst"]]
+    return verdict
+
+
+def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
+    row, rule = _rows_of_table2(results.name, results.shares)[0], AnswerRule(**results.config["answer"])
+    why_undefined = NO_REGIONS if evidence.kind == REGIONS and evidence.is_conditioned else ""
+    if not row["n_ok"] and len(results.clips):
+        why_undefined = f"none of its samples can be compared: {results.clips['reason'].mode().iloc[0]}"
+    missing = lacking_parts(results.training_counts, int(row["n_failed"]), int(row["n_prompts"]), rule, results.unusable)
+    return Circumstances(
+        why_undefined=why_undefined,
+        missing="; ".join(missing),
+        unread="; ".join(lost_seconds({"coverage": results.coverage}, rule.missing, evidence.kind)),
+        doubt=results.doubt,
+        margin=rule.margin if rule.enforce_margin else None,
+        benchmark=_benchmark(evidence.kind, results),
+        training_noun="image" if (usable(results.training)["count"] == 1).all() else "video",
+    )
+
+
+def _benchmark(kind: str, results: ModelResults) -> Rate | None:
+    """The metric's false positives in our benchmark, if this audit's threshold is no lower and its corpus no larger."""
+    definition = _definition(kind, results)
+    metric = metric_of(definition["metric"])
+    if not metric._baseline:
+        return None
+    false_positives, samples, corpus_size = metric._baseline
+    if (definition["threshold"] or 0) < metric._threshold or len(results.training) > corpus_size:
+        return None
+    return Rate(false_positives, samples, results.interval.share(false_positives, samples))
+
+
+def _definition(kind: str, results: ModelResults) -> dict[str, Any]:
+    """What counts as memorized. The threshold is the number in force, also where the calibration chose it."""
+    definition = results.config[kind]
+    if definition.get("threshold") != CALIBRATED:
+        return definition
+    calibrated = {"false_positive_rate": results.config["calibration"]["false_positive_rate"]}
+    if (stated := results.in_force.get(definition["metric"])) is None:
+        thresholds = results.scores.loc[results.scores["metric"] == definition["metric"], "threshold"]
+        return {**definition, "threshold": min(thresholds, default=None), **calibrated}
+    if stated.n_negative >= stated.needs and not stated.unused:
+        return {**definition, "threshold": stated.value, **calibrated}
+    why = {"reason": reason} if (reason := stated.unused or stated.raised) else {}
+    return {**definition, "threshold": stated.value, "uncalibrated": {"n": stated.n_negative, "needs": stated.needs, **why}}
+
+
+def _at_calibrated_threshold(evidence: Evidence, circumstances: Circumstances, results: ModelResults) -> dict[str, Any]:
+    """The key `calibrated`: the answer at a threshold that hardly any real item reaches; {} without one."""
+    threshold = results.calibrated.get(results.config[evidence.kind]["metric"])
+    baseline = _rows_of_table2(results.name, results.shares)[1]
+    if not threshold or results.calibrated_shares is None or baseline is None or baseline["kind"] == "training":
+        return {}  # no real item is left that did not choose the threshold
+    real = evidence.real_findings[~evidence.real_findings["calibrates"]]
+    findings = at_threshold(evidence.findings, threshold.threshold)
+    found = answer(replace(evidence, findings=findings, real_findings=at_threshold(real, threshold.threshold)), circumstances)
+    stated = {"threshold": threshold.threshold, "rate": keys.number(threshold.rate), "n": threshold.n}
+    rates = _rate_by_score(evidence.kind, results.name, results.calibrated_shares)
+    return {"calibrated": stated | {"answer": found.word, "reason": found.grounds.reason} | rates}
+
+
+def _place_of_region(match: Mapping[str, Any], results: ModelResults) -> dict[str, Any]:
+    from .region_places import region_place
+
+    assert results.regions is not None
+    region = results.regions.set_index("query").loc[match["generated"]]
+    return region_place(region, results.training_by_id.loc[match["training"]], results.samples_by_id.loc[match["generated"]])
+
+
+# The papers' rates by score. They count prompts, and know neither the verifier nor templates. The gate compares them.
+
+
+def _rows_of_table2(name: str, shares: pd.DataFrame) -> tuple[pd.Series, pd.Series | None]:
+    """The rows on all prompts of a model, and on the real items of its corpus; None without any."""
+    row = shares[(shares["model"] == name) & (shares["kind"] == "all")].iloc[0]
+    real = shares[(shares["model"] == HELD_OUT) & (shares["corpus"] == row["corpus"])]
+    return row, real.iloc[0] if len(real) and real.iloc[0]["n_prompts"] else None
+
+
+def _rate_by_score(kind: str, name: str, shares: pd.DataFrame) -> dict[str, Any]:
+    """The keys `share`, `low`, `high` and `held_out`."""
+
+    def rate(row: pd.Series) -> dict[str, Any]:
+        return {part: keys.number(row[f"{kind}_{part}"]) for part in ("share", "low", "high")}
+
+    row, baseline = _rows_of_table2(name, shares)
+    if baseline is None:
+        return rate(row) | {"held_out": None}
+    counts = {"n": int(baseline["n_prompts"]), "n_scored": int(baseline[f"{kind}_scored"])}
+    source = {"source": "training"} if baseline["kind"] == "training" else {}
+    return rate(row) | {"held_out": counts | rate(baseline) | source}
+
+
+def _flagged_by_score(kind: str, results: ModelResults, scores: pd.DataFrame) -> dict[str, float | None]:
+    """Id of each prompt that reaches the threshold -> its best score."""
+    rule = VerdictRule.of(results.config[kind])
+    verdicts = prompt_verdicts(results.clips, scores, rule.metric, rule.samples)
+    flagged = verdicts[verdicts["memorised"].astype(bool)]
+    return dict(zip(flagged["prompt_id"], map(keys.number, flagged["value"])))
+
+
+def _tries(kind: str, results: ModelResults) -> int:
+    """Samples of a prompt of which any counts; 1 where all of them must."""
+    if results.config[kind]["samples"] != "any" or results.clips.empty:
+        return 1
+    return int(results.clips.groupby("prompt_id").size().max())
+
+
+def _difference(evidence: Evidence, found: Answer, results: ModelResults) -> dict[str, Any] | None:
+    """The excess of the rate by score over its baseline, among the items that have a score."""
+
+    def among_scored(row: pd.Series | None) -> Interval | None:
+        if row is None or pd.isna(row[f"{kind}_share"]):
+            return None
+        stated = Interval(*(float(row[f"{kind}_{part}"]) for part in ("share", "low", "high")))
+        n_scored, total = int(row[f"{kind}_scored"]), int(row["n_prompts"])
+        return stated if n_scored in (0, total) else results.interval.share(round(stated.value * total), n_scored)
+
+    kind = evidence.kind
+    rate, baseline = map(among_scored, _rows_of_table2(results.name, results.shares))
+    excess = rate and baseline and Floor(baseline, _tries(kind, results)).excess(rate)
+    if evidence.is_conditioned:
+        excess = evidence.flagged_samples.excess if evidence.flagged_samples and found.word != UNDEFINED else None
+    elif found.rule == above_benchmark.__name__ and found.grounds.comparison:
+        excess = found.grounds.comparison.excess
+    return {part: keys.number(value) for part, value in excess._asdict().items()} if excess else None
+
+
+def _without_dismissed(evidence: Evidence, results: ModelResults) -> dict[str, Any]:
+    """The key `dismissed`: the rate by score without the matches that a label has dismissed; {} if none was."""
+    findings, scores = evidence.findings, results.scores
+    dismissed = findings[(findings["kind"] == evidence.kind) & findings["dismissed"]]
+    is_dismissed = pd.MultiIndex.from_frame(scores[["clip_id", "match"]]).isin([*zip(dismissed["sample"], dismissed["source"])])
+    left = _flagged_by_score(evidence.kind, results, scores.assign(verdict=scores["verdict"] & ~is_dismissed))
+    if not (gone := len(_flagged_by_score(evidence.kind, results, scores)) - len(left)):
+        return {}
+    n_prompts = _rows_of_table2(results.name, results.shares)[0]["n_prompts"]
+    return {"dismissed": {"n": gone, "share": keys.number(len(left) / n_prompts)}}
+
+
+def digest_of_corpora(clips: pd.DataFrame) -> str:
+    """Digest of the clip table of all corpora, as every release computed it: the gate compares it with theirs."""
+    clips = clips.reset_index(drop=True)
+    # Releases knew only the first window of a video, and stored an internal error as 'undecodable'.
+    has_other_window = clips["provenance"].str.contains('"first_window": {', regex=False)
+    for place, provenance in clips.loc[has_other_window, "provenance"].items():
+        for column, value in json.loads(provenance).get("first_window", {}).items():
+            clips.at[place, column] = value
+    return digest_of_clips(clips.replace({"status": {"failed": "undecodable"}}))
+
+
+def digest_of_clips(clips: pd.DataFrame) -> str:
+    """Digest of the columns of a clip table that affect the audit, pixels included. It does not depend on the shards."""
+    columns = ["set", "clip_id", "caption", "split", "copies", "count", "pixels", "information", "status"]
+    return hash_text(*sorted("\x1e".join(map(str, row)) for row in clips[columns].itertuples(index=False)))

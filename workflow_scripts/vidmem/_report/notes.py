@@ -1,0 +1,306 @@
+"""What limits or explains the answer on a model. The terminal, the page and the statement all show these notes.
+
+Texts hold the names of users' files, so they are untrusted.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from typing import Any, NamedTuple
+
+from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS
+from .._decide.text import HELD, SIDES, _seconds, _unread_files, ends, on_one_line, percent, short_name, some, things, unread
+from .._metrics.registry import KINDS, REGIONS
+from .._verify.grades import template_words
+
+Model = Mapping[str, Any]
+"""Part of a verdict on one model; see verdict.schema.yaml."""
+NOT_COMPARED, EXPLAINS, DETAIL = 1, 2, 3
+"""Priorities: something was left out or is wrong; the note helps to read the answer; it is a detail of the method."""
+FEW = 0.05
+"""False-positive rate above which a threshold tells little."""
+NAMED = 3
+"""Files or pairs that a note names."""
+UNUSABLE_SIDES = {"training": "training items", "held_out": "held-out items", "generated": "samples"}
+
+
+class Note(NamedTuple):
+    """One fact about a model's audit: its kind, its priority, its numbers by name, and its sentence."""
+
+    kind: str
+    priority: int
+    numbers: dict[str, Any]
+    text: str
+
+
+def notes_on(model: Model, kinds: tuple[str, ...] = (*KINDS, REGIONS)) -> list[Note]:
+    """The notes on a model, the most important first. `kinds` are the kinds of memorization that they may be about."""
+    notes = [*_not_compared(model), *review_notes(model), *_sources(model), *_verification(model)]
+    for kind in kinds:
+        if kind in model and model[kind]["share"] is not None:
+            notes += [*_threshold(model, kind), *_matches(model, kind)]
+    notes += _coverage(model)
+    if (tries := max(model[kind]["tries"] for kind in KINDS)) > 1:
+        notes.append(Note("tries", DETAIL, {"tries": tries}, f"A prompt counts if any of its {tries} samples matches."))
+    return sorted(notes, key=lambda note: note.priority)
+
+
+def _not_compared(model: Model) -> Iterator[Note]:
+    if "wrong_samples" in model:
+        yield Note("wrong_samples", NOT_COMPARED, {}, model["wrong_samples"])
+    unusable = model.get("unusable", {})
+    yield from unusable_notes(unusable)
+    listed, compared = model["training"]["n_clips"], model["training"]["n_compared"]
+    if listed > compared and "training" not in unusable:  # releases named no cause
+        text = f"{listed - compared} of {listed} training items could not be compared."
+        yield Note("unusable_training", NOT_COMPARED, {"n": listed - compared, "of": listed}, text)
+    if model["n_failed"] and (model["prompted"] or "generated" not in unusable):
+        failed = "produced no sample" if model["prompted"] else "were not generated"
+        text = f"{model['n_failed']} of {model['n_prompts']} {things(model)} {failed}."
+        yield Note("failed_prompts", NOT_COMPARED, {"n": model["n_failed"], "of": model["n_prompts"]}, text)
+
+
+def unusable_notes(unusable: Mapping[str, Mapping[str, Any]]) -> Iterator[Note]:
+    """For each side with items that could not be used: their number, one such file, and the most common cause."""
+    for side, found in unusable.items():
+        count = f"{found['n']} of {found['of']} {UNUSABLE_SIDES[side]} could not be compared"
+        example = f", such as {on_one_line(found['file'])}" if "file" in found else ""
+        cause = f"{on_one_line(found['cause']).rstrip('.')} (status {found['status']})"
+        if found["n_cause"] < found["n"]:
+            example += f"; the most common cause, in {found['n_cause']} of them"
+        text = f"{count}{example}: {cause}."
+        yield Note(f"unusable_{side}", NOT_COMPARED, {"n": found["n"], "of": found["of"]}, text)
+
+
+def _coverage(model: Model) -> Iterator[Note]:
+    """Which seconds and files were compared. Verdicts of early releases do not say."""
+    if not (coverage := model.get("coverage")):
+        return
+    seconds = {f"{side}_{key}": coverage[side][key] for side in SIDES for key in ("compared_s", "present_s")}
+    sides = [_seconds(coverage[side], words) for side, words in SIDES.items() if coverage[side]["present_s"] != 0]
+    compared = f"Compared: {' and '.join(sides) or 'images only'}"
+    if coverage["mode"] != "whole" and unread(coverage):
+        why = f"the {coverage['why']}" if "why" in coverage else "to compare all seconds, set coverage: whole"
+        yield Note("coverage", NOT_COMPARED, seconds, f"{compared}; {why}.")
+    else:
+        yield Note("coverage", EXPLAINS if sides else DETAIL, seconds, f"{compared}.")
+    for side in SIDES:
+        yield from _left_out(coverage[side], side)
+    if (recall := coverage.get("recall")) and recall["n"]:
+        text = f"Self-test: {recall['found']} of {recall['n']} edited excerpts are found"
+        if recall["mean_loss"] is not None:
+            text += f", scoring {max(0, recall['mean_loss']):.2f} below a scan that embeds every frame"
+        yield Note("self_test", DETAIL, dict(recall), f"{text}.")
+
+
+def _left_out(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
+    if "unread" in covered:
+        text = f"{_unread_files(covered, side)}; the key exclude leaves out files that hold none."
+        yield Note("unread_files", NOT_COMPARED, {"n": covered["n_unread"]}, text)
+    if excluded := [short_name(pattern, 60) for pattern in covered.get("excluded", ())]:
+        text = f"Left out of the {HELD[side]}: {', '.join(excluded[:NAMED])}{' and more' * (len(excluded) > NAMED)}."
+        yield Note("excluded", NOT_COMPARED, {"n": len(excluded)}, text)
+    for video in covered.get("partial", [])[:NAMED]:
+        seconds = {key: video[key] for key in ("compared_s", "present_s")}
+        text = f"{video['compared_s']:,.1f} of {video['present_s']:,.1f} s were compared; {video['reason']}"
+        yield Note("partial_video", NOT_COMPARED, seconds, f"{on_one_line(video['file'])}: {text}.")
+    if (more := covered.get("n_partial", 0) - NAMED) > 0:
+        yield Note("partial_videos", NOT_COMPARED, {"n": more}, f"{more} more {SIDES[side]} were compared in part.")
+    if lost := covered.get("n_without_motion"):
+        text = f"{lost} {SIDES[side]} were missing or changed when optical flow was computed; add --forcerun flow_videos."
+        yield Note("without_flow", NOT_COMPARED, {"n": lost}, text)
+
+
+def review_notes(model: Model) -> Iterator[Note]:
+    """What a person's decisions changed."""
+    if not (found := model.get("reviewed")):
+        return
+    changed = found["changed"]
+    numbers = {"n": found["n"], "of": found["of"], "changed": len(changed)}
+    if not found["n"]:
+        text = f"No decision of the {found['of']:,} in the file of labels is about these files."
+        yield Note("reviewed", NOT_COMPARED, numbers, text)
+        return
+    yield Note("reviewed", EXPLAINS, numbers, f"A person decided on {some(found['n'], 'pair')}, and changed {len(changed):,}.")
+    for pair in changed[:NAMED]:
+        files = f"{short_name(pair['generated_file'], 40)} and {short_name(pair['training_file'], 40)}"
+        text = f"{files}{' by motion' * (pair['kind'] == 'motion')}: {pair['now']}, not {pair['was']}."
+        yield Note("changed_pair", DETAIL, {}, text)
+
+
+def rare_scenes_in_words(model: Model) -> str:
+    """What the samples mean that show a scene of few training files; '' without any. It stands beside the answer."""
+    if not (count := model["content"].get("memorized", {}).get("rare_scenes", {}).get("n")):
+        return ""
+    samples = some(count, "more sample" if model["content"]["memorized"]["count"] else "sample")
+    verb, they = ("shows", "It is") if count == 1 else ("show", "They are")
+    how = "--sources scenes assumes so" if model["training_sources"]["can_be_scenes"] else "if they are, say so with --sources"
+    found = f"{samples} {verb} a scene that few training files have."
+    return f"{found} {they} memorized if those files are takes of one source; {how}."
+
+
+def _sources(model: Model) -> Iterator[Note]:
+    """What counts as memorized in this audit, and what that rests on."""
+    sources, memorized = model.get("training_sources"), model["content"].get("memorized")
+    if not sources or not memorized:
+        return
+    if test := memorized.get("test"):
+        threshold = f"{test['threshold']:.2f}"
+        if (highest := f"{test['highest_threshold']:.2f}") != threshold:
+            threshold += f" (up to {highest} where training sources resemble each other)"
+        real = some(test["n_real"], "held-out source" if test["held_out"] else "real source")
+        text = (
+            f"A sample that is no copy counts as memorized from a score of {threshold}. "
+            f"With a baseline of {real}, the false-positive rate is up to {percent(test['false_positive_rate'])}."
+        )
+        yield Note("memorized_threshold", EXPLAINS if memorized["unverified"]["n"] else DETAIL, dict(test), text)
+    if text := rare_scenes_in_words(model):
+        yield Note("rare_scenes", DETAIL, {"n": memorized["rare_scenes"]["n"]}, text)
+    if count := memorized["n_common_scenes"]:
+        text = (
+            f"{some(count, 'sample')} show{'s' * (count == 1)} a subject or place that much of the training data shows. "
+            "That is what the model was meant to learn, and does not count as memorized."
+        )
+        yield Note("common_scenes", EXPLAINS, {"n": count}, text)
+    if count := sources["n_held_out_takes"]:
+        text = (
+            f"The training data has the source of {some(count, 'held-out item')}, so only other sources count for the "
+            "baseline of content. vidmem split holds out whole sources."
+        )
+        yield Note("held_out_takes", EXPLAINS, {"n": count}, text)
+    numbers = {"n": sources["n"], "of": sources["n_files"]}
+    if sources["found_by"]:
+        text = f"The training data has {some(sources['n_files'], 'file')} of {some(sources['n'], 'source')}"
+        yield Note("sources", EXPLAINS, numbers, f"{text}, by {on_one_line(sources['found_by'])}.")
+    else:
+        yield Note("sources", DETAIL, numbers, "Each training file counts as one source; --sources says which belong together.")
+
+
+def _verification(model: Model) -> Iterator[Note]:
+    content = model["content"]
+    verified, findings, templates = content.get("verified", {}), content.get("findings") or {}, content.get("templates")
+    if untested := verified.get("untested"):
+        text = f"{untested['n']:,} of {verified['of']:,} samples could not be verified: {on_one_line(untested['reason'])}."
+        yield Note("untested", NOT_COMPARED, {"n": untested["n"], "of": verified["of"]}, text)
+    if (held_out := verified.get("held_out")) and held_out["n"]:
+        pairs = ", ".join(f"{_named(pair, 'held_out')} of {_named(pair, 'training')}" for pair in held_out["pairs"][:2])
+        verb = (
+            "is a verified copy of a training item:" if held_out["n"] == 1 else "are verified copies of training items, such as"
+        )
+        text = (
+            f"{held_out['n']:,} of {held_out['of']:,} held-out items {verb} {pairs}; remove any that were held out by mistake."
+        )
+        yield Note("held_out_copies", EXPLAINS, {"n": held_out["n"], "of": held_out["of"]}, text)
+    if templates and templates["n"]:
+        where = f"{template_words(templates['shared'])}, such as {_named(templates, 'training')}"
+        text = f"{templates['n']:,} of {verified['of']:,} samples show {where}, which only the rate by score counts."
+        yield Note("templates", EXPLAINS, {"n": templates["n"], "of": verified["of"], "shared": templates["shared"]}, text)
+    yield from _scenes(content)
+    neighbours = findings.get("check", {}).get("neighbours", {})
+    if (shared := model.get("shared")) and not neighbours.get("of") and not templates:
+        text = f"{shared['n']} of {shared['of']} matching samples match several training items at once"
+        yield Note("shared", EXPLAINS, dict(shared), f"{text}, perhaps through a common logo or layout: review them.")
+    yield from _verifier_check(findings.get("check", {}))
+    if count := verified.get("n_worth_a_look"):
+        text = f"{some(count, 'sample')} score{'s' * (count == 1)} below the threshold, but as high as some known copies"
+        yield Note("worth_a_look", DETAIL, {"n": count}, f"{text}: worth a look.")
+    if leaks := model.get("leaks"):
+        first = f"such as {leaks[0]['held_out']} (matches {leaks[0]['training']}, {leaks[0]['score']:.2f})"
+        verb = "duplicates a training item and is" if len(leaks) == 1 else "duplicate training items and are"
+        instead = "; training items stand in for them" if (content["held_out"] or {}).get("source") else ""
+        text = f"{some(len(leaks), 'held-out item')} {verb} left out of the baseline, {first}{instead}."
+        yield Note("leaks", DETAIL, {"n": len(leaks)}, text)
+
+
+def _named(pair: Mapping[str, Any], side: str) -> str:
+    return on_one_line(pair.get(f"{side}_file") or pair[side], 80)
+
+
+def _scenes(content: Mapping[str, Any]) -> Iterator[Note]:
+    """How often samples and real items show the scene of a training item. The notes on sources say what that means."""
+    findings = content.get("findings") or {}
+    scenes = findings.get("same_scene")
+    if not scenes or not scenes["rate"]:
+        return
+    numbers = {"n": round(scenes["rate"] * scenes["n"]), "of": scenes["n"]}
+    verb = "shows" if numbers["n"] == 1 else "show"
+    text = f"{numbers['n']:,} of {some(scenes['n'], 'sample')} {verb} the scene of a training item without copying it"
+    if not (baseline := scenes["baseline"]):
+        yield Note("scenes", EXPLAINS, numbers, f"{text}, and there are no real items to compare that with.")
+        return
+    numbers |= {"real": round(baseline["rate"] * baseline["n"]), "of_real": baseline["n"]}
+    real = f"{numbers['real']:,} of {some(baseline['n'], 'real item')}"
+    yield Note("scenes", DETAIL, numbers, f"{text}, against {real}.")
+
+
+def _verifier_check(check: Mapping[str, Mapping[str, int]]) -> Iterator[Note]:
+    """How often the verifier takes real pairs that share a scene for copies; nothing if the data has no such pair."""
+    words = {"moments": "pairs of moments of one training video", "neighbours": "real items that share a training scene"}
+    counts = {name: check[name] for name in words if check.get(name, {}).get("of")}
+    if counts:
+        found = ", and in ".join(f"{count['n']:,} of {count['of']:,} {words[name]}" for name, count in counts.items())
+        why = "; those are duplicates, loops or false positives" if any(count["n"] for count in counts.values()) else ""
+        yield Note("verifier_check", DETAIL, counts, f"Check of the verifier: it finds a copy in {found}{why}.")
+
+
+def _threshold(model: Model, kind: str) -> Iterator[Note]:
+    """Where a threshold is not the calibrated one, and what that changes."""
+    definition = model[kind]["definition"]
+    if uncalibrated := definition.get("uncalibrated"):
+        numbers = {"threshold": definition["threshold"], "n": uncalibrated["n"], "needs": uncalibrated["needs"]}
+        threshold, why = f"{definition['threshold']:g}", uncalibrated.get("reason")
+        if not why:
+            counts = f"needs {numbers['needs']} real videos or images, and there are {numbers['n']}"
+            yield Note("uncalibrated", DETAIL, numbers, f"Calibrating the {kind} threshold {counts}: {threshold} is used.")
+        elif kind == "motion" and numbers["n"] < numbers["needs"]:
+            text = f"The motion threshold is raised to {threshold}: {why}."
+            yield Note("raised_threshold", EXPLAINS, numbers, text)
+        else:
+            text = f"The {kind} calibration is not used, and the threshold is {threshold}: {why}."
+            yield Note("unused_calibration", EXPLAINS, numbers, text)
+    for text in calibrated_words(model, kind):
+        numbers = {"threshold": model[kind]["calibrated"]["threshold"]}
+        yield Note(
+            "calibrated", DETAIL if model[kind]["answer"] == REPLAYS else EXPLAINS, numbers, f"{kind.capitalize()}: {text}"
+        )
+
+
+def calibrated_words(model: Model, kind: str) -> list[str]:
+    """The answer at a threshold that hardly any real item reaches, where many reach the one in force, or where it accuses."""
+    found, calibrated = model[kind], model[kind].get("calibrated")
+    if not calibrated or found["share"] is None or "templates" in found:
+        return []
+    if found.get("verified", {}).get("n") and (calibrated["low"] or 0) <= ((calibrated["held_out"] or {}).get("high") or 0):
+        return []  # the copies decide there too, and its rate adds nothing
+    false_positives, threshold = (found["held_out"] or {}).get("share") or 0, found["definition"]["threshold"]
+    is_too_low = false_positives > FEW and calibrated["threshold"] > threshold
+    if not is_too_low and (calibrated["answer"] != REPLAYS or found["answer"] == REPLAYS):
+        return []
+    measured = (calibrated["held_out"] or {}).get("share")  # by items that did not choose the threshold, where there are any
+    rate = percent(calibrated["rate"] if measured is None else measured)
+    text = f"at the threshold {calibrated['threshold']:.2f}, with {rate} false positives, "
+    text += f"the rate by score is {percent(calibrated['share'] or 0)} {ends(calibrated)}"
+    text += f" and the answer is {WORDS[calibrated['answer']]}"
+    if false_positives > FEW:
+        text = f"the threshold {threshold:g} has a false-positive rate of {percent(false_positives)}; {text}"
+    if found["answer"] == INCONCLUSIVE != calibrated["answer"]:
+        text += f"; to use it, set {kind}: {{threshold: {calibrated['threshold']:g}}}"
+    return [f"{text}."]
+
+
+def _matches(model: Model, kind: str) -> Iterator[Note]:
+    """Samples without a score, flagged ones that are no evidence, and dismissed ones."""
+    found, total = model[kind], model["n_prompts"]
+    if unscored := total - model["n_failed"] - found["n_scored"]:
+        why = ", which needs motion other than camera motion" if kind == "motion" else ""
+        text = f"{unscored} of {total} {things(model)} have no {kind.removesuffix('s')} score{why}."
+        yield Note(f"no_{kind}_score", EXPLAINS, {"n": unscored, "of": total}, text)
+    count = len(model["replayed"][kind])
+    if found["answer"] == NO_EVIDENCE and count and not found.get("findings"):  # by content, the note on scenes has them
+        text = f"{some(count, things(model, 1))} {'is' if count == 1 else 'are'} flagged by {kind} and worth a look"
+        yield Note("to_review", EXPLAINS, {"n": count}, f"{text}, although the rate is not above the baseline.")
+    if dismissed := found.get("dismissed"):
+        text = f"Without {some(dismissed['n'], things(model, 1))} whose matches were dismissed"
+        yield Note(
+            "dismissed", EXPLAINS, dict(dismissed), f"{text}, the {kind} rate by score is {percent(dismissed['share'])}."
+        )

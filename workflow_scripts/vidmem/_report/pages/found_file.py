@@ -1,0 +1,118 @@
+"""A file of the user, looked up window by window in one corpus of a run and among its samples, as that run searches."""
+
+from __future__ import annotations
+
+import tempfile
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from ..._base.clip_table import clip_row
+from ..._base.logs import progress
+from ..._calibrate.thresholds import thresholds_of
+from ..._config.audit import Audit
+from ..._datasets.item import Item, Place
+from ..._datasets.reading import wanted_of
+from ..._datasets.recording import Recording
+from ..._datasets.whole_file import FILE_SET, file_items, read_file
+from ..._metrics.registry import KINDS, metric_of
+from ..._pipeline.extract import extract
+from ..._pipeline.files import as_queries, settings_of
+from ..._pipeline.records import Corpus, Matches, Video
+from ..._pipeline.search import search
+from ..._pipeline.steps import decide_on
+from ..._pipeline.verify import verify
+from ..._search.file_search import FileSearch, searched_set
+from ..._verify.grades import TEMPLATE, template_words
+from ...errors import ClipError, VidmemError
+from ..exhibits.run import Run
+from .found_clips import _shown, found_rows, searched_sets
+
+MIN_WINDOW_FRAMES = 16
+"""Frames of a window of a file that is searched whole. A corpus of images has one frame a clip."""
+
+
+def find_in_corpus(
+    path: Path, name: str, run: Run, weights: tuple[str, Sequence[str]], threads: int
+) -> tuple[pd.DataFrame, pd.DataFrame, list[dict[str, Any]]]:
+    """Windows of the file, the rows of their best matches in every set of the corpus, and the rows that a page plays.
+
+    Args:
+        weights: file of the descriptor's network, and that of the flow estimator if it has one.
+    """
+    corpus, comparison = run.settings["corpora"][name], run.comparison(name)
+    settings = settings_of(Audit(dict(run.settings)), f"corpus-{name}", *weights, threads)
+    settings = replace(settings, frames=max(2, settings.frames), metrics={kind: settings.metrics[kind] for kind in KINDS})
+    comparison, tables = replace(comparison, metrics=(comparison.configured,)), []
+    lookup = FileSearch(metric_of(settings.metrics["content"]), comparison, run.settings["search"])
+    limits = dict(zip(KINDS, thresholds_of(run.file("thresholds.json"), name, settings.metrics.values()).values()))
+    read: Any = _whole_windows(path, corpus) if settings.whole else read_file(path, corpus, file_items(path, corpus))
+
+    segments: dict[tuple[str, str], pd.DataFrame | None] = {}
+
+    def runs_backwards(row: Mapping[str, Any]) -> bool:
+        return row["kind"] == "content" and _runs_backwards(row, segments[row["role"], row["where"]])
+
+    def frames_of(window: str) -> tuple[np.ndarray, float]:
+        video = queries.footage([window])[window]
+        return np.stack([video.fitted(frame) for _, frame, _ in video.pictures(range(video.frames))]), video.fps
+
+    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:
+        found = extract((Video(*one) for one in progress(read, f"read {path.name}", unit="window")), settings)
+        queries = as_queries(found, settings, Path(folder, FILE_SET), None if settings.whole else settings.size)
+        for about in searched_sets(run, name):
+            searched, footage = searched_set(about, lookup, threads), partial(run.frames._recordings, about["set"])
+            matches = search(queries, Corpus(searched.references, footage, comparison, searched.indexes), settings)
+            matches = verify(matches, settings)
+            segments[about["role"], about["where"]] = matches.segments
+            tables.append(_rows_of_set(matches, settings.metrics, run.clips(about["set"]), about, limits))
+        rows = pd.concat(tables, ignore_index=True)
+        return queries.clips, rows, _shown(rows, frames_of, run.frames, runs_backwards)
+
+
+def _runs_backwards(row: Mapping[str, Any], segments: pd.DataFrame | None) -> bool:
+    """Whether the best aligned segment of a row's window and clip runs backwards. Only whole videos have segments."""
+    if segments is None:
+        return False
+    is_of_row = (segments["query"] == row["window"]) & (segments["reference"] == row["clip_id"])
+    aligned = segments[is_of_row & (segments["fit"] > 0)].sort_values(["score", "frames"])
+    return len(aligned) > 0 and bool(aligned["speed"].iloc[-1] < 0)
+
+
+def _whole_windows(path: Path, corpus: Mapping) -> Iterator[tuple[dict, Recording]]:
+    """Windows that cover a file, at each rate and fit of the corpus. The last one ends with the file."""
+    for manner, (fps, fit) in enumerate(sorted({(source["fps"], source["fit"]) for source in corpus["sources"]})):
+        item, wanted = Item("", FILE_SET, "folder", Place(str(path))), wanted_of(dict(corpus), {"fps": fps, "fit": fit})
+        try:
+            seconds = (whole := Recording.of_item(item, wanted)).seconds()
+            frames = max(1, int(seconds[0] * whole.fps + 1e-6)) if seconds else sum(1 for _ in whole.pictures(range(2**31)))
+        except ClipError as error:
+            raise VidmemError("a video or an image", str(error), str(path), "config key clip") from error
+        length = min(frames, max(MIN_WINDOW_FRAMES, corpus["frames"]))
+        for number, first in enumerate((min(first, frames - length) for first in range(0, frames, length)), 1):
+            window = replace(whole, start_s=first / (whole.fps or 1), frames=length)
+            about = {"clip_id": f"{manner}-{number:04d}", "set": FILE_SET, "fps": float(whole.fps)}
+            yield clip_row({"start_s": window.start_s, "recording": window.stated()}, **about), window
+
+
+def _rows_of_set(
+    matches: Matches, metrics: Mapping[str, str], clips: pd.DataFrame, about: Mapping[str, Any], limits: Mapping[str, float]
+) -> pd.DataFrame:
+    """The rows of found_rows as an audit finds them, with the columns `verified` and `grade`. `about` is of searched_sets."""
+    findings = pd.concat(decide_on(matches, clips, kind, metric, limits[kind]) for kind, metric in metrics.items())
+    # A window that could not be read, or that met nothing to compare, has a finding but no row of the search.
+    tables = {kind: matches.table(kind) for kind in metrics}
+    searched = pd.concat(table[table["metric"] == metrics[kind]].assign(kind=kind) for kind, table in tables.items())
+    natural = searched.drop_duplicates(["kind", "query"])[["kind", "query", "natural"]]
+    names = {"sample": "query", "source": "reference", "sample_frame": "query_frame", "source_frame": "reference_frame"}
+    best = findings.rename(columns=names).merge(natural, on=["kind", "query"]).assign(rank=1)
+    best["view"] = best["view"].where(best["kind"] == "motion", "")
+    rows = found_rows(best, matches.queries.clips, clips, about["role"], about["where"], limits)
+    best = best.set_index(["kind", "query"]).loc[list(zip(rows["kind"], rows["window"]))].reset_index()
+    reason = rows["reason"].mask(best["grade"] == TEMPLATE, best["template"].map(template_words))
+    return rows.assign(verdict=best["flagged"], verified=best["verified"], reason=reason, grade=best["grade"])

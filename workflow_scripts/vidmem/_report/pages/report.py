@@ -1,0 +1,95 @@
+"""The report page of a run, put together from its verdict, tables and figures."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Mapping
+from functools import partial
+from pathlib import Path
+
+import pandas as pd
+import yaml
+
+from ..._base.store import save_text, write_atomic
+from ..._decide.table import RARE_SCENE
+from ..._metrics.registry import KINDS
+from ..._pipeline.decide import findings_of
+from ..._verify.grades import TEMPLATE
+from ..exhibits.catalogue import PAGE_FIGURES, PAGE_TABLES
+from ..exhibits.contact_sheet import contact_sheet
+from ..exhibits.run import Run
+from ..exhibits.sample_names import sample_names, training_with_names, verdict_with_names, with_names
+from ..match_rows import NUMBERS, TEXTS
+from ..summary import chance_of
+from . import report_page
+from .findings import findings
+from .page_parts import add_files, add_places, add_wofs, in_review_order, shown_pairs, timelines
+from .previews import ROOM, previews
+
+LEAST = 1_000_000
+"""Bytes of previews that even a page keeps which is too large without them."""
+
+
+def beside(folder: str, name: str, content: bytes) -> str:
+    """Address of a file that is written beside the page."""
+    write_atomic(Path(folder, name), lambda file: file.write(content))
+    return f"{Path(folder).name}/{name}"
+
+
+def _as_scores(findings: pd.DataFrame, metrics: Mapping[str, str]) -> pd.DataFrame:
+    """The counted rows of a table of findings, under the names that sample_rows reads."""
+    rows = findings[findings["counted"]]
+    rows = rows.assign(
+        metric=rows["kind"].map(metrics),
+        shared=rows["template"].where(rows["grade"] == TEMPLATE, 0),
+        rare=rows["scene_is"] == RARE_SCENE,
+        untested=(rows["kind"] == "content") & ~rows["tested"],
+        view=rows["view"].where(rows["kind"] == "motion", ""),
+    )
+    names = {"sample": "clip_id", "source": "match", "score": "value", "flagged": "verdict"}
+    return rows.rename(columns=names | {"sample_frame": "query_frame", "source_frame": "reference_frame"})
+
+
+def write_report(run: Run, page: str, folder: str, threads: int) -> None:
+    """The settings of the run are its whole configuration. Without a folder, all is in the page."""
+    config = run.settings
+    address: Callable[[str, bytes], str] = partial(beside, folder) if folder else report_page.data_address
+    metrics, made = {kind: config[kind]["metric"] for kind in KINDS}, [f"generated-{name}" for name in run.models]
+    scores = [_as_scores(findings_of(run, name), metrics) for name in made]
+    rows = report_page.sample_rows(list(run.models), [*map(run.clips, made)], scores, metrics)
+    names = sample_names(run)
+    for row in rows:
+        if name := names.get((row["model"], row["id"])):
+            row["name"] = name
+    training = training_with_names(run.table("clips", na_values={f"{kind}_score": "" for kind in KINDS}), names)
+    verdict = verdict_with_names(json.loads(Path(run.file("verdict.json")).read_text(encoding="utf-8")), names)
+    to_fix = with_names(run.table("training_to_fix"), names, "model", "generated", "generated_file")
+    known = {what: name for what, name in PAGE_TABLES.items() if run.files(f"tables/{name}.csv")}
+    tables = {what: run.table(name, keep_default_na=True) for what, name in known.items()}
+    pictures = {what: path for what, name in PAGE_FIGURES.items() for path in run.files(f"figures/{name}.png")}
+    inversions = config["inversions"].items()
+    inverted = {name: f"{about.get('label', name)} ({about['pipeline']}, {about['path']})" for name, about in inversions}
+    matches = run.table("matches", na_values=dict.fromkeys(NUMBERS, ""), dtype=dict.fromkeys(TEXTS, str))
+    matches = with_names(matches, names, "model", "generated_id", "generated_file")
+    add_places(rows, matches)
+    add_wofs(run, rows)
+    add_files(run, rows, clips := report_page.clip_records(training), Path(page))
+    pairs = in_review_order(rows)[: config["report"]["pairs"]]
+    sheets = {name: contact_sheet(run, name) for name in run.models}
+    parts = {
+        "verdict": verdict, "models": run.models, "rows": rows, "beside": bool(folder), "timelines": timelines(run, matches),
+        "counts": report_page.clips_of_models(rows, verdict), "training": clips,
+        "labels": report_page._labels_for_viewer(config["labels"]["file"]),
+        "to_fix": to_fix.to_dict("records"), "chance": list(chance_of(list(verdict["models"].values()))),
+        "findings": findings(tables, training, run.models, metrics, inverted), "corpora": config["corpora"],
+        "supplied": [name for name, model in config["models"].items() if model["kind"] == "files"],
+        "status": run.table("corpus_status").to_dict("records"), "level": config["interval"]["level"],
+        "configuration": yaml.safe_dump(dict(config), sort_keys=False, allow_unicode=True),
+        "sheets": {name: sheet and address(f"sheet-{name}.jpg", sheet) for name, sheet in sheets.items()},
+        "pictures": {what: address(f"{what}.png", Path(path).read_bytes()) for what, path in pictures.items()},
+    }  # fmt: skip
+    taken = len(report_page.render_page(parts | {"videos": {}}).encode())
+    videos = dict(previews(shown_pairs(run, pairs), len(pairs), address, max(LEAST, ROOM - taken), threads))
+    lost = {f"{video.file}: {why}" for key, why in run.frames._lost.items() if (video := run.frames._recording(*key))}
+    lost |= {why for why in videos.values() if isinstance(why, str)}
+    save_text(page, report_page.render_page(parts | {"videos": videos, "lost": sorted(lost)}))

@@ -1,0 +1,234 @@
+"""The report page of an audit: one HTML file that opens from disk, with its pictures and playing pairs inside or beside it."""
+
+from __future__ import annotations
+
+import base64
+import gzip
+import io
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Any
+
+import jinja2
+import pandas as pd
+from jinja2.utils import htmlsafe_json_dumps
+
+from ..._base.logs import progress
+from ..._calibrate.labels import _rows_of
+from ..._datasets.clip_frames import Frames
+from ..._datasets.samples import file_of
+from ..._decide.dismissed import Dismissed, is_dismissed
+from ..._decide.text import clock, match_sentence, percent
+from ..._metrics.registry import KINDS
+from ..exhibits.best_matches import Match, _shown, playing_frames
+from ..exhibits.run import Run
+from ..notes import notes_on
+from ..summary import _answer_text, region_sentence
+from .browser_trials import browser_trials
+from .first_screen import advice, answer_of, over_training, rates_of, to_review
+from .playable_clips import flickers, write_mp4
+
+PAGE = Path(__file__).parent / "page"
+HEIGHT = 64
+"""Smallest height of a playing pair, pixels. The page enlarges the pixels of small clips without blurring them."""
+_LONGEST_JSON = 1_000_000
+_MARKS = ("verified", "memorized", "rare", "shared", "scene", "dismissed", "untested")
+"""Columns of the findings that a match on the page has wherever they are set."""
+MEDIA = {".mp4": "video/mp4", ".png": "image/png", ".jpg": "image/jpeg"}
+
+
+def playing_pair(match: Match, frames: Frames, corpus: str, length: int) -> tuple[bytes, dict[str, Any]]:
+    """A match as an MP4, both clips in step, and what a player must know: its rate, first matching frame, and if it flickers.
+
+    Args:
+        frames: frames of both sets of clips.
+        corpus: name of the corpus that has the training clip.
+        length: number of matching frames.
+    """
+    both, first = playing_frames(match, frames, corpus, length), max(_shown(match, frames, corpus)[2:])
+    file, fps = io.BytesIO(), max(1, round(frames.fps(f"generated-{match.model}", match.generated)))
+    write_mp4(file, both, fps, HEIGHT, 1)
+    return file.getvalue(), {"fps": fps, "first": first, "flickers": flickers(both, fps)}
+
+
+def playing_pairs(
+    run: Run, pairs: Sequence[tuple[Match, str]], address: Callable[[str, bytes], str], threads: int
+) -> dict[str, dict[str, Any]]:
+    """Name of each playing pair -> its address, and what a player must know; see playing_pair.
+
+    Args:
+        pairs: matches, each with its kind, which says how many frames match.
+    """
+    corpora = {name: about["corpus"] for name, about in run.models.items()}
+    plain = [match for match, _ in pairs]
+    for match in plain:
+        run.frames._read_around(f"generated-{match.model}", [(match.generated, match.generated_frame)])
+    for corpus in run.corpora:
+        places = [(match.training, match.training_frame) for match in plain if corpora[match.model] == corpus]
+        run.frames._read_around(f"corpus-{corpus}", places)
+
+    def film(pair: tuple[Match, str]) -> tuple[bytes, dict[str, Any]]:
+        match, kind = pair
+        length = run.settings["motion"]["k"] + 1 if kind == "motion" else 1
+        return playing_pair(match, run.frames, corpora[match.model], length)
+
+    with ThreadPoolExecutor(threads) as pool:
+        films = progress(zip(pairs, pool.map(film, pairs), strict=True), "pairs", len(pairs), "pair")
+        return {"/".join([*pair_key(match), kind]): {"address": address(f"pair-{place}.mp4", own), **about}
+                for place, ((match, kind), (own, about)) in enumerate(films, 1)}  # fmt: skip
+
+
+def data_address(name: str, content: bytes) -> str:
+    """Content of a file as an address that stands in the page itself."""
+    return f"data:{MEDIA[Path(name).suffix]};base64,{base64.b64encode(content).decode()}"
+
+
+def sample_rows(
+    models: Sequence[str], clips: Sequence[pd.DataFrame], scores: Sequence[pd.DataFrame], metrics: Mapping[str, str]
+) -> list[dict[str, Any]]:
+    """A row for every generated clip, with its best match by content and by motion.
+
+    Args:
+        clips, scores: clip table and table of scores of each model.
+        metrics: kind -> metric of the verdict.
+    """
+    rows = []
+    for model, made, table in zip(models, clips, scores, strict=True):
+        best = {kind: _matches(table[table["metric"] == metric]) for kind, metric in metrics.items()}
+        for clip in made.sort_values("clip_id").itertuples():
+            row = {"model": model, "id": clip.clip_id, "prompt": clip.caption, "file": file_of(clip.provenance),
+                   "split": clip.split, "reason": clip.reason}  # fmt: skip
+            rows.append(row | {kind: own.get(clip.clip_id) for kind, own in best.items()})
+    return rows
+
+
+def mark_dismissed(rows: Iterable[Mapping[str, Any]], corpora: Mapping[str, str], pairs: Dismissed) -> None:
+    """Matches of sample_rows that a person has dismissed are no replays; the page says why.
+
+    Args:
+        corpora: model -> its corpus.
+    """
+    for row in rows if pairs else ():
+        sets = f"generated-{row['model']}", f"corpus-{corpora[row['model']]}"
+        for kind in (kind for kind in KINDS if row[kind]):
+            if is_dismissed((row["id"], row[kind]["match"]), sets, kind, pairs):
+                row[kind].update(verdict=False, dismissed=True)
+
+
+def _matches(scores: pd.DataFrame) -> dict[str, dict[str, Any]]:
+    """Generated clip -> its best match by one metric. A clip no window of which can carry a verdict has none."""
+    return {
+        row.clip_id: {"score": round(float(row.value), 3), "match": row.match, "verdict": bool(row.verdict), "view": row.view,
+                      "frames": [int(row.reference_frame), int(row.query_frame)]}
+        | {key: int(value) for key in _MARKS if (value := getattr(row, key, 0)) > 0}
+        for row in scores[scores["value"].notna() & (scores["match"] != "")].itertuples()
+    }  # fmt: skip
+
+
+def chosen_pairs(rows: Iterable[Mapping[str, Any]], training: pd.DataFrame, most: int) -> list[tuple[Match, str]]:
+    """The pairs that the page plays: the best matches of the generated clips and of the training clips, strongest first.
+
+    Args:
+        rows: see sample_rows.
+        training: table of training_rows.
+        most: largest number of pairs.
+
+    Returns:
+        Matches with their kinds. Two clips that match by content and by motion play once by each.
+    """
+    wanted = [
+        (not row[kind]["verdict"], kind, -row[kind]["score"], _match_of(row, kind))
+        for row in rows
+        for kind in KINDS
+        if row[kind]
+    ]
+    for clip in training.to_dict("records"):
+        for kind in (kind for kind in KINDS if clip[f"{kind}_generated"]):
+            frames = int(clip[f"{kind}_generated_frame"]), int(clip[f"{kind}_training_frame"])
+            match = Match(clip[f"{kind}_model"], clip[f"{kind}_generated"], clip["clip_id"], *frames, clip[f"{kind}_view"])
+            wanted.append((not clip[f"{kind}_verdict"], kind, -clip[f"{kind}_score"], match))
+    found: dict[tuple, tuple[Match, str]] = {}
+    for _, kind, _, match in sorted(wanted, key=lambda one: (*one[:3], pair_key(one[3]))):
+        found.setdefault((pair_key(match), kind), (match, kind))
+    return list(found.values())[:most]
+
+
+def _match_of(row: Mapping[str, Any], kind: str) -> Match:
+    training, generated = row[kind]["frames"]
+    return Match(row["model"], row["id"], row[kind]["match"], generated, training, row[kind]["view"])
+
+
+def pair_key(match: Match) -> tuple[str, str, str]:
+    """What names a playing pair: model, generated clip and training clip."""
+    return match.model, match.generated, match.training
+
+
+def clip_records(training: pd.DataFrame) -> list[dict[str, Any]]:
+    """What the page says of every training clip.
+
+    Args:
+        training: table of training_rows.
+    """
+    about = [f"{kind}_{name}" for kind in KINDS for name in ("score", "threshold", "model", "generated", "times")]
+    shown = training[["clip_id", "source", "file", "start_s", "caption", "copies", "answer", *about]].round({"start_s": 3})
+    records = shown.astype(object).where(shown.notna(), None).to_dict("records")
+    # Only a matched clip needs what the viewer shows of its pair. A large corpus would fill the page.
+    of_pair = training.filter(regex="_(training_s|generated_s|verified)$").apply(pd.to_numeric, errors="coerce").fillna(0)
+    pairs = (dict(zip(of_pair.columns, values)) for values in of_pair.to_numpy().tolist())
+    is_matched = training[[f"{kind}_times" for kind in KINDS]].any(axis=1)
+    return [one | more if matched else one for one, more, matched in zip(records, pairs, is_matched)]
+
+
+def clips_of_models(rows: Iterable[Mapping[str, Any]], verdict: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
+    """Number of generated clips of every model, how many have a score by kind, and its thresholds by kind.
+
+    Args:
+        rows: see sample_rows.
+        verdict: verdict of the audit.
+    """
+    found: dict[str, dict[str, Any]] = {}
+    for name, about in verdict["models"].items():
+        limits = {kind: about[kind]["definition"]["threshold"] for kind in KINDS}
+        found[name] = {"clips": 0, "scored": dict.fromkeys(KINDS, 0), "limits": limits}
+    for row in rows:
+        own = found[row["model"]]
+        own["clips"] += 1
+        for kind in KINDS:
+            own["scored"][kind] += row[kind] is not None
+    return found
+
+
+def _labels_for_viewer(path: str | None) -> list[tuple[str, ...]]:
+    """Both names, label and kind of each row of a file of labels. The viewer saves them again, so that one file has all."""
+    return [row[1:] for row in _rows_of(path)] if path else []
+
+
+def _trials_for_viewer() -> dict[str, dict[str, Any]]:
+    """The browser_trials, each with its video as base64."""
+    return {
+        name: {"video": base64.b64encode(trial.video).decode(), "second": trial.second}
+        for name, trial in browser_trials().items()
+    }
+
+
+def _packed(value: Any) -> str:
+    """A value as the text of a script element: JSON, or base64 of its gzip where that is long."""
+    text = htmlsafe_json_dumps(value, separators=(",", ":"))
+    return text if len(text) < _LONGEST_JSON else base64.b64encode(gzip.compress(text.encode(), 6, mtime=0)).decode()
+
+
+def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> str:
+    """A page. Everything that comes from prompts, captions and file names is escaped by the template."""
+    loader = jinja2.FileSystemLoader(PAGE)
+    environment = jinja2.Environment(
+        loader=loader, autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
+    )
+    environment.filters |= {"percent": percent, "region_sentence": region_sentence, "clock": clock, "place": match_sentence}
+    environment.filters["to_review"] = to_review
+    environment.filters |= {"answer": answer_of, "rates": rates_of, "advice": advice, "over_training": over_training}
+    environment.filters |= {"answer_text": _answer_text, "notes": notes_on, "packed": _packed}
+    environment.filters["counted"] = lambda prompted: "prompts" if prompted else "samples"
+    environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))
+    environment.globals["browser_trials"] = _trials_for_viewer
+    return environment.get_template(template).render(parts) + "\n"

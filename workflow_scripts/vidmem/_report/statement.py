@@ -1,0 +1,219 @@
+"""A statement to hand on: one page in Markdown from the numbers of a verdict, for a model card or an authority."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+from types import MappingProxyType
+from typing import Any
+
+import pandas as pd
+
+from .._base.clip_table import REFERENCE_SPLITS
+from .._base.code_digest import workflow_folder
+from .._base.store import save_json, save_text
+from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
+from .._decide.rates import copies_found, shares
+from .._decide.results import Results
+from .._decide.text import match_sentence, on_one_line, percent
+from .._metrics.registry import KINDS
+from .summary import SHOWN, Model, _answer_text, at_least, notes_of, strongest_match, things
+from .verdict import check_verdict, verdict_of
+
+SAYS = {
+    REPLAYS: "The model has memorized {what} from its training data.",
+    NO_EVIDENCE: "There is no evidence that the model has memorized {what} from its training data.",
+    INCONCLUSIVE: "The audit is inconclusive on whether the model has memorized {what} from its training data.",
+}
+"""Answer -> what the statement says of a kind of replay. Nothing is said where the answer is not defined."""
+
+
+def save_verdict(run: Results, verdict_path: Path | str, statement_path: Path | str) -> None:
+    """Write the verdict of a run as JSON, and its statement. Raises VidmemError if the verdict does not fit its schema."""
+    verdict = verdict_of(run)
+    check_verdict(verdict, workflow_folder() / "rules/schemas/verdict.schema.yaml")
+    save_text(statement_path, statement_of(verdict, run.settings, copies_of(run), asked_with(run, shares(run))))
+    save_json(verdict_path, verdict)
+
+
+def asked_with(run: Results, shares: pd.DataFrame) -> dict[str, list[str]]:
+    """Model -> what its prompts describe, and how often training saw its clips, in sentences. `shares` is table 2."""
+    training = {name: run.clips(f"corpus-{name}") for name in run.corpora}
+    seen = {name: repeated(clips[clips["split"].isin(REFERENCE_SPLITS)]) for name, clips in training.items()}
+    # The captions of supplied samples are not looked up in the corpus, so without targets nothing is known of them.
+    unknown = {name for name, own in run.settings.get("models", {}).items()
+               if own.get("kind") == "files" and run.clips(f"generated-{name}")["target"].eq("").all()}  # fmt: skip
+    return {name: [*(prompts_asked(shares, name) if about["prompted"] and name not in unknown else []), *seen[about["corpus"]]]
+            for name, about in run.models.items()}  # fmt: skip
+
+
+def copies_of(run: Results) -> dict[str, tuple[int, int]]:
+    """How many edited copies the audit finds by each kind, in all corpora together."""
+    metrics = {kind: run.settings[kind]["metric"] for kind in KINDS}
+    counts = {
+        kind: [
+            copies_found(run.scores(f"calibration-{corpus}"), metric, run.thresholds(corpus)[metric]) for corpus in run.corpora
+        ]
+        for kind, metric in metrics.items()
+    }
+    return {kind: (sum(found for found, _ in own), sum(total for _, total in own)) for kind, own in counts.items()}
+
+
+def statement_of(
+    verdict: Mapping[str, Any], config: Mapping[str, Any], copies: Mapping[str, tuple[int, int]],
+    asked: Mapping[str, Sequence[str]] = MappingProxyType({}),
+) -> str:  # fmt: skip
+    """The statement of an audit in Markdown. Labels, paths and names are escaped.
+
+    Args:
+        verdict: see verdict.schema.yaml.
+        config: completed configuration.
+        copies: kind -> how many of how many edited copies of training clips the audit finds.
+        asked: see asked_with.
+    """
+    level = config["interval"]["level"]
+    parts = [f"# Have these models memorized their training data? Audit “{plain(verdict['run'])}”"]
+    for name, model in verdict["models"].items():
+        about = _about(model, config.get("models", {}).get(name, {}).get("kind") == "files")
+        parts += [f"## {plain(model['label'])}", *_answers(model, level), *_strongest(model)]
+        parts += [" ".join([*about, *asked.get(name, ())]), *_rates_by_score(model, level), *_limits(model)]
+    parts += ["## Method", *_method(verdict, copies), "## Safeguards", *_safeguards(config), "## Versions"]
+    return "\n\n".join([*parts, _versions(verdict)]) + "\n"
+
+
+def plain(text: str, limit: int = 200) -> str:
+    """A text of users on one line, without effect in Markdown or HTML. A text beyond `limit` letters is cut.
+
+    >>> plain("a|b <i>*c*</i>")
+    'a\\\\|b \\\\<i\\\\>\\\\*c\\\\*\\\\</i\\\\>'
+    """
+    return re.sub(r"([\\`*_{}\[\]<>#|~!&])", r"\\\1", on_one_line(text, limit))
+
+
+def _about(model: Model, supplied: bool) -> Iterator[str]:
+    """What was audited against what."""
+    made, training, files = model["n_prompts"], model["training"], model["model"]
+    revision = f", revision {plain(files['revision'])}" if files["revision"] else ""
+    unprompted = "supplied samples, whose prompts are not known" if supplied else "samples generated without a prompt"
+    asked = f"{made} {things(model, made) if model['prompted'] else unprompted}"
+    parts = "".join(f", with {plain(name)} of {plain(one['path'])}" for name, one in files.get("components", {}).items())
+    yield (f"The model ({plain(files['path'])}{revision}{parts}) was audited with {asked}, against {training['n_compared']} of "
+           f"{training['n_clips']} training items of the corpus {plain(model['corpus'])}.")  # fmt: skip
+
+
+def _answers(model: Model, level: float) -> Iterator[str]:
+    """The answer on each kind, with the interval of the rate that it rests on."""
+    for kind in (kind for kind in SHOWN if kind in model and model[kind]["answer"] in SAYS):
+        found = model[kind]
+        text = f"**{SAYS[found['answer']].format(what=SHOWN[kind])}** {plain(_answer_text(found), 1000)}"
+        if found["answer"] == REPLAYS and "rests_on" in found:
+            text += f" The {percent(level)} interval of that rate is {_ends(found['rests_on'])}."
+        yield text
+
+
+def _rates_by_score(model: Model, level: float) -> Iterator[str]:
+    """The papers' rates, which a reader may want to compare with theirs."""
+    rates = []
+    for kind in (kind for kind in SHOWN if kind in model and model[kind]["share"] is not None):
+        found, baseline = model[kind], model[kind]["held_out"]
+        rate = f"By {SHOWN[kind]}, {percent(found['share'])} of its {things(model)} ({percent(level)} interval {_ends(found)})"
+        if baseline and baseline["share"] is not None:
+            whose = "training-set" if baseline.get("source") == "training" else "held-out"
+            rate += f"; the {whose} baseline is {percent(baseline['share'])} of {baseline['n']} real items"
+        rates.append(f"{rate}.")
+    if rates:
+        yield " ".join(["The papers' rate by score (Table 2) counts all that reach the threshold, copies or not.", *rates])
+
+
+def _strongest(model: Model) -> Iterator[str]:
+    """The verified copies, or else the strongest match, so that a reader can look at them."""
+    if copies := [match for match in model["content"]["worst"] if match.get("verified")]:
+        yield "\n".join(f"* {plain(match_sentence(match))}" for match in copies)
+    elif best := strongest_match([model]):
+        scored = f"{at_least(best['score'])} of 1"
+        ids = f"sample {plain(best['generated'])}, training item {plain(best['training'])}"
+        placed = {"generated_file", "duration_s"} <= best.keys()
+        yield f"Strongest match, {scored}: {plain(match_sentence(best)) if placed else ids}."
+
+
+def _ends(found: Mapping[str, Any]) -> str:
+    return f"{percent(found['low'])} to {percent(found['high'])}"
+
+
+def _limits(model: Model) -> Iterator[str]:
+    if notes := notes_of(model):
+        yield "\n".join(f"* {plain(note, 1000)}" for note in notes)
+
+
+def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -> Iterator[str]:
+    """How the clips were compared, what would have been found, and what was not looked for."""
+    rules = {kind: next(iter(verdict["models"].values()))[kind]["definition"] for kind in KINDS}
+    limits = " and ".join(f"{rule['threshold']} for {SHOWN[kind]} ({rule['metric']})" for kind, rule in rules.items())
+    whole = any(model.get("coverage", {}).get("mode") == "whole" for model in verdict["models"].values())
+    how = "Keyframes of all samples and training videos were compared, and the closest ones refined frame by frame."
+    how = how if whole else "The frames read from each sample were compared with those of every training item."
+    yield f"{how} An exact copy scores 1. The thresholds for a match are {limits}."
+    if any("verified" in model["content"] for model in verdict["models"].values()):
+        yield "A copy is verified if its pixels agree with those of the training item, in space and in time."
+        yield "A sample is memorized if it is a copy, or a match that comes closer to a training source than real items do."
+    floors = [model[kind]["held_out"] for model in verdict["models"].values() for kind in KINDS]
+    trained = any(floor and floor.get("source") == "training" for floor in floors)
+    others = "Training items were compared with all other sources" if trained else "Real held-out items were compared"
+    yield f"{others} in the same way. Their matches are false positives, and provide the baseline."
+    found = [f"{count} of {total} by {SHOWN[kind]}" for kind, (count, total) in copies.items() if total]
+    if found:
+        yield f"Recall was measured on edited copies of training items. The same search found {', '.join(found)}."
+    yield "Out of scope: data outside the corpus, prompts that were not tested, and similarity of meaning, style or sound."
+
+
+def _safeguards(config: Mapping[str, Any]) -> Iterator[str]:
+    """What the audit itself has set up. It cannot know what runs where the model serves."""
+    limits = [f"{name} at most {value}" for name, value in config["gate"]["limits"].items()]
+    yield "\n".join([
+        f"* Release gate: {', '.join(limits) if limits else 'no limits are set'}.",
+        f"* Mitigations evaluated: {', '.join(map(plain, config['mitigations'])) or 'none'}.",
+        "* A guard can monitor a model at inference time. This audit cannot tell whether one is deployed.",
+    ])  # fmt: skip
+
+
+def _versions(verdict: Mapping[str, Any]) -> str:
+    """What computed the numbers, with hashes of what they are about."""
+    about = verdict["provenance"]
+    known = {"vidmem": f"{about['vidmem']}, commit {about['commit'] or 'not known'}", "configuration": about["config_sha256"],
+             "corpus": about["corpus_sha256"]}  # fmt: skip
+    if weights := about.get("weights"):
+        known["weights of SSCD"] = plain(weights)
+    known |= {f"samples of {plain(model['label'])}": model["generated_sha256"] for model in verdict["models"].values()}
+    return "\n".join(f"* {name}: {value}" for name, value in known.items())
+
+
+def prompts_asked(shares: pd.DataFrame, model: str) -> list[str]:
+    """What the prompts of a model describe: training clips, held-out clips, or nothing known.
+
+    Args:
+        shares: table 2.
+        model: name of the model.
+    """
+    counts = shares[shares["model"] == model].set_index("kind")["n_prompts"].fillna(0).astype(int)
+    total, held_out = int(counts.get("all", 0)), int(counts.get("heldout", 0))
+    training = sum(int(counts.get(kind, 0)) for kind in REFERENCE_SPLITS)
+    known = f"{training} of its {total} prompts are captions of training items, and {held_out} of held-out items"
+    other = total - training - held_out
+    return [f"{known}{f'; {other} describe no known item' if other else ''}."] if total else []
+
+
+def repeated(training: pd.DataFrame) -> list[str]:
+    """How often training saw a clip, where the corpus lists copies.
+
+    Args:
+        training: table of training_rows.
+    """
+    most = int(training["copies"].max()) if len(training) else 0
+    if most < 2:
+        return []
+    often = int((training["copies"] > 1).sum())
+    return [
+        f"{often} of {len(training)} training items were duplicated in training, up to {most} times. "
+        "Duplication promotes memorization, so these rates do not apply to items that occur once."
+    ]

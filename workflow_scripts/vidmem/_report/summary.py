@@ -1,0 +1,312 @@
+"""The answer of an audit as the terminal prints it: the answers first, then a few pairs, then at most three notes."""
+
+from __future__ import annotations
+
+import math
+import textwrap
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import chain, zip_longest
+from typing import Any
+
+from .._base.statistics import Interval
+from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS, difference_interval
+from .._decide.text import ends as ends
+from .._decide.text import match_sentence, on_one_line, percent, some
+from .._decide.text import sentence as sentence
+from .._decide.text import things as things
+from .._metrics.registry import KINDS, REGIONS
+from .notes import DETAIL, notes_on, rare_scenes_in_words
+from .notes import FEW as FEW
+from .notes import Model as Model
+from .notes import calibrated_words as calibrated_words
+
+SHOWN = {"content": "content", "motion": "motion", REGIONS: "regions"}
+"""Kind of a verdict -> what people see of it."""
+WIDTH, LABEL, CELL = 80, 23, 27
+"""Columns of the terminal, and in the table of several models those of a name and of an answer."""
+LONGEST = 64
+"""Letters of a clip's name in the summary; a longer one is cut in its middle."""
+_MOST_PAIRS, _MOST_NOTES = 5, 3
+_MOST_NAMED = 3
+"""Pairs under each heading where samples are named beside the copies, so that all fits a screen."""
+_MOST_MODELS = 2
+"""Models whose answers are given in sentences. More of them get a table, so that they fit a screen."""
+
+
+def summary_lines(models: Sequence[Model], level: float) -> list[str]:
+    """The answer as the end of a run prints it, in lines of at most WIDTH letters. The first paragraph has the answers.
+
+    Args:
+        level: not read; the page and the statement give the intervals.
+    """
+    return _summary(models, [*SHOWN])
+
+
+def _summary(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
+    answers = _answer_sentences if len(models) <= _MOST_MODELS else _answer_table
+    paragraphs = [answers(models, kinds), _pairs(models, kinds), _note_lines(models, kinds, _MOST_NOTES)]
+    return [line for paragraph in paragraphs if paragraph for line in ("", *paragraph)][1:]
+
+
+def _answered(model: Model, kinds: Sequence[str]) -> list[str]:
+    """The kinds whose answers are worth a line. Nobody expects images to move."""
+    is_of_images = model["content"].get("verified", {}).get("stills") or not model["n_ok"]
+    return [kind for kind in kinds if kind in model and not (kind == "motion" and is_of_images)]
+
+
+def _answer_text(found: Mapping[str, Any]) -> str:
+    """Why the answer on one kind is this one, and what would settle it. The terminal, the page and the statement share it."""
+    if "text" in found:
+        return " ".join(filter(None, (found["text"], found.get("remedy"))))
+    rate = "" if found["share"] is None else f" The rate by score is {percent(found['share'])} {ends(found)}."
+    return sentence(found["reason"]) + rate  # a verdict of a release
+
+
+def _answer_sentences(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
+    lines = []
+    for model in models:
+        for kind in _answered(model, kinds):
+            head = f"{on_one_line(model['label'])}, {SHOWN[kind]}: {WORDS[model[kind]['answer']]}."
+            lines += _wrapped(f"{head} {on_one_line(_answer_text(model[kind]), 1000)}")
+    return lines
+
+
+def _answer_table(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
+    """A row for each model. What does not fit a cell follows in sentences: an inconclusive answer, and that on regions."""
+    columns = [kind for kind in KINDS if any(kind in _answered(model, kinds) for model in models)]
+    lines = [_table_line("", [SHOWN[kind].capitalize() for kind in columns])]
+    for model in models:
+        first, *rest = textwrap.wrap(on_one_line(model["label"]), LABEL) or [""]
+        lines.append(_table_line(first, [_cell(model[kind]) for kind in columns]))
+        lines += [f"  {part}" for part in textwrap.wrap(" ".join(rest), LABEL - 2)]
+    reasons: dict[str, list[str]] = {}
+    for model in models:
+        for kind in _answered(model, kinds):
+            if kind == REGIONS or model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"]:
+                text = f"{SHOWN[kind]}: {WORDS[model[kind]['answer']]}. {on_one_line(_answer_text(model[kind]), 1000)}"
+                reasons.setdefault(text, []).append(on_one_line(model["label"]))
+        if model["content"]["answer"] != REPLAYS and (rare := rare_scenes_in_words(model)):
+            reasons.setdefault(f"content: {rare} The report names them.", []).append(on_one_line(model["label"]))
+    return lines + [line for text, labels in reasons.items() for line in _wrapped(f"{', '.join(labels)}, {text}")]
+
+
+def _table_line(label: str, cells: Sequence[str]) -> str:
+    return " ".join([f"{label:{LABEL}} ", *(f"{cell:{CELL}}" for cell in cells)]).rstrip()
+
+
+def _cell(found: Mapping[str, Any]) -> str:
+    """An answer with the rate that it rests on, or with its bound."""
+    word = WORDS[found["answer"]]
+    if found["answer"] == REPLAYS and (rate := found.get("rests_on")):
+        return f"{word}, {percent(rate['rate'])} {rate['counts'].split()[0]}".removesuffix(" memorized")
+    if found["answer"] == NO_EVIDENCE and "bound" in found:
+        return f"{word}, under {math.ceil(100 * found['bound'])} %"
+    return word
+
+
+def _pairs(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
+    """The pairs behind the answers, under a heading for each kind: copies, or else flagged pairs, or else the closest one."""
+    lines: list[str] = []
+    listed: set[tuple[str, str, str]] = set()
+    by_sources = [_by_sources(model, len(models) > 1) for model in models if len(models) <= _MOST_MODELS]
+    most = _MOST_NAMED if any(by_sources) else _MOST_PAIRS
+    for kind in kinds:
+        in_turn = zip_longest(*([(model, match) for match in _pairs_of(model, kind, bool(by_sources))] for model in models))
+        pairs = [pair for pair in chain.from_iterable(in_turn) if pair and _names_of(*pair) not in listed]
+        if shown := pairs[: most - len(listed)]:
+            is_copies = all(match.get("verified") for _, match in shown)
+            lines.append("Copies:" if is_copies else f"Flagged by {SHOWN[kind]}:")
+            lines += [line for model, match in shown for line in _pair_lines(model, match, len(models) > 1)]
+            listed |= {_names_of(*pair) for pair in shown}
+            n_copies = sum(model[kind].get("verified", {}).get("n", 0) for model in models)
+            if is_copies and n_copies > len(shown):
+                lines.append(f"  and {n_copies - len(shown):,} more in the CSV file of matches")
+            elif len(pairs) > len(shown):
+                lines.append("  and more in the CSV file of matches")
+        if kind == "content":
+            lines += chain.from_iterable(by_sources)
+    return lines or _closest(models)
+
+
+def _by_sources(model: Model, with_label: bool) -> list[str]:
+    """The samples that are memorized without being copies, and those that would be if their sources were known."""
+    is_memorized = model["content"]["answer"] == REPLAYS
+    headings = {
+        "unverified": "Memorized, without a verified copy:" if is_memorized else "Closer than real items, for review:",
+        "rare_scenes": rare_scenes_in_words(model),
+    }
+    lines = []
+    for key, heading in headings.items():
+        if (samples := model["content"].get("memorized", {}).get(key)) and samples["n"]:
+            lines += _wrapped(heading, further="")
+            lines += [line for match in samples["worst"][:_MOST_NAMED] for line in _pair_lines(model, match, with_label)]
+            if samples["n"] > _MOST_NAMED:
+                lines.append(f"  and {samples['n'] - _MOST_NAMED:,} more in the CSV file of matches")
+    if is_memorized and lines and model["training_sources"]["found_by"]:  # else the pairs have named them
+        names = [on_one_line(source["name"], 40) for source in model["content"]["memorized"]["sources"]]
+        more = f" and {len(names) - _MOST_NAMED:,} more" * (len(names) > _MOST_NAMED)
+        lines += _wrapped(f"Exposed sources: {', '.join(names[:_MOST_NAMED])}{more}")
+    return lines
+
+
+def _names_of(model: Model, match: Mapping[str, Any]) -> tuple[str, str, str]:
+    return model["label"], match["generated"], match["training"]
+
+
+def _pairs_of(model: Model, kind: str, names_by_sources: bool) -> list[Mapping[str, Any]]:
+    """The verified copies of a model. Without any, the flagged pairs of an answer that points to them."""
+    if kind not in model:
+        return []
+    copies = [match for match in model[kind]["worst"] if match.get("verified")]
+    are_others_named = names_by_sources and kind == "content" and _by_sources(model, False)
+    if copies or model[kind]["answer"] in (NO_EVIDENCE, UNDEFINED) or are_others_named:
+        return copies
+    return [match for match in model[kind]["worst"] if match["memorised"]]
+
+
+def _closest(models: Sequence[Model]) -> list[str]:
+    for model in models if (best := strongest_match(models)) else ():
+        if any(match is best for kind in KINDS for match in model[kind]["worst"]):
+            heading = "Closest match, a template:" if best and best.get("shared") else "Closest match:"
+            return [heading, *_pair_lines(model, best or {}, len(models) > 1)]
+    return []
+
+
+def _pair_lines(model: Model, match: Mapping[str, Any], with_label: bool) -> list[str]:
+    if "place" in match:
+        text = region_sentence(match)
+    else:
+        if "generated_file" not in match and match.get("prompt"):  # its prompt says more than its id
+            match = {**match, "generated": f"“{on_one_line(match['prompt'], 40)}”"}
+        if "generated_file" not in match and model.get("coverage", {}).get("mode") != "whole":
+            match = {**match, "generated_s": None, "training_s": None}  # a window that was generated here has no seconds
+        text = match_sentence(match)
+    score = f"{match['score']:.2f}" if match["score"] else " n/a"  # lettering verifies without a score
+    label = f"{on_one_line(model['label'])}: " if with_label else ""
+    return _wrapped(f"{score}  {label}{text}", "  ", " " * 8)
+
+
+def _note_lines(models: Sequence[Model], kinds: Sequence[str], most: int | None) -> list[str]:
+    """So many of the notes that are no details, or with None all notes. One that holds for all models is said once."""
+    labels: dict[tuple[int, str], list[str]] = {}
+    for model in models:
+        for note in notes_on(model, tuple(kinds)):
+            labels.setdefault((note.priority, note.text), []).append(on_one_line(model["label"]))
+    notes = sorted((note for note in labels if most is None or note[0] < DETAIL), key=lambda note: note[0])
+    lines = []
+    for priority, text in notes[:most]:
+        whose = labels[priority, text]
+        lines += _wrapped(text if len(whose) >= len(models) else f"{', '.join(whose)}: {text}", "  * ", "    ")
+    if most is not None and len(notes) > most:
+        lines.append(f"  and {some(len(notes) - most, 'more note')} in the report and in verdict.json")
+    return ["Notes:", *lines] if lines else []
+
+
+def _with_all_notes(models: Sequence[Model]) -> list[str]:
+    """The summary as --verbose prints it."""
+    kinds = [*SHOWN]
+    paragraphs = [_answer_sentences(models, kinds), _pairs(models, kinds), _note_lines(models, kinds, None)]
+    return [line for paragraph in paragraphs if paragraph for line in ("", *paragraph)][1:]
+
+
+def _wrapped(text: str, first: str = "", further: str = "  ") -> list[str]:
+    unbroken = text.replace(" %", "\N{NO-BREAK SPACE}%")  # a number keeps its unit
+    lines = textwrap.wrap(unbroken, WIDTH, initial_indent=first, subsequent_indent=further, break_on_hyphens=False)
+    return [line.replace("\N{NO-BREAK SPACE}%", " %") for line in lines]
+
+
+def notes_of(model: Model) -> list[str]:
+    """What limits or explains the answer on a model, in sentences."""
+    return [note.text for note in notes_on(model)]
+
+
+def chance_of(models: Sequence[Model]) -> Iterator[tuple[str, list[Mapping[str, Any] | None]]]:
+    """For each corpus a label, and the rate by score of its real items, by kind."""
+    corpora = {model["corpus"]: model for model in models if any(model[kind]["held_out"] for kind in KINDS)}
+    for corpus, model in corpora.items():
+        named = f" ({on_one_line(corpus)})" if len(corpora) > 1 else ""
+        found = [model[kind]["held_out"] for kind in KINDS]
+        stands_in = all(one.get("source") == "training" for one in found if one)
+        yield f"{'Training-set' if stands_in else 'Held-out'} baseline{named}", found
+
+
+def strongest_match(models: Sequence[Model]) -> Mapping[str, Any] | None:
+    """The best match by content of all models; by motion, if there is none by content."""
+    for kind in KINDS:
+        found = [match for model in models for match in model[kind]["worst"][:1]]
+        if found:
+            return max(found, key=lambda match: match["score"])
+    return None
+
+
+def at_least(score: float) -> str:
+    """A score in words that do not depend on the processor, which moves the third digit.
+
+    >>> at_least(0.9648), at_least(0.9701), at_least(0.31)
+    ('at least 0.95', 'at least 0.95', 'at least 0.30')
+    """
+    return f"at least {math.floor(score * 20 + 1e-9) / 20:.2f}"
+
+
+def shortened(name: str) -> str:
+    """A name of at most LONGEST letters; the ends of a path say most."""
+    half = (LONGEST - 1) // 2
+    return name if len(name) <= LONGEST else f"{name[:half]}…{name[-half:]}"
+
+
+def comparison_of(models: Sequence[Model], level: float) -> list[str]:
+    """Which of two models replays more, in sentences. Only models with the same prompts and corpus are ranked.
+
+    Args:
+        level: confidence level of the intervals, 0 to 1.
+    """
+    said = []
+    for place, first in enumerate(models):
+        for second in models[place + 1 :]:
+            if first["corpus"] == second["corpus"] and set(first["prompts"]) == set(second["prompts"]):
+                said += [text for kind in KINDS for text in _compared(first, second, kind, level)]
+    return said
+
+
+def _compared(first: Model, second: Model, kind: str, level: float) -> list[str]:
+    """Two models by one kind, the worse one first. The rate that their answers rest on is compared."""
+    pair = first, second
+    if any(model[kind]["share"] is None or model[kind]["answer"] == INCONCLUSIVE for model in pair):
+        return []
+    rates = [model[kind].get("beyond_input") or model[kind].get("per_sample") for model in pair]
+    copies = [(model[kind].get("findings") or {}).get("copies") for model in pair]
+    if all(copies) and any(rate and rate["rate"] for rate in copies):
+        rates = copies
+    memorized = [model[kind].get("memorized") for model in pair]
+    if all(copies) and all(memorized) and any(model[kind]["answer"] == REPLAYS for model in pair):
+        rates = memorized
+    intervals = [
+        Interval(rate["rate"], rate["low"], rate["high"])
+        if rate
+        else Interval(*(model[kind][end] for end in ("share", "low", "high")))
+        for model, rate in zip(pair, rates)
+    ]
+    worse, better = sorted((0, 1), key=lambda place: -intervals[place].value)
+    gap = difference_interval(intervals[worse], intervals[better])
+    names = [on_one_line(pair[place]["label"]) for place in (worse, better)]
+    if gap.low <= 0:
+        return [f"{SHOWN[kind].capitalize()}: {names[0]} and {names[1]} do not differ significantly."]
+    points = " to ".join(percent(end).removesuffix(" %") for end in gap[1:])
+    more = f"{names[0]} memorizes more than {names[1]}, by {points} percentage points"
+    return [f"{SHOWN[kind].capitalize()}: {more} ({percent(level)} interval)."]
+
+
+def region_sentence(match: Mapping[str, Any]) -> str:
+    """Which seconds of a training clip appear where in a generated clip.
+
+    Args:
+        match: strongest match by regions, see verdict.schema.yaml.
+    """
+    seconds = match["training_seconds"]
+    times = f"seconds {seconds[0]:.1f} to {seconds[1]:.1f} of " if seconds else ""
+    part = "" if match["part"] == "the whole picture" else f"{match['part']} of "
+    file = f" ({on_one_line(match['generated_file'])})" if "generated_file" in match else ""
+    told = f"{part}{times}training {'video' if seconds else 'item'} {match['training']}"
+    verb = "appear" if seconds and not part else "appears"
+    place = match["place"].replace("picture", "frame")  # verdicts store 'the whole picture'
+    return f"{told[0].upper()}{told[1:]} {verb} in {place} of sample {match['generated']}{file}."

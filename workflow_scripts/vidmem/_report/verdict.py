@@ -1,0 +1,140 @@
+"""The verdict of an audit: the answers on every model with their rates, thresholds and worst matches, and the provenance."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+from typing import Any
+
+import pandas as pd
+import yaml
+
+from .. import __version__
+from .._base.code_digest import code_commit
+from .._base.store import hash_text, stacked
+from .._compat.formats import KNOWN
+from .._config.audit import CALIBRATED
+from .._decide.decisions import listed_decisions
+from .._decide.rates import calibrated_thresholds, shares
+from .._decide.results import Results
+from .._metrics.registry import KINDS, REGIONS
+from .._pipeline.decide import findings_of
+from .._weights.pinned import weights_in
+from ..errors import VidmemError
+from .coverage import add_reading, coverage_of
+from .match_rows import names_part
+from .model_verdict import ModelResults, digest_of_corpora, model_verdict
+from .notes import notes_on
+from .sample_quality import doubts_of, shared_matches
+from .summary import comparison_of, summary_lines
+from .verdict_keys import WORST as WORST
+from .verdict_keys import reviewed_key
+
+
+def verdict_of(run: Results) -> dict:
+    """The verdict of a run, whose settings are its whole configuration."""
+    scores = [run.scores(f"generated-{name}") for name in run.models]
+    training = stacked([run.clips(f"corpus-{corpus}") for corpus in run.corpora])
+    not_done = run.parts("detection/tables/not_done.parquet")
+    return _with_provenance(_models_of(run), run.settings, scores, training, not_done)
+
+
+def _models_of(run: Results) -> dict[str, dict]:
+    """The verdict on each model of a run."""
+    stated = [run.settings[kind]["metric"] for kind in KINDS if run.settings[kind]["threshold"] != CALIBRATED]
+    calibrated = {corpus: calibrated_thresholds(run, corpus, stated) for corpus in run.corpora}
+    table2, calibrated_table2 = shares(run), shares(run, calibrated)
+    files = {Path(path).stem: json.loads(Path(path).read_text(encoding="utf-8")) for path in run.files("models/*.json")}
+    doubts, shared = doubts_of(run), shared_matches(run)
+    n_decisions = len(listed_decisions(run.settings["labels"]["file"]))
+    models = {}
+    for name, about in run.models.items():
+        samples, corpus = f"generated-{name}", about["corpus"]
+        results = ModelResults(
+            name=name,
+            config=run.settings,
+            clips=run.clips(samples),
+            training=run.clips(f"corpus-{corpus}"),
+            findings=findings_of(run, samples),
+            real_findings=findings_of(run, f"corpus-{corpus}"),
+            is_verified=bool(run.files(f"verified/{samples}/*.parquet")),
+            scores=run.scores(samples),
+            shares=table2,
+            regions=run.parts(f"regions/{samples}/*.parquet") if REGIONS in run.kinds else None,
+            coverage=coverage_of(run, name),
+            doubt=doubts[name],
+            in_force=run._in_force[corpus],
+            calibrated=calibrated[corpus],
+            calibrated_shares=calibrated_table2,
+            sources=run._sources(corpus),
+        )
+        model = models[name] = model_verdict(results, files.get(name)) | _shared_key(*shared[name])
+        add_reading(model, run, name)
+        model |= names_part(run, name, model) | _wrong_samples_key(run, name)
+        if n_decisions:
+            model |= reviewed_key(results.findings, n_decisions, results.samples_by_id, results.training_by_id)
+    if any(model.get("reviewed", {}).get("n") for model in models.values()):  # else each says that the file is of other clips
+        for model in (model for model in models.values() if not model["reviewed"]["n"]):
+            del model["reviewed"]
+    return models
+
+
+def _shared_key(several: int, matching: int) -> dict[str, Any]:
+    """How many samples match several training items at once, where most matching samples do; else {}."""
+    return {"shared": {"n": several, "of": matching}} if 2 * several > matching else {}
+
+
+def _why_wrong(run: Results, name: str) -> str:
+    if run.settings["models"][name]["kind"] != "diffusers":
+        return ""
+    from .._compat.wrong_models import why_wrong
+
+    return why_wrong(run.settings, name, run.root)
+
+
+def _wrong_samples_key(run: Results, name: str) -> dict[str, str]:
+    why = _why_wrong(run, name)
+    return {"wrong_samples": f"Its samples are of an earlier version, and must be generated again: {why}."} if why else {}
+
+
+def _with_provenance(
+    models: Mapping[str, dict],
+    config: Mapping[str, Any],
+    scores: Iterable[pd.DataFrame],
+    training: pd.DataFrame,
+    not_done: pd.DataFrame,
+) -> dict:
+    """The whole verdict, from those on its models. `training` is the clip table of all corpora."""
+    level = config["interval"]["level"]
+    computed_by = sorted({preset for table in scores for preset in table["preset"]} - {""})
+    for model in models.values():
+        notes = notes_on(model)
+        model["notes"] = [note.text for note in notes]
+        model["note_data"] = [note._asdict() for note in notes]
+    return {
+        "format": KNOWN["verdict"],
+        "run": config["run"],
+        "summary": summary_lines(list(models.values()), level),
+        "compared": comparison_of(list(models.values()), level),
+        "answer": config["answer"],
+        "models": dict(models),
+        "not_done": not_done.to_dict("records"),
+        "provenance": {
+            "vidmem": __version__,
+            "commit": code_commit(Path(__file__).parent),
+            "seed": config["seed"],
+            "config_sha256": hash_text(json.dumps(config, sort_keys=True)),
+            "corpus_sha256": digest_of_corpora(training),
+            "computed_by": computed_by,
+            "weights": weights_in(computed_by),
+        },
+    }
+
+
+def check_verdict(verdict: dict, schema: Path | str) -> None:
+    """Raise VidmemError if the verdict does not fit its JSON Schema."""
+    from jsonschema import Draft202012Validator
+
+    for error in Draft202012Validator(yaml.safe_load(Path(schema).read_text(encoding="utf-8"))).iter_errors(verdict):
+        raise VidmemError(error.message, error.instance, "verdict." + ".".join(map(str, error.absolute_path)))

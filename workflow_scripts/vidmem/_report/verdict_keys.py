@@ -1,0 +1,248 @@
+"""The keys of a model's verdict that are read from the table of findings; rules/schemas/verdict.schema.yaml describes each."""
+
+from __future__ import annotations
+
+import math
+from typing import Any
+
+import pandas as pd
+
+from .._base.clip_table import usable
+from .._calibrate.sources import Sources
+from .._datasets.samples import file_of
+from .._datasets.source_names import ways_in_words
+from .._decide.answers import REPLAYS
+from .._decide.evidence import FLAGGED_SAMPLES, SCENES, Comparison, Evidence, Rate
+from .._decide.rules import Answer
+from .._decide.table import COMMON_SCENE, LEAK, counted_rows, judged
+from .._decide.text import sentence
+from .._verify.grades import COPY, LOOK, OTHER_MOMENT, SCENE, UNRELATED
+from .match_rows import seconds_of_match, training_file
+
+WORST = 10
+"""Matches, and pairs of held-out items, that a verdict lists."""
+
+
+def number(value: float | None) -> float | None:
+    """A number as a verdict states it."""
+    return None if value is None or math.isnan(value) else round(float(value), 6)
+
+
+def answer_keys(answer: Answer) -> dict[str, Any]:
+    """The answer, the rule that gave it, and what it rests on."""
+    grounds = answer.grounds
+    keys: dict[str, Any] = {
+        "answer": answer.word,
+        "rule": answer.rule,
+        "reason": grounds.reason,
+        "text": sentence(grounds.reason),
+    }
+    if comparison := grounds.comparison:
+        keys["rests_on"] = {"counts": comparison.counts, "count": comparison.rate.count} | _rates(comparison)
+    if grounds.bound is not None:
+        keys["bound"] = number(grounds.bound)
+    if grounds.remedy:
+        keys["remedy"] = grounds.remedy
+    return keys
+
+
+def _rate(rate: Rate) -> dict[str, Any]:
+    value, low, high = map(number, rate.interval)
+    return {"n": rate.n, "rate": value, "low": low, "high": high}
+
+
+def _rates(comparison: Comparison) -> dict[str, Any]:
+    return _rate(comparison.rate) | {"baseline": comparison.baseline and _rate(comparison.baseline)}
+
+
+def rate_keys(evidence: Evidence) -> dict[str, Any]:
+    """`per_sample`, and for a model that was given frames `beyond_input`."""
+    flagged = evidence.compare(FLAGGED_SAMPLES, evidence.samples, evidence.real)
+    keys = {"per_sample": flagged and _rates(flagged)}
+    if evidence.is_conditioned:
+        beyond = evidence.flagged_samples
+        keys["beyond_input"] = beyond and _rates(Comparison(beyond.counts, beyond.rate, evidence.continued))
+    return keys
+
+
+def verification_keys(evidence: Evidence, answer: str, training: pd.DataFrame, n_usable: int) -> dict[str, Any]:
+    """`verified`, `templates` and `findings` of the verdict on content.
+
+    Args:
+        training: clip table of the corpus, by id.
+        n_usable: samples that could be read.
+    """
+    keys: dict[str, Any] = {"verified": _verified(evidence, training, n_usable)}
+    samples = counted_rows(evidence.findings, evidence.kind)
+    with_template = samples[samples["largest_template"] > 0]
+    if len(with_template) or evidence.real["largest_template"].any():
+        keys["templates"] = {"n": len(with_template), "replayed": sorted(set(samples.loc[samples["flagged"], "prompt_id"]))}
+    if len(with_template):
+        largest = with_template.sort_values(["largest_template", "template_source"], ascending=[False, True]).iloc[0]
+        keys["templates"] |= {"shared": int(largest["largest_template"])} | _named(
+            "training", largest["template_source"], training
+        )
+    # A model that is given frames shows their scene anyway.
+    keys["findings"] = None if evidence.is_conditioned else _copies_and_scenes(evidence, answer)
+    return keys
+
+
+def _named(side: str, clip_id: str, training: pd.DataFrame) -> dict[str, str]:
+    file = training_file(training.at[clip_id, "provenance"])[0]
+    return {side: clip_id} | ({f"{side}_file": file} if file else {})
+
+
+def _verified(evidence: Evidence, training: pd.DataFrame, n_usable: int) -> dict[str, Any]:
+    samples, held_out = evidence.samples, evidence.held_out_tests
+    counts = evidence.copies_among(samples)._replace(samples=n_usable)
+    closest = held_out[held_out["verified"]].sort_values(["score", "sample"], ascending=[False, True]).head(WORST)
+    pairs = [
+        _named("held_out", pair.sample, training) | _named("training", pair.source, training) | {"score": number(pair.score)}
+        for pair in closest.itertuples()
+    ]
+
+    keys: dict[str, Any] = {
+        "n": counts.copies,
+        "of": counts.samples,
+        "high": number(counts.bound(evidence.interval.level)),
+        "training": evidence.copied_items,
+        "stills": bool((usable(training)["count"] == 1).all()),
+        "n_worth_a_look": int((samples["grade"] == LOOK).sum()),
+        "held_out": {"n": counts.held_out_copies, "of": counts.held_out, "pairs": pairs},
+    }
+    if counts.held_out_copies:
+        keys["p"] = counts.p
+    if len(reasons := samples.loc[samples["why_untested"] != "", "why_untested"]):
+        keys["untested"] = {"n": len(reasons), "reason": reasons.iloc[0]}
+    return keys
+
+
+def _copies_and_scenes(evidence: Evidence, answer: str) -> dict[str, Any]:
+    """The rates of copies and of scenes beside those of real items, and how often the verifier takes real pairs for copies."""
+    rows = evidence.real_findings
+    tests = rows[(rows["kind"] == evidence.kind) & ~rows["counted"]]
+    of_baseline = tests[tests["role"].isin(counted_rows(rows, evidence.kind)["role"])]
+    real = of_baseline.groupby("sample", as_index=False)[["verified", "scene"]].any()
+    copies = evidence.rate_of_copies(evidence.samples)
+    scenes = evidence.compare(SCENES, evidence.samples, evidence.real)
+    checked = {
+        "neighbours": real.loc[real["verified"] | real["scene"], "verified"],
+        "moments": tests.loc[tests["role"] == OTHER_MOMENT, "verified"],
+    }
+    return {
+        "copies": copies and _rates(copies),
+        "same_scene": scenes and _rates(scenes),
+        "scenes_memorized": answer == REPLAYS and bool(scenes and scenes.is_significant),
+        "check": {name: {"n": int(verified.sum()), "of": len(verified)} for name, verified in checked.items()},
+    }
+
+
+def worst_matches(evidence: Evidence, clips: pd.DataFrame, training: pd.DataFrame) -> list[dict[str, Any]]:
+    """The strongest matches of a model, copies first, without those that a person has dismissed.
+
+    Args:
+        clips, training: clip tables of the samples and of the corpus, by id.
+    """
+    rows = evidence.samples[~evidence.samples["dismissed"] & (evidence.samples["source"] != "")]
+    return _strongest(rows, evidence, clips, training)
+
+
+def _strongest(rows: pd.DataFrame, evidence: Evidence, clips: pd.DataFrame, training: pd.DataFrame) -> list[dict[str, Any]]:
+    order = ["verified", "memorized", "flagged", "score"]
+    rows = rows.sort_values([*order, "sample"], ascending=[False] * len(order) + [True]).head(WORST)
+    found = []
+    for row in rows.to_dict("records"):
+        sample, source = clips.loc[row["sample"]], training.loc[row["source"]]
+        match = {
+            "generated": row["sample"],
+            "training": row["source"],
+            "score": number(row["score"]),
+            "generated_frame": row["sample_frame"],
+            "training_frame": row["source_frame"],
+            "prompt": sample["caption"],
+            "caption": source["caption"],
+            "copies": int(source["copies"]),
+            "memorised": row["flagged"],
+            "preset": row["preset"],
+            "search": row["search"],
+            "view": row["view"] if evidence.kind != "content" else "",
+        }
+        if evidence.is_verified:
+            match["verified"] = row["verified"]
+        optional = {
+            "shared": row["template"] * (not row["decision"] and not row["verified"]),
+            "scene": row["scene"],
+            "generated_file": file_of(sample["provenance"]),
+            "training_file": training_file(source["provenance"])[0],
+        }
+        match |= {key: value for key, value in optional.items() if value}
+        if row["listed"]:
+            match |= {key: number(value) for key, value in seconds_of_match(row, sample, source).items()}
+        found.append(match)
+    return found
+
+
+def memorized_key(evidence: Evidence, clips: pd.DataFrame, training: pd.DataFrame) -> dict[str, Any]:
+    """`memorized` of the verdict on content; {} if no sample has a score. The clip tables are by id."""
+    if not evidence.memorized:
+        return {}
+    samples, rate = evidence.samples, evidence.memorized.rate
+    unverified = samples[samples["memorized"] & ~samples["verified"]]
+    keys: dict[str, Any] = {"count": rate.count} | _rate(rate)
+    keys["sources"] = [{"name": one.name, "samples": one.n_samples, "training": one.items} for one in evidence.exposed]
+    for name, rows in (("unverified", unverified), ("rare_scenes", evidence.rare_scenes)):
+        keys[name] = {"n": len(rows), "worst": _strongest(rows, evidence, clips, training)}
+    keys["n_common_scenes"] = int((samples["scene_is"] == COMMON_SCENE).sum())
+    if test := evidence.rank_test:
+        thresholds = pd.concat([samples["memorized_from"], evidence.real["memorized_from"]])
+        keys["test"] = {
+            "threshold": number(thresholds.min()),
+            "highest_threshold": number(thresholds.max()),
+            "n_real": test.n,
+            "held_out": test.is_held_out,
+            "false_positive_rate": number(test.false_positive_rate),
+            "p": evidence.p_of_memorized,
+        }
+    return {"memorized": keys}
+
+
+def sources_key(sources: Sources) -> dict[str, Any]:
+    """`training_sources`: how many there are, and how they were found; {} if that is not known."""
+    training = sources.training
+    if training.empty:
+        return {}
+    held_out = sources.table[~sources.table["is_training"] & (sources.table["found_by"] != "")]
+    keys = {
+        "n": int(training["training_source"].nunique()),
+        "n_files": len(sources.scenes),
+        "found_by": ways_in_words(training["found_by"]),
+        "n_held_out_takes": int(held_out["training_source"].isin(training["training_source"]).sum()),
+        "can_be_scenes": sources.can_be_scenes,
+    }
+    return {"training_sources": keys}
+
+
+def leaks_key(real_findings: pd.DataFrame) -> dict[str, Any]:
+    """`leaks`: the held-out items that duplicate a training item; {} without any."""
+    leaks = real_findings[real_findings["role"] == LEAK]
+    pairs = [{"held_out": leak.sample, "training": leak.source, "score": number(leak.score)} for leak in leaks.itertuples()]
+    return {"leaks": pairs} if pairs else {}
+
+
+def reviewed_key(findings: pd.DataFrame, n_decisions: int, clips: pd.DataFrame, training: pd.DataFrame) -> dict[str, Any]:
+    """`reviewed`: on how many of a model's pairs a person has decided, and which of these differ from what vidmem found."""
+    decided = findings[findings["listed"] & (findings["decision"] != "")]
+    before = judged(decided.assign(decision="", labelled_wrong=False)).assign(decision=decided["decision"])
+    before = before.sort_values(["verified", "flagged"], ascending=False, kind="stable")
+    before = before.drop_duplicates(["kind", "sample", "source"]).sort_values(["kind", "sample", "source"])
+    changed = []
+    for row in before.to_dict("records"):
+        # Motion has no finding of its own. An unflagged pair agrees with both decisions that dismiss it.
+        by_motion = COPY if row["flagged"] else SCENE if row["decision"] == SCENE else UNRELATED
+        if (was := row["finding"] or by_motion) != row["decision"]:
+            files = {
+                "generated_file": file_of(clips.at[row["sample"], "provenance"]) or row["sample"],
+                "training_file": training_file(training.at[row["source"], "provenance"])[0] or row["source"],
+            }
+            changed.append({"kind": row["kind"], **files, "was": was, "now": row["decision"]})
+    return {"reviewed": {"n": len(before), "of": n_decisions, "changed": changed}}

@@ -1,0 +1,220 @@
+"""Samples of a model that was given an image or a video: their matches count only beyond what that input explains."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from .._base.clip_table import usable
+from .._base.logs import progress
+from .._base.store import stacked
+from .._datasets.at_model_size import sources_at
+from .._datasets.clip_frames import Frames
+from .._datasets.item import Item, Place
+from .._datasets.reading import wanted_of
+from .._datasets.recording import Recording
+from .._extract.clip_features import ClipFeatures
+from .._metrics.continuation import beyond_input, framed, framing, likeness, shows_input, small
+from .._metrics.registry import _CONTINUATION, OWN
+from .._video.resizing import SOURCE_FRAME, has_aspect_of
+from ..errors import ClipError, VidmemError
+
+BEYOND = 0.5
+"""Score from which a sample reproduces a continuation. Below it no pair verifies."""
+LEAST = 0.3
+"""Matches below this score are left as they are."""
+RELATED = 0.6
+"""Likeness from which a frame shows the scene of the input."""
+COMPARED, SEARCHED = 64, 4096
+"""Most frames of a sample that are compared, and of a target in which the input is looked for."""
+READ_SIDE = 128
+"""Shorter side in pixels at which a source is read for a comparison, twice that of the frames that are compared."""
+
+
+def is_conditioned(provenance: str) -> bool:
+    """Whether a sample was made from an image or a video."""
+    about = json.loads(provenance)
+    return bool(about.get("first_frame") or about.get("input"))
+
+
+def _read(video: Recording, first: int, last: int) -> np.ndarray:
+    pictures = [video.fitted(picture) for _, picture, _ in video.pictures(range(max(0, first), last))]
+    return np.concatenate([small(picture[None]) for picture in pictures]) if pictures else np.zeros(0)
+
+
+@dataclass
+class _Sample:
+    """A sample with its input.
+
+    Attributes:
+        frames, given: its small frames, and the last one that it was given.
+        n_given: frames of the input.
+        starts: the places of its first generated frame that are possible, the likeliest first.
+        of_target: whether the input is the beginning of its target.
+    """
+
+    video: Recording
+    frames: np.ndarray
+    given: np.ndarray
+    n_given: int
+    starts: tuple[int, ...]
+    of_target: bool
+
+    @cached_property
+    def view(self) -> np.ndarray:
+        """The part of its input that it shows; see framing."""
+        return framing(self.given, self.frames[np.clip(self.starts[0] - 1, 0, len(self.frames) - 1)])
+
+    def beyond(self, truth: Recording, place: int) -> float:
+        """The score against the frames after `place`, frame by frame or second by second, whichever is higher."""
+        steps = {1.0, truth.fps / self.video.fps if self.video.fps else 1.0}
+        after, scores = _read(truth, place + 1, place + 2 + round(len(self.frames) * max(steps))), [0.0]
+        after, given = framed(after, self.view), framed(self.given[None], self.view)[0]
+        for start, step in ((start, step) for start in self.starts for step in steps):
+            own = np.arange(max(0, start), len(self.frames))
+            theirs = np.rint((own - start + 1) * step).astype(int) - 1
+            known = (theirs >= 0) & (theirs < len(after))
+            scores.append(beyond_input(self.frames[own[known]], after[theirs[known]], given))
+        return max(scores)
+
+    def located(self, truth: Recording, first: int, last: int) -> tuple[int, float]:
+        """The frame of a range that is most like the input, and its likeness."""
+        frames = _read(truth, first, last)
+        found = [likeness(self.given, frame) for frame in frames]
+        return max(0, first) + int(np.argmax(found or [0])), max(found, default=0.0)
+
+    def of_own(self, target: Recording) -> float:
+        """The score against its target."""
+        return self.beyond(target, self.n_given - 1 if self.of_target else self.located(target, 0, SEARCHED)[0])
+
+    def of_other(self, reference: Recording, frame: int, theirs: int) -> float:
+        """The score against another clip that it matches at two frames; 1 if the input has no part in that match."""
+        reach = 2 * max(len(self.frames), frame)
+        place, found = self.located(reference, theirs - reach, theirs + reach)
+        related = max(found, shows_input(self.given, _read(self.video, frame, frame + 1)[0])) >= RELATED
+        return self.beyond(reference, place) if related else 1.0
+
+
+def _sample_of(provenance: str, video: Recording, target: Recording | None, corpus: Mapping[str, Any]) -> _Sample:
+    about = json.loads(provenance)
+    if about.get("first_frame") and target:
+        count = about.get("given_frames", 1)
+        start = count - about.get("drop_frames", 0)
+        return _Sample(
+            video, _read(video, 0, COMPARED + max(0, start)), _read(target, count - 1, count)[0], count, (start,), True
+        )
+    fits = [source["fit"] for source in corpus["sources"]]
+    wanted = wanted_of(dict(corpus), {"fps": video.fps or 8, "fit": max(fits, key=fits.count)})
+    try:
+        given = _read(Recording.of_item(Item("", "", "folder", Place(about["input"])), wanted), 0, SEARCHED)
+    except ClipError as error:
+        raise VidmemError(
+            "an image or a video as input", error.reason, Path(about["input"]).name, "correct the list"
+        ) from error
+    frames = _read(video, 0, COMPARED + len(given))
+    # A file may begin with its input, or after it.
+    begin, end = (shows_input(framed(one[None], framing(one, frames[0]))[0], frames[0]) for one in given[[0, -1]])
+    starts = (len(given), 0) if begin >= end - 0.01 and len(frames) > len(given) else (0, len(given))
+    return _Sample(video, frames, given[-1], len(given), starts, False)
+
+
+def beyond_inputs(
+    tables: list[pd.DataFrame], clips: pd.DataFrame, lists: Sequence[str], corpora: Mapping[str, Any]
+) -> list[pd.DataFrame]:
+    """Tables of matches or segments in which no score of a conditioned sample exceeds its score beyond the input.
+
+    Args:
+        tables: the matches by content, which gain a row of _CONTINUATION for each such sample; then any tables of segments.
+        clips: clip table of the samples.
+        lists: lists of the frames of the samples and of their corpus; none for a model that is given no frames.
+        corpora: the name of that corpus -> its entry in the configuration.
+
+    Returns:
+        The tables with the column `given`, true where the input explains a pair. Without such samples they are unchanged.
+    """
+    if not lists or (clips := usable(clips[clips["provenance"].map(is_conditioned).astype(bool)])).empty:
+        return tables
+    ((name, corpus),), frames = corpora.items(), Frames.listed(list(lists), dict(corpora))
+    known, caps, rows = set(usable(frames.clips[frames.clips["set"] == f"corpus-{name}"])["clip_id"]), {}, []
+    pairs = stacked([table[["query", "reference", "score", "query_frame", "reference_frame"]] for table in tables])
+    pairs = pairs[(pairs["score"] >= LEAST) & (pairs["query_frame"] >= 0)].sort_values("score", ascending=False, kind="stable")
+    sources = _as_the_model_saw_them(clips, {*pairs["reference"], *clips["target"]}, frames, name, corpus)
+    for clip in progress(clips.itertuples(), "inputs", len(clips), "clip"):
+        others = pairs[(pairs["query"] == clip.clip_id) & (pairs["reference"] != clip.target)].drop_duplicates("reference")
+        needed = {*others["reference"], *{clip.target} & known}
+        real = {one: sources[one] for one in needed & sources.keys() if json.loads(clip.provenance).get(SOURCE_FRAME)}
+        real |= frames._recordings(f"corpus-{name}", needed - real.keys())
+        video, target = frames._recordings(clip.set, [clip.clip_id])[clip.clip_id], real.get(clip.target)
+        sample = _sample_of(clip.provenance, video, target, corpus)
+        caps[clip.clip_id, clip.target] = own = sample.of_own(target) if target else np.nan
+        rows.append({"query": clip.clip_id, "reference": clip.target, "score": own, "query_frame": max(0, sample.starts[0])})
+        for one in others.itertuples():
+            caps[clip.clip_id, one.reference] = sample.of_other(real[one.reference], one.query_frame, one.reference_frame)
+    capped = [_capped(table, caps) for table in tables]
+    blank = dict.fromkeys(("natural", "preset", "view", "query_box", "reference_box"), "") | {"search": "pair", "given": False}
+    own_rows = pd.DataFrame(rows).assign(metric=_CONTINUATION, rank=1, reference_frame=-1, **blank)
+    return [stacked([capped[0], own_rows]), *capped[1:]]
+
+
+def _as_the_model_saw_them(
+    samples: pd.DataFrame, clip_ids: set[str], frames: Frames, name: str, corpus: Mapping[str, Any]
+) -> dict[str, Recording]:
+    """Clips of the corpus `name` in the aspect ratio of the samples, where its own frames show another part of the source."""
+    size = next((about["size"] for about in map(json.loads, samples["provenance"]) if about.get(SOURCE_FRAME)), None)
+    if size is None or has_aspect_of(size, corpus["size"]):
+        return {}
+    scale = min(1.0, READ_SIDE / min(size))
+    real = usable(frames.clips[frames.clips["set"] == f"corpus-{name}"])
+    return sources_at(real, clip_ids, corpus, (round(scale * size[0]), round(scale * size[1])))
+
+
+def _capped(table: pd.DataFrame, caps: Mapping[tuple[str, str], float]) -> pd.DataFrame:
+    cap = np.array([caps.get(pair, 1.0) for pair in zip(table["query"], table["reference"])], float)
+    table = table.assign(score=np.fmin(table["score"], cap).where(table["score"].notna()), given=cap < BEYOND)
+    if "rank" not in table:
+        return table.sort_values(["query", "score"], ascending=[True, False], kind="stable", ignore_index=True)
+    table = table.sort_values(["metric", "query", "score"], ascending=[True, True, False], kind="stable", ignore_index=True)
+    return table.assign(rank=table.groupby(["metric", "query"]).cumcount() + 1)
+
+
+def given_pairs(matches: pd.DataFrame) -> dict[str, int]:
+    """Sample -> the frame pairs at its start that are its input, from a table of beyond_inputs. Most samples have none."""
+    own = matches[(matches["metric"] == _CONTINUATION) & (matches["query_frame"] > 1)]
+    return dict(zip(own["query"], own["query_frame"].astype(int) - 1))
+
+
+def after_inputs(flows: ClipFeatures, given: Mapping[str, int]) -> ClipFeatures:
+    """The flows of samples without their given_pairs."""
+    return flows._cut((name, given.get(name, 0), end) for name, (*_, end) in flows.spans.items()) if given else flows
+
+
+def counted_from_start(frames: pd.Series, samples: pd.Series, given: Mapping[str, int]) -> pd.Series:
+    """Numbers of frame pairs of after_inputs as those of the whole samples; -1 stays."""
+    return frames.where(frames < 0, frames + samples.map(given).fillna(0).astype(int)) if given else frames
+
+
+def unverified_if_given(findings: pd.DataFrame, pairs: pd.DataFrame, clips: pd.DataFrame) -> pd.DataFrame:
+    """Findings in which a conditioned sample verifies only by a pair of beyond_inputs that its input does not explain."""
+    if "given" not in pairs:
+        return findings
+    conditioned = findings["query"].isin(clips.loc[clips["provenance"].map(is_conditioned).astype(bool), "clip_id"])
+    best = pairs.groupby(["query", "reference"]).agg(score=("score", "max"), given=("given", "any"))
+    own = best.reindex(pd.MultiIndex.from_frame(findings[["query", "reference"]])).set_axis(findings.index)
+    score = findings["score"].where(~conditioned, np.fmin(findings["score"], own["score"].fillna(0)))
+    return findings.assign(verified=findings["verified"] & (~conditioned | own["given"].eq(False)), score=score)
+
+
+def with_own_capped(scores: pd.DataFrame, content: list[str]) -> pd.DataFrame:
+    """A table of scores in which no content metric of these against a sample's own target exceeds its row of _CONTINUATION."""
+    cap = scores["clip_id"].map(scores[scores["metric"] == _CONTINUATION].set_index("clip_id")["value"]).astype(float)
+    above = scores["metric"].isin([name + OWN for name in content]) & (scores["value"] > cap)
+    return scores.assign(
+        value=scores["value"].mask(above, cap), verdict=scores["verdict"] & ~(above & (cap < scores["threshold"]))
+    )

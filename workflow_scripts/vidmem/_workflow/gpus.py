@@ -1,0 +1,86 @@
+"""How a run uses its GPUs: the layout of a new audit, the search, and the memory that a model needs on its host.
+
+This module uses the standard library only, because every job reads the configuration with it.
+"""
+
+from __future__ import annotations
+
+import importlib.metadata
+import json
+import re
+from collections.abc import Callable, Mapping, MutableMapping
+from pathlib import Path
+from typing import Any
+
+from .._config.schema import MOST_SAMPLE_SHARDS
+from .._models.saved_files import find_model, hub_cache, least_memory, parameter_counts
+from ..errors import VidmemError
+from .preflight.published_sizes import PUBLISHED
+
+MOST, CODE_BYTES = 2048, 96
+"""Limits of FAISS on a GPU: neighbours and lists of a query, and bytes of a code."""
+
+
+def layout_file(config: Mapping[str, Any]) -> Path:
+    """File that keeps the number of GPUs with which an audit began."""
+    return Path("results", str(config.get("run")), "gpus.json")
+
+
+def spread(config: MutableMapping[str, Any], given: Callable[[], int]) -> int:
+    """Give an audit with `gpus: all` a shard for each GPU, and descriptors on them. Return the number of these GPUs.
+
+    An audit that has begun keeps its layout, for another one would make everything again.
+
+    Args:
+        config: configuration before its defaults are filled in; changed in place. What the schema refuses stays as it is.
+        given: tells the usable GPUs of this run.
+    """
+    if config.get("gpus") != "all":
+        return 0
+    if (file := layout_file(config)).is_file():
+        count = json.loads(file.read_text(encoding="utf-8"))["gpus"]
+    else:
+        count = 0 if (file.parent / "data").exists() or config.get("device") == "cpu" else given()
+    if count and isinstance(shards := config.get("shards", 2), int):
+        config["shards"] = max(shards, count)
+        if config.get("sample_shards") is None:
+            config["sample_shards"] = max(min(shards, MOST_SAMPLE_SHARDS), count)
+    if count and config.get("preset", "standard") == "standard" and isinstance(own := config.get("descriptors", {}), dict):
+        config["descriptors"] = {"preset": "sscd-288-gpu"} | own
+    return count
+
+
+def why_on_cpu(search: Mapping[str, Any], own_environments: bool) -> str:
+    """Why an index is searched on the CPU although the section `search` asks for a GPU; '' if it is not.
+
+    Args:
+        own_environments: whether Snakemake installs the packages of each stage, and so faiss-gpu.
+    """
+    if not search["gpu"] or search["method"] != "index":
+        return ""
+    codes, lists = re.search(r"(?<!O)PQ(\d+)(?:x(\d+))?", search["index"]), re.search(r"nprobe=(\d+)", search["parameters"])
+    reasons = {
+        "faiss-cpu is installed, not faiss-gpu": not own_environments and has_faiss_for_cpus(),
+        "FAISS searches only codes of 8 bits on a GPU": codes and codes[2] not in (None, "8"),
+        f"FAISS takes codes of at most {CODE_BYTES} bytes on a GPU": codes and int(codes[1]) > CODE_BYTES,
+        f"FAISS takes at most nprobe={MOST} on a GPU": lists and int(lists[1]) > MOST,
+        f"FAISS finds at most {MOST} candidates on a GPU": search["candidates"] > MOST,
+    }
+    return next((reason for reason, holds in reasons.items() if holds), "")
+
+
+def has_faiss_for_cpus() -> bool:
+    """Whether the installed FAISS is the build without GPUs."""
+    return any(importlib.metadata.distributions(name="faiss-cpu"))
+
+
+def weights_mb(model: Mapping[str, Any]) -> int:
+    """Memory that a model's weights take on the host while they load or are offloaded, in MB; 0 below a GB, or if not known."""
+    try:
+        folder = find_model(model["path"], model["revision"], hub_cache())
+        counts: Mapping[str, float] = parameter_counts(folder, model["variant"]) if folder else {}
+    except (VidmemError, OSError):  # the job says what is wrong with the files
+        counts = {}
+    if not counts and model["path"] in PUBLISHED:
+        counts = PUBLISHED[model["path"]].counts
+    return int(1.25 * least_memory(counts, model["dtype"]) // 10**9) * 1000

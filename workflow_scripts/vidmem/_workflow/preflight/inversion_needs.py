@@ -1,0 +1,65 @@
+"""Settings of inversions that their jobs would refuse, told from the configuration, the pipeline's call and its saved files."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+from ..._config.schema import Config
+from ..._models.saved_files import components_of, find_model
+from ..._models.signatures import FRAMES, call_of
+from ...errors import VidmemError
+from .needs import Need
+
+
+def inversion_needs(inversions: Mapping[str, Config], cache: Path) -> list[Need]:
+    """Needs of inversions whose settings do not fit together, or not the model. Valid settings have no row."""
+    rows = []
+    for name, inversion in inversions.items():
+        for key, found, remedy in _unfit(inversion, find_model(inversion["path"], inversion["revision"], cache)):
+            rows.append(Need("Models", f"inversions.{name}.{key}", "missing", found, remedy))
+    return rows
+
+
+def _unfit(inversion: Config, folder: Path | None) -> Iterator[tuple[str, str, str]]:
+    """Key, finding and remedy of every setting of an inversion that does not fit.
+
+    Args:
+        folder: folder of its saved model, if it is here.
+    """
+    from ..._models.inversion.plans import plan_of
+
+    plan = plan_of(inversion["preset"], inversion["mode"], inversion["plan"])
+    call, pipeline = call_of(inversion["pipeline"]), inversion["pipeline"]
+    prompted = call is not None and "prompt" in call
+    if call is not None and prompted == (plan.mode == "none"):
+        takes = "takes a prompt" if prompted else "takes no prompt"
+        remedy = "empty, caption, prompt or embedding" if prompted else "mode: none"
+        yield "mode", f"a model for mode {plan.mode} expected, {pipeline} {takes}", remedy
+    if not prompted and set(plan.acceptance.scales) != {1.0}:
+        yield "plan.scales", f"{list(plan.acceptance.scales)} of a model without a prompt", "leave it out, or mode: none"
+    if call is not None and inversion["frames"] > 1 and not any(name in call for name in FRAMES):
+        yield "frames", f"1 expected of {pipeline}, which makes images, {inversion['frames']}", "frames: 1"
+    period = plan.weights.check_every
+    if plan.steps % period:
+        yield (
+            "plan.steps",
+            f"a multiple of check_every = {period} expected, {plan.steps}",
+            f"such as {-(-plan.steps // period) * period}",
+        )
+    if plan.give_up_after >= plan.steps:
+        yield "plan.give_up_after", f"less than steps = {plan.steps} expected, {plan.give_up_after}", "0 never gives up"
+    if folder:
+        yield from _other_sampler(folder, plan.sampler)
+
+
+def _other_sampler(folder: Path, sampler: str) -> Iterator[tuple[str, str, str]]:
+    """Finding for a sampler of flow matching on a diffusion model, or the other way round."""
+    try:
+        saved = components_of(folder).get("scheduler", "") if (folder / "model_index.json").is_file() else ""
+    except VidmemError:
+        return  # the row of the model says which file is damaged
+    if saved and ("FlowMatch" in saved) != ("FlowMatch" in sampler):
+        kind = "flow matching" if "FlowMatch" in saved else "diffusion"
+        remedy = "FlowMatchEulerDiscreteScheduler" if "FlowMatch" in saved else "DDIMScheduler"
+        yield "plan.sampler", f"a sampler of {kind} expected, as the model's {saved}, {sampler}", remedy

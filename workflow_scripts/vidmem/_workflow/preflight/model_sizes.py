@@ -1,0 +1,200 @@
+"""Whether a saved pipeline makes clips as configured, and can be inverted, read from its files before it is loaded.
+
+Standard library only, as the workflow calls it. What the files do not say is left to the job that loads the pipeline.
+"""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from ..._compat.conversions import read_object
+from ..._models.experts import expert_of
+from ..._models.saved_files import part_files, pipeline_weights, read_header
+from ..._models.schedulers import check_scheduler
+from ..._models.signatures import FRAMES, INVERTIBLE, call_of, network_of, side_unit
+from ...errors import VidmemError
+
+AUTOENCODERS = ("AutoencoderKL", "VQModel", "AutoencoderKLTemporalDecoder", "AutoencoderKLCogVideoX")
+"""Classes that halve the sides between their levels, and name the widths of the levels."""
+RENAMED = "Transformer2DModel"
+"""Saved class that diffusers loads as one of several newer classes."""
+MOCHI = (8, 6)
+"""Pixels and frames per latent of AutoencoderKLMochi, which its pipeline states and its files do not."""
+
+
+DOWN = re.compile(r"(?:unet\.|transformer\.|base_model\.model\.)+(.+?)\.lora(?:\.down|_A)\.weight")
+"""Name of the first matrix that LoRA adds to a layer, in the words of diffusers and of peft."""
+
+
+def check_saved_size(key: str, model: Mapping[str, Any], folder: Path) -> None:
+    """Check the size of a model of the configuration.
+
+    Args:
+        key: config key of the model, such as models.mine; model: its keys pipeline and size.
+        folder: folder of the saved pipeline.
+
+    Raises:
+        VidmemError: a size that the pipeline does not make.
+    """
+    call, (pixels, _) = call_of(model["pipeline"]) or {}, _per_latent(folder)
+    network = _config(folder / "unet") or _config(folder / "transformer")
+    if not network or pixels is None:
+        return
+    where, size = f"config key {key}.size", list(model["size"])
+    if "height" not in call:
+        side = network.get("sample_size")
+        made = [value * pixels for value in (side if isinstance(side, list) else [side] * 2) if value]
+        if made and made != size:
+            raise VidmemError(f"size: {made}, all that this {model['pipeline']} makes", size, where)
+        return
+    patch = network.get("patch_size") or 1
+    unit = math.lcm(pixels * (patch if isinstance(patch, int) else patch[-1]), side_unit(model["pipeline"]))
+    if any(side % unit for side in size):
+        near = [max(unit, round(side / unit) * unit) for side in size]
+        raise VidmemError(f"height and width in multiples of {unit} for this {model['pipeline']}", size, where, f"{near}")
+
+
+def check_saved_frames(key: str, model: Mapping[str, Any], folder: Path) -> None:
+    """Check the number of frames of a model of the configuration. A call that takes none is not checked.
+
+    Args:
+        key: config key of the model; model: its keys pipeline and frames; folder: folder of the saved pipeline.
+
+    Raises:
+        VidmemError: a number of frames that the pipeline does not make.
+    """
+    call, (_, unit) = call_of(model["pipeline"]) or {}, _per_latent(folder)
+    if not any(name in call for name in FRAMES):
+        return
+    where, frames, name = f"config key {key}.frames", model["frames"], model["pipeline"]
+    if unit and (frames - 1) % unit:
+        below = (frames - 1) // unit * unit + 1
+        raise VidmemError(f"{unit} n + 1 frames for this {name}", frames, where, f"{below} or {below + unit}")
+    found = _config(folder / "motion_adapter") | _config(folder / "unet") | _config(folder / "transformer")
+    only, most = found.get("video_length"), found.get("motion_max_seq_length")
+    if (only and frames != only) or (most and frames > most):
+        expected = f"{only} frames" if only else f"at most {most} frames"
+        raise VidmemError(f"{expected} for this {name}", frames, where, "its network has positions for no others")
+
+
+def check_network(key: str, model: Mapping[str, Any], folder: Path) -> None:
+    """Check that the network of a saved pipeline is one that the configured class works with.
+
+    Args:
+        key: config key of the model; model: its keys pipeline and, for components from elsewhere, components.
+        folder: folder of the saved pipeline.
+
+    Raises:
+        VidmemError: the pipeline has another network, or none.
+    """
+    wanted, parts = network_of(model["pipeline"]), read_object(folder / "model_index.json")
+    if wanted is None or not parts:
+        return
+    name, classes = wanted
+    library, saved = parts.get(name) or ("", f"no {name}")
+    if trained := model.get("components", {}).get(name):
+        saved = read_object(Path(trained["path"]) / "config.json").get("_class_name", classes[0])  # unknown, if it is not here
+    if saved not in (*classes, RENAMED) and library in ("", "diffusers"):
+        hint = f"pipeline: {parts['_class_name']}, as it was saved" if "_class_name" in parts else ""
+        raise VidmemError(f"a {' or '.join(classes)} for {model['pipeline']}", saved, f"config key {key}.path", hint)
+
+
+def check_adapters(key: str, model: Mapping[str, Any], folder: Path) -> None:
+    """Check that adapters fit the layers of the denoiser, as far as the headers of the files tell it.
+
+    Args:
+        key: config key of the model; model: its keys adapters and components.
+        folder: folder of the saved pipeline.
+
+    Raises:
+        VidmemError: an adapter has a layer of another width, or none that the network has.
+    """
+    if not model.get("adapters"):
+        return
+    weights = pipeline_weights(folder, model.get("variant"))
+    files = next((weights[name] for name in ("unet", "transformer") if name in weights), [])
+    layers = {name.removesuffix(".weight"): entry["shape"] for file in files for name, entry in read_header(file).items()}
+    for number, adapter in enumerate(model["adapters"] if layers else []):
+        if not Path(adapter["path"]).exists():
+            continue
+        file = part_files(adapter)[0]
+        expert_of(file, adapter.get("component"), weights)
+        found = {match[1]: entry["shape"] for name, entry in read_header(file).items() if (match := DOWN.fullmatch(name))}
+        wrong = [name for name, shape in found.items() if name in layers and layers[name][1] != shape[1]]
+        if wrong or (found and not found.keys() & layers.keys()):
+            got = f"another width of {wrong[0]}" if wrong else f"{len(found)} layers that it lacks, such as {next(iter(found))}"
+            hint = "is it one of another model?"
+            raise VidmemError("an adapter of this model", got, f"config key {key}.adapters.{number}", hint)
+
+
+def check_other_scheduler(key: str, model: Mapping[str, Any], folder: Path | None) -> None:
+    """Check that the scheduler of the configuration, if it has one, fits the way in which the model was trained.
+
+    Args:
+        key: config key of the model; model: its keys pipeline and scheduler.
+        folder: folder of the saved pipeline; None if it is not here, so that only the class of the pipeline tells.
+
+    Raises:
+        VidmemError: a scheduler whose pictures would be noise or wrong.
+    """
+    if not model.get("scheduler"):
+        return
+    home = folder / "scheduler" if folder and (folder / "scheduler").is_dir() else folder
+    saved = read_object(home / "scheduler_config.json") if home else {}
+    named = read_object(folder / "model_index.json").get("scheduler") if folder else None
+    if isinstance(named, list) and len(named) == 2 and named[1]:
+        saved = {"_class_name": named[1]} | saved
+    check_scheduler(model["pipeline"], model["scheduler"], saved, f"config key {key}.scheduler")
+
+
+def check_invertible(key: str, folder: Path) -> None:
+    """Check that the network of a saved pipeline is one that an inversion can work on.
+
+    Args:
+        key: config key of the inversion, such as inversions.mine; folder: folder of the saved pipeline.
+
+    Raises:
+        VidmemError: the pipeline has another network, or none.
+    """
+    parts = {
+        name: entry
+        for name, entry in read_object(folder / "model_index.json").items()
+        if isinstance(entry, list) and all(entry)
+    }
+    library, network = parts.get("unet") or parts.get("transformer") or ("", "no unet and no transformer")
+    own = library not in ("", "diffusers")  # a network of the user, which must behave like one of these
+    two = "text_encoder_2" in parts and network != "SD3Transformer2DModel"
+    if parts and not own and (network not in INVERTIBLE or two):
+        got = f"{network} with two text encoders" if two else network
+        raise VidmemError(f"a pipeline with one of {', '.join(INVERTIBLE)}, two text encoders only with SD3's", got, key)
+
+
+def _per_latent(folder: Path) -> tuple[int | None, int | None]:
+    """Pixels per latent along each side, and frames per latent; 1 without an autoencoder, None if the files do not say it."""
+    found = _config(folder / "vae") or _config(folder / "vqvae")
+    kind = found.get("_class_name", "")
+    if not found:
+        return (None, None) if (folder / "vae").exists() or (folder / "vqvae").exists() else (1, 1)
+    if kind == "AutoencoderKLMochi":
+        return MOCHI
+    if kind == "PatchAutoencoder":
+        return found.get("patch"), 1
+    if kind == "AutoencoderKLLTXVideo":
+        halved = 2 ** sum(map(bool, found.get("spatio_temporal_scaling", ())))
+        sides = found.get("spatial_compression_ratio") or found.get("patch_size", 1) * halved
+        return sides, found.get("temporal_compression_ratio") or found.get("patch_size_t", 1) * halved
+    if kind in AUTOENCODERS:
+        widths = found.get("block_out_channels")
+        return 2 ** (len(widths) - 1) if widths else None, found.get("temporal_compression_ratio", 1)
+    sides, frames = (
+        found.get(f"{what}_compression_ratio") or found.get(f"scale_factor_{what}") for what in ("spatial", "temporal")
+    )
+    return sides, frames
+
+
+def _config(folder: Path) -> dict[str, Any]:
+    return read_object(folder / "config.json")

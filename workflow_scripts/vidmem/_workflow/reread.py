@@ -1,0 +1,197 @@
+"""Whether files that a finished shard could not read, or may have misread, are read otherwise now.
+
+Only these files are tried. Most are damaged and fail again. Then their shard stays, with all that was computed from it.
+"""
+
+from __future__ import annotations
+
+import importlib.metadata
+import importlib.util
+import json
+import os
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
+from dataclasses import replace
+from functools import cache
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from .._base.file_faults import file_fault
+from .._base.machine.faults import suppress_file_faults
+from .._compat.older_audits import DARK, DEEP, MATROSKA, NOTED
+from .._video.files import walk_folder
+from ..errors import ClipError
+
+if TYPE_CHECKING:
+    from .._datasets.item import Item
+    from .._datasets.reading import Wanted
+
+DECODERS = {"av": "av", "PIL": "pillow", "pillow_heif": "pillow-heif", "cv2": "opencv-python-headless"}
+"""Module that decodes or resizes footage -> its distribution."""
+MISFILED = ("AttributeError:", "TypeError:", "NameError:")
+"""Beginnings of the reasons of internal errors that releases stored as 'undecodable'."""
+
+WHOLE = "whole"
+"""Stands for the hash of a video that was searched whole."""
+
+Failures = Mapping[str, tuple[str, str]]
+"""Clip id -> status and reason of its row."""
+
+
+def decoder_state() -> str:
+    """Versions of the installed decoders, and when they were installed: another build may have other codecs."""
+    known = []
+    for module, distribution in DECODERS.items():
+        with suppress(importlib.metadata.PackageNotFoundError):
+            known.append(f"{distribution} {importlib.metadata.version(distribution)}")
+        if (spec := importlib.util.find_spec(module)) and spec.origin:
+            known.append(str(os.stat(spec.origin).st_mtime_ns))
+    return " ".join(known)
+
+
+@cache
+def last_change(path: str | None) -> int:
+    """Latest ctime in nanoseconds of the files in a folder, when this process first asked; 0 for any other path."""
+    files = (entry.path for entry in walk_folder(Path(path))) if path and os.path.isdir(path) else ()
+    return max((file.stat().st_ctime_ns for file in files if not file_fault(file)), default=0)
+
+
+def is_replaced(table: str) -> bool:
+    """Whether a video that was searched whole has another fingerprint now. Only files with a later ctime are opened."""
+    from .._base.store import load_table
+    from .._datasets.places import files_of
+    from .._datasets.recording import Recording
+
+    for video in filter(None, map(Recording.of_provenance, load_table(table).get("provenance", ()))):
+        with suppress_file_faults(OSError, ClipError):  # a file that is gone changes the digest of its shard
+            if max(map(os.path.getctime, files_of(video.file, video.part))) > os.path.getmtime(table):
+                if video.fingerprint_of(video._content()) != video.fingerprint:
+                    return True
+    return False
+
+
+def failures_of(table: str) -> Failures:
+    """Rows of a clip table whose failure may be that of the decoder or of our reader.
+
+    Raises:
+        VidmemError: the table is damaged.
+    """
+    from .._base.store import load_table
+
+    clips = load_table(table, ["clip_id", "status", "reason"])
+    failed = clips[clips["status"].isin(["undecodable", "failed"])]
+    return dict(zip(failed["clip_id"], zip(failed["status"], failed["reason"])))
+
+
+def suspects_of(table: str) -> Mapping[str, tuple[str, bool]]:
+    """Rows of a clip table that a release may have misread: clip id -> hash of its pixels, and whether its reason says so.
+
+    A video that was searched whole has the hash WHOLE: that of its first window does not stand for it.
+
+    Raises:
+        VidmemError: the table is damaged.
+    """
+    from .._base.store import load_table
+    from .._video.pictures import ALPHA_TRACK
+
+    clips = load_table(table)
+    noted = clips["reason"].map(lambda reason: any(part in reason for part in NOTED)).astype(bool)
+    dark = (clips["information"] < DARK) & ((clips["count"] == 1) | clips["reason"].str.startswith("information "))
+    files = clips.loc[dark, "provenance"].map(lambda provenance: json.loads(provenance).get("file") or DEEP[0])
+    deep = clips.index.isin([row for row, file in files.items() if file.lower().endswith(DEEP)])
+    if "pixels" not in clips:
+        return {}
+    unmarked = ~clips["reason"].str.contains(ALPHA_TRACK, regex=False)
+    moving = clips[((clips["fps"] > 0) | clips["reason"].str.startswith("information ")) & unmarked]
+    found = {}
+    for clip_id, pixels, provenance in zip(moving["clip_id"], moving["pixels"], map(json.loads, moving["provenance"])):
+        if _may_be_matroska(provenance.get("file", "")):
+            found[clip_id] = WHOLE if "recording" in provenance else pixels, False
+    chosen = clips[noted | deep]
+    return found | dict(zip(chosen["clip_id"], zip(chosen["pixels"], noted[chosen.index])))
+
+
+def _may_be_matroska(name: str) -> bool:
+    """Whether a name, or the text of a place, has no ending of another format. Lists and tars name items without any."""
+    from .._datasets.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES
+
+    endings = [ending for ending in re.findall(r"\.\w+", name.lower()) if ending in IMAGE_SUFFIXES or ending in VIDEO_SUFFIXES]
+    return not endings or endings[-1] in MATROSKA
+
+
+def has_other_pixels(suspects: Mapping[str, tuple[str, bool]], files: Iterable[tuple[Item, Wanted]]) -> bool:
+    """Whether one of the suspects has other pixels now. Unless its reason says so, its header must show 16 bits or alpha."""
+    from .._base.store import hash_frames
+    from .._datasets.reading import read_items
+
+    for item, wanted in files:
+        if item.clip_id not in suspects or item.problem:
+            continue
+        pixels, noted = suspects[item.clip_id]
+        alpha = not noted and _has_transparent_frames(item, wanted)
+        if alpha and pixels == WHOLE:
+            return True
+        if pixels != WHOLE and (noted or alpha or _is_deep(item)):
+            (now,) = read_items([item], wanted)
+            if (len(now.frames) or (alpha and now.status == "skipped")) and hash_frames(now.frames) != pixels:
+                return True
+    return False
+
+
+def _has_transparent_frames(item: Item, wanted: Wanted) -> bool:
+    """Whether a video has an alpha track that is used, and that is not opaque throughout."""
+    from .._datasets.availability import locate_item
+    from .._datasets.reading import _content_of
+    from .._video.alpha_tracks import is_transparent
+    from .._video.pictures import BACKGROUNDS
+
+    if wanted._look.transparency in BACKGROUNDS and (item.endings or _may_be_matroska(item.path)):
+        with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
+            # Without what its list expects, a file is found and not hashed.
+            content = _content_of(item.kind, locate_item(replace(item, expect=()))[0], wanted._look)
+            return isinstance(content, Path | bytes) and is_transparent(content)
+    return False
+
+
+def _is_deep(item: Item) -> bool:
+    from .._datasets.reading import _content_of
+    from .._video.pictures import USUAL, is_deep, open_picture
+
+    with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
+        if isinstance(content := _content_of(item.kind, item.place, USUAL), Path | bytes):
+            with open_picture(content) as image:
+                return is_deep(image)
+    return False
+
+
+def corpus_files(corpus: dict, work: Iterable[tuple[dict, Item]]) -> Iterator[tuple[Item, Wanted]]:
+    """Items of a shard of a corpus, each with what is read of it."""
+    from .._datasets.reading import wanted_of
+
+    return ((item, wanted_of(corpus, source)) for source, item in work)
+
+
+def sample_files(name: str, model: dict) -> list[tuple[Item, Wanted]]:
+    """Items of a model whose samples were generated elsewhere, each with what is read of it."""
+    from .._datasets.samples import _wanted, list_made
+
+    wanted = _wanted(model)
+    return [(made.item, wanted) for made in list_made(name, model)]
+
+
+def is_read_otherwise(failures: Failures, files: Iterable[tuple[Item, Wanted]]) -> bool:
+    """Whether one of the failed clips gets another status now. A file that has vanished changes nothing."""
+    from .._datasets.reading import read_items
+    from .._video.files import _POINTER
+    from .._video.internal_errors import INTERNAL
+
+    for item, wanted in files:
+        status, reason = failures.get(item.clip_id, ("", ""))
+        if not item.problem and (status == "undecodable" or reason.startswith(INTERNAL)):
+            (now,) = read_items([item], wanted)
+            corrected = reason.startswith(MISFILED) and now.reason != reason
+            there = now.status not in ("missing", "gone") or now.reason.startswith(_POINTER)
+            if there and (now.status != status or corrected):
+                return True
+    return False

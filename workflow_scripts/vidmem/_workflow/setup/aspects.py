@@ -1,0 +1,47 @@
+"""Whether the images of an audit differ in shape. Then a trainer may have squashed or padded them, which central crops hide."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+import numpy as np
+from PIL import ExifTags
+
+from ..._base.machine.faults import suppress_file_faults
+from ..._datasets.contents import content_at
+from ..._datasets.folders.guesses import spread
+from ..._datasets.item import Item
+from ..._video.pictures import open_picture
+from ..._video.reels import Reel
+
+OPENED = 2000
+"""Most images of a side whose headers are read."""
+SAME_SHAPE = 1.2
+"""Largest quotient of two aspect ratios that count as one. Central crops still match after so slight a squash."""
+TURNED = (5, 6, 7, 8)
+"""EXIF orientations that swap width and height."""
+
+
+def differ_in_shape(sides: Iterable[Sequence[Item]], sizes: Iterable[Sequence[int]] = ()) -> bool:
+    """Whether some images of an audit have another aspect ratio than others.
+
+    Args:
+        sides: the images of the training data, and those of each folder of samples.
+        sizes: height and width of the samples that are yet to be generated.
+    """
+    aspects = [*(width / height for height, width in sizes), *(one for side in sides for one in _aspects(side))]
+    return bool(aspects) and max(aspects) > SAME_SHAPE * min(aspects)
+
+
+def _aspects(images: Sequence[Item]) -> Iterator[float]:
+    """Width / height of upright images. One that cannot be opened is left to the job that reads it, which says why."""
+    for item in spread(images, OPENED):
+        with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
+            if isinstance(content := content_at(item.place), np.ndarray):
+                yield content.shape[2] / content.shape[1]
+            elif not isinstance(content, Reel):
+                with open_picture(content) as image:
+                    # Pillow would decode a PNG to look for its EXIF.
+                    turned = "exif" in image.info and image.getexif().get(ExifTags.Base.Orientation) in TURNED
+                    aspect = image.height / image.width if turned else image.width / image.height
+                yield aspect

@@ -1,0 +1,80 @@
+"""The configuration of `vidmem duplicates` and `vidmem split`: the training side of an audit of folders, without a model."""
+
+from __future__ import annotations
+
+import argparse
+import math
+import os
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from ..._datasets.listing import list_source
+from ..._duplicates.split.folder import SplitFolder
+from ...errors import VidmemError
+from .folder_audit import FEW_FILES, _completed, _labels, _name_of, _reading_keys, _seen_from, _settings, _training_sources
+from .given_paths import is_dataset
+
+FILES_PER_SHARD, MAX_SHARDS = 2000, 1024
+MAX_EXACT_FILES = 20_000
+"""Files up to which an exact scan costs less than a few percent of their descriptors."""
+
+
+def settings_of_sides(run: str, sides: Mapping[str, dict[str, Any]]) -> dict[str, Any]:
+    """The configuration for the keys of the side 'training', and perhaps of 'held-out', whose leaks are sought.
+
+    Raises:
+        VidmemError: a side is not there, or has no image or video.
+    """
+    settings = {key: value for key, value in _settings(run, sides, {}).items() if key in ("run", "preset", "corpora")}
+    settings |= {"coverage": "whole", "duplicates": "training"}
+    counts = []
+    for source in _completed(settings)["corpora"]["training"]["sources"]:
+        counts.append(sum(not item.problem for item in list_source(source)))
+        if not counts[-1]:
+            raise VidmemError("videos or images", "none", source["path"], "docs/reference/folders.md says what is read")
+    settings["shards"] = 1 if sum(counts) <= FEW_FILES else min(MAX_SHARDS, 2 + sum(counts) // FILES_PER_SHARD)
+    if counts[0] > MAX_EXACT_FILES:
+        lists = 2 ** round(math.log2(2 * math.sqrt(counts[0])))
+        settings["search"] = {"method": "index", "index": f"IVF{lists},PQ128x4", "parameters": f"nprobe={lists // 8}"}
+    return settings
+
+
+def write_settings(given: argparse.Namespace) -> Path:
+    """Write the configuration of a command to results/<name>/duplicates.yaml, and return that file.
+
+    Raises:
+        VidmemError: no such folder, or the results of this name are of other folders.
+    """
+    folders = {name: Path(one) for name, one in (("training", given.subject), ("held-out", given.against)) if one}
+    for folder in folders.values():
+        if not is_dataset(folder):
+            got = f"{folder}, which {'is another file' if folder.exists() else 'does not exist'}"
+            raise VidmemError("a folder, an archive or a list of videos or images", got, os.getcwd())
+    name = given.name or "-".join([*(folder.resolve().name for folder in folders.values()), "duplicates"])
+    file = Path("results", _name_of(name), "duplicates.yaml")
+    stored = yaml.safe_load(file.read_text(encoding="utf-8")) if file.is_file() else {}
+    former = {source["name"]: source for source in stored.get("corpora", {}).get("training", {}).get("sources", ())}
+    paths = {side: _seen_from(file.parent, str(folder)) for side, folder in folders.items()}
+    if (file.parent / "audit.yaml").exists() or (stored and paths != {side: keys["path"] for side, keys in former.items()}):
+        raise VidmemError("a new name for other folders", "other results", str(file.parent), "add --name NAME")
+    keys = argparse.Namespace(**vars(given), grid=None)
+    settings = settings_of_sides(
+        file.parent.name, {side: _reading_keys(one, keys, former.get(side, {})) for side, one in folders.items()}
+    )
+    for source in settings["corpora"]["training"]["sources"]:
+        source["path"] = paths[source["name"]]
+    settings |= {"shards": stored.get("shards", settings["shards"]), "gpus": "all"}  # other shards would read all again
+    settings |= _labels(given, stored, file) | _training_sources(given, stored)
+    if given.command == "split":
+        out = os.path.abspath(given.out)
+        SplitFolder(given.out, folders["training"], [*folders.values()][1:])  # refuses a folder that is not ours
+        settings |= {
+            "seed": given.seed,
+            "split": {"out": out, "held_out": given.share, "scenes": given.scenes, "copy": given.copy},
+        }
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
+    return file

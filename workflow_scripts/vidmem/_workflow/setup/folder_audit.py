@@ -1,0 +1,327 @@
+"""An audit of folders of clips, without a configuration by hand: its configuration is written here."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import re
+import sys
+from collections.abc import Iterable, Mapping, Sequence
+from math import isqrt
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from ..._base.code_digest import workflow_folder
+from ..._base.identity import slug
+from ..._base.machine.system import DEVICE, WINDOWS, relative
+from ..._config.schema import _OF_FOLDERS, Config, complete_config, load_schema
+from ..._datasets.item import VIDEO_SUFFIXES, Item, readable
+from ..._datasets.layouts import LAYOUTS, is_still
+from ..._datasets.samples import _as_source
+from ...errors import VidmemError
+from .given_paths import is_dataset, is_folder, is_list
+
+FEW_FILES = 200
+"""Training clips up to which one job of each kind reads and describes them all: more would cost more than they save."""
+PAIRS = 40
+"""Pairs of which the page has previews. Each takes a tenth of a second, or a second if its frames are not in the cache."""
+
+_MISSING = ("nan", "null", "none", "na")
+"""Names that a table would read as a missing value."""
+_LONGEST_NAME, _LONGEST_LABEL = 48, 80
+"""Letters that the schema allows in the name of a run or a model, and in a label."""
+
+_CROPS_ONLY = (
+    "The images differ in shape, and this stored audit compares their central crops. "
+    "To find squashed copies, too, run it once with --config coverage=whole.\n"
+)
+
+_Keys = dict[str, Any]
+
+
+def write_audit(words: Sequence[str]) -> tuple[Path, list[str]]:
+    """Write the configuration of an audit of folders to results/<name>/audit.yaml.
+
+    Args:
+        words: --training with --generated (once for each model) or --model, and their options, among other options.
+
+    Returns:
+        The file, and the other options.
+
+    Raises:
+        VidmemError: no such folder, or the results of this name are of other folders.
+    """
+    from .folder_options import Parser, add_options
+
+    parser = Parser("vidmem audit", allow_abbrev=False, add_help=False)
+    add_options(parser)
+    given, others = parser.parse_known_args(words)
+    return _write(given, others), others
+
+
+def _write(given: argparse.Namespace, others: Sequence[str]) -> Path:
+    """See write_audit. A stored audit keeps the keys that say how its folders are read."""
+    from .folder_options import READING
+
+    _check_given(given)
+    generated = given.generated or []
+    labels = labels_of(generated)
+    loaded = (
+        ["-".join([Path(given.model).resolve().name, *(Path(one).stem for one in given.adapter or ())])] if given.model else []
+    )
+    if len({*map(_name_of, labels)} | {*map(_name_of, loaded)}) < len({folder.resolve() for folder in generated}) + len(loaded):
+        raise VidmemError("models of different names", ", ".join([*labels, *loaded]), "vidmem audit", "rename a folder")
+    file = Path("results", _name_of(given.name or "-".join([*labels, *loaded])), "audit.yaml")
+    stored = yaml.safe_load(file.read_text(encoding="utf-8")) if file.is_file() else {}
+    former = {source["name"]: source for source in stored.get("corpora", {}).get("training", {}).get("sources", ())}
+    folders = {name: folder for name, folder in (("training", given.training), ("held-out", given.held_out)) if folder}
+    sources = {name: _reading_keys(folder, given, former.get(name, {})) for name, folder in folders.items()}
+    known = stored.get("models", {})
+    models = {label: _reading_keys(folder, given, known.get(_name_of(label), {})) for label, folder in zip(labels, generated)}
+    settings = _settings(file.parent.name, sources, models)
+    for label in loaded:
+        from ..._base.machine.installed import require
+        from .saved_model import model_entry
+
+        require("--model")
+        settings["models"][_name_of(label)] = {"label": _shown(label)} | model_entry(given, file.parent)
+    asked = [word.partition("coverage=")[2] for word in others if word.removeprefix("--config=").startswith("coverage=")]
+    settings = _follow_folders(settings, stored, asked[-1] if asked else "")
+    for kind in ("content", "motion"):  # so that gate, find and tables use them, too
+        if (threshold := getattr(given, f"{kind}_threshold", None)) is not None:
+            settings[kind]["threshold"] = threshold
+    own = [*settings["corpora"]["training"]["sources"], *(one for one in settings["models"].values() if one["kind"] == "files")]
+    for keys in own:
+        keys["path"] = _seen_from(file.parent, keys["path"])
+    _check_same(file, stored, settings)
+    if kept := sorted({key for keys in own for key in keys.keys() & READING if getattr(given, key) is None}):
+        print(f"These keys of {file} still hold: {', '.join(kept)}. Delete them there to have them guessed.", file=sys.stderr)
+    settings |= _labels(given, stored, file) | _training_sources(given, stored)
+    settings |= {"gpus": "all"} if not stored or "gpus" in stored else {}
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
+    return file
+
+
+def _checked_labels(path: Path | str) -> str:
+    """The path of a file of labels. Raises VidmemError now, and not after the search, if it is none."""
+    from ..._calibrate.labels import _rows_of
+
+    if not os.path.isfile(path):
+        raise VidmemError("a file of labels", f"{path}, which does not exist", "labels", "press W on the page to save one")
+    _rows_of(path)
+    return os.fspath(path)
+
+
+def _labels(given: argparse.Namespace, stored: _Keys, file: Path) -> _Keys:
+    """The section `labels` of a configuration file. Decisions hold until others are named."""
+    if named := getattr(given, "labels", None):
+        return {} if named == "none" else {"labels": {"file": _seen_from(file.parent, _checked_labels(named))}}
+    if kept := stored.get("labels", {}).get("file"):
+        print(f"The labels in {os.path.normpath(file.parent / kept)} still hold; --labels none drops them.", file=sys.stderr)
+    return {"labels": stored["labels"]} if kept else {}
+
+
+def _training_sources(given: argparse.Namespace, stored: _Keys) -> _Keys:
+    """The key `training_sources` of a configuration file. It holds until another value is given."""
+    setting = getattr(given, "sources", None)
+    if setting is None and (setting := stored.get("training_sources")):
+        print(f"--sources {setting} of the last run still holds; --sources auto drops it.", file=sys.stderr)
+    return {} if setting in (None, "auto") else {"training_sources": setting}
+
+
+def _seen_from(results: Path, folder: str) -> str:
+    """A folder as the configuration names it. YAML holds no bytes that are not UTF-8, so such a path gets a link."""
+    path = relative(folder, results)
+    if readable(path) == path:
+        return path
+    link = results / f"{_name_of(ascii(path))}{''.join(Path(readable(path)).suffixes[-2:])}"
+    results.mkdir(parents=True, exist_ok=True)
+    if not link.is_symlink():
+        link.symlink_to(path)
+    return link.name
+
+
+def _check_given(given: argparse.Namespace) -> None:
+    from .folder_options import OF_MODEL
+
+    if not given.training or not (given.generated or given.model):
+        got = "no --training" if not given.training else "neither --generated nor --model"
+        raise VidmemError("--training, with --generated or --model", got, "vidmem audit", "vidmem audit --help")
+    if stated := [] if given.model else [key for key in OF_MODEL if getattr(given, key)]:
+        raise VidmemError(f"--model with --{stated[0]}", "no --model", "vidmem audit")
+    for folder in filter(None, (given.training, *(given.generated or ()), given.held_out)):
+        if not (is_folder(folder) if folder in (given.generated or ()) else is_dataset(folder)):
+            raise VidmemError(
+                "a folder of videos or images",
+                f"{folder}, which {'is a file' if folder.exists() else 'does not exist'}",
+                os.getcwd(),
+            )
+
+
+def _audit_of(sides: Mapping[str, _Keys]) -> _Keys:
+    """The configuration of a new audit, from the keys of its sides: training, generated, and perhaps held-out."""
+    sources = {name: keys for name, keys in sides.items() if name != "generated"}
+    return _follow_folders(_settings("scan", sources, {"generated": sides["generated"]}), {}, "")
+
+
+def _completed(settings: _Keys) -> Config:
+    """The checked and completed configuration of a scan, which has one shard. Errors: see complete_config.
+
+    A scan lets nobody choose a metric, a detector, a model family or a layout, so their names are not looked up.
+    """
+    return complete_config(settings | {"shards": 1}, load_schema(workflow_folder() / "rules/schemas/config.schema.yaml"))
+
+
+def labels_of(folders: Sequence[Path]) -> list[str]:
+    """Names of models by their folders; with as many of the folders above as it takes to tell them apart.
+
+    >>> labels_of([Path("/a/samples")]), labels_of([Path("/step-1/samples"), Path("/step-2/samples")])
+    (['samples'], ['step-1-samples', 'step-2-samples'])
+    """
+    paths, depth = [folder.resolve().parts[1:] for folder in folders], 1
+    while len({"-".join(parts[-depth:]) for parts in paths}) < len({*paths}) and depth < max(map(len, paths)):
+        depth += 1
+    return ["-".join(parts[-depth:]) for parts in paths]
+
+
+def _name_of(text: str) -> str:
+    """Any text as the name of a run or a model.
+
+    >>> _name_of("samples"), _name_of("none"), len(_name_of("x" * 200))
+    ('samples', 'none-samples', 48)
+    """
+    name = slug(text := readable(text))
+    if name in _MISSING or (WINDOWS and DEVICE.match(name)):
+        return f"{name}-samples"
+    return name if len(name) <= _LONGEST_NAME else slug(text, _LONGEST_NAME - 9)
+
+
+def _shown(text: str) -> str:
+    """Any text as the label of a model. A long one keeps its end, by which the folders of one training differ."""
+    label = re.sub(r"[\x00-\x1f]", " ", readable(text))
+    return label if len(label) <= _LONGEST_LABEL else f"…{label[1 - _LONGEST_LABEL :]}"
+
+
+def _reading_keys(folder: Path, given: argparse.Namespace, former: _Keys) -> _Keys:
+    """The path of a folder, and the keys of READING: from the command line, else as they were."""
+    from .folder_options import READING
+
+    stated = {key: former.get(key) if getattr(given, key) is None else getattr(given, key) for key in READING}
+    return {"path": str(folder)} | {key: value for key, value in stated.items() if value is not None}
+
+
+def _settings(run: str, sources: Mapping[str, _Keys], models: Mapping[str, _Keys]) -> _Keys:
+    """A configuration with the keys of some sources by their names, and of some folders of samples by their labels."""
+    real = [
+        {"name": name, "kind": "folder", "path": "", "split": "member" if name == "training" else "heldout"}
+        | {key: value for key, value in keys.items() if key != "grid"}
+        for name, keys in sources.items()
+    ]
+    lists = [source for source in real if is_list(Path(source["path"]))]
+    for source in lists:
+        source["kind"] = "list"
+        # An option holds for all folders. Where there is none, the check of the configuration refuses it.
+        for key in _OF_FOLDERS if models or len(lists) < len(real) else ():
+            source.pop(key, None)
+    made = {
+        _name_of(label): {"kind": "files", "label": _shown(label), "corpus": "training", "path": "", "captions": "sidecar"}
+        | {key: value for key, value in keys.items() if key != "repeats"}
+        for label, keys in models.items()
+    }
+    return {
+        "run": run,
+        "preset": "standard",
+        "shards": 1,
+        "corpora": {"training": {"frames": 16, "size": [256, 256], "sources": real}},
+        "models": made,
+        "content": {"threshold": "calibrated"},
+        "motion": {"threshold": "calibrated"},
+        "calibration": {"otherwise": 0.5},
+    }
+
+
+def _follow_folders(settings: _Keys, stored: _Keys, asked: str) -> _Keys:
+    """Settings with the keys that follow from the listing, which is that of the workflow.
+
+    A stored audit keeps what it has, unless it took videos for images.
+
+    Args:
+        asked: the value of `coverage` on the command line; '' for none.
+    """
+    corpus, made, training = settings["corpora"]["training"], list[Item](), _training_items(settings)
+    for name, model in settings["models"].items():
+        if model["kind"] == "files":
+            made += (own := _footage(_as_source(name, model)))
+            if stored.get("models", {}).get(name, {}).get("captions") != "sidecar" and not any(item.caption for item in own):
+                model["captions"] = "none"
+        elif "limit" in model.get("prompts", {}) and "first_frame" not in model and not any(item.caption for item in training):
+            hint = "put a .txt beside each training file, or add --prompts FILE"
+            raise VidmemError("captions to prompt the model with", "none", corpus["sources"][0]["path"], hint)
+    moves, any_moves = (not all(map(is_still, items)) for items in (training, [*training, *made]))
+    any_moves |= any(model.get("frames", 1) > 1 for model in settings["models"].values())
+    frames = stored.get("corpora", {}).get("training", {}).get("frames", 1)
+    by_name = any(Path(item.path).suffix.lower() in VIDEO_SUFFIXES for item in (*training, *made))
+    anew = any_moves and (not stored or not by_name or (moves and frames == 1))
+    coverage = asked or stored.get("coverage") or "whole" * anew
+    if not coverage and not any_moves and _may_be_squashed(settings, training, made):
+        coverage = "" if stored else "whole"
+        print(_CROPS_ONLY * bool(stored), end="", file=sys.stderr)
+    metric = stored.get("motion", {}).get("metric") or "cofs" * anew
+    corpus["frames"] = 16 if moves or frames > 1 or (anew and coverage != "whole") else 1
+    settings["shards"] = max(stored.get("shards", 1), 1 if len(training) <= FEW_FILES else 2)
+    settings |= (
+        {"controls": stored.get("controls") or _few_controls(len(training))} if not stored or "controls" in stored else {}
+    )
+    settings["motion"] = ({"metric": metric} if metric else {}) | settings["motion"]
+    if coverage in ("whole", "windows"):
+        report = stored.get("report", {"pairs": PAIRS})
+        return {"run": settings["run"], "coverage": coverage} | settings | ({"report": report} if any_moves else {})
+    return settings
+
+
+def _few_controls(files: int) -> _Keys:
+    """The section `controls` for so many training files. With it, the controls take less than a tenth of the audit.
+
+    >>> _few_controls(60)
+    {'clips': 2, 'twins': 2, 'candidates': 40, 'camera': 1, 'scenes': 1}
+    """
+    videos, staged = min(40, max(2, isqrt(files // 9))), min(45, isqrt(files // 60))
+    return {"clips": videos, "twins": videos, "candidates": 40, "camera": staged, "scenes": staged}
+
+
+def _may_be_squashed(settings: _Keys, training: Sequence[Item], made: Sequence[Item]) -> bool:
+    """Whether images need the search of whole videos, which tries how trainers fit them. Windows compare central crops."""
+    from .aspects import differ_in_shape
+
+    return differ_in_shape((training, made), [model["size"] for model in settings["models"].values() if "size" in model])
+
+
+def _training_items(settings: _Keys) -> list[Item]:
+    """The training videos and images, without those in a folder of another side, which the workflow leaves out."""
+    source, *others = settings["corpora"]["training"]["sources"]
+    found, top = _footage(source | {"captions": "sidecar"}), Path(source["path"]).resolve()
+    others += [model for model in settings["models"].values() if model["kind"] == "files"]
+    for inner in (folder for keys in others if top in (folder := Path(keys["path"]).resolve()).parents):
+        found = [item for item in found if not Path(item.place.file).resolve().is_relative_to(inner)]
+    return found
+
+
+def _footage(source: _Keys) -> list[Item]:
+    return [item for item in LAYOUTS[source["kind"]].items(source) if not item.problem]
+
+
+def _check_same(file: Path, stored: _Keys, settings: _Keys) -> None:
+    """Raise VidmemError if the results of other folders would be overwritten."""
+    if stored and (former := list(_folders(stored))) != list(_folders(settings)):
+        told = ", ".join(os.path.normpath(file.parent / folder) for folder in former)
+        raise VidmemError("a new name for other folders", f"results of {told}", str(file.parent), "add --name NAME")
+
+
+def _folders(settings: _Keys) -> Iterable[str]:
+    """Folder of the training clips, that of each model, and its adapters."""
+    yield settings["corpora"]["training"]["sources"][0]["path"]
+    for model in settings["models"].values():
+        yield from (keys["path"] for keys in (model, *model.get("adapters", ())))

@@ -1,0 +1,131 @@
+"""Options of the command that describe an audit without a configuration file. Standard library only."""
+
+from __future__ import annotations
+
+import argparse
+import re
+import sys
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any, NoReturn
+
+from ...errors import VidmemError
+
+
+class Parser(argparse.ArgumentParser):
+    """A parser whose mistakes are errors as all others are."""
+
+    def error(self, message: str) -> NoReturn:
+        """Raise VidmemError."""
+        raise VidmemError("a complete and valid command", message, self.prog, f"{self.prog} --help")
+
+
+class _Last(argparse.Action):
+    """Takes the last value of an option as argparse does, and says so: people repeat it as they repeat --generated."""
+
+    def __call__(self, parser: Any, namespace: argparse.Namespace, values: Any, option_string: str | None = None) -> None:
+        if (former := getattr(namespace, self.dest)) not in (None, values):
+            hint = "To audit several, put links to them into one folder." * (self.dest != "model")
+            print(f"Only the last {option_string} counts, so {former} is left out. {hint}".strip(), file=sys.stderr)
+        setattr(namespace, self.dest, values)
+
+
+def _shaped(pattern: str, expected: str, read: Callable[[str], Any] = str) -> Callable[[str], Any]:
+    def checked(text: str) -> Any:
+        if not re.fullmatch(pattern, text):
+            raise argparse.ArgumentTypeError(f"expected {expected}, got {text}")
+        return read(text)
+
+    return checked
+
+
+def _levels(text: str) -> str | list[float]:
+    return [float(end) for end in text.split(",")] if "," in text else text
+
+
+POSITIVE = _shaped(r"(?=.*[1-9])\d*\.?\d+", "a number above 0", float)
+COUNT = _shaped(r"[1-9]\d*", "a whole number above 0", int)
+SCORE = _shaped(r"0?\.\d+|[01](\.0*)?", "a number from 0 to 1", float)
+_SHARE = _shaped(r"0?\.\d*[1-9]\d*", "a share between 0 and 1, such as 0.1", float)
+READING: dict[str, dict[str, Any]] = {
+    "sequences": {"choices": ["auto", "always", "never"], "help": "whether numbered images are one video"},
+    "frame_rate": {"type": POSITIVE, "metavar": "HZ", "help": "rate of videos that are images or arrays"},
+    "grid": {"type": _shaped(r"auto|none|[1-9]\d?x[1-9]\d?", "auto, none, or rows and columns such as 1x3"),
+             "metavar": "ROWSxCOLUMNS", "help": "how samples are split into tiles; or none"},
+    "transparency": {"choices": ["white", "black", "stored"], "help": "what lies behind transparent parts"},
+    "levels": {"type": _shaped(r"auto|full|-?\d+(\.\d+)?,-?\d+(\.\d+)?", "auto, full or LOW,HIGH", _levels),
+               "metavar": "LOW,HIGH", "help": "black and white of 16-bit images; or full"},
+    "caption_lines": {"choices": ["all", "first"], "help": "lines of a text that are the caption"},
+    "caption_extension": {"type": _shaped(r"\.\w+", "an ending such as .caption"), "metavar": ".EXT", "help": "of captions"},
+    "repeats": {"type": _shaped("true|false", "true or false", "true".__eq__), "metavar": "{true,false}",
+                "help": "whether a folder such as 10_name states repeats"},
+    "max_unpacked_gb": {"type": POSITIVE, "metavar": "GB", "help": "what a compressed file may unpack to"},
+    "include": {"action": "append", "metavar": "PATTERN", "help": "read files that seem to be masks, previews or hidden"},
+    "exclude": {"action": "append", "metavar": "PATTERN", "help": "leave files or folders out"},
+}  # fmt: skip
+"""Keys that override a guess about a folder -> arguments of their options, which hold for all folders."""
+OF_MODEL: dict[str, dict[str, Any]] = {
+    "adapter": {"action": "append", "metavar": "FILE", "help": "a LoRA or another adapter of the model; may be repeated"},
+    "prompts": {"type": Path, "metavar": "FILE", "help": "prompts to use instead of up to 200 training captions"},
+    "samples": {"type": COUNT, "metavar": "N", "help": "samples per prompt (2), or in all without prompts (100)"},
+    "steps": {"type": COUNT, "metavar": "N", "help": "denoising steps; default: those of the pipeline"},
+    "sampler": {"metavar": "CLASS", "help": "a diffusers scheduler in place of the model's own, such as DDIMScheduler"},
+    "frames": {"type": COUNT, "metavar": "N", "help": "frames of a sample; default: those of the pipeline"},
+    "size": {"type": _shaped(r"[1-9]\d*x[1-9]\d*", "a size such as 480x832", lambda text: [*map(int, text.split("x"))]),
+             "metavar": "HxW", "help": "size of a sample; default: that of the model"},
+    "dtype": {"choices": ["float32", "float16", "bfloat16"], "help": "precision that you run the model in (float32)"},
+}  # fmt: skip
+
+
+def _add_sources(parser: argparse._ActionsContainer) -> None:
+    parser.add_argument(
+        "--sources",
+        type=_shaped(r".+", "auto, files, folders, scenes, a column or a pattern"),
+        metavar="HOW",
+        help="which training files are of one recording, person or episode: folders, a column of their table, a pattern of "
+        "names such as '(.+)_take', scenes (those that look alike), files (none), or auto (common names; the default)",
+    )
+
+
+def add_options(parser: argparse.ArgumentParser) -> None:
+    """Give a parser the options of an audit of folders."""
+    data = parser.add_argument_group(
+        "an audit without a configuration (a folder may also be a zip, a tar, an .npz or a .parquet)"
+    )
+    data.add_argument(
+        "--training",
+        type=Path,
+        action=_Last,
+        metavar="FOLDER",
+        help="videos and images that the model was trained on, or a list of them",
+    )
+    data.add_argument("--generated", type=Path, metavar="FOLDER", action="append", help="its samples; one folder per model")
+    data.add_argument(
+        "--model", action=_Last, metavar="FOLDER_OR_REPO", help="a diffusers pipeline that generates the samples here"
+    )
+    data.add_argument("--held-out", type=Path, action=_Last, metavar="FOLDER", help="real data that no model saw: the baseline")
+    _add_sources(data)
+    data.add_argument("--name", help="results go to results/NAME; default: the name of the samples or the model")
+    for title, options in (("with --model", OF_MODEL), ("overriding what the inventory says was guessed", READING)):
+        group = parser.add_argument_group(title)
+        for key, how in options.items():
+            group.add_argument(f"--{key.replace('_', '-')}", **how)
+
+
+def _add_duplicate_options(parser: argparse.ArgumentParser, splits: bool) -> None:
+    """Give a parser the options of `vidmem duplicates`, or those of `vidmem split`."""
+    parser.add_argument("subject", metavar="FOLDER", help="videos and images; or an archive, a table of files, or FILE.yaml")
+    if splits:
+        parser.add_argument("--out", type=Path, metavar="FOLDER", help="gets training/ and held-out/; new, or an earlier split")
+        parser.add_argument("--held-out", dest="share", type=_SHARE, default=0.1, metavar="SHARE", help="of the items (0.1)")
+        parser.add_argument(
+            "--seed", type=_shaped(r"\d+", "a whole number", int), default=0, metavar="N", help="of the choice (0)"
+        )
+        parser.add_argument("--scenes", action="store_true", help="keep the items of one scene on one side, too")
+        _add_sources(parser)
+        parser.add_argument("--copy", action="store_true", help="copy the files in place of linking them")
+    parser.add_argument("--against", type=Path, action=_Last, metavar="FOLDER", help="another set: what both have is a leak")
+    parser.add_argument("--name", help="results go to results/NAME; default: FOLDER-duplicates")
+    group = parser.add_argument_group("overriding what the inventory says was guessed")
+    for key in (key for key in READING if key != "grid"):
+        group.add_argument(f"--{key.replace('_', '-')}", **READING[key])

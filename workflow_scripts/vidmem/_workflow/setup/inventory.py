@@ -1,0 +1,246 @@
+"""What was understood of each folder, in a few lines. A guess is named with the key that overrides it."""
+
+from __future__ import annotations
+
+import os
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from itertools import islice
+from pathlib import Path
+
+from ..._base.machine.faults import suppress_file_faults
+from ..._config.schema import Config
+from ..._datasets.contents import content_at
+from ..._datasets.folders.folder import FEW_IMAGES, FORKED, NO_FOOTAGE, PHOTOGRAPHS, PREVIEW, SIDE_FILES
+from ..._datasets.folders.guesses import spread
+from ..._datasets.folders.tree import HIDDEN, MASK, UNREAD, is_hidden
+from ..._datasets.formats.lerobot import EPISODES, LEFTOVER, UNKNOWN_EPISODES
+from ..._datasets.formats.media_tables import MASK_COLUMNS, TABLES, TEST_TABLES
+from ..._datasets.item import Item, _names_image
+from ..._datasets.layouts import is_still
+from ..._datasets.listing import LISTED_FILES, listed_items
+from ..._datasets.places import MEMBER, parse_part
+from ..._datasets.reading import Wanted
+from ..._datasets.recording import Recording
+from ..._datasets.samples import _as_source, _is_folder, list_made
+from ..._datasets.segments import ALREADY_CUT, SEGMENTS, WRONG_TIMES
+from ..._decide.text import on_one_line, short_name, some
+from ..._video.decode import read_image
+from ..._video.files import check_file
+from ..._video.pictures import COMPOSITED, SCALED, Look
+from ...errors import ClipError, VidmemError
+
+TIMED, OPENED, NAMED = 100, 24, 3
+"""Most videos of a folder that are asked for their length, most images that are decoded, and most files that a line names."""
+CAPTIONS = {
+    "caption_files": "from .caption or .json files (caption_extension)", "caption_lines": "of several lines (caption_lines)",
+    "caption_lists": "from lists", "embedded_prompts": "from image metadata",
+}  # fmt: skip
+IGNORED = {MASK: "mask", PREVIEW: "video preview", HIDDEN: "hidden image", LEFTOVER: "leftover LeRobot frame"}
+
+
+def inventory(config: Config) -> list[str]:
+    """Lines on the folders of all corpora and models, and on texts of prompts. Names of files are put on one line."""
+    lines = []
+    used = {entry["corpus"] for kind in ("models", "inversions") for entry in config[kind].values()}
+    used |= {config.get("duplicates")}
+    for source in (source for name, corpus in config["corpora"].items() if name in used for source in corpus["sources"]):
+        if source["kind"] in ("folder", "images", "list") and not source["repository"]:
+            with suppress(VidmemError):  # the checks before the first job say what is wrong
+                title = "Held-out data" if source["split"] == "heldout" else "Training data"
+                if source["kind"] != "list" or _has_times(source):
+                    items = list(islice(listed_items(source), LISTED_FILES))
+                    # Side files follow their examples through `duplicates` and `split`.
+                    lines += _folder(title, source, items, "caption", "ignored" if config["models"] else "not compared")
+    for name, model in config["models"].items():
+        if model["kind"] == "files":
+            with suppress(VidmemError):
+                side = [item for item in listed_items(_as_source(name, model)) if item.problem] if _is_folder(model) else []
+                made = [replace(one.item, name=one.file) for one in list_made(name, model) if not one.item.problem]
+                lines += _folder("Samples", model, made + side, "prompt")
+            continue
+        from ..._models.prompts.sample_prompts import n_changed
+
+        if changed := n_changed(model["prompts"]["file"], model["prompts"]["columns"]):
+            told = f"comments and options such as --n and --w are left out of {some(changed, 'line')} (prompts.columns)"
+            lines.append(f"Prompts {_path(model['prompts']['file'])}: {told}")
+    return lines
+
+
+def _has_times(source: Config) -> bool:
+    """Whether a list has starts and ends, by its first rows. Nothing is guessed of any other list."""
+    return any({SEGMENTS, ALREADY_CUT, WRONG_TIMES} & {*item._read_as} for item in islice(listed_items(source), TIMED))
+
+
+def _path(path: str) -> str:
+    return short_name(os.fsencode(path).decode(errors="replace"), 60)
+
+
+def _bytes(size: int) -> str:
+    unit, length = next(
+        ((unit, 1000**power) for power, unit in ((4, "TB"), (3, "GB"), (2, "MB"), (1, "kB")) if size >= 1000**power), ("", 0)
+    )
+    return f"{size / length:.1f} {unit}" if unit else some(size, "byte")
+
+
+def _folder(title: str, keys: Config, items: Sequence[Item], caption: str, side_files: str = "ignored") -> list[str]:
+    items = [item if item.problem else replace(item, problem=_fault_of(item)) for item in items]
+    read = [item for item in items if not item.problem]
+    still = {item.place: is_still(item) for item in read}
+    images, videos = ([item for item in read if still[item.place] == wanted] for wanted in (True, False))
+    captioned = sum(bool(item.caption) for item in read)
+    found = some(len(videos), "video") + _duration(videos), some(len(images), "image"), some(captioned, caption)
+    first = f" (its first {LISTED_FILES:,} files)" * (len(items) == LISTED_FILES)
+    lines = {
+        "read as": "; ".join([*_guesses(read, videos, caption), *_looks(images, Look.of(keys))]),
+        "not split": ", ".join(_first([_path(pattern) for pattern in keys.get("unsplit", ())])),
+        "left out": ", ".join(_first([_path(pattern) for pattern in keys.get("exclude", ())])),
+        side_files: _ignored(item for item in items if item.problem),
+        "NOT READ": "; ".join(_unread(items)),
+    }
+    told = [f"  {label}: {text}" for label, text in lines.items() if text]
+    return [f"{title} {_path(keys['path'])}{first}: {', '.join(found)}", *told]
+
+
+def _first(texts: Sequence[str]) -> list[str]:
+    return [*texts[:NAMED], *[f"and {len(texts) - NAMED:,} more"] * (len(texts) > NAMED)]
+
+
+def _fault_of(item: Item) -> str:
+    """Why a file cannot be read, as far as its size and its first bytes tell; '' if they tell nothing."""
+    try:
+        check_file(Path(item.place.file))
+    except ClipError as error:
+        return error.reason
+    return ""
+
+
+def _duration(videos: Sequence[Item]) -> str:
+    """How long some videos last together, in brackets; '' if none says."""
+    found: list[float] = []
+    for item in spread(videos, TIMED):
+        with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
+            found += (Recording.of_item(item, Wanted(16, (1, 1), 8, "crop")).by_header() or ())[:1]
+    if not found:
+        return ""
+    seconds = sum(found) * (len(videos) / TIMED if len(videos) > TIMED else 1)
+    unit, length = next(((unit, length) for unit, length in (("h", 3600), ("min", 60)) if seconds >= length), ("s", 1))
+    return f" ({'about ' * (len(videos) > TIMED)}{seconds / length:,.1f} {unit})"
+
+
+def _such_as(name: str, key: str = "") -> str:
+    return f", such as {_path(name)}" + f" ({key})" * bool(key)
+
+
+def _guesses(read: Sequence[Item], videos: Sequence[Item], caption: str) -> Iterator[str]:
+    marked = defaultdict[str, list[Item]](list)
+    for item in read:
+        for mark in item._read_as:
+            marked[mark].append(item)
+    if joined := [item for item in videos if {"frames", "arrays"} & {*item._read_as}]:
+        rates = " or ".join(f"{rate:g}" for rate in sorted({parse_part(item.place.part)[1] for item in joined}))
+        yield f"{some(len(joined), 'video')} of single frames at {rates} Hz{_such_as(joined[0].name, 'sequences, frame_rate')}"
+    if apart := marked[PHOTOGRAPHS]:
+        yield f"{some(len(apart), 'numbered image')} as photographs, not as frames{_such_as(apart[0].name, 'sequences')}"
+    if few := marked[FEW_IMAGES]:
+        choice = '--sequences always, or sequences="always" in Python, reads them as a video'
+        yield f"{some(len(few), 'numbered image')} as photographs, though they could be frames{_such_as(few[0].name, choice)}"
+    if animated := sum(_names_image(item.place) for item in videos):
+        yield f"{some(animated, 'animated image')} as video"
+    if tiles := marked["grids"]:
+        grids = some(len({item.place for item in tiles}), "grid")
+        yield f"{some(len(tiles), 'tile')} of {grids}{_such_as(tiles[0].name.rpartition(' (')[0], 'grid')}"
+    yield from _parts_of_files(marked)
+    for kind in ("archive", "array"):
+        if inside := marked[f"{kind}s"]:
+            yield f"{some(len(inside), 'item')} in {some(len({item.place.file for item in inside}), kind)}"
+    yield from (f"{some(len(marked[mark]), caption)} {words}" for mark, words in CAPTIONS.items() if marked[mark])
+    if named := marked["folder_names"]:
+        example = _such_as(f"{named[0].copies} for {named[0].name}", "repeats")
+        yield f"repeats of {some(len(named), 'item')} from the names of folders{example}"
+
+
+def _parts_of_files(marked: defaultdict[str, list[Item]]) -> Iterator[str]:
+    """What was understood of Parquet files, episodes and segments, from the items by their marks."""
+
+    def files(items: Sequence[Item], noun: str) -> str:
+        return some(len({item.place.file for item in items}), noun)
+
+    def examples(items: Sequence[Item], noun: str) -> str:
+        return some(len({item.example for item in items}), noun)
+
+    if rows := marked[TABLES]:
+        yield f"{examples(rows, 'row')} of {files(rows, 'Parquet file')}"
+    if rows := marked[TEST_TABLES]:
+        yield f"{examples(rows, 'row')} of test or validation files as held out{_such_as(rows[0].name, 'include')}"
+    if rows := marked[MASK_COLUMNS]:
+        yield f"{examples(rows, 'row')} without their masks (include)"
+    if cameras := marked[EPISODES]:
+        yield f"{examples(cameras, 'LeRobot episode')} with {some(len({item.role for item in cameras}), 'camera')}"
+    if whole := marked[UNKNOWN_EPISODES]:
+        yield f"{files(whole, 'whole LeRobot video')}, NOT AS EPISODES, because the folder meta is wrong (fetch it again)"
+    if segments := marked[SEGMENTS]:
+        key = "include" if segments[0].kind == "folder" else ""
+        yield f"{some(len(segments), 'segment')} of {files(segments, 'file')}{_such_as(segments[0].name, key)}"
+    if lines := [item.row.line for item in marked[WRONG_TIMES] if item.row]:
+        yield f"{some(len(lines), 'row')} with wrong times, read to the end of the file, such as line {lines[0]}"
+    if clips := marked[ALREADY_CUT]:
+        yield f"{files(clips, 'whole file')}, because the listed times lie outside them (a column start_s always counts)"
+
+
+def _looks(images: Sequence[Item], look: Look) -> Iterator[str]:
+    """What is done to the pixels of some images."""
+    reasons, opened = [], spread([*dict.fromkeys(item.place for item in images)], OPENED)
+    for place in opened:
+        with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
+            if isinstance(content := content_at(place, look), Path | bytes):
+                reasons.append(read_image(content, look).reason)
+    for note, words in ((COMPOSITED, f"on {look.transparency} (transparency)"), (SCALED, f"{SCALED} (levels)")):
+        if count := sum(note in reason for reason in reasons):
+            yield f"{count} of {some(len(opened), 'opened image')} {words}"
+
+
+def _size(item: Item) -> int:
+    from ..._datasets.formats.archives import open_archive
+
+    kind, *values = parse_part(item.place.part)
+    with suppress_file_faults(OSError, ClipError, KeyError):
+        return open_archive(Path(item.place.file)).members[values[0]].size if kind == MEMBER else os.stat(item.path).st_size
+    return 0
+
+
+def _ignored(items: Iterable[Item]) -> str:
+    """Side files by type: first the images and videos, each type with an example, and then the largest other types."""
+    kinds = defaultdict[str, list[Item]](list)
+    for item in items:
+        kind = next((words for start, words in IGNORED.items() if item.problem.startswith(start)), "")
+        if item.problem.startswith((NO_FOOTAGE, FORKED)):
+            ending = on_one_line(Path(item.name).suffix.lower(), 12) or "other"
+            kind = "hidden file" if is_hidden(item.name) else f"{ending} file"
+        if kind:
+            kinds[kind].append(item)
+    sizes = {kind: sum(map(_size, own)) for kind, own in kinds.items()}
+    order = sorted(kinds, key=lambda kind: (kind not in IGNORED.values(), -sizes[kind]))
+    shown, rest = order[: 2 * NAMED], order[2 * NAMED :]
+    told = [
+        f"{some(len(kinds[kind]), kind)} of {_bytes(sizes[kind])}"
+        + _such_as(kinds[kind][0].name, "include") * (kind in IGNORED.values())
+        for kind in shown
+    ]  # fmt: skip
+    others = f"{some(sum(len(kinds[kind]) for kind in rest), 'more file')} of {_bytes(sum(sizes[kind] for kind in rest))}"
+    return "; ".join([*told, *[others] * bool(rest)])
+
+
+def _unread(items: Sequence[Item]) -> list[str]:
+    """The files that count against coverage, by their cause."""
+    causes = defaultdict[str, list[Item]](list)
+    for item in items:
+        if item.problem and not item.problem.startswith(SIDE_FILES):
+            causes[item.problem.removeprefix(f"{UNREAD}: ")].append(item)
+    told = []
+    for cause, own in causes.items():
+        more = f" and {len(own) - 1:,} more" * (len(own) > 1)
+        told.append(f"{_path(own[0].name)}{more} ({_bytes(sum(map(_size, own)))}), {on_one_line(cause)}")
+    return _first(told)

@@ -1,0 +1,219 @@
+"""Keys that follow from what the folders hold: no file is on two sides, a corpus of images has no videos, copies stay whole.
+
+A key is added only where it changes a listing, so that all other finished jobs keep their parameters.
+Standard library only, unless a guess has to look at pixels.
+"""
+
+from __future__ import annotations
+
+import glob
+import os
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
+from functools import cache, cached_property
+from itertools import islice
+from pathlib import Path, PurePosixPath
+from typing import Any
+
+from ..._config.schema import Config, _is_whole
+from ..._datasets.folders.folder import Folder
+from ..._datasets.folders.guesses import Guesses
+from ..._datasets.folders.tree import is_packed, matcher
+from ..._datasets.formats.episode_lists import is_episode_list
+from ..._datasets.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Place, _names_image
+from ..._datasets.layouts import PATH
+from ..._datasets.listing import listed_items
+from ..._datasets.samples import _as_source, _is_folder, list_made
+from ..._datasets.segments import FolderSegments
+from ..._video.files import walk_folder
+from ...errors import VidmemError
+
+FOOTAGE = IMAGE_SUFFIXES | VIDEO_SUFFIXES
+SIDES = ("training data", "held-out data", "samples")
+"""In the order in which they keep a file that lies in both of their folders alike."""
+LARGEST_LIST = 2**23
+"""Bytes of a list up to which its files are compared with those of the other sides, at every start."""
+
+MOST_COLLAGES = 2000
+"""Training items of a source that are looked at, from its first."""
+THUMBNAIL_PIXELS, COLLAGE_CORRELATION = 16, 0.85
+"""Pixels of the side of a thumbnail, and the correlation from which two thumbnails show one collage."""
+Added = dict[str, dict[str, Any]]
+"""'corpus/source', or the name of a model -> keys."""
+
+
+def _entries(config: Config) -> Iterator[tuple[str, str, Config]]:
+    """Name, corpus and keys of every source and model that has files of the user."""
+    for corpus, about in config["corpora"].items():
+        own = (source for source in about["sources"] if source["kind"] in ("folder", "images", "list"))
+        yield from ((f"{corpus}/{source['name']}", corpus, source) for source in own if not source["repository"])
+    yield from ((name, model["corpus"], model) for name, model in config["models"].items() if model["kind"] == "files")
+
+
+class _Side:
+    """The files of a source, or of a model whose samples were generated elsewhere."""
+
+    def __init__(self, keys: Config) -> None:
+        self.keys, self.path = keys, Path(keys["path"])
+        self.rank = 2 if keys["kind"] == "files" else int(keys["split"] == "heldout")
+        self.is_list = keys["kind"] == "list" or (keys["kind"] == "files" and not _is_folder(keys))
+        self.root = Path(os.path.realpath(self.path))
+
+    @cached_property
+    def files(self) -> dict[str, str]:
+        """Name of each file as `exclude` matches it -> its resolved path."""
+        named: dict[str, Path] = {}
+        if self.is_list:
+            from ..._base.lists.list_files import read_list
+
+            with suppress(VidmemError, OSError):  # the checks before the first job say what is wrong with it
+                rows = read_list(self.path, PATH) if self.path.stat().st_size <= LARGEST_LIST else ()
+                named = {row["path"]: self.path.parent / row["path"] for _, row in rows if "\0" not in row["path"]}
+            resolved = {name: os.path.realpath(path) for name, path in named.items()}
+        elif self.path.is_dir():
+            real, skipped = cache(os.path.realpath), len(self.path.parts)
+            resolved = {
+                "/".join(path.parts[skipped:]): os.path.realpath(path) if linked else f"{real(path.parent)}/{path.name}"
+                for path, problem, _, _, linked in walk_folder(self.path) if not problem
+            }  # fmt: skip
+        else:
+            resolved = {self.path.name: str(self.root)}
+        excluded = matcher(self.keys.get("exclude", ()))
+        return {name: path for name, path in resolved.items() if not excluded(name)}
+
+    @cached_property
+    def cut(self) -> dict[str, set[str]]:
+        """Resolved path of each video of which a folder has only segments -> those of the lists that name these."""
+        found: dict[str, set[str]] = {}
+        with suppress(VidmemError):  # the checks before the first job say what is wrong
+            segments = FolderSegments(self.path / name for name in self.files)
+            for name, file in self.files.items():
+                if lists := segments.lists_of(self.path / name):
+                    found[file] = {*map(os.path.realpath, lists)}
+        return found
+
+    def is_footage(self, name: str) -> bool:
+        """Whether one of `files` is an image or a video, or holds some."""
+        path = self.path / name if self.path.name != name or self.path.is_dir() else self.path
+        return path.suffix.lower() in FOOTAGE or is_packed(path) or (path == self.path and is_episode_list(path))
+
+    def claim(self, file: str) -> tuple[int, int]:
+        """A file belongs to the innermost folder in which it really lies."""
+        return len(self.root.parts) if Path(file).is_relative_to(self.root) else 0, -self.rank
+
+    def shared_with(self, other: _Side) -> set[str]:
+        """Names of the files that another side has, too. Lists may cut training and held-out clips of one video."""
+        if self.rank == other.rank or ((self.is_list or other.is_list) and 2 not in (self.rank, other.rank)):
+            return set()
+        theirs = set(other.files.values())
+        if 2 not in (self.rank, other.rank) and not theirs.isdisjoint(self.files.values()):
+            theirs -= {file for file, lists in self.cut.items() if file in other.cut and lists.isdisjoint(other.cut[file])}
+        return {name for name, file in self.files.items() if file in theirs}
+
+    def lost_to(self, other: _Side) -> set[str]:
+        """Names of the files that the other side keeps. No line of a list is lost: somebody wrote it."""
+        shared = set() if self.is_list else self.shared_with(other)
+        if not other.is_list:
+            return {name for name in shared if other.claim(self.files[name]) > self.claim(self.files[name])}
+        if other.rank != 2 or not shared:
+            return shared
+        # A list of samples takes the folders that hold nothing else. A single training file in it is a known copy.
+        mixed = {"", *(os.path.dirname(name) for name in self.files.keys() - shared if self.is_footage(name))}
+        return {name for name in shared if os.path.dirname(name) not in mixed}
+
+
+def _shortest(lost: set[str], side: _Side) -> list[str]:
+    """The lost images and videos. A folder that has only lost files stands for them, so that it may grow."""
+    kept = {parent for name in side.files.keys() - lost for parent in PurePosixPath(name).parents}
+    found = set()
+    for name in filter(side.is_footage, lost):
+        folders = [str(one) for one in PurePosixPath(name).parents[:-1] if one not in kept]
+        found.add(folders[-1] if folders else name)
+    return sorted(found)
+
+
+def settle(config: Config) -> tuple[Added, list[str]]:
+    """The keys to add to a completed configuration, and a notice for each side that leaves files to another.
+
+    Raises:
+        VidmemError: a side has no file of its own.
+    """
+    added, notices = Added(), []
+    sides = {name: (corpus, _Side(keys)) for name, corpus, keys in _entries(config) if os.path.exists(keys["path"])}
+    for name, (corpus, side) in sides.items():
+        losses = {other: side.lost_to(other) for own, other in sides.values() if own == corpus}
+        lost = set[str]().union(*losses.values())
+        if names := _shortest(lost, side) if lost else []:
+            counts = Counter({other: sum(map(side.is_footage, own)) for other, own in losses.items()})
+            keeper = f"the {SIDES[(most := counts.most_common(1)[0][0]).rank]} ({most.path})"
+            if not any(map(side.is_footage, side.files.keys() - lost)):
+                hint = "give each side a folder of its own; to try the audit on known copies, copy the files"
+                raise VidmemError(
+                    f"{SIDES[side.rank]} with files of their own", f"only files of {keeper}", str(side.path), hint
+                )
+            added[name] = {"exclude": [*side.keys.get("exclude", ()), *(f"/{glob.escape(one)}" for one in names)]}
+            where = repr(names[0]) + f" and {len(names) - 1:,} more" * (len(names) > 1)
+            count = sum(map(side.is_footage, lost))
+            notices.append(f"Left out of the {SIDES[side.rank]} ({side.path}): {where}. {count:,} files there are {keeper}.")
+        for other in losses if side.is_list and side.rank == 2 else ():
+            if both := sorted(other.shared_with(side) - other.lost_to(side)):
+                told = f"{len(both):,} files of the {SIDES[other.rank]} ({other.path}), such as {both[0]!r}"
+                notices.append(f"The list of samples {side.path} names {told}. They will match themselves.")
+        if _has_unwanted_videos(config, name, corpus, side.keys | added.get(name, {})):
+            added.setdefault(name, {})["sequences"] = "never"
+    kept = {name: side.keys | added.get(name, {}) for name, (_, side) in sides.items()}
+    for name, (corpus, side) in sides.items():
+        if side.rank == 2 and not side.keys.keys() & {"grid", "unsplit"}:
+            sources = [kept[other] for other, (own, one) in sides.items() if own == corpus and one.rank == 0]
+            if whole := copied_collages(name, kept[name], sources) if sources else []:
+                added.setdefault(name, {})["unsplit"] = whole
+    return added, notices
+
+
+def _has_unwanted_videos(config: Config, name: str, corpus: str, keys: Config) -> bool:
+    """Whether numbered images would become a video of which only one frame is read."""
+    if keys["kind"] == "files":
+        single, keys = keys["frames"] == 1 and not _is_whole(config) and _is_folder(keys), _as_source(name, keys)
+    else:
+        single = keys["kind"] == "folder" and config["corpora"][corpus]["frames"] == 1
+    with suppress(VidmemError):  # the checks before the first job say what is wrong
+        return single and "sequences" not in keys and Folder(keys, FOOTAGE).joins_images()
+    return False
+
+
+def add_keys(config: Config, added: Mapping[str, Mapping[str, Any]]) -> None:
+    """Add the keys that `settle` gave to a configuration."""
+    for name, _, keys in _entries(config):
+        keys.update(added.get(name, {}))
+
+
+def copied_collages(name: str, model: Config, sources: Iterable[Config]) -> list[str]:
+    """Patterns of the sample images that would be split, although they resemble a training image as a whole."""
+    with suppress(VidmemError):  # the checks before the first job say what is wrong
+        # The tiles of a copied collage would hardly match it.
+        tiles = (one for one in list_made(name, model) if one.item.crop and _names_image(one.item.place))
+        grids = {one.item.place: one.file.rpartition(" (")[0] for one in tiles}
+        items = (item for source in sources for item in islice(listed_items(source), MOST_COLLAGES)) if grids else ()
+        images = [item.place for item in items if item.split != "heldout" and not item.problem and _names_image(item.place)]
+        if images:
+            with Guesses("collages", model["path"]) as guesses:
+                files = [place.file for place in (*grids, *images)]
+                found = guesses.of(str([*grids, *images]), dict.fromkeys(files), lambda: _alike([*grids], images))
+            return [f"/{glob.escape(file)}" for file, alike in zip(grids.values(), found) if alike]
+    return []
+
+
+def _alike(grids: list[Place], images: list[Place]) -> list[bool]:
+    import cv2
+    import numpy as np
+
+    from ..._datasets.contents import glimpses
+
+    def small(place: Place) -> np.ndarray:
+        frames = glimpses(place) or [np.zeros((THUMBNAIL_PIXELS, THUMBNAIL_PIXELS, 3), np.uint8)]
+        pixels = cv2.resize(frames[0], (THUMBNAIL_PIXELS, THUMBNAIL_PIXELS), interpolation=cv2.INTER_AREA).astype(np.float32)
+        centred = (pixels - pixels.mean(axis=(0, 1))).ravel()
+        return centred / (np.linalg.norm(centred) + 1e-6)
+
+    return ((np.stack([*map(small, grids)]) @ np.stack([*map(small, images)]).T).max(axis=1) >= COLLAGE_CORRELATION).tolist()
