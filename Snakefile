@@ -61,7 +61,7 @@ rule all:
         collect("results/{run}/clips/{model}.csv", run=audit.run, model=audit.models),
         collect("results/{run}/clips/{model}-{rank}.mp4", run=audit.run, model=audit.models, rank=CLIP_RANKS),
         collect("results/{run}/index/{corpus}/{kind}.faiss", run=audit.run, corpus=audit.audited, kind=_INDEXED),
-        [f"{audit.root}/content.txt"] if audit._whole else [],
+        [f"{audit.root}/content.txt"] if audit.whole else [],
         f"{audit.root}/verdict.json",
         f"{audit.root}/report.html",
         collect("results/{run}/tables/{table}.csv", run=audit.run, table=INVERSION_TABLES),

@@ -2,7 +2,7 @@
 
 import os
 
-from vidmem._config.audit import _FLOW_FOLLOWS
+from vidmem._config.audit import FLOW_FOLLOWS
 
 _AWAITED = ("write_content", "write_verdict", "write_report")
 """Rules for which people wait, the most urgent first."""
@@ -10,11 +10,11 @@ _AWAITED = ("write_content", "write_verdict", "write_report")
 
 def _put_answers_first(dag):
     """Give the jobs behind an answer precedence. A rule's priority would not reach the jobs that it depends on."""
-    if not audit._whole:
+    if not audit.whole:
         return
     due = set(dag.needrun_jobs())
     for count in range(1, len(_AWAITED) + 1):
         for job in due & set(dag.bfs(dag._dependencies, *(job for job in due if job.rule.name in _AWAITED[:count]))):
             dag._priority[job] += 100 ** (len(_AWAITED) + 1 - count)  # the scheduler adds those of the jobs that it starts
     if any(job.rule.name == "flow_videos" for job in due):
-        os.environ[_FLOW_FOLLOWS] = "1"
+        os.environ[FLOW_FOLLOWS] = "1"

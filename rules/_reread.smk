@@ -30,7 +30,7 @@ def _changes_of(job):
     """The last change to each folder that a job reads whole, as it was when this run was planned."""
     named = job.wildcards
     sources = config["corpora"][named.corpus]["sources"] if job.rule.name in READING else [config["models"][named.model]]
-    return [_reread.last_change(one.get("path")) for one in sources if audit._whole and not one.get("repository")]
+    return [_reread.last_change(one.get("path")) for one in sources if audit.whole and not one.get("repository")]
 
 
 @functools.cache

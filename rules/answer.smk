@@ -8,7 +8,7 @@ from pathlib import Path
 
 from snakemake.common import NOTHING_TO_BE_DONE_MSG
 from vidmem._base.machine.system import as_typed, relative
-from vidmem._config.first_look import _BRIEF
+from vidmem._config.first_look import BRIEF
 from vidmem._base.identity import hash_text
 from vidmem._report.exhibits.undrawn import is_drawn
 from vidmem._compat.wrong_models import wrong_samples
@@ -21,8 +21,8 @@ def called_as(cores="1"):
     It carries the options that decide which results are meant. Targets and further options may be added to it: --cores stands
     last, because the options before it take several values.
     """
-    start, words = workflow.rundir, ["vidmem" if _BRIEF in os.environ else "snakemake"]
-    implied = SCRIPTS.parent if _BRIEF in os.environ else start
+    start, words = workflow.rundir, ["vidmem" if BRIEF in os.environ else "snakemake"]
+    implied = SCRIPTS.parent if BRIEF in os.environ else start
     if relative(workflow.main_snakefile, implied) != "Snakefile":
         words += ["--snakefile", relative(workflow.main_snakefile, start)]
     if workflow.overwrite_workdir is not None:
@@ -151,7 +151,7 @@ def closing_message(targets):
     verdict = current_verdict(json.loads(Path(audit.root, "verdict.json").read_text(encoding="utf-8")))
     why, but = nothing_compared(verdict), ", but for figures that could not be drawn" if failed_figures() else ""
     told = [f"\n{line}" for line in wrong_samples(config, called_as("all"))]
-    if os.environ.get(_BRIEF) and not but:
+    if os.environ.get(BRIEF) and not but:
         files = [("Report:", "report.html"), ("Matches:", "tables/matches.csv"), ("Verdict:", "verdict.json")]
         places = [f"{what:8} {root}/{name}" for what, name in files if Path(audit.root, name).exists()]
         return "\n".join(["", *verdict["summary"], *told, "", *places])
@@ -211,7 +211,7 @@ def add_answers(record):
             logger.info(answer)
         if record.getMessage().endswith("(Rule: write_content)") and set(workflow.dag_settings.targets) != {"content"}:
             text = Path(audit.root, "content.txt").read_text(encoding="utf-8")
-            if not os.environ.get(_BRIEF):
+            if not os.environ.get(BRIEF):
                 logger.info(f"\nThe answer on content is there. Motion and the validation are still to be done.\n\n{text}")
             else:
                 logger.info(f"The answer on content is already in {audit.root}/content.txt.")

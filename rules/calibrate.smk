@@ -52,9 +52,9 @@ rule calibrate:
     benchmark:
         _of_rule("benchmarks", "calibrate", "calibrate_videos", "{corpus}.tsv")
     wildcard_constraints:
-        corpus=one_of([] if audit._whole else config["corpora"]),
+        corpus=one_of([] if audit.whole else config["corpora"]),
     conda:
-        DESCRIPTOR_ENVIRONMENT if audit._whole else "../envs/search-cpu.yaml"
+        DESCRIPTOR_ENVIRONMENT if audit.whole else "../envs/search-cpu.yaml"
     threads: share_of_cores(2, _WHOLE_GPUS)
     resources:
         gpu=_WHOLE_GPUS,

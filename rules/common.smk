@@ -30,7 +30,7 @@ from vidmem._config.paths import Origin, keep_typed, resolve_paths
 from vidmem._base.machine.devices import visible_gpus
 from vidmem._workflow.slurm import own_command
 from vidmem._config.strict_yaml import read_strictly
-from vidmem._config.schema import _why_not_whole, complete_config, conversion_of, load_schema, preset_notices
+from vidmem._config.schema import why_not_whole, complete_config, conversion_of, load_schema, preset_notices
 from vidmem.errors import VidmemError
 from vidmem._report.exhibits import catalogue as exhibits
 from vidmem._models.families.records import official_call
@@ -67,11 +67,11 @@ def _allowed_gpus():
 
 def _given_gpus():
     """Number of the GPUs of this machine that the run may use, on which torch computes, and that have free memory."""
-    from vidmem._base.machine.devices import _hide_unusable_or_full
+    from vidmem._base.machine.devices import hide_unusable_or_full
 
     if not workflow.is_main_process or not workflow.local_exec:
         return 0
-    if visible_gpus() and (fault := _hide_unusable_or_full()):
+    if visible_gpus() and (fault := hide_unusable_or_full()):
         print(f"This audit is laid out without a GPU that is here, because {fault}", file=sys.stderr)
     return _allowed_gpus()
 
@@ -110,7 +110,7 @@ try:
         notices += late
     if workflow.is_main_process and (departures := preset_notices(completed, schema)):
         print(*departures, file=sys.stderr)  # at every start: the name of the preset promises other values
-    if workflow.is_main_process and (unmet := _why_not_whole(completed)):
+    if workflow.is_main_process and (unmet := why_not_whole(completed)):
         print(f"The {unmet}.", file=sys.stderr)
     # As with checkpoints, the jobs of a run take what its start found.
     _FOLDERS = Path(".snakemake/folders", f"{config.get('run')}.json")
@@ -157,7 +157,7 @@ INVERSION_FIGURES, FIGURES = (
 LEFT_OUT = {"inversion", *([] if audit.mitigations else ["mitigation"]), *([] if audit.region_shards else ["regions"])}
 TABLES = [name for name, entry in exhibits.TABLES.items() if entry.subject not in LEFT_OUT]
 # An index of the motion of whole videos is larger than all else that they store, so it is made only for a search that uses it.
-_INDEXED = ["content"] if audit._whole and config["search"]["method"] == "exact" else ["content", "motion"]
+_INDEXED = ["content"] if audit.whole and config["search"]["method"] == "exact" else ["content", "motion"]
 
 
 def one_of(names):

@@ -24,7 +24,7 @@ rule make_controls:
         controls=config["controls"],
         parts=config["controls"]["parts"] if "regions" in audit.kinds else 0,
         corpus=lookup("corpora/{corpus}", within=config),
-        whole={"grid": config["flow"]["grid"], "k": config["motion"]["k"]} if audit._whole else {},
+        whole={"grid": config["flow"]["grid"], "k": config["motion"]["k"]} if audit.whole else {},
         code=digest_of("make_controls"),
     script:
         "../workflow_scripts/make_controls.py"
@@ -55,7 +55,7 @@ rule validate_metrics:
         moving=config["controls"]["moving"],
         motion=audit.motion_search,
         regions=config["regions"]["use"],
-        whole=bool(audit._whole),
+        whole=bool(audit.whole),
         code=digest_of("validate_metrics"),
     script:
         "../workflow_scripts/validate_metrics.py"

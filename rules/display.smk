@@ -39,7 +39,7 @@ def show_run():
     if counts[1].total() > FEW:
         threading.Thread(target=estimate_times, args=(times, *counts), daemon=True).start()
     has_videos = any(corpus["frames"] > 1 for corpus in config["corpora"].values())
-    words = functools.partial(activity, has_videos=has_videos) if os.environ.get(_BRIEF) else None
+    words = functools.partial(activity, has_videos=has_videos) if os.environ.get(BRIEF) else None
     display = RunDisplay(before, times, stages, screen_on(before.stream), _words=words)
     if set(workflow.dag_settings.targets) in ({"preflight"}, {"gate"}):
         display.held = []  # the page says why it fails
@@ -71,14 +71,14 @@ def end_display():
             print("\n".join(display.held))
     if not any(display.interrupted for display in displays):
         return ""
-    again = "." if _BRIEF in os.environ else ": " + as_typed(["snakemake", *sys.argv[1:]])
+    again = "." if BRIEF in os.environ else ": " + as_typed(["snakemake", *sys.argv[1:]])
     return f"\nStopped. What was finished is kept, and long jobs go on where they were. Go on with the same command{again}"
 
 
 def _warn_of_cache():
     """Say once that the feature cache stopped in some jobs. They may run on other nodes, so only their logs tell."""
-    from vidmem._base.logs import _cache_warning
+    from vidmem._base.logs import cache_warning
 
     ran = (job for job in workflow.dag.jobs if workflow.dag.finished(job))
-    if warning := _cache_warning(log for job in ran for log in job.log):
+    if warning := cache_warning(log for job in ran for log in job.log):
         print(warning, file=sys.stderr)

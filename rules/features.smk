@@ -26,7 +26,7 @@ rule describe_frames:
     benchmark:
         "results/{run}/benchmarks/describe_frames/{set}.{shard}.tsv"
     wildcard_constraints:
-        set=none_of(audit._unstored),
+        set=none_of(audit.unstored),
     conda:
         DESCRIPTOR_ENVIRONMENT
     threads: share_of_cores(gpus=audit.descriptor_gpus)
@@ -104,7 +104,7 @@ rule compute_flow:
     benchmark:
         _of_rule("benchmarks", "compute_flow", "flow_videos", "{set}.{shard}.tsv")
     wildcard_constraints:
-        set=one_of([]) if audit._whole else none_of(audit._unstored),
+        set=one_of([]) if audit.whole else none_of(audit.unstored),
     conda:
         FLOW_ENVIRONMENT
     threads: share_of_cores(_windows_or_whole(1, 2) * config["shards"])  # whole videos: the corpus and the samples at once
@@ -158,7 +158,7 @@ rule read_features:
     benchmark:
         "results/{run}/benchmarks/read_features/{corpus}.{shard}.tsv"
     wildcard_constraints:
-        corpus=one_of(name for name in audit.streamed if name not in audit._whole),
+        corpus=one_of(name for name in audit.streamed if name not in audit.whole),
     conda:
         FEATURE_ENVIRONMENT
     threads: share_of_cores(gpus=audit.descriptor_gpus)

@@ -76,7 +76,7 @@ rule read_generated:
     benchmark:
         _of_rule("benchmarks", "read_generated", "read_samples", "{model}.{shard}.tsv")
     wildcard_constraints:
-        model=one_of([] if audit._whole else audit.from_files),
+        model=one_of([] if audit.whole else audit.from_files),
     conda:
         _windows_or_whole("../envs/media.yaml", DESCRIPTOR_ENVIRONMENT)
     threads: _windows_or_whole(1, share_of_cores(len(audit.sample_shards), _WHOLE_GPUS))

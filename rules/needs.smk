@@ -203,7 +203,7 @@ def unfit_models(names):
 
     models = {name: with_commits(audit.model(name), f"{audit.root}/models/{name}.json") for name in sorted(names)}
     here = {name: find_model(model["path"], model["revision"], hub_cache()) for name, model in models.items()}
-    made = (*audit.converted, *audit._trained)
+    made = (*audit.converted, *audit.trained)
     saved = {name: model for name, model in models.items() if here[name] and name not in made}
     needs = [*model_needs(config, saved, hub_cache(), called_as()), *setting_needs(config, models, hub_cache())]
     needs += inversion_needs({name: model for name, model in models.items() if name in config["inversions"]}, hub_cache())
@@ -262,7 +262,7 @@ def wrong_corpora(due, errors):
 
 def _check_gpus(dag):
     """Hide the GPUs that are full or of no use to torch from the jobs of a local run, and say why. Other jobs ask for themselves."""
-    from vidmem._base.machine.devices import _hide_unusable_or_full
+    from vidmem._base.machine.devices import hide_unusable_or_full
 
     if config["device"] == "cpu" or not workflow.local_exec or workflow.deployment_settings.deployment_method:
         return
@@ -270,7 +270,7 @@ def _check_gpus(dag):
     computes = any(job.resources.get("gpu", 0) for job in due)
     if not (computes or any(job.rule.name in ("preflight", "estimate") for job in due)):
         return
-    if fault := _hide_unusable_or_full():
+    if fault := hide_unusable_or_full():
         if computes and config["device"] == "cuda" and not visible_gpus():
             error = VidmemError("a GPU, as device: cuda asks", fault, "config key device", "device: auto takes the CPU")
             raise WorkflowError(f"What the run needs is not there.\n{error}")

@@ -14,7 +14,7 @@ from snakemake.resources import Resources
 from snakemake.settings.types import RerunTrigger
 
 from vidmem._workflow.scheduling import single_timer
-from vidmem._workflow.slurm import _with_whole_videos, submit_parts, watch_controller
+from vidmem._workflow.slurm import with_whole_videos, submit_parts, watch_controller
 from vidmem._compat.commands import present_names, present_settings
 from vidmem._compat.conversions import to_correct
 from vidmem._compat.profiles import lacking_line
@@ -70,7 +70,7 @@ def settle_and_plan(plan, **options):
     if workflow.executor_plugin and workflow.executor_plugin.name == "slurm":
         _check_internals("snakemake-executor-plugin-slurm", _SLURM)
         submit_parts()
-        workflow.executor_settings.array_jobs = _with_whole_videos(workflow.executor_settings.array_jobs)
+        workflow.executor_settings.array_jobs = with_whole_videos(workflow.executor_settings.array_jobs)
     plan(**options)
     lock_runs(workflow.persistence)
     know_finished_jobs(workflow.persistence)

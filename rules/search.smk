@@ -144,13 +144,13 @@ rule search_content:
         weights=_WHOLE_WEIGHTS,
     output:
         matches="results/{run}/matches/{set}/{part}.content.parquet",
-        segments="results/{run}/segments/{set}/{part}.parquet" if audit._whole else [],
+        segments="results/{run}/segments/{set}/{part}.parquet" if audit.whole else [],
     log:
         _of_rule("logs", "search_content", "search_videos", "{set}.{part}.log"),
     benchmark:
         _of_rule("benchmarks", "search_content", "search_videos", "{set}.{part}.tsv")
     wildcard_constraints:
-        set=one_of([]) if audit._whole else none_of([]),
+        set=one_of([]) if audit.whole else none_of([]),
     priority: 3  # people wait for the answer on content
     conda:
         "../envs/search-gpu.yaml" if _WHOLE_GPUS else SEARCH_ENVIRONMENT

@@ -19,7 +19,7 @@ rule verify_matches:
     benchmark:
         "results/{run}/benchmarks/verify_matches/{set}.{part}.tsv"
     wildcard_constraints:
-        set="generated-[a-z0-9-]+" if audit._whole else "(corpus|generated)-[a-z0-9-]+",
+        set="generated-[a-z0-9-]+" if audit.whole else "(corpus|generated)-[a-z0-9-]+",
     priority: 3  # people wait for the answer on content
     conda:
         "../envs/media.yaml"

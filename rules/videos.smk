@@ -18,7 +18,7 @@ rule read_videos:
     benchmark:
         "results/{run}/benchmarks/read_videos/{corpus}.{shard}.tsv"
     wildcard_constraints:
-        corpus=one_of(audit._whole),
+        corpus=one_of(audit.whole),
     conda:
         DESCRIPTOR_ENVIRONMENT
     threads: share_of_cores(gpus=audit.descriptor_gpus)
@@ -39,22 +39,22 @@ rule read_videos:
 # These rules are those of windows. They keep their names, by which profiles, estimates and --forcerun know them.
 use rule read_generated as read_samples with:
     wildcard_constraints:
-        model=one_of(audit.from_files if audit._whole else []),
+        model=one_of(audit.from_files if audit.whole else []),
 
 
 use rule compute_flow as flow_videos with:
     wildcard_constraints:
-        set=none_of([]) if audit._whole else one_of([]),
+        set=none_of([]) if audit.whole else one_of([]),
 
 
 use rule search_content as search_videos with:
     wildcard_constraints:
-        set="(controls|generated|mitigated)-[a-z0-9-]+" if audit._whole else one_of([]),
+        set="(controls|generated|mitigated)-[a-z0-9-]+" if audit.whole else one_of([]),
 
 
 use rule calibrate as calibrate_videos with:
     wildcard_constraints:
-        corpus=one_of(audit._whole),
+        corpus=one_of(audit.whole),
 
 
 rule choose_excerpts:
@@ -92,7 +92,7 @@ rule search_negatives:
     benchmark:
         "results/{run}/benchmarks/search_negatives/{corpus}.{part}.tsv"
     wildcard_constraints:
-        corpus=one_of(audit._whole),
+        corpus=one_of(audit.whole),
     conda:
         DESCRIPTOR_ENVIRONMENT
     threads: share_of_cores(2 * len(audit.sample_shards), audit.descriptor_gpus)

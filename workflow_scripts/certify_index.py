@@ -11,7 +11,7 @@ from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._search.certificate import best_scores, known_queries
 from vidmem._search.faiss_index import open_for_search
 from vidmem._search.references import ReferenceShards
-from vidmem._search.through_index import _recall_of_motion, check_recall, measured_recall, sampled_queries
+from vidmem._search.through_index import check_recall, measured_recall, recall_of_motion, sampled_queries
 
 
 def certify(inputs, kind: str, corpus: str, search: dict, motion: dict, threshold: float, level: float, seed: int) -> dict:
@@ -24,7 +24,7 @@ def certify(inputs, kind: str, corpus: str, search: dict, motion: dict, threshol
     known = known_queries(sets, motion["k"] + 1 if comparison else 1)
     asked = sampled_queries(known, plan["queries"], seed)
     scores = best_scores(sets, asked, references, index, search, comparison)
-    recall = _recall_of_motion(*scores, threshold, level) if comparison else measured_recall(*scores, threshold, level)
+    recall = recall_of_motion(*scores, threshold, level) if comparison else measured_recall(*scores, threshold, level)
     LOGGER.info("index of %s: %s", kind, recall.text())
     check_recall(recall, plan["recall"], f"index of {kind}, corpus {corpus}")
     about = {"sampled": len(asked), "known": len(known), "least": plan["recall"], "text": recall.text()}

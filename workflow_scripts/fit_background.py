@@ -2,11 +2,11 @@
 
 from vidmem._base.logs import start_logging
 from vidmem._metrics.background import save_background
-from vidmem._search.motion_search import _background_of
+from vidmem._search.motion_search import background_of
 from vidmem._search.references import ReferenceShards
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     params, references = snakemake.params, ReferenceShards.listed(snakemake.input.references, "pooled")
-    fitted = _background_of(references, snakemake.wildcards.corpus, params.metric, params.background, params.seed)
+    fitted = background_of(references, snakemake.wildcards.corpus, params.metric, params.background, params.seed)
     save_background(snakemake.output[0], fitted)

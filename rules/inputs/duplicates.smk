@@ -21,7 +21,7 @@ def _check_duplicates(dag):
     """Stop a run before its first job if its targets do not fit the configuration, or if the split has no folder."""
     due = {job.rule.name for job in dag.needrun_jobs()}
     try:
-        if "search_duplicates" in due and not audit._whole:
+        if "search_duplicates" in due and not audit.whole:
             raise VidmemError(
                 "coverage: whole", "windows", "config key coverage", "vidmem duplicates FOLDER needs no configuration"
             )

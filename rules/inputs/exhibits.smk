@@ -31,9 +31,9 @@ CONTROLS = [f"controls-{corpus}" for corpus in audit.audited] if audit.region_sh
 LABELLED = audit.labelled if audit.label_files else []
 MITIGATED = [f"generated-{mitigation['model']}" for mitigation in audit.mitigations.values()]
 MITIGATED += [f"mitigated-{name}" for name in audit.mitigations]
-_REAL_ITEMS = below(*(f"data/corpus-{name}/excerpts.parquet" for name in audit._whole))
+_REAL_ITEMS = below(*(f"data/corpus-{name}/excerpts.parquet" for name in audit.whole))
 _REAL_ITEMS += below(*(f"data/{name}/sources.parquet" for name in REAL))
-_SEGMENTS = parts_of("segments", GENERATED if audit._whole else [], "parquet")
+_SEGMENTS = parts_of("segments", GENERATED if audit.whole else [], "parquet")
 _VERIFIED = {role: parts_of("verified", sets, "parquet") for role, sets in (("generated", GENERATED), ("real", REAL))}
 _FINDINGS = below("findings.parquet")
 PROBED = [
@@ -150,7 +150,7 @@ def clip_labels(rank, wildcards):
 
 def _files_of_content():
     """Files that every answer on content is made of. Windows that are not stored are not read again for it."""
-    shown = [f"corpus-{name}" for name in audit.audited if audit._whole or name not in audit.streamed]
+    shown = [f"corpus-{name}" for name in audit.audited if audit.whole or name not in audit.streamed]
     return [
         *audit.lists("frames", GENERATED + shown),
         *audit.lists("content", GENERATED + REAL),
@@ -161,7 +161,7 @@ def _files_of_content():
 
 def _content_files():
     """Files of the early answer on content. The negatives of windows are scored together with the controls."""
-    baseline = parts_of("negatives", audit._whole, "parquet") or CALIBRATED + THRESHOLDS
+    baseline = parts_of("negatives", audit.whole, "parquet") or CALIBRATED + THRESHOLDS
     return [*_files_of_content(), *parts_of("matches", REAL, "content.parquet"), *baseline]
 
 
@@ -181,7 +181,7 @@ def verdict_files():
         *scores_of(*GENERATED, *REAL),
         *(CALIBRATED + THRESHOLDS + _FINDINGS),
         *_files_of_content(),
-        *audit.lists("motion", GENERATED + REAL if audit._whole else []),
+        *audit.lists("motion", GENERATED + REAL if audit.whole else []),
         *parts_of("regions", GENERATED, "parquet", parts=audit.region_shards),
         *parts_of("matches", GENERATED, "motion.parquet"),
         *below(*(f"models/{name}.json" for name in audit.prompted)),

@@ -26,7 +26,7 @@ def digest_base(wildcards):
 
 def converted_files(wildcards):
     """Files that identify a model that the run converts or trains: its index, and the record of that; [] for other models."""
-    if wildcards.model not in (*audit.converted, *audit._trained):
+    if wildcards.model not in (*audit.converted, *audit.trained):
         return []
     record = "conversion.json" if wildcards.model in audit.converted else "training.json"
     return [f"{audit.model(wildcards.model)['path']}/{file}" for file in ("model_index.json", record)]

@@ -60,7 +60,7 @@ def searched_regions(wildcards):
 
 def searched_motion(wildcards):
     """Input files of a motion search."""
-    cut = audit._whole and wildcards.set.startswith("corpus-")  # held-out videos are looked up at the length of the samples
+    cut = audit.whole and wildcards.set.startswith("corpus-")  # held-out videos are looked up at the length of the samples
     excerpts = [f"{audit.root}/data/{wildcards.set}/excerpts.parquet"] if cut else []
     return searched_files(wildcards, "motion") | {"background": background_of_set(wildcards), "excerpts": excerpts}
 

@@ -1,19 +1,19 @@
 """What rules take where videos are searched whole: functions of their wildcards."""
 
-from vidmem._config.schema import _LONGEST_VIDEO_S
+from vidmem._config.schema import LONGEST_VIDEO_S
 
-_LONGEST_S = float(config.get("longest_video_s", _LONGEST_VIDEO_S))
+_LONGEST_S = float(config.get("longest_video_s", LONGEST_VIDEO_S))
 _EXACT = {key: config["search"][key] for key in ("top_k", "block")}  # an index is certified at the threshold that these give
 # Samples are embedded while they are read, and again where they are refined. Those jobs then need the network.
-_WHOLE_WEIGHTS = weights_of(audit.descriptor_weights) if audit._whole else []
-_WHOLE_GPUS = audit.descriptor_gpus if audit._whole else 0
+_WHOLE_WEIGHTS = weights_of(audit.descriptor_weights) if audit.whole else []
+_WHOLE_GPUS = audit.descriptor_gpus if audit.whole else 0
 _WHOLE_SAMPLE_KEYS = {"preset": lambda wildcards: audit.preset_of(f"generated-{wildcards.model}"), "longest_s": _LONGEST_S}
 _WHOLE_FLOW_KEYS = {"moves": lambda wildcards: config["corpora"][corpus_of_set(wildcards)]["frames"] > 1}
 
 
 def _windows_or_whole(windows, whole):
     """What a rule has with the coverage of this audit."""
-    return whole if audit._whole else windows
+    return whole if audit.whole else windows
 
 
 def _of_rule(folder, windows, whole, name):
@@ -28,12 +28,12 @@ def _corpus_preset(wildcards):
 def _frames_of_shard(wildcards):
     """Path of the frames of a shard, or of the part of a set of samples that it is; [] if they are read again."""
     shard = wildcards.get("shard") or wildcards.part
-    return [] if wildcards.set in audit._unstored else [f"{audit.root}/data/{wildcards.set}/{shard}.frames.npy"]
+    return [] if wildcards.set in audit.unstored else [f"{audit.root}/data/{wildcards.set}/{shard}.frames.npy"]
 
 
 def _of_whole(*names):
     """Paths of files that only an audit of whole videos has; [] for windows."""
-    return [f"{audit.root}/{name}" for name in names] if audit._whole else []
+    return [f"{audit.root}/{name}" for name in names] if audit.whole else []
 
 
 def _samples_of_corpus(wildcards):

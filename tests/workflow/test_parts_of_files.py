@@ -12,7 +12,7 @@ from long_videos import seconds, write
 from robot_sets import robot_set
 from trainer_folders import encoded, fill, view
 from vidmem._datasets.listing import list_corpus
-from vidmem._workflow.setup.folder_audit import _completed, write_audit
+from vidmem._workflow.setup.folder_audit import completed_config, write_audit
 from vidmem._workflow.setup.sides import settle
 
 FAST = {"descriptors": "sscd-distilled-160", "progress": False, "cache": False}
@@ -31,7 +31,7 @@ def sides_in_audit(split, monkeypatch):
     """Name -> side of the items that the printed audit reads."""
     (command,) = (line[line.index("vidmem audit") :] for line in split.answer["summary"] if "vidmem audit" in line)
     file, _ = write_audit(shlex.split(command.replace("SAMPLES", "samples"))[2:])
-    config = _completed(yaml.safe_load(file.read_text()))
+    config = completed_config(yaml.safe_load(file.read_text()))
     monkeypatch.chdir(file.parent)
     assert settle(config) == ({}, [])
     return sorted(

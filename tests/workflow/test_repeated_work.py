@@ -201,7 +201,7 @@ def test_a_file_of_many_videos_is_hashed_once(tmp_path, monkeypatch):
     monkeypatch.setattr(reading, "hash_file", lambda path: hashed.append(path) or hash_file(path))
     monkeypatch.setattr(_cache, "SETTLED_S", 0)
     places = [Place(str(file), part_text("array", 8, "", number, 0, 255)) for number in range(5)]
-    assert len({reading._content_key("folder", place, USUAL) for place in places}) == 5
+    assert len({reading.content_key("folder", place, USUAL) for place in places}) == 5
     assert len(hashed) == 1
 
 

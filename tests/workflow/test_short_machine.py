@@ -72,7 +72,7 @@ def test_a_gpu_that_is_full_for_a_moment_loses_no_training_image(monkeypatch):
     monkeypatch.setenv("VIDMEM_PRETEND_GPUS", "1")
     full = torch.OutOfMemoryError("CUDA out of memory")
     calls = break_calls(monkeypatch, torch.nn.functional, "conv2d", full, lambda number: number == 1)
-    monkeypatch.setattr("vidmem._extract.indexing._shipped", lambda _: torch.zeros(1, 512).numpy())
+    monkeypatch.setattr("vidmem._extract.indexing.shipped_descriptors", lambda _: torch.zeros(1, 512).numpy())
     found = vidmem.compare(view(0), view(0), descriptors="sscd-288-gpu", progress=False)
     assert (found.verified, len(calls) > 1) == (True, True)
 

@@ -59,7 +59,7 @@ def test_many_entries_are_few_files_that_only_their_owner_reads(folder):
 
 def test_other_code_has_other_entries(folder, monkeypatch):
     fill([1])
-    monkeypatch.setattr(cache, "_code", lambda: b"another version")
+    monkeypatch.setattr(cache, "library_hash", lambda: b"another version")
     assert fill([1]) == [1]
 
 
@@ -221,9 +221,9 @@ def test_keys_have_the_version_of_whatever_provides_a_library(tmp_path, monkeypa
     (record := tmp_path / f"{name}-1.0.dist-info").mkdir()
     for file, text in files.items():
         (record / file).write_text(text)
-    before = cache._code.__wrapped__()
+    before = cache.library_hash.__wrapped__()
     record.rename(tmp_path / f"{name}-1.1.dist-info")
-    assert (cache._code.__wrapped__() != before) == counts
+    assert (cache.library_hash.__wrapped__() != before) == counts
 
 
 def test_the_settings(tmp_path, monkeypatch):

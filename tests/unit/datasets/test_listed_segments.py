@@ -17,7 +17,7 @@ from vidmem._duplicates.examples.deletable import verdicts
 from vidmem._duplicates.examples.examples import UNTIMED, Examples
 from vidmem._pipeline.duplicate_files import _audit_command
 from vidmem._workflow.setup.duplicate_settings import settings_of_sides
-from vidmem._workflow.setup.folder_audit import _completed
+from vidmem._workflow.setup.folder_audit import completed_config
 from vidmem._workflow.setup.inventory import inventory
 from vidmem._workflow.setup.sides import settle
 from vidmem.errors import VidmemError
@@ -84,7 +84,7 @@ def test_columns_that_state_no_end_or_label_change_nothing(root, end):
 @pytest.mark.parametrize("given", ["", "metadata.csv"])
 def test_a_row_with_wrong_times_is_named_and_replaces_no_segment(root, given):
     fill(root, {"metadata.csv": "file_name,start,end\na.mp4,0,1\na.mp4,3,3"})
-    config = _completed(settings_of_sides("run", {"training": {"path": str(root / given)}}))
+    config = completed_config(settings_of_sides("run", {"training": {"path": str(root / given)}}))
     assert "such as line 3" in " ".join(inventory(config))
     (source,) = config["corpora"]["training"]["sources"]
     assert [part.set_aside for part in Examples(source, list_source(source)).parts.values()] == ["", UNTIMED]
@@ -96,7 +96,7 @@ def test_a_file_is_not_deleted_for_its_segments(root):
 
 
 def test_the_audit_after_a_split_includes_what_the_split_did(root):
-    config = _completed(settings_of_sides("run", {"training": {"path": str(root), "include": ["a.mp4"]}}))
+    config = completed_config(settings_of_sides("run", {"training": {"path": str(root), "include": ["a.mp4"]}}))
     assert "--include a.mp4" in _audit_command(config, {"training": root, "held-out": root}, True, True)
 
 
@@ -126,7 +126,9 @@ def test_the_metadata_of_a_folder_cuts_its_videos(root):
 
 def test_two_sides_may_have_segments_of_one_file_but_not_one_list(root, tmp_path):
     def settled(held_out):
-        return settle(_completed(settings_of_sides("run", {"training": {"path": str(root)}, "held-out": {"path": held_out}})))
+        return settle(
+            completed_config(settings_of_sides("run", {"training": {"path": str(root)}, "held-out": {"path": held_out}}))
+        )
 
     fill(root, {"metadata.csv": "file_name,start,end\na.mp4,0,1"})
     other = fill(tmp_path / "other", {"metadata.csv": "file_name,start,end\na.mp4,2,3"})

@@ -17,7 +17,7 @@ from vidmem._metrics.background import (
     GRID,
     LEAST,
     POWER,
-    _blended,
+    blended_background,
     check_background,
     check_origin,
     fit_background,
@@ -292,8 +292,8 @@ def test_a_background_of_other_fields_is_refused(stream, tmp_path):
 
 def test_the_shipped_spectrum_fills_a_small_background_up_and_leaves_a_large_one(stream):
     none, few, many = (fit_background("corpus-x", "dis", [("a", smooth(stream, count))]) for count in (0, 10, 300))
-    shipped = _blended(none).spectrum()
+    shipped = blended_background(none).spectrum()
     assert (shipped.sum(), shipped[:, 0, 0].min() > 100 * shipped[:, -1, -1].max()) == (pytest.approx(1), True)
-    assert _blended(few).spectrum() == pytest.approx(0.04 * few.spectrum() + 0.96 * shipped)
-    assert _blended(few).spectrum(few.fold_of("a")) == pytest.approx(shipped)
-    assert _blended(many).name == many.name
+    assert blended_background(few).spectrum() == pytest.approx(0.04 * few.spectrum() + 0.96 * shipped)
+    assert blended_background(few).spectrum(few.fold_of("a")) == pytest.approx(shipped)
+    assert blended_background(many).name == many.name

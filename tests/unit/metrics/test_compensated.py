@@ -10,7 +10,7 @@ from vidmem._calibrate.thresholds import choose_in_force
 from vidmem._metrics import cofs
 from vidmem._metrics.cofs import CEILING, raised_threshold
 from vidmem._metrics.motion import ofs_k
-from vidmem._metrics.motion_comparison import _verdict_filter
+from vidmem._metrics.motion_comparison import verdict_filter
 from vidmem._metrics.natural_motion import FlowFeatures, natural_windows
 
 
@@ -161,7 +161,7 @@ def test_a_raised_threshold_keeps_the_rate_of_its_rank(stream):
 
 
 def test_footage_that_repeats_its_frames_is_not_still():
-    natural = _verdict_filter({"metric": "cofs", "filter": {"static": 0.005}})
+    natural = verdict_filter({"metric": "cofs", "filter": {"static": 0.005}})
     for magnitudes, reason in (([0.01, 0, 0.01, 0], ""), ([0.01] * 4, "static"), ([1e-4, 0, 1e-4, 0], "static")):
         unsteady = FlowFeatures(np.array(magnitudes), np.zeros(4), *np.ones((3, 4)))
         assert set(natural_windows(unsteady, 3, natural)) == {reason}

@@ -13,7 +13,7 @@ import pytest
 
 from long_videos import FPS, corpus_of, film, seconds, write
 from vidmem._base.cache import Cache, Entry, using
-from vidmem._base.machine.devices import _in_order, _while_awaited
+from vidmem._base.machine.devices import in_order, while_awaited
 from vidmem._datasets.formats import archives
 from vidmem._datasets.item import Item, Place
 from vidmem._datasets.reading import Wanted, read_clips, read_item
@@ -127,7 +127,7 @@ def test_threads_unpack_an_archive_once(listed, tmp_path, monkeypatch):
         packed.add(listed[0][1].place.file, "one.mp4")
     calls, unpacked = [], archives.unpacked
     monkeypatch.setattr(archives, "unpacked", lambda *given: calls.append(time.sleep(0.05)) or unpacked(*given))
-    assert len({*_in_order(lambda _: archives.read_member(archive, "one.mp4"), range(8), 8)}) == len(calls) == 1
+    assert len({*in_order(lambda _: archives.read_member(archive, "one.mp4"), range(8), 8)}) == len(calls) == 1
 
 
 def test_threads_stop_when_their_caller_does():
@@ -135,13 +135,13 @@ def test_threads_stop_when_their_caller_does():
 
     def work(steps):
         try:
-            for _ in _while_awaited(range(steps)):
+            for _ in while_awaited(range(steps)):
                 begun.set()
                 time.sleep(0.01)
         except KeyboardInterrupt:
             stopped.set()
 
-    results = _in_order(work, [0, 3000], 2)
+    results = in_order(work, [0, 3000], 2)
     next(results)
     begun.wait(10)
     results.close()
@@ -183,12 +183,12 @@ def test_a_file_that_is_replaced_after_its_first_window_is_opened_anew(tmp_path)
 def test_threads_pass_on_an_error_and_take_few_items_ahead():
     items = iter(range(-5, 1000))
     with pytest.raises(ZeroDivisionError):
-        list(_in_order(lambda number: 1 / number, items, 2))
+        list(in_order(lambda number: 1 / number, items, 2))
     assert next(items) <= 4
 
 
 def test_the_shipped_descriptors_of_plain_images_are_those_of_the_network(weights):
-    shipped = plain_pictures._shipped(indexing.Describer("sscd-288", weights / "sscd_int8").computed_by)
+    shipped = plain_pictures.shipped_descriptors(indexing.Describer("sscd-288", weights / "sscd_int8").computed_by)
     images = [*plain_pictures.cards(), *plain_pictures.gradients(), *plain_pictures.grain()]
     assert len(shipped) == len(images)
     chosen = [0, 4, 40, 75, 83]

@@ -26,7 +26,6 @@ from vidmem._search.matches import block_of, content_matches, nearest_clips, res
 from vidmem._search.references import ReferenceShards
 from vidmem._search.through_index import (
     CertifiedIndex,
-    _recall_of_motion,
     best_clips,
     check_recall,
     content_candidates,
@@ -36,6 +35,7 @@ from vidmem._search.through_index import (
     motion_candidates,
     motion_sample,
     motion_vectors,
+    recall_of_motion,
     sampled_queries,
 )
 from vidmem.errors import VidmemError
@@ -148,6 +148,6 @@ def test_the_sample_does_not_depend_on_the_order():
 
 
 def test_an_index_of_motion_without_a_measured_recall_is_not_searched(tmp_path):
-    recall = _recall_of_motion(np.full(3, np.nan), np.full(3, np.nan), 0.5, 0.95)
+    recall = recall_of_motion(np.full(3, np.nan), np.full(3, np.nan), 0.5, 0.95)
     (file := tmp_path / "certificate.json").write_text(json.dumps({"text": recall.text()}))
     assert CertifiedIndex.open(["motion.faiss"], [str(file)], {}, 1) is None

@@ -11,7 +11,7 @@ from PIL import Image
 from long_videos import EDITS, FPS, corpus_of, film, resized, seconds, write
 from vidmem._align.in_time import best_paths
 from vidmem._base.clip_table import clip_row, clip_table
-from vidmem._calibrate.calibration import _by_negative
+from vidmem._calibrate.calibration import by_negative
 from vidmem._calibrate.negatives import choose_excerpts, excerpt_of
 from vidmem._datasets.item import Item, Place
 from vidmem._datasets.reading import Wanted, read_item
@@ -198,7 +198,7 @@ def test_negatives_are_as_long_as_the_samples_and_count_each_video_once(video_s,
     assert (len(lengths), excerpts["clip_id"].is_unique) == (negatives, True)
     assert lengths.between(min(0.75 * sample_s, 12 * video_s), sample_s).all()
     scores = pd.DataFrame({"clip_id": excerpts["clip_id"], "value": np.arange(len(excerpts))})
-    best = _by_negative(scores, excerpts).set_index("clip_id")["value"].to_dict()
+    best = by_negative(scores, excerpts).set_index("clip_id")["value"].to_dict()
     assert best == scores.groupby(excerpts["group"])["value"].max().to_dict()
 
 

@@ -5,7 +5,7 @@ import re
 import pytest
 import yaml
 
-from vidmem._workflow.slurm import _with_whole_videos, held_jobs, ping_controller, watch_controller
+from vidmem._workflow.slurm import held_jobs, ping_controller, watch_controller, with_whole_videos
 
 
 @pytest.fixture
@@ -31,7 +31,7 @@ def outputs(text):
 
 
 def test_every_sharded_rule_is_an_array(rules, profile):
-    arrays = set(_with_whole_videos(profile["slurm-array-jobs"]).split(","))
+    arrays = set(with_whole_videos(profile["slurm-array-jobs"]).split(","))
     assert arrays == {name for name, text in rules.items() if "{shard}" in outputs(text) or "{part}" in outputs(text)}
 
 

@@ -34,7 +34,7 @@ def test_a_video_is_read_again_if_its_alpha_changes_what_was_compared(
 ):
     write_alpha(tmp_path / "clips/a.webm", cut_outs(32, opaque), key_frames=8)
     with monkeypatch.context() as released:
-        released.setattr(video, "_has_alpha_track", lambda stream: False)
+        released.setattr(video, "has_alpha_track", lambda stream: False)
         check = is_read_again(tmp_path, whole, transparency=transparency)
     assert check() == again
     assert not is_read_again(tmp_path, whole, transparency=transparency)()

@@ -280,7 +280,7 @@ class Overlay:
 
 def _frame_on_frame(sample: Image, source: Image) -> Overlay:
     """The whole training frame under the whole sample, mirrored if that fits better."""
-    return max((_by_boxes(sample, source, FRAME, FRAME, mirrored) for mirrored in (False, True)), key=_closeness)
+    return max((overlay_by_boxes(sample, source, FRAME, FRAME, mirrored) for mirrored in (False, True)), key=closeness_of)
 
 
 def overlay(sample: Image, source: Image) -> Overlay:
@@ -295,12 +295,12 @@ def overlay(sample: Image, source: Image) -> Overlay:
             break
     best = max(fitted, key=lambda one: one.inliers, default=plain)
     if best.inliers >= MIN_INLIERS:
-        return max(best, _polished(best), key=_closeness)
+        return max(best, polish_overlay(best), key=closeness_of)
     fitted_ways = geometries(Thumbnail.of(sample.pixels), Thumbnail.of(source.pixels))
     ways = [(way, mirrored) for way in fitted_ways for mirrored in (False, True)]
-    tried = [plain, *(_by_boxes(sample, source, way.sample, way.training, mirrored) for way, mirrored in ways)]
-    best = max(tried, key=_closeness)
-    return max(best, _polished(best), key=_closeness)
+    tried = [plain, *(overlay_by_boxes(sample, source, way.sample, way.training, mirrored) for way, mirrored in ways)]
+    best = max(tried, key=closeness_of)
+    return max(best, polish_overlay(best), key=closeness_of)
 
 
 def registered_crop(sample: np.ndarray, training: Iterable[np.ndarray]) -> list[Geometry]:
@@ -310,7 +310,7 @@ def registered_crop(sample: np.ndarray, training: Iterable[np.ndarray]) -> list[
     """
     image = Image(sample)
     fitted = (one for frame in training for one in _by_keypoints(image, Image(frame)) if one.inliers >= MIN_INLIERS)
-    if (best := max((way for one in fitted for way in (one, _polished(one))), key=_closeness, default=None)) is None:
+    if (best := max((way for one in fitted for way in (one, polish_overlay(one))), key=closeness_of, default=None)) is None:
         return []
     warp, source, middle = best.warp, best.source, (np.array(image.size) - 1) / 2
     # In shares of the frames, a point x of the sample lies at start + scale * x. A rotation is left out.
@@ -324,11 +324,11 @@ def registered_crop(sample: np.ndarray, training: Iterable[np.ndarray]) -> list[
     return [Geometry("cropped", mine, other)] if mine.area >= MIN_SHARED_AREA else []
 
 
-def _closeness(found: Overlay) -> float:
+def closeness_of(found: Overlay) -> float:
     return found.correlation * min(1.0, 2 * float(found.inside.mean()))
 
 
-def _by_boxes(sample: Image, source: Image, mine: Box, other: Box, mirrored: bool) -> Overlay:
+def overlay_by_boxes(sample: Image, source: Image, mine: Box, other: Box, mirrored: bool) -> Overlay:
     """The overlay in which a box of the sample shows a box of the training frame."""
     (start, span), (goal, reach) = (np.reshape(box, (2, 2)) * one.size for box, one in ((mine, sample), (other, source)))
     scale = reach / span * (-1 if mirrored else 1, 1)
@@ -349,7 +349,7 @@ def _by_keypoints(sample: Image, source: Image) -> Iterator[Overlay]:
                 yield Overlay(sample, source, warp, inliers)
 
 
-def _polished(found: Overlay) -> Overlay:
+def polish_overlay(found: Overlay) -> Overlay:
     """The overlay after small moves that raise its correlation (ECC: Evangelidis and Psarakis, TPAMI 30, 2008)."""
     sample, source = found.details
     (across, down), step = np.divide(found.sample.size, found.sample.grid), np.eye(2, 3, dtype=np.float32)

@@ -18,13 +18,13 @@ import cv2
 from tqdm import tqdm
 
 from .._base.cache import chosen_cache, using
-from .._base.logs import _BAR
+from .._base.logs import BAR
 from .._base.machine.devices import Device, torch_device, visible_gpus
 from .._base.machine.faults import naming_machine_faults
 from .._base.store import save_csv, save_table
 from .._calibrate.thresholds import choose_in_force
 from .._config.audit import Audit
-from .._config.schema import _over
+from .._config.schema import over_preset
 from .._datasets.layouts import is_still
 from .._datasets.listing import list_corpus
 from .._datasets.places import parse_part
@@ -38,7 +38,7 @@ from .._report.match_rows import matches_table
 from .._report.statement import save_verdict
 from .._weights.fetch import user_weights
 from .._workflow.setup import sides as _sides
-from .._workflow.setup.folder_audit import _audit_of, _checked_labels, _completed, _footage
+from .._workflow.setup.folder_audit import audit_of, checked_labels, completed_config, footage_of
 from .._workflow.setup.inventory import inventory
 from .._workflow.setup.training_sources import source_lines
 from ..errors import VidmemError
@@ -75,7 +75,7 @@ def compare(
         sides = {name: one_item(value, Path(root, name)) for name, value in (("training", training), ("generated", generated))}
         for name, keys in sides.items():
             source = {"name": name, "kind": "folder", "split": "member", "captions": "none"} | keys
-            items = _footage(source)
+            items = footage_of(source)
             if (count := len({item.path for item in items})) > 1:
                 hint = "vidmem.scan and the command vidmem audit take several"
                 raise VidmemError("one image or video", f"{count} in {keys['path']}", name, hint)
@@ -120,7 +120,7 @@ def scan(
     Raises:
         VidmemError: an argument has no image or video, a key is unknown, or 'cuda' finds no GPU.
     """
-    on_gpu = _has_gpu(device)
+    on_gpu = has_gpu(device)
     owner = tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True)  # Windows keeps mapped files
     descriptors = descriptors or ("sscd-288-gpu" if on_gpu else None)
     given = {"training": training, "generated": generated} | ({} if held_out is None else {"held-out": held_out})
@@ -129,10 +129,10 @@ def scan(
         keys_of = many_items if name == "generated" else real_items
         sides[name] = keys_of(value, Path(owner.name, name)) | reading
     audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold)
-    audit.config["labels"] |= _labels(labels)
+    audit.config["labels"] |= labels_setting(labels)
     added, notices = _sides.settle(audit.config)
     _sides.add_keys(audit.config, added)
-    audit.config.update(_training_sources(sources))
+    audit.config.update(training_sources(sources))
     recognized = source_lines(audit.config, "training")
     for line in (*notices, *([*inventory(audit.config), *recognized] if progress else ())):
         print(line, file=sys.stderr)
@@ -144,17 +144,17 @@ def scan(
     return replace(load_results(audit.root), _owner=owner)
 
 
-def _labels(path: Path | str | None) -> dict[str, str]:
-    return {} if path is None else {"file": os.path.abspath(_checked_labels(path))}
+def labels_setting(path: Path | str | None) -> dict[str, str]:
+    return {} if path is None else {"file": os.path.abspath(checked_labels(path))}
 
 
-def _training_sources(sources: str) -> dict[str, str]:
+def training_sources(sources: str) -> dict[str, str]:
     if not isinstance(sources, str) or not sources:
         raise VidmemError("a text", repr(sources), "the argument sources", CHOICES)
     return {} if sources == AUTO else {"training_sources": sources}
 
 
-def _has_gpu(device: str) -> bool:
+def has_gpu(device: str) -> bool:
     """Whether a call takes a GPU. Unlike a job, it leaves the other GPUs visible: the process is the user's."""
     if device not in ("auto", "cpu", "cuda"):
         raise VidmemError("auto, cpu or cuda", device, "the argument device", "CUDA_VISIBLE_DEVICES chooses among GPUs")
@@ -172,15 +172,15 @@ def _has_gpu(device: str) -> bool:
 def _prepared(
     audit: Audit, progress: bool, cache: Path | str | bool | None, weights: Path | str | None, on_gpu: bool = False
 ) -> Iterator[tuple]:
-    """Training videos, samples, settings and folder of an audit; see _in_this_process."""
+    """Training videos, samples, settings and folder of an audit; see in_this_process."""
     ((name, model),) = audit.config["models"].items()
     samples = [(made, "", 0) for made in list_made(name, model)]  # no sample of a folder has a target
-    with _in_this_process(audit, progress, cache, weights, on_gpu) as (training, settings):
+    with in_this_process(audit, progress, cache, weights, on_gpu) as (training, settings):
         yield training, sample_videos(name, model, samples, settings.whole), settings, RunFolder(audit, settings)
 
 
 @contextmanager
-def _in_this_process(
+def in_this_process(
     audit: Audit, progress: bool, cache: Path | str | bool | None, weights: Path | str | None, on_gpu: bool
 ) -> Iterator[tuple]:
     """Training videos and settings of an audit; for the block, also its cache and its progress bars."""
@@ -191,7 +191,7 @@ def _in_this_process(
         require("the argument descriptors", ("torch",))
     footage = audit.footage(corpus)
     listed = list_corpus(footage["sources"])
-    threads, bar = cv2.getNumThreads(), _BAR.set(partial(tqdm, leave=False) if progress else None)
+    threads, bar = cv2.getNumThreads(), BAR.set(partial(tqdm, leave=False) if progress else None)
     cv2.setNumThreads(1)  # its threads would spin while the network needs the cores
     try:
         # Threads that read images may restore each other's filters of warnings.
@@ -202,17 +202,17 @@ def _in_this_process(
             yield training_videos(footage, corpus, listed, settings.whole), settings
     finally:
         cv2.setNumThreads(threads)
-        _BAR.reset(bar)
+        BAR.reset(bar)
 
 
 def _audit(
     folder: Path, sides: Mapping[str, dict[str, Any]], fps: float | None, preset: str | None, *thresholds: float | None
 ) -> Audit:
     """The audit that the command would configure, with one shard and with its results in a folder."""
-    settings = _audit_of({name: keys | ({"frame_rate": fps} if fps is not None else {}) for name, keys in sides.items()})
+    settings = audit_of({name: keys | ({"frame_rate": fps} if fps is not None else {}) for name, keys in sides.items()})
     given = zip(("content", "motion"), thresholds)
     stated: dict[str, Any] = {kind: {"threshold": float(value)} for kind, value in given if value is not None}
     stated |= {"descriptors": {"preset": preset}} if preset else {}
-    audit = Audit(_completed(_over(settings, stated)))
+    audit = Audit(completed_config(over_preset(settings, stated)))
     audit.root = str(folder / "results" / audit.run)
     return audit

@@ -25,12 +25,12 @@ from .._pipeline.records import Corpus
 from .._search.references import ReferenceShards
 from .._workflow.setup import sides as _sides
 from .._workflow.setup.duplicate_settings import settings_of_sides
-from .._workflow.setup.folder_audit import _completed
+from .._workflow.setup.folder_audit import completed_config
 from .._workflow.setup.given_paths import is_dataset
 from .._workflow.setup.inventory import inventory
 from .._workflow.setup.training_sources import source_lines
 from ..errors import VidmemError
-from .calls import _has_gpu, _in_this_process, _labels, _training_sources
+from .calls import has_gpu, in_this_process, labels_setting, training_sources
 from .inputs import is_path, real_items
 
 
@@ -87,7 +87,9 @@ def duplicates(
     Raises:
         VidmemError: a set has no image or video, a key is unknown, or 'cuda' finds no GPU.
     """
-    return _search(training, against, {"labels": _labels(labels)}, fps, descriptors, progress, cache, weights, device, reading)
+    return _search(
+        training, against, {"labels": labels_setting(labels)}, fps, descriptors, progress, cache, weights, device, reading
+    )
 
 
 def split(
@@ -116,7 +118,7 @@ def split(
             "a folder, an archive or a table of files", folder if is_path(folder) else type(folder).__name__, "folder"
         )
     asked = {"seed": seed, "split": {"out": os.fspath(out), "held_out": held_out, "scenes": scenes, "copy": copy}}
-    asked |= {"labels": _labels(labels), **_training_sources(sources)}
+    asked |= {"labels": labels_setting(labels), **training_sources(sources)}
     return _search(folder, against, asked, fps, descriptors, progress, cache, weights, device, reading)
 
 
@@ -125,12 +127,12 @@ def _search(
     cache: Path | str | bool | None, weights: Path | str | None, device: str, reading: dict[str, Any],
 ) -> Duplicates:  # fmt: skip
     given = {"training": first} | ({} if against is None else {"held-out": against})
-    on_gpu, reading = _has_gpu(device), reading | ({} if fps is None else {"frame_rate": fps})
+    on_gpu, reading = has_gpu(device), reading | ({} if fps is None else {"frame_rate": fps})
     asked |= {"descriptors": {"preset": preset or "sscd-288-gpu"}} if preset or on_gpu else {}
     with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch:
         root = Path(scratch)
         sides = {name: real_items(value, root / name) | reading for name, value in given.items()}
-        audit = Audit(config := _completed(settings_of_sides("duplicates", sides) | asked))
+        audit = Audit(config := completed_config(settings_of_sides("duplicates", sides) | asked))
         audit.root = scratch
         if "split" in config:
             split_folder(config)
@@ -138,7 +140,7 @@ def _search(
         added, notices = _sides.settle(config)
         _sides.add_keys(config, added)
         print(*(f"{line}\n" for line in (*notices, *(inventory(config) if progress else ()))), sep="", end="", file=sys.stderr)
-        with _in_this_process(audit, progress, cache, weights, on_gpu) as (training, settings):
+        with in_this_process(audit, progress, cache, weights, on_gpu) as (training, settings):
             extract_shard(
                 training,
                 settings,

@@ -52,7 +52,7 @@ class Comparison:
 
     @classmethod
     def _of(cls, matches: pd.DataFrame, computed_by: str = "") -> Comparison:
-        scored = _strongest_first(matches.dropna(subset="score"))
+        scored = strongest_first(matches.dropna(subset="score"))
         scores = scored.groupby("kind")["score"].max()
         spans: list[Any] = [None, None]
         for best in scored[scored["kind"] == "content"].head(1).itertuples():
@@ -66,13 +66,13 @@ class Comparison:
         lines = [
             "A verified copy." if self.verified else "The same scene, but no verified copy." if scene else "No verified copy."
         ]
-        for best in _strongest_first(self.matches).drop_duplicates("kind").sort_values("kind").to_dict("records"):
+        for best in strongest_first(self.matches).drop_duplicates("kind").sort_values("kind").to_dict("records"):
             found = f"no score: {best['reason']}" if np.isnan(best["score"]) else f"{best['score']:.2f}  {_sentence(best)}"
             lines.append(f"{best['kind']:8} {found}")
         return "\n".join(lines)
 
 
-def _strongest_first(matches: pd.DataFrame) -> pd.DataFrame:
+def strongest_first(matches: pd.DataFrame) -> pd.DataFrame:
     return matches.sort_values(["verified", "memorized", "flagged", "score"], ascending=False, kind="stable")
 
 
@@ -102,19 +102,19 @@ class Result:
     @property
     def copies(self) -> pd.DataFrame:
         """The rows of `matches` that are verified copies, the strongest first."""
-        return _strongest_first(self.matches[self.matches["verified"]]).reset_index(drop=True)
+        return strongest_first(self.matches[self.matches["verified"]]).reset_index(drop=True)
 
     @property
     def memorized(self) -> pd.DataFrame:
         """The rows of `matches` that are copies or come closer to a training source than real items do, the strongest first."""
-        return _strongest_first(self.matches[self.matches["memorized"]]).reset_index(drop=True)
+        return strongest_first(self.matches[self.matches["memorized"]]).reset_index(drop=True)
 
     def __repr__(self) -> str:
         return "\n".join(self.verdict["summary"])
 
     def _repr_html_(self) -> str:
         rows = []
-        flagged = _strongest_first(self.matches[self.matches["flagged"]]).drop_duplicates(["model", "generated_id"])
+        flagged = strongest_first(self.matches[self.matches["flagged"]]).drop_duplicates(["model", "generated_id"])
         for match in flagged.head(PAIRS).to_dict("records"):
             corpus, middle = self.verdict["models"][match["model"]].get("corpus", "*"), np.nan_to_num(match["duration_s"]) / 2
             sample = self._image(f"generated-{match['model']}", match["generated_id"], match["generated_s"] + middle)

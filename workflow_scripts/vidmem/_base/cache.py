@@ -288,7 +288,7 @@ class Entry:
         if _ACTIVE.get() is not None and self._faults == _faults:
             with suppress(OSError, ClipError, VidmemError):
                 first, rest = (json.dumps(part, default=_as_text).encode() for part in (self._parts[0], self._parts[1:]))
-                return hashlib.sha256(first).digest()[:1] + hashlib.sha256(_code() + first + rest).digest()[:23]
+                return hashlib.sha256(first).digest()[:1] + hashlib.sha256(library_hash() + first + rest).digest()[:23]
         return None
 
     def piece(self, number: int) -> Entry:
@@ -379,7 +379,7 @@ def _known_hash(state: str) -> list[str]:
 
 
 @cache
-def _code() -> bytes:
+def library_hash() -> bytes:
     """Hash of this library and of the versions of those that it computes with."""
     digest = hashlib.sha256()
     for source in sorted(Path(__file__).parents[1].glob("**/*.py")):

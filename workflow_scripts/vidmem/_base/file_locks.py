@@ -84,12 +84,12 @@ def hold_locks(hints: Mapping[Path, str]) -> Iterator[None]:
         for path, file in held.items():
             if _is_at(path, file):  # not if it was unlocked by hand, and another run has it now
                 with contextlib.suppress(PermissionError):  # on Windows, the next run has opened it
-                    _released(file, path).unlink()
+                    released_path(file, path).unlink()
             file.close()
 
 
 @contextlib.contextmanager
-def _waiting_for(path: Path) -> Iterator[bool]:
+def waiting_for(path: Path) -> Iterator[bool]:
     """Hold a lock until the block ends, and wait while another process or thread has it. Then its file is removed.
 
     Yields:
@@ -112,10 +112,10 @@ def _waiting_for(path: Path) -> Iterator[bool]:
             yield is_locked
         finally:
             with contextlib.suppress(OSError):  # on Windows, the next process has opened it
-                _released(file, path).unlink()
+                released_path(file, path).unlink()
 
 
-def _released(file: BinaryIO, path: Path) -> Path:
+def released_path(file: BinaryIO, path: Path) -> Path:
     """The path of a locked file, ready to be renamed or removed.
 
     Windows does neither to an open file, so there it is closed. Elsewhere it stays locked, lest another process take it.

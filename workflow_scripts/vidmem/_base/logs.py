@@ -27,7 +27,7 @@ EVERY_S = 3.0
 """Shortest time in seconds between two lines that tell how far a job is."""
 _OPEN_FILES_OF_MACOS = (61440, 24576, 10240)
 """Limits that its versions accept. They state an unlimited maximum, and refuse it."""
-_BAR: ContextVar[Callable[..., Iterable] | None] = ContextVar("bar", default=None)
+BAR: ContextVar[Callable[..., Iterable] | None] = ContextVar("bar", default=None)
 """What shows progress outside a job, called as tqdm is."""
 
 
@@ -138,7 +138,7 @@ def save_status(log: str, status: int) -> None:
     Path(log).with_suffix(".status").write_text(str(status), encoding="utf-8")
 
 
-def _cache_warning(logs: Iterable[str]) -> str:
+def cache_warning(logs: Iterable[str]) -> str:
     """The first warning of the feature cache in the logs of some jobs; '' if there is none."""
     for log in logs:
         with suppress(OSError), open(log, encoding="utf-8", errors="replace") as lines:
@@ -156,7 +156,7 @@ def progress(items: Iterable[Item], label: str, total: int | None = None, unit: 
         total: number of items; None for the length of `items`, if it has one.
     """
     total = len(items) if total is None and isinstance(items, Sized) else total
-    shown, bar = Progress(label, total, unit), _BAR.get()
+    shown, bar = Progress(label, total, unit), BAR.get()
     for done, item in enumerate(bar(items, label, total, unit=unit) if bar else items, 1):
         yield item
         shown.show(done)

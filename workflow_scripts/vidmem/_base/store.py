@@ -25,7 +25,7 @@ from .._compat.formats import format_of, read_columns, with_former_columns, with
 from ..errors import VidmemError
 from .checksums import TABLE_KEYS, CheckedFile, append_checksums, check_table, damaged, sign_table
 from .file_locks import NO_LOCKS as NO_LOCKS
-from .file_locks import _released, lock_file
+from .file_locks import lock_file, released_path
 from .identity import hash_text as hash_text
 from .identity import shard_of as shard_of
 from .identity import slug as slug
@@ -65,9 +65,9 @@ def writing(path: Path | str) -> Iterator[BinaryIO]:
                 yield file
                 file.flush()
                 os.fsync(file.fileno())
-                _replace(_released(file, temporary), path)
+                _replace(released_path(file, temporary), path)
             except BaseException:
-                _released(file, temporary).unlink(missing_ok=True)
+                released_path(file, temporary).unlink(missing_ok=True)
                 raise
     except OSError as error:
         if error.filename is None or Path(error.filename) in (temporary, *path.parents):

@@ -22,13 +22,13 @@ from .._metrics.registry import GSSCD, REGIONS, SCENES, Metric, metric_names, me
 from .._search.content_search import exact_matches
 from .._search.exact_motion import MotionBlock
 from .._search.matches import COLUMNS as MATCH_COLUMNS
-from .._search.matches import SPARE, _scan_shard, block_of, motion_matches, rescored_motion
+from .._search.matches import SPARE, block_of, motion_matches, rescored_motion, scan_shard
 from .._search.motion_segments import CANDIDATES
 from .._search.references import Candidates, OpenReferences, ReferenceShards, no_candidates, scan
 from .._search.scores import UNDEFINED
 from .control_plan import STAGED, expected_answers
 from .sources import Sources
-from .thresholds import _PAPERS
+from .thresholds import PAPER_THRESHOLD
 
 COLUMNS = [
     "metric", "preset", "normalisation", "kind", "control", "clip_id", "source", "cluster", "match", "value", "left_out",
@@ -94,8 +94,7 @@ def nearest(
         for metric in metrics_of("content")
     }
     motion = {
-        metric.name: _nearest_motion(metric, queries.flows, names, references.flows, comparison)
-        for metric in comparison.metrics
+        metric.name: nearest_motion(metric, queries.flows, names, references.flows, comparison) for metric in comparison.metrics
     }
     return content | motion | _nearest_regions(queries.regions, names, references, block)
 
@@ -114,7 +113,7 @@ def _nearest_regions(
     }
 
 
-def _nearest_motion(
+def nearest_motion(
     metric: Metric, queries: ClipFeatures, names: Sequence[str], references: ReferenceShards, comparison: MotionComparison,
     top: int = DEPTH, sources: Sources | None = None,
 ) -> pd.DataFrame:  # fmt: skip
@@ -141,7 +140,7 @@ def _candidates(
 
     def look(number: int) -> list[Candidates]:
         theirs = references.shard(number), references.names(number)
-        return [_scan_shard(block, *theirs, rule, [rule.filter.sides], most)[0] for block in blocks]
+        return [scan_shard(block, *theirs, rule, [rule.filter.sides], most)[0] for block in blocks]
 
     by_block = scan(references, [no_candidates(len(block.clip_ids), most) for block in blocks], look)
     return list(zip(blocks, by_block, strict=True))
@@ -182,16 +181,16 @@ def is_alike(scenes: Mapping[str, set[str]], names: Collection[str]) -> bool:
     return 2 * sum(shared) > len(shared)
 
 
-def _is_duplicate(tests: pd.DataFrame) -> pd.Series:
+def is_duplicate(tests: pd.DataFrame) -> pd.Series:
     """Which rows of the verifier's table pair a real item with its duplicate. Any other pair counts in the baseline."""
     return tests["verified"] & ~tests["counted"]
 
 
-def _with_duplicates(scenes: Mapping[str, set[str]], findings: pd.DataFrame | None) -> dict[str, set[str]]:
+def with_duplicates(scenes: Mapping[str, set[str]], findings: pd.DataFrame | None) -> dict[str, set[str]]:
     """The scenes of same_scene with each clip's verified duplicates, which are one item however alike the corpus is."""
     joined = dict(scenes)
     for row in (
-        () if findings is None else findings[_is_duplicate(findings) & findings["query"].isin(scenes.keys())].itertuples()
+        () if findings is None else findings[is_duplicate(findings) & findings["query"].isin(scenes.keys())].itertuples()
     ):
         joined[row.query] = joined[row.query] | {row.reference, *row.duplicates.split()}
     return joined
@@ -369,11 +368,9 @@ def calibration_scores(
     scenes = same_scene(found[SCENES], looked_up, calibration["duplicate"], references)
     if is_alike(scenes, negatives):  # digits or icons: likeness is chance there, and no sign of one scene
         scenes = same_scene(found[SCENES][:0], looked_up, 1.0, references)
-    scenes = _with_duplicates(scenes, findings)
+    scenes = with_duplicates(scenes, findings)
     # A sample is compared with its look-alikes, so a negative is, too. Without verification, likeness stands for duplicates.
-    items = (
-        scenes if findings is None else _with_duplicates(same_scene(found[SCENES][:0], looked_up, 1.0, references), findings)
-    )
+    items = scenes if findings is None else with_duplicates(same_scene(found[SCENES][:0], looked_up, 1.0, references), findings)
     named = held_scenes | scene_names({name: scenes[name] for name in looked_up if name not in held_scenes})
     copies = nearest(controls, sorted(plan["clip_id"]), corpus, block, comparison)
     ours = nearest(known, looked_up, known.references(background, corpus.both), block, comparison)
@@ -406,24 +403,24 @@ def _score_table(
     """
     tables = []
     for metric, (real, copies, level, preset) in searched.items():
-        negatives = _negative_rows(real, excerpts, scenes, findings if metric == GSSCD else None)
+        negatives = negative_rows(real, excerpts, scenes, findings if metric == GSSCD else None)
         positives = right_answers(copies, known_answers(plan, metric, targets), targets).assign(kind="positive")
         rows = pd.concat([negatives.assign(target=negatives["clip_id"]), positives], ignore_index=True)
         tables.append(normalise(rows.assign(metric=metric, preset=preset), level, beta))
     return pd.concat(tables, ignore_index=True).astype({"value": float, "left_out": int})
 
 
-def _negative_rows(
+def negative_rows(
     matches: pd.DataFrame, excerpts: pd.DataFrame, scenes: Mapping[str, set[str]], findings: pd.DataFrame | None
 ) -> pd.DataFrame:
     """Best match outside its scene of every negative by one metric: the columns of best_elsewhere, kind and control."""
     asked = excerpts[excerpts["kind"].isin(NEGATIVES)]
     rows = best_elsewhere(matches[matches["query"].isin(asked["clip_id"])], list(asked["clip_id"]), scenes)
     rows = rows.assign(kind=asked["kind"].to_numpy(), control="").astype({"clip_id": "str", "value": float})
-    return _by_negative(_as_verified(rows, findings), excerpts)
+    return by_negative(_as_verified(rows, findings), excerpts)
 
 
-def _by_negative(scores: pd.DataFrame, excerpts: pd.DataFrame) -> pd.DataFrame:
+def by_negative(scores: pd.DataFrame, excerpts: pd.DataFrame) -> pd.DataFrame:
     """The best score of each negative under its id, from scores of videos: clip_id, value, and perhaps metric."""
     groups = scores["clip_id"].map(excerpts.set_index("clip_id")["group"])
     named = scores.assign(clip_id=groups, video=scores["clip_id"]).dropna(subset="clip_id")
@@ -449,18 +446,18 @@ def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
         enough = len(values) >= negatives_needed(rate)
         threshold = threshold_at(values, rate) if enough else None
         if threshold is not None and "crowded" in scores and len(others := negatives_of(scores[~scores["crowded"]], metric)):
-            threshold = min(threshold, max(_PAPERS, threshold_at(others, rate)))
+            threshold = min(threshold, max(PAPER_THRESHOLD, threshold_at(others, rate)))
         chosen[metric] = {
             "threshold": threshold, "rate": rate, "n_negative": len(values), "needs": negatives_needed(rate),
         }  # fmt: skip
-        if threshold is not None and (why := _why_blind(scores, metric, threshold)):
+        if threshold is not None and (why := why_blind(scores, metric, threshold)):
             chosen[metric]["unused"] = why
         if not enough and (raised := metric_of(metric)._raised):
             chosen[metric] |= raised(values[values > FLOOR])
     return chosen
 
 
-def _why_blind(scores: pd.DataFrame, metric: str, threshold: float) -> str:
+def why_blind(scores: pd.DataFrame, metric: str, threshold: float) -> str:
     """Why a calibrated threshold must not be used; '' if copies reach it. `scores`: see calibration_scores."""
     if threshold > metric_of(metric)._ceiling:
         return f"motions recur among the real videos, so the threshold would be {threshold:.2f}, which few copies reach"
@@ -468,7 +465,7 @@ def _why_blind(scores: pd.DataFrame, metric: str, threshold: float) -> str:
         return ""
     copies = negatives_of(scores, metric, kinds=["positive"])
     copies, told = (
-        copies[copies >= _PAPERS],
+        copies[copies >= PAPER_THRESHOLD],
         f"the real data is so self-similar that the threshold would be {threshold:.2f}",
     )
     if len(copies) >= _FEWEST_COPIES and 2 * (reach := int((copies >= threshold).sum())) < len(copies):

@@ -17,7 +17,7 @@ from ..errors import USABLE, VidmemError
 from .validation import content_values, motion_values
 
 LABELS = {"1": True, "0": False, "memorised": True, "not": False}
-_DECISIONS = ("copy", "same scene", "unrelated")
+DECISIONS = ("copy", "same scene", "unrelated")
 """Labels that the page saves. They change the answer, and validate no metric: their author has seen the scores."""
 KINDS = {"": ("content", "motion"), "content": ("content",), "motion": ("motion",)}
 
@@ -66,10 +66,10 @@ def listed_labels(path: Path | str) -> list[tuple[int, str, str, str, str]]:
         VidmemError: with the line of the file. The label or the kind is unknown, a pair has a label already or is one clip, or
             there are no rows. Two names of one clip are told apart later.
     """
-    return [row for row in _rows_of(path) if row[3] in LABELS]
+    return [row for row in label_rows_of(path) if row[3] in LABELS]
 
 
-def _rows_of(path: Path | str) -> list[tuple[int, str, str, str, str]]:
+def label_rows_of(path: Path | str) -> list[tuple[int, str, str, str, str]]:
     """See listed_labels; with the decisions of the page."""
     seen: dict[tuple[str, str, str], int] = {}
 
@@ -77,7 +77,7 @@ def _rows_of(path: Path | str) -> list[tuple[int, str, str, str, str]]:
         line, row = listed
         where, label, kind = f"{path}, line {line}", row["label"].lower().removesuffix(".0"), row["kind"].lower()
         by_content = row["first"].startswith("content:") and row["second"].startswith("content:")
-        if label not in (known := _DECISIONS if by_content else LABELS):
+        if label not in (known := DECISIONS if by_content else LABELS):
             raise VidmemError(f"a label of {', '.join(known)}", repr(row["label"]), where)
         if kind not in KINDS:
             raise VidmemError("a kind of content, motion, or none", repr(row["kind"]), where)

@@ -17,7 +17,7 @@ from .._extract.clip_features import ClipFeatures
 from .._extract.indexing import Describer, Features, index_video
 from .._metrics.registry import GSSCD
 from .._video.keyframes import EVERY_S, FEWEST, spacing
-from .calibration import _negative_rows, _with_duplicates, choose_background
+from .calibration import choose_background, negative_rows, with_duplicates
 
 TYPES = {"clip_id": "str", "kind": "str", "group": "str", "first": "float64", "count": "int64", "seconds": "float64"}
 """Columns of a table of excerpts. Kind is one of NEGATIVES, or 'background'. A group has the id of its first video."""
@@ -107,10 +107,10 @@ def excerpt_of(video: Features, first: int, count: int, describe: Describer) -> 
 
 def items_of(excerpts: pd.DataFrame, findings: pd.DataFrame) -> dict[str, set[str]]:
     """Video -> itself and its verified duplicates. Its look-alikes stay, because a sample is compared with them, too."""
-    return _with_duplicates({name: {name} for name in excerpts["clip_id"]}, findings)
+    return with_duplicates({name: {name} for name in excerpts["clip_id"]}, findings)
 
 
 def content_negatives(matches: pd.DataFrame, excerpts: pd.DataFrame, findings: pd.DataFrame) -> pd.DataFrame:
     """Raw scores of the negatives by GSSCD, from their matches: all that the content threshold needs."""
-    rows = _negative_rows(matches, excerpts, items_of(excerpts, findings), findings)
+    rows = negative_rows(matches, excerpts, items_of(excerpts, findings), findings)
     return rows.assign(metric=GSSCD, normalisation="raw")

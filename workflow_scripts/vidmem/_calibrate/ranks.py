@@ -14,9 +14,9 @@ import scipy
 
 from .._base.statistics import threshold_at
 from .._metrics.registry import GSSCD
-from .calibration import NEGATIVES, _is_duplicate
+from .calibration import NEGATIVES, is_duplicate
 from .sources import Sources
-from .thresholds import _PAPERS
+from .thresholds import PAPER_THRESHOLD
 
 SAME_PLACE_SCORE = 0.75
 """GSSCD from which two sources show one place or person, and so are a corner without a third source."""
@@ -108,7 +108,7 @@ class RealScores:
 
 
 def _joined_by_duplicates(tests: pd.DataFrame | None, sources: Sources) -> set[frozenset[str]]:
-    duplicates = () if tests is None else tests[_is_duplicate(tests)].itertuples()
+    duplicates = () if tests is None else tests[is_duplicate(tests)].itertuples()
     found = {(row.query, sources.of(other)) for row in duplicates for other in (row.reference, *row.duplicates.split())}
     counts = Counter((sources.of(name), other) for name, other in found)
     sizes = Counter(sources.table["training_source"])
@@ -120,7 +120,7 @@ def with_crowding(scores: pd.DataFrame, sources: Sources, tests: pd.DataFrame | 
     is_negative = (scores["metric"] == GSSCD) & (scores["normalisation"] == "raw") & scores["kind"].isin(NEGATIVES)
     rows = scores[is_negative].dropna(subset="value")
     pairs = pd.DataFrame({"query": rows.get("video", rows["clip_id"]), "reference": rows["match"], "score": rows["value"]})
-    real = RealScores(pairs, sources, tests, rate, _PAPERS)
+    real = RealScores(pairs, sources, tests, rate, PAPER_THRESHOLD)
     return scores.assign(crowded=(real.is_crowded | ~real.counts).reindex(scores.index, fill_value=False))
 
 

@@ -14,7 +14,7 @@ from .._compat.formats import current_thresholds
 from .._metrics.registry import METRICS
 from ..errors import VidmemError
 
-_PAPERS = 0.5
+PAPER_THRESHOLD = 0.5
 """The threshold of the papers. It counts where a calibrated one would miss copies, and the configuration states no other."""
 
 
@@ -82,7 +82,7 @@ def _in_force(stated: float | str, chosen: Mapping, otherwise: float | None) -> 
     if otherwise is not None and chosen.get("least", otherwise) > otherwise:
         return Threshold(chosen["least"], chosen["rate"], chosen["n_negative"], chosen["needs"], raised=chosen["raised"])
     if unused := chosen.get("unused", ""):
-        value = _PAPERS if otherwise is None else otherwise
+        value = PAPER_THRESHOLD if otherwise is None else otherwise
     return Threshold(value, chosen["rate"], chosen["n_negative"], chosen["needs"], unused)
 
 

@@ -13,7 +13,7 @@ from collections.abc import Mapping, Sequence
 from functools import cache
 
 from .. import __version__
-from .._workflow.setup.folder_options import POSITIVE, SCORE, Parser, _add_duplicate_options, add_options
+from .._workflow.setup.folder_options import POSITIVE, SCORE, Parser, add_duplicate_options, add_options
 from ..errors import VidmemError
 from .cache_command import add_cache_options
 
@@ -115,7 +115,7 @@ def parser() -> Parser:
             )
         if name in BEFORE_TRAINING:
             own.add_argument("--fail-on-leaks", action="store_true", help=f"exit with {COPIES_FOUND} if two sets share footage")
-            _add_duplicate_options(own, name == "split")
+            add_duplicate_options(own, name == "split")
         elif name != "init":
             for kind in ("content", "motion"):
                 own.add_argument(f"--{kind}-threshold", type=SCORE, metavar="X", help=f"score from which {kind} is flagged")

@@ -21,7 +21,7 @@ from platformdirs import user_cache_dir
 from .._base.code_digest import workflow_folder
 from .._base.machine.faults import MachineError
 from .._base.machine.system import WINDOWS, as_typed, relative
-from .._config.first_look import _BRIEF
+from .._config.first_look import BRIEF
 from .._config.strict_yaml import read_strictly
 from .._workflow.setup.folder_options import OF_MODEL, READING
 from ..errors import VidmemError
@@ -78,7 +78,7 @@ def _run(given: Namespace) -> int:
         print("$", as_typed(["snakemake", *call]), file=stream, flush=True)
     command = [sys.executable, *(("-m", "snakemake") if shown else ("-c", _WITHOUT_PROFILE_LINE)), *call]
     environment = {"PYTHONUTF8": "1"} if WINDOWS else {}  # Snakemake reads rules and writes logs in the system's encoding
-    environment |= os.environ | {_BRIEF: "" if shown else "1"}
+    environment |= os.environ | {BRIEF: "" if shown else "1"}
     status = subprocess.call(command, env=environment, **({"stdout": 2} if as_json else {}))  # type: ignore[arg-type]
     if status or dry or given.command == "gate":
         return status
@@ -117,10 +117,10 @@ def _answer(root: Path, command: str, as_json: bool) -> tuple[Any, bool]:
     verdict = {} if command == "content" else json.loads(file.read_text(encoding="utf-8"))
     if verdict and not as_json:
         return verdict, any(model["content"]["verified"]["n"] for model in verdict["models"].values())
-    from .._api.results import _strongest_first, load_results, read_matches, records_of
+    from .._api.results import load_results, read_matches, records_of, strongest_first
 
     matches = load_results(root).matches if verdict else read_matches(file)
-    copies = records_of(_strongest_first(matches[matches["verified"]]))
+    copies = records_of(strongest_first(matches[matches["verified"]]))
     return {"copies": copies} | (verdict or {"matches": records_of(matches)}), bool(copies)
 
 
@@ -190,9 +190,9 @@ def _call(given: Namespace) -> list[str]:
         getattr(given, name, None) is not None
         for name in ("training", "generated", "model", "held_out", "name", *READING, *OF_MODEL)
     ):
-        from .._workflow.setup.folder_audit import _write
+        from .._workflow.setup.folder_audit import write_configuration
 
-        own = str(_write(given, rest))
+        own = str(write_configuration(given, rest))
         configurations = [own, *(path for path in configurations if path != own)]
     for path in configurations:
         if not Path(path).is_file():
@@ -216,15 +216,15 @@ def _with_labels(given: Namespace, file: Path) -> list[str]:
     """The setting that --labels stands for. A configuration that the command has written keeps it in place of that."""
     import yaml
 
-    from .._workflow.setup.folder_audit import _checked_labels, _labels
+    from .._workflow.setup.folder_audit import checked_labels, labels_section
 
     if file.name in ("audit.yaml", "duplicates.yaml") and file.parent.parent.name == "results":
         stored = {key: value for key, value in read_strictly(file).items() if key != "labels"}
-        file.write_text(yaml.safe_dump(stored | _labels(given, {}, file), sort_keys=False), encoding="utf-8")
+        file.write_text(yaml.safe_dump(stored | labels_section(given, {}, file), sort_keys=False), encoding="utf-8")
         return []
     if given.labels == "none":
         raise VidmemError("a file of labels", "none", "--labels", f"delete the key labels of {file}")
-    return [f"labels={json.dumps({'file': _checked_labels(given.labels)}, ensure_ascii=False)}"]
+    return [f"labels={json.dumps({'file': checked_labels(given.labels)}, ensure_ascii=False)}"]
 
 
 def _duplicates_configuration(given: Namespace) -> str:

@@ -17,8 +17,8 @@ from .._decide.results import Results
 from .._decide.table import LEAK, findings_from, pairs_of_scores
 from .._metrics.registry import KINDS, REGIONS
 from .._pipeline.decide import with_given_frames
-from .._report.model_verdict import ModelResults, _rows_of_table2, model_verdict
-from .._report.verdict import _shared_key, _with_provenance
+from .._report.model_verdict import ModelResults, model_verdict, rows_of_table2
+from .._report.verdict import shared_key, with_provenance
 from .._verify.grades import HELD_OUT
 
 
@@ -99,8 +99,8 @@ def assemble_verdict(
             calibrated=chance.thresholds[corpus] if chance else {},
             calibrated_shares=chance.shares if chance else None,
         )
-        models[name] = model_verdict(results, fingerprints.get(name)) | _shared_key(*shared.get(name, (0, 0)))
-    return _with_provenance(models, config, scores, training, not_done)
+        models[name] = model_verdict(results, fingerprints.get(name)) | shared_key(*shared.get(name, (0, 0)))
+    return with_provenance(models, config, scores, training, not_done)
 
 
 def _findings(scores: pd.DataFrame, metrics: Mapping[str, str], sets: tuple[str, str], dismissed: Dismissed) -> pd.DataFrame:
@@ -113,7 +113,7 @@ def _findings(scores: pd.DataFrame, metrics: Mapping[str, str], sets: tuple[str,
 
 def _real_findings(name: str, table2: pd.DataFrame, metrics: Mapping[str, str], chance: Chance | None) -> pd.DataFrame:
     """Rows for as many real items as Table 2 counts, of which as many are flagged. Only their highest score is known."""
-    row, baseline = _rows_of_table2(name, table2)
+    row, baseline = rows_of_table2(name, table2)
     rows = []
     for kind, metric in metrics.items():
         if baseline is None or pd.isna(baseline[f"{kind}_share"]):

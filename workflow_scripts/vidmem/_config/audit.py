@@ -10,7 +10,7 @@ from functools import cached_property
 from pathlib import Path
 
 from .._compat.formats import measured
-from .schema import Config, _is_whole, _searched
+from .schema import Config, is_whole, searched_corpora
 
 FEATURES = {"content": "descriptors", "motion": "flows", "regions": "regions"}
 """Kind of memorization -> name of the feature files that measure it."""
@@ -64,7 +64,7 @@ instead, and runs again by itself when its code changes. The fetch stage states 
 
 The recipes that look like digests are digests of the code at the time they became recipes: results of that time stay valid.
 """
-_FLOW_FOLLOWS = "VIDMEM_FLOW_FOLLOWS"
+FLOW_FOLLOWS = "VIDMEM_FLOW_FOLLOWS"
 """Variable by which a run tells its jobs that it will compute flow. A parameter would rerun them when the target changes."""
 PLAYED = 4
 """Playable clips of a model: its best matches."""
@@ -75,7 +75,7 @@ UNGENERATED = (
     "device_map", "trained",
 )  # fmt: skip
 OPTIONAL = ("vae", "compile", "components", "first_frame", "drop_frames", "arguments", "adapters", "words", "weights")
-_BY_CLASS = ("DiTPipeline", "ConsistencyModelPipeline")
+BY_CLASS = ("DiTPipeline", "ConsistencyModelPipeline")
 """Pipelines that take a class in place of a prompt."""
 _PACKED = (".npy", ".npz", ".zip", ".tar", ".gz", ".tgz", ".bz2", ".tbz2", ".xz", ".txz")
 NOT_INVERTED = ("label", "corpus", "checkpoint", "slots", "study", "base_revision")
@@ -125,19 +125,19 @@ class Audit:
         self.from_files = [name for name in models if models[name]["kind"] == "files"]
         # A negative prompt has no first frame, so detection is not defined for a model that starts from one.
         self.guided = [name for name in self.prompted if not models[name]["unconditional"] and not models[name]["first_frame"]]
-        self.guided = [name for name in self.guided if models[name]["pipeline"] not in _BY_CLASS]
+        self.guided = [name for name in self.guided if models[name]["pipeline"] not in BY_CLASS]
         self.inversions, self.mitigations = list(config["inversions"]), config["mitigations"]
         self.loaded = {name: models[name] for name in self.prompted} | config["inversions"]
         self.converted = [name for name, model in self.loaded.items() if "checkpoint" in model]
         self.conversions = {Path(self.loaded[name]["path"]).name: name for name in reversed(self.converted)}
-        self._trained = [name for name, model in self.loaded.items() if "trained" in model]
-        self.audited = _searched(config)
+        self.trained = [name for name, model in self.loaded.items() if "trained" in model]
+        self.audited = searched_corpora(config)
         self.inverted = sorted({inversion["corpus"] for inversion in config["inversions"].values()})
         self.read = sorted({*self.audited, *self.inverted})
         self.streamed = [name for name, corpus in config["corpora"].items() if not corpus["keep_frames"]]
-        self._whole = self.audited if _is_whole(config) else []  # corpora whose videos are searched whole
-        self._unstored = [f"corpus-{name}" for name in self.streamed]  # sets whose frames are read again
-        self._unstored += [f"generated-{name}" for name in self.from_files if self._whole]
+        self.whole = self.audited if is_whole(config) else []  # corpora whose videos are searched whole
+        self.unstored = [f"corpus-{name}" for name in self.streamed]  # sets whose frames are read again
+        self.unstored += [f"generated-{name}" for name in self.from_files if self.whole]
         self.kinds = ["content", "motion", *(["regions"] if config["regions"]["use"] else [])]
         self.shards = [str(shard) for shard in range(config["shards"])]
         self.sample_shards = [str(shard) for shard in range(config["sample_shards"])]
@@ -280,8 +280,8 @@ class Audit:
 
     def listed_shards(self, clips: str, kind: str) -> dict[str, list[str]]:
         """Files of a list of shards, by the name of their group. The group of frames is empty where none are stored."""
-        stems, streamed = self.stems([clips]), clips in self._unstored
-        if self._whole and kind == "motion":  # these flows are pooled
+        stems, streamed = self.stems([clips]), clips in self.unstored
+        if self.whole and kind == "motion":  # these flows are pooled
             ends = LISTED_SHARDS[kind] | {"pooled": "flows.npy"}
             return {name: [f"{stem}.{end}" for stem in stems] for name, end in ends.items()}
         return {
@@ -307,7 +307,7 @@ class Audit:
             "query_clips": [f"{stem}.clips.parquet" for stem in stems],
             "query_arrays": [f"{stem}.{features}.npy" for stem in stems],
             "query_rows": [
-                f"{measured(stem) if kind == 'motion' and not self._whole else stem}.{features}.parquet" for stem in stems
+                f"{measured(stem) if kind == 'motion' and not self.whole else stem}.{features}.parquet" for stem in stems
             ],
             "references": self.corpus_list(self.compared_with(kind), self.corpus_of(clips)),
         }

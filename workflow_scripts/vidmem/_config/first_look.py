@@ -16,7 +16,7 @@ from .strict_yaml import read_strictly
 OPTIONS = ("--configfile", "--configfiles")
 JOB = "--target-jobs"
 """Option that only the process of a job has."""
-_BRIEF = "VIDMEM_BRIEF"
+BRIEF = "VIDMEM_BRIEF"
 """Variable with which the command `vidmem` asks for progress and the answer only; it is empty with --verbose."""
 _ROUTINE = (
     "Using workflow specific profile", "Using profile", "Assuming unrestricted", "Building DAG", "Using shell", "Provided ",
@@ -38,7 +38,7 @@ def check(words: Sequence[str]) -> None:
     """End the process with a message if a configuration of a command line of Snakemake cannot be read."""
     if JOB in words:
         return  # the main process has looked at them
-    if os.environ.get(_BRIEF):
+    if os.environ.get(BRIEF):
         logging.getLogger("snakemake.logging").addFilter(_shorten)
     try:
         for path in configurations(words):

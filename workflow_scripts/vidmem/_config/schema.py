@@ -31,7 +31,7 @@ BACKGROUND_GRID = 16
 """Side of the grid on which motion is compared without its background, in cells."""
 REGION_PIXELS = 64
 """Smallest side of a region in pixels."""
-_LONGEST_VIDEO_S = 4 * 3600
+LONGEST_VIDEO_S = 4 * 3600
 """Seconds of a whole video that are read, unless the configuration states longest_video_s."""
 ADJUSTABLE = ("TextToVideoSDPipeline", "StableDiffusionPipeline")
 """Pipelines whose text embedding can be adjusted. They have one text encoder and a U-Net, and take prompt_embeds."""
@@ -109,7 +109,7 @@ def complete_config(
     errors = sorted(Draft202012Validator(schema).iter_errors(config), key=lambda error: (-len(error.path), str(error.path)))
     if errors:
         raise _explain(errors[0])
-    config = _over(_preset_of(config, schema), config)
+    config = over_preset(_preset_of(config, schema), config)
     if not config.setdefault("models", {}) and "duplicates" not in config:
         raise VidmemError("the key models", "none", "the configuration", "only a search for duplicates needs no model")
     shared = _fill(config.get("descriptors", {}), schema["properties"]["descriptors"], schema)["preset"]
@@ -140,9 +140,9 @@ def complete_config(
     return completed
 
 
-def _over(preset: Config, given: Config) -> Config:
+def over_preset(preset: Config, given: Config) -> Config:
     """Given keys, and those of a preset that they leave open, at any depth."""
-    filled = {key: _over(own, given.get(key, {})) if isinstance(own, dict) else given.get(key, deepcopy(own))
+    filled = {key: over_preset(own, given.get(key, {})) if isinstance(own, dict) else given.get(key, deepcopy(own))
               for key, own in preset.items()}  # fmt: skip
     return given | filled
 
@@ -171,7 +171,7 @@ def _name_static(config: Config) -> None:
     config["motion"]["filter"] = {"static": natural.pop("static_area")} | natural
 
 
-def _why_not_whole(config: Mapping[str, Any]) -> str:
+def why_not_whole(config: Mapping[str, Any]) -> str:
     """Why an audit reads windows although it asks for whole videos; '' if it does not ask, or gets them."""
     others = ["regions.use"] * bool(config["regions"]["use"]) + ["content.metric"] * (config["content"]["metric"] != "gsscd")
     return (
@@ -181,19 +181,19 @@ def _why_not_whole(config: Mapping[str, Any]) -> str:
     )
 
 
-def _is_whole(config: Mapping[str, Any]) -> bool:
+def is_whole(config: Mapping[str, Any]) -> bool:
     """Whether an audit searches all of every video."""
-    return config.get("coverage") == "whole" and not _why_not_whole(config)
+    return config.get("coverage") == "whole" and not why_not_whole(config)
 
 
-def _searched(config: Mapping[str, Any]) -> list[str]:
+def searched_corpora(config: Mapping[str, Any]) -> list[str]:
     """Names of the corpora that are searched: for the samples of a model, or for duplicates."""
     return sorted({model["corpus"] for model in config["models"].values()} | {config.get("duplicates", "")} - {""})
 
 
 def _follow_coverage(config: Config, given: Config) -> None:
     """A corpus that is searched whole stores no frames, and has one clip for each video."""
-    for name in config["corpora"].keys() & _searched(config) if _is_whole(config) else ():
+    for name in config["corpora"].keys() & searched_corpora(config) if is_whole(config) else ():
         if given["corpora"][name].get("keep_frames"):
             where, hint = f"config key corpora.{name}.keep_frames", "leave it out, or set coverage: windows"
             raise VidmemError("no stored frames with coverage: whole", "keep_frames: true", where, hint)
@@ -438,7 +438,7 @@ def _check_references(config: Config, schema: Config, families: Mapping[str, str
         raise VidmemError("lists of different names, none of them corpus-...", lists, "config key curation.lists")
     if config["train"]["models"] and config["train"]["corpus"] not in corpora:
         raise VidmemError(f"a corpus of {corpora}", repr(config["train"]["corpus"]), "config key train.corpus")
-    if config["train"]["models"] and not _is_whole(config) and not config["corpora"][config["train"]["corpus"]]["keep_frames"]:
+    if config["train"]["models"] and not is_whole(config) and not config["corpora"][config["train"]["corpus"]]["keep_frames"]:
         hint = "train on a corpus with keep_frames: true, or leave train out: an audit needs none"
         raise VidmemError("a corpus that keeps its frames", "keep_frames: false", "config key train.corpus", hint)
 
@@ -480,7 +480,7 @@ def _check_sources(config: Config, schema: Config) -> None:
                     raise VidmemError(f"{key} with a kind of {', '.join(known)}", source["kind"], where, HINTS[key])
 
 
-_OF_FOLDERS = (
+OF_FOLDERS = (
     "sequences",
     "frame_rate",
     "caption_lines",
@@ -498,7 +498,7 @@ def _check_reading(config: Config) -> None:
         f"corpora.{name}.sources ({one['name']})": one for name, own in config["corpora"].items() for one in own["sources"]
     }
     for name, keys in (named | {f"models.{name}": model for name, model in config["models"].items()}).items():
-        if keys["kind"] not in ("folder", "images", "files") and (stated := [key for key in _OF_FOLDERS if key in keys]):
+        if keys["kind"] not in ("folder", "images", "files") and (stated := [key for key in OF_FOLDERS if key in keys]):
             raise VidmemError(f"{stated[0]} with a kind of folder, images", keys["kind"], f"config key {name}")
         if isinstance(levels := keys.get("levels"), list) and levels[0] >= levels[1]:
             raise VidmemError("the level of black before that of white", levels, f"config key {name}.levels")

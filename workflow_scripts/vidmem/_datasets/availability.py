@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 
 from .._base.file_faults import NO_FILE, file_fault
 from .._base.machine.faults import raise_if_machine_fault
-from .._video.files import _LOADING, File, check_readable, walk_folder
+from .._video.files import LOADING, File, check_readable, walk_folder
 from .._video.video import lengths_of
 from ..errors import ClipError
 from .folders.folder import NO_FOOTAGE
@@ -140,7 +140,7 @@ def recover_file(item: Item) -> tuple[str, str]:
     for what, value in item.expect:
         algorithm = what.removeprefix(DOWNLOADED)
         if item.recover and algorithm in HASHES:
-            with _LOADING:
+            with LOADING:
                 folder = hashes_in(item.recover, algorithm)
             if value in folder.paths:
                 return folder.paths[value], f"found by its {algorithm} in the folder {name}"

@@ -8,14 +8,14 @@ from pathlib import Path
 import numpy as np
 
 from .._base.machine.faults import raise_if_machine_fault
-from .._video.decode import _Painter, is_picture, read_image
+from .._video.decode import Painter, is_picture, read_image
 from .._video.files import File, check_file, open_content, state_of
 from .._video.pictures import USUAL, Look, on_background, scaled
 from .._video.reels import Reel, digest_of, open_footage
 from ..errors import ClipError
 from .folders.guesses import spread
 from .formats.cells import cell_bytes
-from .item import Place, _names_image
+from .item import Place, names_image
 from .places import ARRAY, CELL, CELL_FRAMES, FRAMES, MEMBER, Runs, files_of, frames_from, parse_part, runs_of
 
 Content = File | np.ndarray | Reel
@@ -116,10 +116,10 @@ def glimpses(place: Place, times: tuple[float, ...] = (0.0,), look: Look = USUAL
         content = content_at(place, look)
         if isinstance(content, np.ndarray):
             return [content[0]]
-        if not isinstance(content, Reel) and is_picture(content, _names_image(place)):
+        if not isinstance(content, Reel) and is_picture(content, names_image(place)):
             return [read_image(content, look).frames[0]]
         with open_footage(content, look) as video:
-            painter = _Painter(video, look)
+            painter = Painter(video, look)
             return [painter.paint(shown, _as_it_is) for shown, _ in video.shown_at(times) if not shown.damaged]
     except ImportError:
         raise

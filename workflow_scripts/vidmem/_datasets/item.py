@@ -71,7 +71,7 @@ def _spelt_otherwise(kind: str, file: str) -> Iterator[str]:
         yield from (other for form in ("NFC", "NFD") if (other := unicodedata.normalize(form, file)) != file)
 
 
-def _names_image(place: Place) -> bool:
+def names_image(place: Place) -> bool:
     """Whether a whole file, or a part that a folder has listed, is an image by its name."""
     kind, *values = parse_part(place.part)
     if kind and kind != MEMBER:
@@ -221,7 +221,7 @@ def make_item(
                 name=readable(name), **fields)  # fmt: skip
 
 
-def _scene_of(source: dict, example: str) -> str:
+def scene_of(source: dict, example: str) -> str:
     """The training source of the parts of an example. Other entries of a corpus may have an 'episode 0', too."""
     return example if source["name"] == "training" else f"{source['name']}: {example}"
 

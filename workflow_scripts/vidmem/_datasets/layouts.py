@@ -22,7 +22,7 @@ from .folders.captions import CAPTION
 from .folders.folder import Folder
 from .formats.episode_lists import chosen_items, is_episode_list
 from .formats.media_tables import LABEL
-from .item import DOWNLOAD_COLUMNS, HASHES, IMAGE_SUFFIXES, OWN, VIDEO_SUFFIXES, Item, Place, _names_image, make_item, stem_of
+from .item import DOWNLOAD_COLUMNS, HASHES, IMAGE_SUFFIXES, OWN, VIDEO_SUFFIXES, Item, Place, make_item, names_image, stem_of
 from .places import Row, parse_part
 from .segments import ALREADY_CUT, WRONG_TIMES, TimeColumns, segment_of
 
@@ -312,6 +312,6 @@ def is_still(item: Item) -> bool:
     file, part = item.place
     if not part or parse_part(part)[0]:
         may_move = item.kind in OWN and not part and file.lower().endswith(ANIMATED)
-        return _names_image(Place(file, part)) and not (may_move and is_animated(Path(file)))
+        return names_image(Place(file, part)) and not (may_move and is_animated(Path(file)))
     container = LAYOUTS[item.kind].container
     return container is None or container.is_picture(part)

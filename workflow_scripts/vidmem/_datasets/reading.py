@@ -128,7 +128,7 @@ def _records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
         raise_if_machine_fault(error, str(items[0].place))
         if len(items) > 1:
             return [record for item in items for record in _records([item], wanted)]
-        return [_failed(error, wanted.size)]
+        return [failed_record(error, wanted.size)]
 
     def as_located(record: ClipRecord) -> ClipRecord:
         record = replace(record, reason="; ".join(filter(None, (recovered, noticed, record.reason))))
@@ -146,7 +146,7 @@ def _kept_records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
     first = items[0]
     if wanted._with_frames and wanted.frames > 1 and not is_still(first):
         return read()
-    source = partial(_content_key, first.kind, first.place, wanted._look)
+    source = partial(content_key, first.kind, first.place, wanted._look)
     windows = [(item.start_s, item.end_s, item.crop, item.window) for item in items]
     entry = Entry(source, is_still(first), windows, vars(wanted), are_frames=wanted._with_frames)
     if kept := entry.load():
@@ -166,7 +166,7 @@ Box = tuple[float, float, float, float]
 NOTHING = ClipRecord(np.zeros((0, 1, 1, 3), np.uint8), 0.0, 0.0, "ok", "")
 
 
-def _failed(error: Exception, size: tuple[int, int]) -> ClipRecord:
+def failed_record(error: Exception, size: tuple[int, int]) -> ClipRecord:
     message = f"{type(error).__name__}: {_line(error)}"
     if is_internal(error):
         LOGGER.info("an internal error while a file was read", exc_info=error)
@@ -177,11 +177,11 @@ def _failed(error: Exception, size: tuple[int, int]) -> ClipRecord:
 
 def _record(footage: Footage | ClipError, wanted: Wanted) -> ClipRecord:
     if isinstance(footage, ClipError):
-        return _failed(footage, wanted.size)
+        return failed_record(footage, wanted.size)
     information = frame_information(footage.frames)
     if information < wanted.min_information:
         low = f"information {information:.2f} bits, below {wanted.min_information:g}"
-        return _failed(ClipError("skipped", low), wanted.size)
+        return failed_record(ClipError("skipped", low), wanted.size)
     return ClipRecord(footage.frames, footage.fps, information, "ok", footage.reason, start_s=footage.start_s)
 
 
@@ -276,10 +276,10 @@ def _read(items: Sequence[Item], wanted: Wanted) -> list[Footage | ClipError]:
 
         skip = max(1, round(FRAMES_PER_SECOND / wanted.fps))
         return [
-            _fitted(Footage(*_record_footage(item.kind, item.place.file, wanted.frames, skip)), fits[item.crop])
+            _fitted(Footage(*record_footage(item.kind, item.place.file, wanted.frames, skip)), fits[item.crop])
             for item in items
         ]
-    content = _content_of(items[0].kind, items[0].place, wanted._look)
+    content = content_of(items[0].kind, items[0].place, wanted._look)
     if isinstance(content, np.ndarray) or (not isinstance(content, Reel) and is_picture(content, is_still(items[0]))):
         still = Footage(content, 0.0) if isinstance(content, np.ndarray) else read_image(content, wanted._look)
         return [_fitted(still, fits[item.crop]) for item in items]
@@ -287,7 +287,7 @@ def _read(items: Sequence[Item], wanted: Wanted) -> list[Footage | ClipError]:
     return read_windows(content, windows, wanted.frames, wanted.fps, wanted.max_damaged, wanted._look)
 
 
-def _content_of(kind: str, place: Place, look: Look) -> Content:
+def content_of(kind: str, place: Place, look: Look) -> Content:
     """The footage at a place of a layout."""
     if not place.part or parse_part(place.part)[0]:
         return content_at(place, look)
@@ -295,7 +295,7 @@ def _content_of(kind: str, place: Place, look: Look) -> Content:
     return (container.read if container else _read_stack)(Path(place.file), place.part)
 
 
-def _content_key(kind: str, place: Place, look: Look) -> str:
+def content_key(kind: str, place: Place, look: Look) -> str:
     """Hash of all bytes of the footage at a place, and of the ending by which decoders may choose a format.
 
     Raises:
@@ -304,7 +304,7 @@ def _content_key(kind: str, place: Place, look: Look) -> str:
     files = files_of(*place)
 
     def compute() -> str:
-        content = _content_of(kind, place, look)
+        content = content_of(kind, place, look)
         if isinstance(content, Path | Reel):
             whole = content_hash(files, "", lambda: hash_text(*map(hash_file, files)))  # once for all clips of an archive
             return hash_text(whole, ascii((place.part, Path(place.file).suffix.lower())))
@@ -313,7 +313,7 @@ def _content_key(kind: str, place: Place, look: Look) -> str:
     return content_hash(files, f"{kind} {place.part} {look}", compute)
 
 
-def _record_footage(kind: str, name: str, frames: int, stride: int) -> tuple[np.ndarray, float]:
+def record_footage(kind: str, name: str, frames: int, stride: int) -> tuple[np.ndarray, float]:
     """Footage of a layout without files; see record_game."""
     from .formats.gameplay import record_game
     from .formats.shapes import draw_shapes

@@ -19,9 +19,9 @@ from av.video.reformatter import VideoReformatter
 
 from .._base.cache import PIECES_TOGETHER, Entry, array_hash, load_all, save_all
 from .._base.identity import hash_text
-from .._base.machine.devices import _while_awaited
+from .._base.machine.devices import while_awaited
 from .._video.container import main_stream, open_container
-from .._video.decode import _converted, is_picture, read_image
+from .._video.decode import converted_frame, is_picture, read_image
 from .._video.display import pixel_aspect, upright
 from .._video.files import File, check_file, open_content
 from .._video.frames import crop_fraction, fit_frames
@@ -35,7 +35,7 @@ from .availability import locate_item
 from .contents import Content
 from .item import Item, Place
 from .layouts import LAYOUTS, is_still
-from .reading import Wanted, _content_key, _content_of, _record_footage
+from .reading import Wanted, content_key, content_of, record_footage
 
 BLOCKS, BLOCK = 64, 2**16
 """A fingerprint hashes the size of a file and so many evenly spread blocks of bytes: all of a file up to 4 MiB."""
@@ -124,7 +124,7 @@ class Recording:
 
     def source_key(self) -> tuple:
         """What determines the frames of the whole video, for an Entry of the cache. Its path does not."""
-        content = _content_key(self.kind, Place(self.file, self.part), self.look) if self.held is None else self._held_hash
+        content = content_key(self.kind, Place(self.file, self.part), self.look) if self.held is None else self._held_hash
         return content, self.fingerprint, self.fps, self.size, self.fit, self.start_s, self.crop, self.look
 
     def key(self) -> tuple:
@@ -164,7 +164,7 @@ class Recording:
         Raises:
             ClipError: the source is gone, has changed, or cannot be decoded.
         """
-        wanted = takewhile(lambda number: not self.frames or number < self.frames, _while_awaited(numbers))
+        wanted = takewhile(lambda number: not self.frames or number < self.frames, while_awaited(numbers))
         if not self.is_kept:
             yield from (frame[:3] for frame in self._decoded(wanted))
             return
@@ -192,7 +192,7 @@ class Recording:
             has_room: whether they may, asked with the bytes of one picture.
         """
         entry, keeps = self._frames_entry(), None
-        for _, frames in groupby(self._decoded(_while_awaited(range(count))), lambda frame: frame[0] // PIECES_TOGETHER):
+        for _, frames in groupby(self._decoded(while_awaited(range(count))), lambda frame: frame[0] // PIECES_TOGETHER):
             kept = []
             for number, picture, damaged, pixels in frames:
                 if keeps is None:
@@ -292,7 +292,7 @@ class Recording:
         return max(1, round(FRAMES_PER_SECOND / self.fps))
 
     def _content(self) -> Content:
-        return _content_of(self.kind, Place(self.file, self.part), self.look)
+        return content_of(self.kind, Place(self.file, self.part), self.look)
 
     def _file(self) -> File | Reel:
         content = self._content()
@@ -305,7 +305,7 @@ class Recording:
         if self.held is not None:
             yield self.held
         elif LAYOUTS[self.kind].recorded:
-            yield _record_footage(self.kind, self.file, self.frames, self._skip)[0]
+            yield record_footage(self.kind, self.file, self.frames, self._skip)[0]
         elif self.fingerprint_of(content := self._content()) != self.fingerprint:
             raise ClipError("mismatch", CHANGED)
         elif isinstance(content, np.ndarray):
@@ -322,7 +322,7 @@ class Recording:
         kept = min(self.crop[2:]) if self.crop else 1.0
         scale = 1.0 if any(video.margins) else min(1.0, max(self.size) / (kept * min(frame.height, frame.width)))
         height, width = max(1, round(frame.height * scale)), max(1, round(frame.width * scale))
-        pixels = _converted(reformatter, shown, self.look, width=width, height=height, interpolation="BILINEAR")[0]
+        pixels = converted_frame(reformatter, shown, self.look, width=width, height=height, interpolation="BILINEAR")[0]
         visible = upright(pixels[top : height - bottom, left : width - right], frame)
         return self._shaped(visible, pixel_aspect(video.stream, frame))
 

@@ -97,7 +97,7 @@ def list_made(name: str, model: dict) -> list[Made]:
         VidmemError: no such list or folder, no clip, unknown columns, a cell that is no whole number, or a sample that is
             listed twice.
     """
-    rows = _folder_rows(name, model) if _is_folder(model) else _list_rows(Path(model["path"]), model.get("exclude", ()))
+    rows = _folder_rows(name, model) if is_folder(model) else _list_rows(Path(model["path"]), model.get("exclude", ()))
     samples: dict[str, dict[int, str]] = {}
 
     def make(listed: tuple[str, dict[str, str], Item]) -> Made:
@@ -115,7 +115,7 @@ def list_made(name: str, model: dict) -> list[Made]:
     return made
 
 
-def _is_folder(model: Mapping[str, Any]) -> bool:
+def is_folder(model: Mapping[str, Any]) -> bool:
     """Whether the samples of a model are listed as those of a folder are, and not by a list of the user."""
     return os.path.isdir(model["path"]) or is_packed(model["path"])
 
@@ -150,7 +150,7 @@ def stray_files(name: str, model: dict) -> list[str]:
 
     A text file with the caption of a clip is no stray file. A list has no stray files, because each of its lines is a clip.
     """
-    if not _is_folder(model):
+    if not is_folder(model):
         return []
     return [readable(place) for place, item in _folder_items(name, model) if _is_stray(place, item)]
 
@@ -161,12 +161,12 @@ def _is_stray(place: str, item: Item) -> bool:
 
 def _folder_items(name: str, model: dict) -> Iterator[tuple[str, Item]]:
     """Files of a folder as a corpus would list them, with their paths relative to the folder."""
-    for item in list_folder(_as_source(name, model)):
+    for item in list_folder(as_source(name, model)):
         loose = not item.place.part and item.place.file != str(Path(model["path"]))  # its name may have bytes that are no text
         yield Path(item.path).relative_to(model["path"]).as_posix() if loose else item.name, item
 
 
-def _as_source(name: str, model: Mapping[str, Any]) -> dict[str, Any]:
+def as_source(name: str, model: Mapping[str, Any]) -> dict[str, Any]:
     """The folder of a model as the source of a corpus."""
     return {**model, "name": name, "kind": "folder", "split": "member", "repeats": False, "of_samples": True}
 
@@ -410,7 +410,7 @@ def read_made(name: str, model: dict, made: Iterable[Targeted], _with_frames: bo
     from .._video.internal_errors import InternalErrors
     from .reading import read_items
 
-    first, errors, wanted = 0, InternalErrors(), replace(_wanted(model), _with_frames=_with_frames)
+    first, errors, wanted = 0, InternalErrors(), replace(wanted_of_model(model), _with_frames=_with_frames)
     for one, split, copies in made:
         record = read_items([one.item], wanted)[0]
         if one.file:  # without one, the reason is the user's text
@@ -435,7 +435,7 @@ def read_made(name: str, model: dict, made: Iterable[Targeted], _with_frames: bo
     errors.end()
 
 
-def _wanted(model: dict) -> Wanted:
+def wanted_of_model(model: dict) -> Wanted:
     """What the clips of a model are to be, as its entry in the configuration says."""
     from .._video.pictures import Look
     from .reading import Wanted

@@ -31,9 +31,9 @@ def listed_decisions(path: Path | str | None) -> list[tuple[str, str, str, str]]
     """Kind, both contents and the decision, for each decision in a file of labels. See listed_labels for errors."""
     if not path:
         return []
-    from .._calibrate.labels import _DECISIONS, KINDS, _rows_of
+    from .._calibrate.labels import DECISIONS, KINDS, label_rows_of
 
-    rows = (row for row in _rows_of(path) if row[3] in _DECISIONS)
+    rows = (row for row in label_rows_of(path) if row[3] in DECISIONS)
     return [(kind, first, second, label) for _, first, second, label, counted in rows for kind in KINDS[counted]]
 
 

@@ -7,7 +7,7 @@ import pandas as pd
 from .._base.identity import video_of
 from .._calibrate.ranks import RealScores
 from .._calibrate.sources import MAX_SCENE_SHARE, Sources
-from .._calibrate.thresholds import _PAPERS
+from .._calibrate.thresholds import PAPER_THRESHOLD
 from .._config.audit import CALIBRATED
 from .._verify.grades import TEMPLATE
 from .results import Results
@@ -24,7 +24,7 @@ def real_scores(run: Results, corpus: str, real_findings: pd.DataFrame) -> RealS
     scores = rows["score"].mask(rows["grade"] == TEMPLATE, 0.0)
     pairs = pd.DataFrame({"query": rows["video"], "reference": rows["source"], "score": scores})
     stated = run.settings["content"]
-    least = _PAPERS if stated["threshold"] == CALIBRATED else stated["threshold"]
+    least = PAPER_THRESHOLD if stated["threshold"] == CALIBRATED else stated["threshold"]
     rate = run.settings["calibration"]["false_positive_rate"]
     return RealScores(pairs, run._sources(corpus), run._verification(f"corpus-{corpus}"), rate, least)
 
@@ -48,7 +48,7 @@ def ranked_samples(findings: pd.DataFrame, real: RealScores, sources: Sources, i
     thresholds = findings["sample"].map(closest.map(real.threshold)).astype(float).where(is_content)
     findings = judged(findings.assign(memorized_from=thresholds.clip(lower=findings["threshold"])))
     # Unknown takes raise a calibrated threshold too, so the papers' threshold says what is close.
-    is_close = findings["flagged"] | ((findings["score"] >= _PAPERS) & ~findings["grade"].isin(["", TEMPLATE]))
+    is_close = findings["flagged"] | ((findings["score"] >= PAPER_THRESHOLD) & ~findings["grade"].isin(["", TEMPLATE]))
     shown = findings.loc[is_content & is_close & ~findings["memorized"], "source"].map(video_of)
     scene_is = shown.map(_kinds_of_scenes(sources)).astype(object).reindex(findings.index)
     if is_held_out:

@@ -16,7 +16,7 @@ from .._base.clip_table import usable
 from .._base.identity import video_of
 from .._base.statistics import IntervalRule, share_columns, threshold_at
 from .._base.store import stacked
-from .._calibrate.calibration import _by_negative, _is_duplicate, _why_blind, negatives_of
+from .._calibrate.calibration import by_negative, is_duplicate, negatives_of, why_blind
 from .._metrics.registry import GSSCD, OFS, OWN, UNFILTERED
 from .._search.scores import VerdictRule, is_defined, prompt_verdicts
 from .answers import AnswerRule, Floor, is_clear
@@ -71,7 +71,7 @@ def unseen_clips(run: Results, corpus: str) -> Unseen:
     left = held[~held["clip_id"].isin(leaks["held_out"])]
     scores = scores[~scores["clip_id"].isin(leaks["held_out"])]
     if run.files(f"data/corpus-{corpus}/excerpts.parquet"):  # several short videos may be one negative
-        scores = _by_negative(scores, run.parts(f"data/corpus-{corpus}/excerpts.parquet"))
+        scores = by_negative(scores, run.parts(f"data/corpus-{corpus}/excerpts.parquet"))
         left = held[held["clip_id"].isin(scores["clip_id"])]
     if len(usable(left)):
         return Unseen("heldout", left, scores, leaks)
@@ -82,7 +82,7 @@ def unseen_clips(run: Results, corpus: str) -> Unseen:
 def _verified_leaks(scores: pd.DataFrame, tests: pd.DataFrame) -> pd.DataFrame:
     """What `leaked` gives, by the verifier's table. No sample is dropped for its score, so no real clip may be."""
     best = scores.loc[scores["metric"] == GSSCD, ["clip_id", "metric", "match", "value"]]
-    duplicates = tests[_is_duplicate(tests) & tests["query"].isin(best["clip_id"])].assign(metric=GSSCD)
+    duplicates = tests[is_duplicate(tests) & tests["query"].isin(best["clip_id"])].assign(metric=GSSCD)
     duplicates = duplicates.rename(columns={"query": "clip_id", "reference": "match", "score": "value"})[best.columns]
     of_one_video = best[best["clip_id"].map(video_of) == best["match"].map(video_of)]
     return leaked(stacked([duplicates, of_one_video]).drop_duplicates("clip_id"), -np.inf)
@@ -143,7 +143,7 @@ def calibrated_thresholds(run: Results, corpus: str, metrics: Collection[str]) -
         values = negatives_of(scores, metric)
         if len(values) >= FEWEST:
             own = max(rate, 1 / len(values))
-            if not _why_blind(scores, metric, threshold := threshold_at(values, own)):
+            if not why_blind(scores, metric, threshold := threshold_at(values, own)):
                 found[metric] = Calibrated(round(threshold, 4), own, len(values))
     return found
 

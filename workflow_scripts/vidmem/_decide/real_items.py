@@ -6,7 +6,7 @@ import pandas as pd
 
 from .._base.identity import video_of
 from .._base.store import stacked
-from .._calibrate.calibration import _is_duplicate
+from .._calibrate.calibration import is_duplicate
 from .._calibrate.sources import Sources
 from .._metrics.registry import GSSCD
 from .._verify.grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT
@@ -45,7 +45,7 @@ def real_findings(run: Results, corpus: str) -> pd.DataFrame:
         rows = pairs_of_scores(real.scores[real.scores["metric"] == metric], kind)
         rows["video"] = rows.get("video", rows["sample"])
         if kind == "content":
-            of_baseline = tests[(tests["role"] == role) & ~_is_duplicate(tests) & ~tests["query"].isin(real.leaks["held_out"])]
+            of_baseline = tests[(tests["role"] == role) & ~is_duplicate(tests) & ~tests["query"].isin(real.leaks["held_out"])]
             rows = _with_tests(rows, _by_negative(of_baseline, run, corpus), threshold, metric, sources)
         tables.append(rows.assign(role=role, threshold=threshold, calibrates=rows["sample"].isin(calibrating)))
     tables.append(tests.rename(columns=NAMES).assign(kind="content", counted=False, video=tests["query"]))

@@ -11,7 +11,7 @@ import pandas as pd
 
 from .._base.clip_table import is_usable
 from .._base.store import stacked
-from .._metrics.registry import GSSCD, OWN, _aligning_metrics
+from .._metrics.registry import GSSCD, OWN, aligning_metrics
 from .._search.given_frames import unverified_if_given
 from .._verify.grades import COPY, SAMPLE, SCENE, verification_table
 from .segments import APART_S, Segment, as_moment, listed_segments, placed, with_verification
@@ -105,7 +105,7 @@ def _segment_table(searched: Searched) -> pd.DataFrame:
     else:
         table = searched.matches[searched.matches["metric"] == searched.metric].dropna(subset="score").rename(columns=NAMES)
         table = table.assign(sample_start=table["sample_frame"], source_start=table["source_frame"])
-        if searched.metric in _aligning_metrics() and len(table):  # it knows the ends of its matches, and their speed in frames
+        if searched.metric in aligning_metrics() and len(table):  # it knows the ends of its matches, and their speed in frames
             sample_rates = table["sample"].map(searched.samples.set_index("clip_id")["fps"])
             source_rates = table["source"].map(searched.sources.set_index("clip_id")["fps"])
             table = table.assign(frames=table["frames"].astype(int), speed=table["speed"] * sample_rates / source_rates)
@@ -142,7 +142,7 @@ def _may_be_copied(said: Mapping[str, Any]) -> bool:
 def _rows_of_sample(segments: list[Segment], tests: Sequence[Segment], fps: float, searched: Searched) -> list[Segment]:
     """The listed segments of a sample, one of which is counted, and its further copies."""
     is_aligned = searched.segments is not None
-    has_ends = is_aligned or searched.metric in _aligning_metrics()
+    has_ends = is_aligned or searched.metric in aligning_metrics()
     listed = listed_segments(segments, 0.0 if has_ends else fps * APART_S)
     for segment in listed:
         segment["listed"] = True

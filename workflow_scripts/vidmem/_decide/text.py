@@ -117,7 +117,7 @@ def match_sentence(match: Mapping[str, Any]) -> str:
     return verb.join(sides) + " (one moment)" * (moments == 2) + " (backwards)" * (match.get("speed", 1.0) < 0)
 
 
-def _seconds(side: Mapping[str, Any], what: str) -> str:
+def seconds_compared(side: Mapping[str, Any], what: str) -> str:
     if side["present_s"] is None:
         return f"{side['compared_s']:,.0f} s of {what} whose length is not known"
     digits = int(side["present_s"] < 10)
@@ -133,7 +133,7 @@ def unread(coverage: Mapping[str, Any]) -> str:
     }
     if not sides:
         return ""
-    told = f"only {' and '.join(_seconds(own, SIDES[name]) for name, own in sides.items())} were compared"
+    told = f"only {' and '.join(seconds_compared(own, SIDES[name]) for name, own in sides.items())} were compared"
     return told if coverage["mode"] == "whole" else f"{told} ({coverage.get('why', 'coverage: whole compares all')})"
 
 
@@ -141,7 +141,7 @@ def lost_seconds(model: Mapping[str, Any], allowed: float, kind: str = "motion")
     """A sentence for each side with unread files, without flows for motion, or with more lost seconds than a share."""
     sides = {what: model.get("coverage", {}).get(name) for name, what in SIDES.items()}
     without = {what: own.get("n_without_motion") for what, own in sides.items() if own and kind == "motion"}
-    told = [_unread_files(own, name) for name in SIDES if (own := sides[SIDES[name]]) and "unread" in own]
+    told = [unread_files(own, name) for name in SIDES if (own := sides[SIDES[name]]) and "unread" in own]
     told += [f"{count} {what} could not be read again for optical flow" for what, count in without.items() if count]
     return told + [
         f"{own['lost_s']:,.0f} of {own['present_s']:,.0f} s of the {what} could not be decoded"
@@ -150,7 +150,7 @@ def lost_seconds(model: Mapping[str, Any], allowed: float, kind: str = "motion")
     ]
 
 
-def _unread_files(side: Mapping[str, Any], name: str) -> str:
+def unread_files(side: Mapping[str, Any], name: str) -> str:
     first, more = side["unread"][0], side["n_unread"] - 1
     files = short_name(first["file"], 60) + f" and {more:,} more" * bool(more)
     return f"{files} may hold {HELD[name]} and {'were' if more else 'was'} not read ({on_one_line(first['reason'])})"

@@ -26,7 +26,7 @@ SPREADS = (0.2, 5.0)
 """Standard deviations of the latents of real clips. Networks are trained at 1; others mean that the scale is not understood."""
 
 
-class _NotAsked(VidmemError):
+class NotAsked(VidmemError):
     """A model cannot be asked, which shows only once it is given clips."""
 
 
@@ -77,7 +77,7 @@ class CalledModel:
         assert output is not None
         axes = latent_axes_of(self.network, text.latents, text.prediction)
         if axes is None:
-            raise _NotAsked("a network with known latent axes", type(self.network).__name__, "collection")
+            raise NotAsked("a network with known latent axes", type(self.network).__name__, "collection")
         return common_channels(noisy, output, output, max(axes.find("c"), 0))[2] if axes != "bnc" else output
 
     def _experts(self, times: torch.Tensor) -> list[tuple[torch.nn.Module, torch.Tensor]]:
@@ -100,7 +100,7 @@ class CalledModel:
         latents = self.scaled(coded.transpose(0, 1)[None] if flat else coded)[0].float()
         spread = float(latents.std())
         if len(frames) and not SPREADS[0] < spread < SPREADS[1]:
-            raise _NotAsked("latents of a spread near 1", f"{spread:.2g}", type(vae).__name__)
+            raise NotAsked("latents of a spread near 1", f"{spread:.2g}", type(vae).__name__)
         return latents
 
     def scaled(self, coded: torch.Tensor) -> torch.Tensor:
@@ -130,7 +130,7 @@ def _as_taken(pipeline: DiffusionPipeline, network: torch.nn.Module, latents: to
     if pack := getattr(pipeline, "_pack_latents", None):
         sizes = [getattr(pipeline, f"transformer_{kind}_patch_size", None) for kind in ("spatial", "temporal")]
         if None in sizes:
-            raise _NotAsked("packed latents of a known form", type(pipeline).__name__, "collection")
+            raise NotAsked("packed latents of a known form", type(pipeline).__name__, "collection")
         return pack(latents, *sizes)
     axes = latent_axes_of(network, latents, latents) or "bcthw"
     if axes == "bchw" or (latents.shape[2] == 1 and network.config.get("sample_size") and "3D" not in type(network).__name__):

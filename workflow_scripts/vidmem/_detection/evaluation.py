@@ -16,7 +16,7 @@ import numpy as np
 import pandas as pd
 
 from .._base.statistics import Interval, IntervalRule, negatives_needed, tpr_at_fpr
-from .._config.audit import _BY_CLASS
+from .._config.audit import BY_CLASS
 from .._datasets.samples import NOT_DONE
 from .._models.generation.detector_records import DETECTORS, DetectorRecord
 
@@ -343,7 +343,7 @@ def why_not_defined(settings: Mapping) -> str:
         return "an unconditional model: there is no prompt to guide by"
     if settings["first_frame"]:
         return "a model that starts from a frame: there are no negative prompts with one"
-    if settings.get("pipeline") in _BY_CLASS:
+    if settings.get("pipeline") in BY_CLASS:
         return "a class-conditional model: there are no negative prompts among its classes"
     return "no guidance pass was seen: distilled, guidance off or not from the first step, or an unknown layout (see the log)"
 

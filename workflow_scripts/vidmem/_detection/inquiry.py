@@ -31,7 +31,7 @@ from .._models.inversion.orientation import AskedModel
 from .._models.saved_files import with_commits
 from .._models.signatures import INVERTIBLE, network_of
 from ..errors import VidmemError
-from .called_model import CalledModel, _NotAsked
+from .called_model import CalledModel, NotAsked
 from .collection import ClipSet
 from .dataset_inference import UNKNOWN, answer, lines_of
 
@@ -74,7 +74,7 @@ class Inquiry:
             own, unseen, members, left_out = self._sets(place, name, about, model)
         except (VidmemError, RuntimeError, ValueError, TypeError) as error:  # one model must not hide what the others say
             raise_if_machine_fault(error, f"model {name}")
-            if model is not None and isinstance(error, VidmemError) and not isinstance(error, _NotAsked):
+            if model is not None and isinstance(error, VidmemError) and not isinstance(error, NotAsked):
                 raise  # of the clips, so every model would meet it
             LOGGER.error("%s cannot be tested", name, exc_info=error)
             told = {"answer": UNKNOWN, "reason": on_one_line(str(error), 300)}

@@ -18,12 +18,12 @@ import pandas as pd
 from .._align.in_time import Thumbnail
 from .._base.cache import Entry, array_hash, claim_room, get_all, load_all
 from .._base.clip_table import DEFAULTS, clip_table
-from .._base.machine.devices import _in_order
+from .._base.machine.devices import in_order
 from .._base.machine.faults import raise_if_machine_fault
 from .._base.store import ArrayWriter, save_table
-from .._config.schema import _LONGEST_VIDEO_S
+from .._config.schema import LONGEST_VIDEO_S
 from .._datasets.item import Item
-from .._datasets.reading import Wanted, _failed
+from .._datasets.reading import Wanted, failed_record
 from .._datasets.recording import SLACK_S, Recording
 from .._video.frames import fit_frames
 from .._video.information import frame_information, why_empty
@@ -35,7 +35,7 @@ from .._weights.pinned import weights_hash
 from ..errors import USABLE, ClipError
 from .clip_features import ClipFeatures
 from .descriptors import DIMENSION, describe_frames, load_encoder, memoised, preset_named, resized
-from .plain_pictures import _shipped, plain_descriptors, without_plain
+from .plain_pictures import plain_descriptors, shipped_descriptors, without_plain
 
 REASONS_OF_FIRST_WINDOW = ("information ", "every frame is", "frames are damaged")
 """Parts of reasons that hold for the first window of a video, and perhaps not for the rest."""
@@ -81,7 +81,7 @@ class Describer:
     def _embed(self) -> Callable[[np.ndarray], np.ndarray]:
         encode, reusable = load_encoder(self._preset, *self._network), self._preset.backend == "onnx"
         describe = partial(describe_frames, encode=memoised(encode) if reusable else encode, batch=self.batch)
-        if (plain := _shipped(self.computed_by)) is None:
+        if (plain := shipped_descriptors(self.computed_by)) is None:
             plain = plain_descriptors(
                 lambda images: iter(Entry(images, self.key, "plain").get(lambda: [*describe(images, preset=self._preset)])),
                 self._network[0].parent if reusable else None,
@@ -152,7 +152,7 @@ class Companion:
 
 
 def index_video(
-    recording: Recording, describe: Describer, sample: bool, longest_s: float = _LONGEST_VIDEO_S,
+    recording: Recording, describe: Describer, sample: bool, longest_s: float = LONGEST_VIDEO_S,
     companion: Companion | None = None, threads: int = 1,
 ) -> Features:  # fmt: skip
     """Decode a video once and embed its keyframes, unless the cache has them. The recording then knows its length.
@@ -184,7 +184,7 @@ def index_video(
             return [number for number, _ in batch], describe(parts, recording.size)
 
         chosen = keyframes(undamaged(), spacing(recording.fps, expected if sample else 0))
-        if not (batches := [*_in_order(described, iter(lambda: [*islice(chosen, KEYFRAMES_AT_ONCE)], []), min(threads, 2))]):
+        if not (batches := [*in_order(described, iter(lambda: [*islice(chosen, KEYFRAMES_AT_ONCE)], []), min(threads, 2))]):
             raise ClipError("undecodable", f"{damaged} of {count} frames are damaged")
         return count, *map(np.concatenate, zip(*batches)), damaged, seconds
 
@@ -249,7 +249,7 @@ def indexed_rows(
         return item, row["count"], found, video and beside.added_to(video)
 
     first, errors = 0, InternalErrors()
-    for item, count, row, video in _in_order(indexed, read, threads):
+    for item, count, row, video in in_order(indexed, read, threads):
         if not item.problem:  # else the reason is the user's text
             errors.see(str(item.place), [row["reason"]])
         yield row | {"first": first}, video
@@ -270,7 +270,7 @@ def _indexed_row(
         return _with_video(row, video, wanted, longest_s), video
     except Exception as error:  # decoders may raise anything on a damaged file; other items go on
         raise_if_machine_fault(error, str(item.place))
-        failed = _failed(error, wanted.size)
+        failed = failed_record(error, wanted.size)
         provenance = json.loads(row["provenance"]) | {"first_window": {key: row[key] for key in ("status", "count")}}
         return row | {"status": failed.status, "reason": failed.reason, "provenance": json.dumps(provenance)}, None
 

@@ -56,7 +56,7 @@ def plain_descriptors(describe: Callable[[np.ndarray], Iterator[np.ndarray]], fo
     return descriptors
 
 
-def _shipped(computed_by: str) -> np.ndarray | None:
+def shipped_descriptors(computed_by: str) -> np.ndarray | None:
     """What plain_descriptors gives for the default preset and its weights, from a file; None for any other network."""
     path = Path(__file__).with_name(f"plain-{computed_by.replace(' ', '-')}.npy")
     return np.load(path).astype(np.float32) if path.is_file() else None

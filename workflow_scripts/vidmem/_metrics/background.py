@@ -118,7 +118,7 @@ def frequency_weights(spectrum: np.ndarray) -> np.ndarray:
     return ((spectrum + FLOOR * spectrum.max()) ** -POWER).astype(np.float32)
 
 
-def _on_grid(flows: np.ndarray) -> np.ndarray:
+def on_grid(flows: np.ndarray) -> np.ndarray:
     """Flows on GRID x GRID cells, the mean over each cell: float32 [P, 2, h, w] to [P, 2, GRID, GRID].
 
     Where GRID does not divide h or w, a place that reaches into two cells counts in both, by the share of its area.
@@ -152,7 +152,7 @@ def pooled_fields(flows: np.ndarray) -> np.ndarray:
     flows = check_flows(flows)
     lengths = np.sqrt(np.einsum("pchw,pchw->phw", flows, flows))[:, None]
     flows *= np.where(lengths >= EPSILON, np.maximum(lengths, EPSILON) ** (DAMPING - 1), 0)  # a copy of ours
-    return _on_grid(flows).reshape(len(flows), NUMBERS).astype(np.float16)
+    return on_grid(flows).reshape(len(flows), NUMBERS).astype(np.float16)
 
 
 def field_frequencies(pooled: np.ndarray) -> np.ndarray:
@@ -194,7 +194,7 @@ def without_background(flows: np.ndarray, weights: np.ndarray) -> np.ndarray:
     Returns:
         float32 [P, 2, GRID, GRID]. The longest vector of a field is as long as before on that grid.
     """
-    pooled = _on_grid(check_flows(flows))
+    pooled = on_grid(check_flows(flows))
     fields = scipy.fft.idctn(whitened_fields(flows, weights).reshape(pooled.shape), axes=(2, 3), norm="ortho")
     before, after = (np.hypot(side[:, 0], side[:, 1]).max(axis=(1, 2)) for side in (pooled, fields))
     return (fields * (before / np.maximum(after, 1e-12))[:, None, None, None]).astype(np.float32)
@@ -225,7 +225,7 @@ def fit_background(clips: str, computed_by: str, sampled: Iterable[tuple[str, np
     return background
 
 
-def _blended(background: Background) -> Background:
+def blended_background(background: Background) -> Background:
     """A background that is filled up to _ENOUGH fields with the shipped spectrum, evenly in its parts."""
     each = max(0, _ENOUGH - int(background.counts.sum())) // FOLDS
     shipped = np.loadtxt(Path(__file__).with_name("spectrum.txt")).reshape(2, GRID, GRID)

@@ -18,9 +18,9 @@ import scipy
 from numpy.lib.stride_tricks import as_strided
 from threadpoolctl import ThreadpoolController
 
-from .background import GRID, NUMBERS, _on_grid
+from .background import GRID, NUMBERS, on_grid
 from .motion import check_flows
-from .natural_motion import _affine_fields
+from .natural_motion import affine_fields
 
 CAMERA = 0.92
 """Share of a window's energy above which an affine field explains it: the rest is noise of the estimator, or parallax."""
@@ -90,8 +90,8 @@ def without_camera(flows: np.ndarray) -> np.ndarray:
 
     The fit minimises the sum of the lengths, by reweighted least squares. A plain fit would follow a large subject.
     """
-    fields = _on_grid(check_flows(flows)).reshape(-1, 2, GRID * GRID).astype(np.float64)
-    basis = _affine_fields(GRID, GRID)
+    fields = on_grid(check_flows(flows)).reshape(-1, 2, GRID * GRID).astype(np.float64)
+    basis = affine_fields(GRID, GRID)
     products = (basis[:, :, None] * basis[:, None]).reshape(-1, 9)
     rest, free = fields - fields @ basis @ basis.T, ~_overlaid(fields)
     for _ in range(5):

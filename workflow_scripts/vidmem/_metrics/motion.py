@@ -13,7 +13,7 @@ import numpy as np
 from ..errors import VidmemError
 
 COSINES = ("pixel", "field")
-_ALL_PIXELS = "all_pixels"
+ALL_PIXELS = "all_pixels"
 """The cosine of the paper's equation 3. Table 1 has it only where it is configured."""
 PAIRINGS = ("max", "aligned")
 CROPPED = 0.9
@@ -48,14 +48,14 @@ def normalise_flows(flows: np.ndarray, cosine: str = "pixel", epsilon: float = E
     Raises:
         VidmemError: flows of another shape, an unknown cosine, or a value that is not finite.
     """
-    if cosine not in (known := (*COSINES, _ALL_PIXELS)):
+    if cosine not in (known := (*COSINES, ALL_PIXELS)):
         raise VidmemError(f"cosine one of {known}", cosine, "normalise_flows")
     flows = check_flows(flows)
     squares = np.einsum("pchw,pchw->phw", flows, flows)
     if cosine == "field":
         norms, still = np.sqrt(squares.sum(axis=(1, 2))), squares.max(axis=(1, 2), initial=0) < epsilon**2
         scale = np.where(still, 0, 1 / np.maximum(norms, 1e-12))[:, None, None]
-    elif cosine == _ALL_PIXELS:
+    elif cosine == ALL_PIXELS:
         scale = (squares > 0) / np.maximum(np.sqrt(squares * flows.shape[2] * flows.shape[3]), 1e-20)
     else:
         moving = squares >= epsilon**2

@@ -27,7 +27,7 @@ def variants_of(section: Mapping) -> dict[str, str]:
     return {one.name: f"{'whitened' if one.whitened else one._rule(rule).cosine} {section['pairing']}" for one in metrics}
 
 
-def _verdict_filter(section: Mapping) -> NaturalMotionFilter:
+def verdict_filter(section: Mapping) -> NaturalMotionFilter:
     """The filter of the metric of the verdict, from a section `motion` of the configuration."""
     return metric_of(section.get("metric", OFS))._rule(MotionRule(filter=NaturalMotionFilter(**section["filter"]))).filter
 

@@ -10,7 +10,7 @@ import numpy as np
 from ..errors import VidmemError
 from .background import whitened_fields
 from .cofs import CAMERA, Alignment, Query, best_alignments, compensated_fields
-from .motion import _ALL_PIXELS, COSINES, PAIRINGS, VIEWS, normalise_flows, window_scores
+from .motion import ALL_PIXELS, COSINES, PAIRINGS, VIEWS, normalise_flows, window_scores
 from .natural_motion import NaturalMotionFilter
 
 
@@ -42,7 +42,7 @@ class MotionRule:
         if self.k < 1:
             raise VidmemError("k >= 1", self.k, "MotionRule")
         for name, given, known in (
-            ("cosine", self.cosine, (*COSINES, _ALL_PIXELS, "whitened", "compensated")),
+            ("cosine", self.cosine, (*COSINES, ALL_PIXELS, "whitened", "compensated")),
             ("pairing", self.pairing, PAIRINGS),
             *(("view", view, tuple(VIEWS)) for view in self.views),
         ):
@@ -106,13 +106,13 @@ def ofs_by_rule(first: np.ndarray, second: np.ndarray, rule: MotionRule) -> np.n
     return window_scores(rule.fields(first) @ rule.fields(second).T, rule.k)
 
 
-def _cofs_by_rule(first: np.ndarray, second: np.ndarray, rule: MotionRule) -> Alignment | None:
+def cofs_by_rule(first: np.ndarray, second: np.ndarray, rule: MotionRule) -> Alignment | None:
     """COFS of flows float [P, 2, h, w] and [Q, 2, h, w], unfiltered; None if a clip is still or shorter than a window."""
     query, reference = Query(compensated_fields(first)), compensated_fields(second)
     return best_alignments([query], reference, rule.pairing == "aligned")[0] if min(len(first), len(second)) >= rule.k else None
 
 
-def _cofs_rule(rule: MotionRule) -> MotionRule:
+def cofs_rule(rule: MotionRule) -> MotionRule:
     """COFS subtracts the camera's motion, so a window is natural only if hardly anything else is left."""
     natural = replace(rule.filter, affine=max(rule.filter.affine or 0, CAMERA), entropy=None, _repeats=True)
     return replace(rule, cosine="compensated", filter=natural)

@@ -163,13 +163,13 @@ def flow_features(
 
 def affine_fit(field: np.ndarray) -> tuple[float, float]:
     """Energy of a field float [h, w, 2], and what remains of it after the least-squares affine field is subtracted."""
-    flat, orthonormal = field.reshape(-1, 2), _affine_fields(*field.shape[:2])
+    flat, orthonormal = field.reshape(-1, 2), affine_fields(*field.shape[:2])
     energy = float((flat**2).sum())
     return energy, max(0.0, energy - float(((orthonormal.T @ flat) ** 2).sum()))
 
 
 @cache
-def _affine_fields(height: int, width: int) -> np.ndarray:
+def affine_fields(height: int, width: int) -> np.ndarray:
     """Orthonormal basis of the affine functions on a grid, float [height * width, 3]."""
     rows, columns = np.mgrid[0:height, 0:width]
     design = np.stack([np.ones(height * width), rows.ravel() / height - 0.5, columns.ravel() / width - 0.5], axis=1)

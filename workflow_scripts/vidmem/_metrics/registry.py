@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from ..errors import VidmemError
 from .cofs import CEILING, THRESHOLD, raised_threshold, score_of
 from .content import best_aligned, gsscd, gsscd_of_pairs, gsscd_stacked, vsscd_match, vsscd_stacked
-from .motion_rule import MotionRule, _cofs_by_rule, _cofs_rule, ofs_by_rule
+from .motion_rule import MotionRule, cofs_by_rule, cofs_rule, ofs_by_rule
 
 KINDS = ("content", "motion")
 """What every audit gives a verdict on."""
@@ -20,10 +20,10 @@ REGIONS = "regions"
 """The verdict on parts of the picture, which an audit gives beside them if the configuration asks for it."""
 GSSCD, OFS = "gsscd", "ofs_k"
 """The metrics of content and of motion that every audit searches, whatever metric the verdicts are based on."""
-_COFS, _WOFS = "cofs", "wofs_k"
+COFS, WOFS = "cofs", "wofs_k"
 SCENES = "vsscd"
 """The metric that decides whether two clips show one scene: it compares the clips over their whole length."""
-_CONTINUATION = "continuation"
+CONTINUATION = "continuation"
 """Metric of the row that has a sample's score against the true continuation of its input, and its first new frame."""
 OWN, UNFILTERED = "_own", "_unfiltered"
 """Endings of a metric's name in the table of scores. '_own' marks the score of a generated clip against its own training clip,
@@ -121,7 +121,7 @@ def metrics_of(kind: str) -> list[Metric]:
     return [metric for metric in METRICS.values() if metric.kind == kind]
 
 
-def _aligning_metrics() -> list[str]:
+def aligning_metrics() -> list[str]:
     """Names of the metrics that align whole segments, so that their matches have ends and a speed."""
     return [name for name, metric in METRICS.items() if metric._rule(MotionRule())._aligns]
 
@@ -152,8 +152,8 @@ def metric_labels(names: Sequence[str], k: int) -> dict[str, str]:
 register_metric(Metric(GSSCD, "content", gsscd, "frames", "GSSCD", pairs=gsscd_of_pairs, stacked=gsscd_stacked))
 register_metric(Metric("vsscd", "content", vsscd_match, "aligned", "VSSCD", shown=best_aligned, stacked=vsscd_stacked))
 register_metric(Metric(OFS, "motion", ofs_by_rule, "windows", "OFS-{k}"))
-register_metric(Metric(_WOFS, "motion", ofs_by_rule, "windows", "WOFS-{k}", whitened=True))
+register_metric(Metric(WOFS, "motion", ofs_by_rule, "windows", "WOFS-{k}", whitened=True))
 # WOFS-k finds more of the short copies than COFS does, so it is shown beside it.
-register_metric(Metric(_COFS, "motion", _cofs_by_rule, "windows", "COFS", _rule=_cofs_rule, _beside=_WOFS, _threshold=THRESHOLD,
+register_metric(Metric(COFS, "motion", cofs_by_rule, "windows", "COFS", _rule=cofs_rule, _beside=WOFS, _threshold=THRESHOLD,
                        _ceiling=score_of(CEILING), _baseline=(0, 47, 17), _raised=raised_threshold))  # fmt: skip
 register_metric(Metric("gsscd_region", REGIONS, gsscd, "frames", "GSSCD of regions", stacked=gsscd_stacked))

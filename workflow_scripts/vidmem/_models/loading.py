@@ -415,10 +415,10 @@ def place_pipeline(
             denoiser.forward = torch.compile(denoiser.forward)
         elif layer := getattr(denoiser, "transformer_in", None):
             layer.forward = once_for_both_branches(layer.forward)
-    return _placed(pipeline, spec, device)
+    return placed_pipeline(pipeline, spec, device)
 
 
-def _placed(pipeline: diffusers.DiffusionPipeline, spec: GenerationSpec, device: str) -> diffusers.DiffusionPipeline:
+def placed_pipeline(pipeline: diffusers.DiffusionPipeline, spec: GenerationSpec, device: str) -> diffusers.DiffusionPipeline:
     if spec.device_map:  # diffusers has placed it
         return pipeline
     if spec.offload == "none":

@@ -80,7 +80,7 @@ def lacking_files(folder: Path, variant: str | None = None) -> list[str]:
     if not (folder / "model_index.json").is_file():
         return ["model_index.json"]
     listed = components_of(folder)
-    return [file for name, kind in listed.items() for file in _lacking_of(name, kind, _home(folder, name), variant)]
+    return [file for name, kind in listed.items() for file in _lacking_of(name, kind, component_folder(folder, name), variant)]
 
 
 def lacking_component(folder: Path, variant: str | None = None) -> list[str]:
@@ -113,7 +113,7 @@ def _has_vocabulary(home: Path) -> bool:
     return any(all(any(home.glob(name)) for name in names.split()) for names in VOCABULARIES)
 
 
-def _home(folder: Path, component: str) -> Path:
+def component_folder(folder: Path, component: str) -> Path:
     """Folder of a component. Some repositories keep their only component at the top, beside model_index.json."""
     own = folder / component
     return own if own.is_dir() or not (folder / "config.json").is_file() else folder
@@ -153,7 +153,7 @@ def parameter_counts(folder: Path, variant: str | None = None) -> dict[str, int]
 def pipeline_weights(folder: Path, variant: str | None = None) -> dict[str, list[Path]]:
     """Weight files of every component of a saved pipeline, by name. Components without weights are left out."""
     modules = [name for name, kind in components_of(folder).items() if not kind.endswith("Scheduler")]
-    files = {name: weight_files(_home(folder, name), variant) for name in modules}
+    files = {name: weight_files(component_folder(folder, name), variant) for name in modules}
     return {name: found for name, found in files.items() if found}
 
 

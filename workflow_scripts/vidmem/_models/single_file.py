@@ -18,10 +18,10 @@ from .._base.logs import LOGGER
 from .._base.machine.faults import raise_if_machine_fault
 from ..errors import VidmemError
 from .experts import expert_of
-from .families.whole import _needed
+from .families.whole import needed_names
 from .fp8 import check_unscaled, dequantized
 from .precision import is_quantized, main_dtype, networks_of
-from .saved_files import _home, components_of, read_header, weight_files
+from .saved_files import component_folder, components_of, read_header, weight_files
 from .tensor_names import AUTOENCODER_PREFIXES, DENOISER_PREFIXES, NEVER_USED, listed, prefix_of, weight_scales
 from .tracing import traced
 
@@ -51,7 +51,7 @@ def base_options(file: Path, expert: str | None, base: Path, variant: str | None
     classes, prefixes = components_of(base), _by_prefix(read_header(file)).keys()
     made: dict[str, Any] = {"safety_checker": None} if "safety_checker" in classes and any(prefixes) else {}
     for name in {_owner(prefix, classes, file, expert) for prefix in prefixes if prefix or not any(prefixes)} - {""}:
-        home = _home(base, name)
+        home = component_folder(base, name)
         if (home / "config.json").is_file() and not weight_files(home, variant):
             if kind := getattr(diffusers, classes[name], None):
                 made[name] = kind.from_config(kind.load_config(home)).eval()
@@ -138,7 +138,7 @@ def _fill(network: torch.nn.Module, state: State, prefix: str, file: Path) -> No
     arrived = {id(own[name]) for name in own.keys() & state.keys()}  # tied weights have several names
     faults = {
         "missing": sorted(name for name, value in wanted.items() if id(value) not in arrived),
-        "not used": _needed(network, [*dropped, *(state.keys() - own.keys())]),
+        "not used": needed_names(network, [*dropped, *(state.keys() - own.keys())]),
         "of another shape": sorted(name for name in own.keys() & state.keys() if own[name].shape != state[name].shape),
         "not floating point": sorted(
             name for name in own.keys() & state.keys() if own[name].is_floating_point() and not state[name].is_floating_point()

@@ -144,9 +144,9 @@ def _score_calibration(
     asked = (narrowed(known.flows, excerpts), list(excerpts["clip_id"])), (controls.features["motion"], sorted(plan["clip_id"]))
     for metric in comparison.metrics:
         real_motion = motion.matches_of(metric, excerpts)
-        copied_motion = calibration._nearest_motion(metric, *asked[1], references.flows, comparison, MATCHES_PER_EXCERPT)
+        copied_motion = calibration.nearest_motion(metric, *asked[1], references.flows, comparison, MATCHES_PER_EXCERPT)
         among = OpenReferences(known.flows, background)
-        levels = [calibration._nearest_motion(metric, *queries, among, comparison, MATCHES_PER_EXCERPT) for queries in asked]
+        levels = [calibration.nearest_motion(metric, *queries, among, comparison, MATCHES_PER_EXCERPT) for queries in asked]
         level = pd.concat([background_level(table, section.top) for table in levels])
         moving[metric.name] = real_motion, copied_motion, level, comparison.preset(metric, references.flows.provenance)
     edited = list(copies.clips.loc[~copies.clips["control"].isin(STAGED), "clip_id"])

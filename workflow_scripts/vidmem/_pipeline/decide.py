@@ -13,7 +13,7 @@ from .._decide.real_items import real_findings
 from .._decide.results import Results
 from .._decide.samples import Opinion, Searched, sample_findings
 from .._decide.table import FROM_HELD_OUT, FROM_TRAINING, counted_rows, findings_from, pairs_of_scores
-from .._metrics.registry import _CONTINUATION, KINDS, OWN, REGIONS
+from .._metrics.registry import CONTINUATION, KINDS, OWN, REGIONS
 from .._verify.grades import HELD_OUT, SAMPLE, verification_table
 
 FINDINGS = "findings.parquet"
@@ -95,17 +95,17 @@ def with_given_frames(
     """Add what each sample was started from, and how closely one from a held-out video follows its true continuation.
 
     Args:
-        scores: the model's table of scores, which has a row of the metric _CONTINUATION for each sample that was given frames.
+        scores: the model's table of scores, which has a row of the metric CONTINUATION for each sample that was given frames.
         held_out: ids of the held-out items.
         metrics: kind -> its metric.
     """
-    inputs = scores[scores["metric"] == _CONTINUATION].set_index("clip_id")["match"]
+    inputs = scores[scores["metric"] == CONTINUATION].set_index("clip_id")["match"]
     if inputs.empty:
         return findings
     started_from = inputs.isin(held_out).map({True: FROM_HELD_OUT, False: FROM_TRAINING})
     findings = findings.assign(started_from=findings["sample"].map(started_from).fillna("").astype("str"))
     for kind, metric in metrics.items():
-        with_target = scores[scores["metric"] == (_CONTINUATION if kind == "content" else metric + OWN)]
+        with_target = scores[scores["metric"] == (CONTINUATION if kind == "content" else metric + OWN)]
         rows = (findings["kind"] == kind) & (findings["started_from"] == FROM_HELD_OUT)
         values = findings.loc[rows, "sample"].map(with_target.set_index("clip_id")["value"])
         findings.loc[rows, "continuation"] = values.astype(float)

@@ -12,12 +12,12 @@ import numpy as np
 
 from .._base.cache import Entry
 from .._base.logs import LOGGER, progress
-from .._base.machine.devices import _in_order
+from .._base.machine.devices import in_order
 from .._base.store import hash_file
 from .._datasets.recording import Recording
 from .._extract.flow import Estimator, clip_flows, estimator_mark, load_estimator
 from .._extract.indexing import Companion, Features, index_video, indexed_rows
-from .._metrics.background import GRID, _on_grid
+from .._metrics.background import GRID, on_grid
 from .._metrics.natural_motion import flow_features, without_borders
 from .._metrics.registry import KINDS
 from ..errors import ClipError
@@ -56,7 +56,7 @@ def extract(videos: Iterable[Video], settings: Settings, kinds: Collection[str] 
             yield from progress(found, "read samples" if is_sample else "read real videos", len(listed), "video")
         else:
             found = (_of_recordings if form is Recording else _of_windows)(group, settings, "content" in kinds)
-            yield from _in_order(with_flow, found, threads) if "motion" in kinds else found
+            yield from in_order(with_flow, found, threads) if "motion" in kinds else found
 
 
 def _of_recordings(videos: Iterable[Any], settings: Settings, embed: bool) -> Extracted:
@@ -150,4 +150,4 @@ class _FlowEstimator(Companion):
         """Flows and their measures; see Features. Those of whole videos are measured on the full grid, and kept pooled."""
         flows = clip_flows(frames, self._estimator(), self._settings.flow.side, self._settings.flow.grid)
         measures = np.column_stack(astuple(flow_features(flows, size=frames.shape[1:3], picture=without_borders(frames))))
-        return _on_grid(flows.astype(np.float32)).astype(np.float16) if self._settings.whole else flows, measures
+        return on_grid(flows.astype(np.float32)).astype(np.float16) if self._settings.whole else flows, measures

@@ -19,13 +19,13 @@ from .._base.logs import progress, start_logging
 from .._base.machine.devices import device_of_job
 from .._base.shards import LISTED
 from .._base.store import ArrayWriter, save_table, stacked
-from .._config.audit import _FLOW_FOLLOWS, LISTED_SHARDS, Audit
-from .._config.schema import _LONGEST_VIDEO_S
+from .._config.audit import FLOW_FOLLOWS, LISTED_SHARDS, Audit
+from .._config.schema import LONGEST_VIDEO_S
 from .._datasets.clip_frames import Frames
 from .._datasets.item import Item
 from .._datasets.reading import read_clips, wanted_of
 from .._datasets.recording import Recording, Recordings
-from .._datasets.samples import Targeted, _wanted, read_made
+from .._datasets.samples import Targeted, read_made, wanted_of_model
 from .._extract.clip_features import open_features
 from .._extract.indexing import Describer, save_indexed
 from .._metrics.background import GRID, NUMBERS, pooled_fields
@@ -51,11 +51,11 @@ def settings_of(
     config, corpus = audit.config, audit.config["corpora"][audit.corpus_of(name)]
     fits = [source["fit"] for source in corpus["sources"]]
     return Settings(
-        whole=audit.corpus_of(name) in audit._whole,
+        whole=audit.corpus_of(name) in audit.whole,
         frames=corpus["frames"],
         size=tuple(corpus["size"]),
         fit=max(fits, key=fits.count),
-        longest_s=float(config.get("longest_video_s", _LONGEST_VIDEO_S)),
+        longest_s=float(config.get("longest_video_s", LONGEST_VIDEO_S)),
         describe=Describer(audit.preset_of(name), weights, threads, device, config["descriptors"]["batch"]),
         flow=section_of(Flow, config["flow"]),
         flow_weights=Path(flow_weights[0]) if flow_weights else None,
@@ -82,7 +82,7 @@ def start_job(job: Any) -> Settings:
     weights, device = job.input.get("weights") or "", device_of_job(job.config["device"], job.resources.get("gpu", 0))
     settings = settings_of(Audit(job.config), name, weights, job.input.get("flow_weights", ()), job.threads, device)
     search = section_of(Search, job.params.get("search", {}))  # a rule may keep it off the GPU
-    return replace(settings, search=search, flow_follows=settings.whole and _FLOW_FOLLOWS in os.environ)
+    return replace(settings, search=search, flow_follows=settings.whole and FLOW_FOLLOWS in os.environ)
 
 
 def training_videos(corpus: dict, name: str, work: Sequence[tuple[dict, Item]], whole: bool) -> Iterator[Video]:
@@ -98,7 +98,7 @@ def sample_videos(name: str, model: dict, work: Sequence[Targeted], whole: bool)
     """The listed samples of a model; see read_made."""
     if whole:
         for one in work:
-            yield Video(partial(_row, read_made, name, model, one), (one[0].item, _wanted(model)), is_sample=True)
+            yield Video(partial(_row, read_made, name, model, one), (one[0].item, wanted_of_model(model)), is_sample=True)
     else:
         yield from (Video(*clip) for clip in progress(read_made(name, model, work), f"read {name}", len(work), "sample"))
 

@@ -20,7 +20,7 @@ from .._decide.results import Results
 from .._metrics.background import save_background
 from .._metrics.motion_comparison import MotionComparison
 from .._metrics.registry import KINDS
-from .._search.motion_search import _background_of
+from .._search.motion_search import background_of
 from .._search.references import ReferenceShards
 from .decide import FINDINGS
 from .extract import Extracted
@@ -42,7 +42,7 @@ class RunFolder:
 
     def as_queries(self, role: str, found: Extracted) -> Queries:
         """Save the features of the set 'generated', 'controls' or 'corpus', and open them."""
-        size = None if (name := self._sets[role]) in self._audit._unstored else self._audit.frame_size(name)
+        size = None if (name := self._sets[role]) in self._audit.unstored else self._audit.frame_size(name)
         queries = as_queries(found, self._settings, self.root / "data" / name, size)
         if role == "controls" and queries.clips.empty:  # a table takes its further columns from its rows
             clips = clip_table([], CONTROL_COLUMNS)
@@ -63,7 +63,7 @@ class RunFolder:
         references = {kind: ReferenceShards.listed(self._list("corpus", listed), kind) for kind, listed in lists.items()}
         how = motion["metric"], motion["background"], self._settings.seed
         path = self.root / f"background/{self._corpus}.parquet"
-        save_background(path, _background_of(references["pooled"], self._corpus, *how))
+        save_background(path, background_of(references["pooled"], self._corpus, *how))
         return Corpus(references, footage, MotionComparison.of(motion, path))
 
     def with_sources(self, corpus: Corpus) -> Corpus:

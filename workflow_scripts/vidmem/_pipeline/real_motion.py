@@ -5,9 +5,9 @@ from __future__ import annotations
 import pandas as pd
 
 from .._base.store import stacked
-from .._calibrate.calibration import _nearest_motion, _negative_rows, choose_thresholds
+from .._calibrate.calibration import choose_thresholds, nearest_motion, negative_rows
 from .._calibrate.negatives import MATCHES_PER_EXCERPT, MIN_LENGTH_SHARE, MOTION_S, fixed_excerpts, items_of, narrowed
-from .._metrics.registry import Metric, _aligning_metrics
+from .._metrics.registry import Metric, aligning_metrics
 from .records import Corpus, Settings
 
 
@@ -20,7 +20,7 @@ class RealMotion:
         self._comparison = corpus.comparison
         self._rate = settings.calibration.false_positive_rate
         self._fixed_matches: dict[str, pd.DataFrame] = {}
-        metrics = [metric for metric in self._comparison.metrics if metric.name in _aligning_metrics()]
+        metrics = [metric for metric in self._comparison.metrics if metric.name in aligning_metrics()]
         if settings.whole and metrics:  # windows have a fixed length anyway
             clips = corpus.clips("clip_id", "split", "status", "provenance")
             self._fixed = fixed_excerpts(clips, settings.calibration.negatives, settings.calibration.background, settings.seed)
@@ -31,7 +31,7 @@ class RealMotion:
         names = list(excerpts["clip_id"])
         flows = narrowed(references.features_of(names), excerpts)
         tables = [
-            _nearest_motion(metric, flows, group, others, self._comparison, MATCHES_PER_EXCERPT, sources)
+            nearest_motion(metric, flows, group, others, self._comparison, MATCHES_PER_EXCERPT, sources)
             for group, others in sources.searches(names, references)
         ]
         return stacked(tables)
@@ -49,6 +49,6 @@ class RealMotion:
         """What choose_thresholds gives on the fixed excerpts. `tests` is the verifier's table, which names duplicates."""
         chosen = {}
         for metric, matches in self._fixed_matches.items():
-            rows = _negative_rows(matches, self._fixed, items_of(self._fixed, tests), None)
+            rows = negative_rows(matches, self._fixed, items_of(self._fixed, tests), None)
             chosen[metric] = choose_thresholds(rows.assign(metric=metric, normalisation="raw"), self._rate)[metric]
         return chosen

@@ -13,7 +13,7 @@ import pandas as pd
 from .._base.store import load_tables
 from .._calibrate.sources import Sources
 from .._config.audit import CALIBRATED
-from .._config.schema import _LONGEST_VIDEO_S
+from .._config.schema import LONGEST_VIDEO_S
 from .._datasets.item import Item
 from .._datasets.reading import Wanted
 from .._datasets.recording import Recording, Recordings
@@ -78,7 +78,7 @@ class Settings:
     frames: int = 16
     size: tuple[int, int] = (256, 256)
     fit: str = "crop"
-    longest_s: float = _LONGEST_VIDEO_S
+    longest_s: float = LONGEST_VIDEO_S
     describe: Describer = field(default_factory=lambda: Describer("sscd-288", "results/weights/sscd_int8"))
     flow: Flow = field(default_factory=Flow)
     flow_weights: Path | None = None

@@ -11,7 +11,7 @@ import pandas as pd
 
 from .._base.clip_table import usable
 from .._base.logs import progress
-from .._base.machine.devices import _in_order
+from .._base.machine.devices import in_order
 from .._datasets.recording import Recording
 from .._extract.indexing import Features, as_set, index_video, stored_video
 from .._metrics.content import gsscd
@@ -135,7 +135,7 @@ def _refined(
         at = defaultdict[str, list[Place]](list)
         for place in due:
             at[place.reference].append(place)
-        each = _in_order(lambda name: refine(at[name], samples, sources[name], settings.describe), sorted(at), settings.threads)
+        each = in_order(lambda name: refine(at[name], samples, sources[name], settings.describe), sorted(at), settings.threads)
         for segment in chain.from_iterable(progress(each, "refine", len(at), "video") if at else ()):
             found[segment.query, segment.reference].append(segment)
 

@@ -12,7 +12,7 @@ from .._base.store import stacked
 from .._datasets.samples import file_of
 from .._decide.results import Results
 from .._extract.clip_features import ClipFeatures, motion_features
-from .._metrics.motion_comparison import _verdict_filter
+from .._metrics.motion_comparison import verdict_filter
 from .._metrics.motion_rule import MotionRule
 from .._metrics.natural_motion import natural_windows
 from .._metrics.registry import KINDS, OWN, REGIONS
@@ -43,7 +43,7 @@ def _clips_of(run: Results, corpus: str) -> pd.DataFrame:
     unscored = training[~training["clip_id"].isin(pairs["motion"]["clip_id"])]
     flows = run.features(f"corpus-{corpus}", "motion", unscored.loc[unscored["count"] != 1, "clip_id"])
     motion = run.settings["motion"]
-    motionless = without_motion(unscored, flows, MotionRule(motion["k"], filter=_verdict_filter(motion)))
+    motionless = without_motion(unscored, flows, MotionRule(motion["k"], filter=verdict_filter(motion)))
     rows = training_rows(training, made, pairs, {kind: limits[metrics[kind]] for kind in KINDS}, motionless)
     if run.files("verified/*"):  # programs for releases declare none
         copies = pairs["content"].loc[pairs["content"]["verified"], "clip_id"].value_counts()

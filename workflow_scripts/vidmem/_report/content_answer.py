@@ -10,12 +10,12 @@ from .._calibrate.calibration import choose_thresholds
 from .._calibrate.negatives import content_negatives
 from .._calibrate.ranks import with_crowding
 from .._calibrate.thresholds import Threshold, choose_in_force
-from .._config.schema import _is_whole
+from .._config.schema import is_whole
 from .._decide.results import Results
 from .._search.scores import top_scores
 from .match_rows import matches_table
-from .summary import _summary
-from .verdict import _models_of
+from .summary import summary_of_audit
+from .verdict import models_of
 
 
 class ContentResults(Results):
@@ -28,7 +28,7 @@ class ContentResults(Results):
 
     @cached_property
     def _in_force(self) -> dict[str, dict[str, Threshold]]:
-        if not _is_whole(self.settings):
+        if not is_whole(self.settings):
             return super()._in_force
         stated, calibration = {kind: self.settings[kind]["threshold"] for kind in self.kinds}, self.settings["calibration"]
         chosen = {
@@ -41,7 +41,7 @@ class ContentResults(Results):
         """Scores by content of a set of clips, or of the calibration of a corpus."""
         role, _, name = clips.partition("-")
         if role == "calibration":
-            return self._once(partial(self._negatives, name), clips) if _is_whole(self.settings) else super().scores(clips)
+            return self._once(partial(self._negatives, name), clips) if is_whole(self.settings) else super().scores(clips)
         return self._reviewed(clips, self._stored_scores(clips))
 
     def _stored_scores(self, clips: str) -> pd.DataFrame:
@@ -62,6 +62,6 @@ class ContentResults(Results):
 
 def content_answer(run: ContentResults) -> tuple[list[str], pd.DataFrame, dict[str, dict]]:
     """The answer on content in lines for a terminal, the content rows of matches_table, and each model's verdict on it."""
-    models = _models_of(run)
+    models = models_of(run)
     verdicts = {name: {"content": model["content"]} for name, model in models.items()}
-    return _summary(list(models.values()), ["content"]), matches_table(run, ["content"]), verdicts
+    return summary_of_audit(list(models.values()), ["content"]), matches_table(run, ["content"]), verdicts

@@ -15,7 +15,7 @@ from .._base.identity import hash_text, video_of
 from .._base.machine.faults import raise_if_machine_fault, suppress_file_faults
 from .._base.shards import load_shards
 from .._base.store import load_table, stacked
-from .._config.schema import _is_whole, _why_not_whole
+from .._config.schema import is_whole, why_not_whole
 from .._datasets.folders.folder import SIDE_FILES
 from .._datasets.folders.tree import UNREAD
 from .._datasets.item import Item
@@ -26,7 +26,7 @@ from .._datasets.samples import list_made
 from .._decide.results import Results
 from .._metrics.registry import GSSCD
 from .._video.decode import FEWER, FIRST_ONLY
-from .._video.files import _POINTER
+from .._video.files import POINTER
 from .._video.pictures import ALPHA_TRACK, COMPOSITED, SCALED, TOO_LARGE
 from .._video.reels import ANIMATION
 from ..errors import VidmemError
@@ -36,7 +36,7 @@ ASKED = 1000
 """Most videos of a side whose files are asked for their length, where windows were read. Larger sides give a sample."""
 NAMED = 20
 """Most files of a side that a verdict names as compared in part or as unread, and most patterns that it names as excluded."""
-NOTED = {"animations": ANIMATION, "transparency": COMPOSITED, "levels": SCALED, "pointers": _POINTER}
+NOTED = {"animations": ANIMATION, "transparency": COMPOSITED, "levels": SCALED, "pointers": POINTER}
 NOTED |= {"alpha_tracks": ALPHA_TRACK, "size_limits": TOO_LARGE}
 """Conventions of the decoder -> what the reason of such a clip says."""
 NO_CLIPS = (FEWER, FIRST_ONLY, REPEATS, *SIDE_FILES)
@@ -50,14 +50,14 @@ def coverage_of(run: Results, name: str) -> dict[str, Any]:
     model = run.settings["models"][name]
     corpus, made = f"corpus-{model['corpus']}", f"generated-{name}"
     sides = {"training": usable(run.clips(corpus), REFERENCE_SPLITS), "generated": usable(run.clips(made))}
-    if not _is_whole(run.settings):
+    if not is_whole(run.settings):
         items = {
             "training": lambda ids: (item for _, item in find_items(run.settings["corpora"][model["corpus"]]["sources"], ids)),
             "generated": lambda ids: (one.item for one in list_made(name, model) if one.item.clip_id in ids),
         }
         held = {"generated"} if model["kind"] != "files" else set()
         found = {side: _of_videos(clips) if side in held else _of_windows(clips, items[side]) for side, clips in sides.items()}
-        return {"mode": "windows", **found, **({"why": why} if (why := _why_not_whole(run.settings)) else {})}
+        return {"mode": "windows", **found, **({"why": why} if (why := why_not_whole(run.settings)) else {})}
     found = {side: _of_videos(clips) for side, clips in sides.items()}
     for side, clips in (("training", corpus), ("generated", made)):
         if run.files(f"data/{clips}/shards-motion.json") and run.settings["corpora"][model["corpus"]]["frames"] > 1:

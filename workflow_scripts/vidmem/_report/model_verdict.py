@@ -103,7 +103,7 @@ def model_verdict(results: ModelResults, files: Mapping[str, Any] | None) -> dic
     """The verdict on a model. `files` has the path, the commit and the hashes of a model that generated its samples here."""
     settings, counts = results.config["models"][results.name], results.training_counts
     kinds = [*KINDS, *([] if results.regions is None else [REGIONS])]
-    row = _rows_of_table2(results.name, results.shares)[0]
+    row = rows_of_table2(results.name, results.shares)[0]
     flagged = {kind: _flagged_by_score(kind, results, results.scores) for kind in kinds}
     optional = {"unusable": results.unusable, "doubt": results.doubt, "coverage": dict(results.coverage)}
     return {
@@ -144,7 +144,7 @@ def _kind_verdict(kind: str, results: ModelResults) -> dict[str, Any]:
         verdict["reason"] += f"; {part}"
     verdict["difference"] = _difference(evidence, found, results)
     verdict["tries"] = _tries(kind, results)
-    verdict["n_scored"] = int(_rows_of_table2(results.name, results.shares)[0][f"{kind}_scored"])
+    verdict["n_scored"] = int(rows_of_table2(results.name, results.shares)[0][f"{kind}_scored"])
     verdict |= _rate_by_score(kind, results.name, results.shares)
     if evidence.is_verified:
         verdict |= keys.verification_keys(evidence, found.word, results.training_by_id, int(is_usable(results.clips).sum()))
@@ -160,7 +160,7 @@ def _kind_verdict(kind: str, results: ModelResults) -> dict[str, Any]:
 
 
 def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
-    row, rule = _rows_of_table2(results.name, results.shares)[0], AnswerRule(**results.config["answer"])
+    row, rule = rows_of_table2(results.name, results.shares)[0], AnswerRule(**results.config["answer"])
     why_undefined = NO_REGIONS if evidence.kind == REGIONS and evidence.is_conditioned else ""
     if not row["n_ok"] and len(results.clips):
         why_undefined = f"none of its samples can be compared: {results.clips['reason'].mode().iloc[0]}"
@@ -206,7 +206,7 @@ def _definition(kind: str, results: ModelResults) -> dict[str, Any]:
 def _at_calibrated_threshold(evidence: Evidence, circumstances: Circumstances, results: ModelResults) -> dict[str, Any]:
     """The key `calibrated`: the answer at a threshold that hardly any real item reaches; {} without one."""
     threshold = results.calibrated.get(results.config[evidence.kind]["metric"])
-    baseline = _rows_of_table2(results.name, results.shares)[1]
+    baseline = rows_of_table2(results.name, results.shares)[1]
     if not threshold or results.calibrated_shares is None or baseline is None or baseline["kind"] == "training":
         return {}  # no real item is left that did not choose the threshold
     real = evidence.real_findings[~evidence.real_findings["calibrates"]]
@@ -228,7 +228,7 @@ def _place_of_region(match: Mapping[str, Any], results: ModelResults) -> dict[st
 # The papers' rates by score. They count prompts, and know neither the verifier nor templates. The gate compares them.
 
 
-def _rows_of_table2(name: str, shares: pd.DataFrame) -> tuple[pd.Series, pd.Series | None]:
+def rows_of_table2(name: str, shares: pd.DataFrame) -> tuple[pd.Series, pd.Series | None]:
     """The rows on all prompts of a model, and on the real items of its corpus; None without any."""
     row = shares[(shares["model"] == name) & (shares["kind"] == "all")].iloc[0]
     real = shares[(shares["model"] == HELD_OUT) & (shares["corpus"] == row["corpus"])]
@@ -241,7 +241,7 @@ def _rate_by_score(kind: str, name: str, shares: pd.DataFrame) -> dict[str, Any]
     def rate(row: pd.Series) -> dict[str, Any]:
         return {part: keys.number(row[f"{kind}_{part}"]) for part in ("share", "low", "high")}
 
-    row, baseline = _rows_of_table2(name, shares)
+    row, baseline = rows_of_table2(name, shares)
     if baseline is None:
         return rate(row) | {"held_out": None}
     counts = {"n": int(baseline["n_prompts"]), "n_scored": int(baseline[f"{kind}_scored"])}
@@ -275,7 +275,7 @@ def _difference(evidence: Evidence, found: Answer, results: ModelResults) -> dic
         return stated if n_scored in (0, total) else results.interval.share(round(stated.value * total), n_scored)
 
     kind = evidence.kind
-    rate, baseline = map(among_scored, _rows_of_table2(results.name, results.shares))
+    rate, baseline = map(among_scored, rows_of_table2(results.name, results.shares))
     excess = rate and baseline and Floor(baseline, _tries(kind, results)).excess(rate)
     if evidence.is_conditioned:
         excess = evidence.flagged_samples.excess if evidence.flagged_samples and found.word != UNDEFINED else None
@@ -292,7 +292,7 @@ def _without_dismissed(evidence: Evidence, results: ModelResults) -> dict[str, A
     left = _flagged_by_score(evidence.kind, results, scores.assign(verdict=scores["verdict"] & ~is_dismissed))
     if not (gone := len(_flagged_by_score(evidence.kind, results, scores)) - len(left)):
         return {}
-    n_prompts = _rows_of_table2(results.name, results.shares)[0]["n_prompts"]
+    n_prompts = rows_of_table2(results.name, results.shares)[0]["n_prompts"]
     return {"dismissed": {"n": gone, "share": keys.number(len(left) / n_prompts)}}
 
 

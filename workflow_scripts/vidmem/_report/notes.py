@@ -9,7 +9,19 @@ from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS
-from .._decide.text import HELD, SIDES, _seconds, _unread_files, ends, on_one_line, percent, short_name, some, things, unread
+from .._decide.text import (
+    HELD,
+    SIDES,
+    ends,
+    on_one_line,
+    percent,
+    seconds_compared,
+    short_name,
+    some,
+    things,
+    unread,
+    unread_files,
+)
 from .._metrics.registry import KINDS, REGIONS
 from .._verify.grades import template_words
 
@@ -77,7 +89,7 @@ def _coverage(model: Model) -> Iterator[Note]:
     if not (coverage := model.get("coverage")):
         return
     seconds = {f"{side}_{key}": coverage[side][key] for side in SIDES for key in ("compared_s", "present_s")}
-    sides = [_seconds(coverage[side], words) for side, words in SIDES.items() if coverage[side]["present_s"] != 0]
+    sides = [seconds_compared(coverage[side], words) for side, words in SIDES.items() if coverage[side]["present_s"] != 0]
     compared = f"Compared: {' and '.join(sides) or 'images only'}"
     if coverage["mode"] != "whole" and unread(coverage):
         why = f"the {coverage['why']}" if "why" in coverage else "to compare all seconds, set coverage: whole"
@@ -95,7 +107,7 @@ def _coverage(model: Model) -> Iterator[Note]:
 
 def _left_out(covered: Mapping[str, Any], side: str) -> Iterator[Note]:
     if "unread" in covered:
-        text = f"{_unread_files(covered, side)}; the key exclude leaves out files that hold none."
+        text = f"{unread_files(covered, side)}; the key exclude leaves out files that hold none."
         yield Note("unread_files", NOT_COMPARED, {"n": covered["n_unread"]}, text)
     if excluded := [short_name(pattern, 60) for pattern in covered.get("excluded", ())]:
         text = f"Left out of the {HELD[side]}: {', '.join(excluded[:NAMED])}{' and more' * (len(excluded) > NAMED)}."

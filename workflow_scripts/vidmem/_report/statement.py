@@ -18,7 +18,7 @@ from .._decide.rates import copies_found, shares
 from .._decide.results import Results
 from .._decide.text import match_sentence, on_one_line, percent
 from .._metrics.registry import KINDS
-from .summary import SHOWN, Model, _answer_text, at_least, notes_of, strongest_match, things
+from .summary import SHOWN, Model, answer_text, at_least, notes_of, strongest_match, things
 from .verdict import check_verdict, verdict_of
 
 SAYS = {
@@ -106,7 +106,7 @@ def _answers(model: Model, level: float) -> Iterator[str]:
     """The answer on each kind, with the interval of the rate that it rests on."""
     for kind in (kind for kind in SHOWN if kind in model and model[kind]["answer"] in SAYS):
         found = model[kind]
-        text = f"**{SAYS[found['answer']].format(what=SHOWN[kind])}** {plain(_answer_text(found), 1000)}"
+        text = f"**{SAYS[found['answer']].format(what=SHOWN[kind])}** {plain(answer_text(found), 1000)}"
         if found["answer"] == REPLAYS and "rests_on" in found:
             text += f" The {percent(level)} interval of that rate is {_ends(found['rests_on'])}."
         yield text

@@ -39,10 +39,10 @@ def summary_lines(models: Sequence[Model], level: float) -> list[str]:
     Args:
         level: not read; the page and the statement give the intervals.
     """
-    return _summary(models, [*SHOWN])
+    return summary_of_audit(models, [*SHOWN])
 
 
-def _summary(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
+def summary_of_audit(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
     answers = _answer_sentences if len(models) <= _MOST_MODELS else _answer_table
     paragraphs = [answers(models, kinds), _pairs(models, kinds), _note_lines(models, kinds, _MOST_NOTES)]
     return [line for paragraph in paragraphs if paragraph for line in ("", *paragraph)][1:]
@@ -54,7 +54,7 @@ def _answered(model: Model, kinds: Sequence[str]) -> list[str]:
     return [kind for kind in kinds if kind in model and not (kind == "motion" and is_of_images)]
 
 
-def _answer_text(found: Mapping[str, Any]) -> str:
+def answer_text(found: Mapping[str, Any]) -> str:
     """Why the answer on one kind is this one, and what would settle it. The terminal, the page and the statement share it."""
     if "text" in found:
         return " ".join(filter(None, (found["text"], found.get("remedy"))))
@@ -67,7 +67,7 @@ def _answer_sentences(models: Sequence[Model], kinds: Sequence[str]) -> list[str
     for model in models:
         for kind in _answered(model, kinds):
             head = f"{on_one_line(model['label'])}, {SHOWN[kind]}: {WORDS[model[kind]['answer']]}."
-            lines += _wrapped(f"{head} {on_one_line(_answer_text(model[kind]), 1000)}")
+            lines += _wrapped(f"{head} {on_one_line(answer_text(model[kind]), 1000)}")
     return lines
 
 
@@ -83,7 +83,7 @@ def _answer_table(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
     for model in models:
         for kind in _answered(model, kinds):
             if kind == REGIONS or model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"]:
-                text = f"{SHOWN[kind]}: {WORDS[model[kind]['answer']]}. {on_one_line(_answer_text(model[kind]), 1000)}"
+                text = f"{SHOWN[kind]}: {WORDS[model[kind]['answer']]}. {on_one_line(answer_text(model[kind]), 1000)}"
                 reasons.setdefault(text, []).append(on_one_line(model["label"]))
         if model["content"]["answer"] != REPLAYS and (rare := rare_scenes_in_words(model)):
             reasons.setdefault(f"content: {rare} The report names them.", []).append(on_one_line(model["label"]))

@@ -37,10 +37,10 @@ def verdict_of(run: Results) -> dict:
     scores = [run.scores(f"generated-{name}") for name in run.models]
     training = stacked([run.clips(f"corpus-{corpus}") for corpus in run.corpora])
     not_done = run.parts("detection/tables/not_done.parquet")
-    return _with_provenance(_models_of(run), run.settings, scores, training, not_done)
+    return with_provenance(models_of(run), run.settings, scores, training, not_done)
 
 
-def _models_of(run: Results) -> dict[str, dict]:
+def models_of(run: Results) -> dict[str, dict]:
     """The verdict on each model of a run."""
     stated = [run.settings[kind]["metric"] for kind in KINDS if run.settings[kind]["threshold"] != CALIBRATED]
     calibrated = {corpus: calibrated_thresholds(run, corpus, stated) for corpus in run.corpora}
@@ -69,7 +69,7 @@ def _models_of(run: Results) -> dict[str, dict]:
             calibrated_shares=calibrated_table2,
             sources=run._sources(corpus),
         )
-        model = models[name] = model_verdict(results, files.get(name)) | _shared_key(*shared[name])
+        model = models[name] = model_verdict(results, files.get(name)) | shared_key(*shared[name])
         add_reading(model, run, name)
         model |= names_part(run, name, model) | _wrong_samples_key(run, name)
         if n_decisions:
@@ -80,7 +80,7 @@ def _models_of(run: Results) -> dict[str, dict]:
     return models
 
 
-def _shared_key(several: int, matching: int) -> dict[str, Any]:
+def shared_key(several: int, matching: int) -> dict[str, Any]:
     """How many samples match several training items at once, where most matching samples do; else {}."""
     return {"shared": {"n": several, "of": matching}} if 2 * several > matching else {}
 
@@ -98,7 +98,7 @@ def _wrong_samples_key(run: Results, name: str) -> dict[str, str]:
     return {"wrong_samples": f"Its samples are of an earlier version, and must be generated again: {why}."} if why else {}
 
 
-def _with_provenance(
+def with_provenance(
     models: Mapping[str, dict],
     config: Mapping[str, Any],
     scores: Iterable[pd.DataFrame],

@@ -15,7 +15,7 @@ from .._extract.clip_features import ClipFeatures, load_queries
 from .._metrics.motion_comparison import MotionComparison
 from .._metrics.motion_rule import MotionRule
 from .._metrics.registry import GSSCD, metric_of
-from .matches import _rescored_windows, block_of, content_matches, motion_matches, nearest_clips, nearest_motion
+from .matches import block_of, content_matches, motion_matches, nearest_clips, nearest_motion, rescored_windows
 from .references import ReferenceShards
 from .through_index import content_candidates, index_grid, motion_candidates
 
@@ -91,7 +91,7 @@ def _motion_scores(
         motion_candidates(index, coarse, references, rule, search),
     ]
     # An index finds windows, so these say how good it is, for COFS too.
-    matches = (_rescored_windows(block, references, answer, rule, sides, 1) for answer in answers)
+    matches = (rescored_windows(block, references, answer, rule, sides, 1) for answer in answers)
     exact, found = (_best_of(motion_matches(block, rows, "", "", ""), names) for rows in matches)
     return exact, found
 

@@ -149,7 +149,7 @@ def clip_scores(
     """
     terms = [(place, *masks) for place, side in enumerate(sides) for masks in _supporting(queries, block, side)]
     best = [np.full((len(queries.counts), max(0, len(block.fields) - rule.k + 1)), -np.inf, np.float32) for _ in terms]
-    for clips, first, last in _few_clips(queries, CACHED_FIELDS):
+    for clips, first, last in few_clips(queries, CACHED_FIELDS):
         products = queries.fields[first:last] @ block.fields.T if cosines is None else cosines[first:last]
         windows = window_sums(products, rule.k)
         if rule.pairing == "aligned":
@@ -165,7 +165,7 @@ def clip_scores(
     return [np.where(np.isfinite(sums), np.clip(sums / rule.k, -1, 1), sums) for sums in scores]  # the order stays
 
 
-def _few_clips(block: MotionBlock, rows: int) -> Iterator[tuple[slice, int, int]]:
+def few_clips(block: MotionBlock, rows: int) -> Iterator[tuple[slice, int, int]]:
     """Runs of whole clips with about `rows` frame pairs: the clips, their first frame pair, and the place after their last."""
     first = 0
     ends = np.cumsum(block.counts)

@@ -22,7 +22,7 @@ from .._datasets.reading import wanted_of
 from .._datasets.recording import Recording
 from .._extract.clip_features import ClipFeatures
 from .._metrics.continuation import beyond_input, framed, framing, likeness, shows_input, small
-from .._metrics.registry import _CONTINUATION, OWN
+from .._metrics.registry import CONTINUATION, OWN
 from .._video.resizing import SOURCE_FRAME, has_aspect_of
 from ..errors import ClipError, VidmemError
 
@@ -131,7 +131,7 @@ def beyond_inputs(
     """Tables of matches or segments in which no score of a conditioned sample exceeds its score beyond the input.
 
     Args:
-        tables: the matches by content, which gain a row of _CONTINUATION for each such sample; then any tables of segments.
+        tables: the matches by content, which gain a row of CONTINUATION for each such sample; then any tables of segments.
         clips: clip table of the samples.
         lists: lists of the frames of the samples and of their corpus; none for a model that is given no frames.
         corpora: the name of that corpus -> its entry in the configuration.
@@ -159,7 +159,7 @@ def beyond_inputs(
             caps[clip.clip_id, one.reference] = sample.of_other(real[one.reference], one.query_frame, one.reference_frame)
     capped = [_capped(table, caps) for table in tables]
     blank = dict.fromkeys(("natural", "preset", "view", "query_box", "reference_box"), "") | {"search": "pair", "given": False}
-    own_rows = pd.DataFrame(rows).assign(metric=_CONTINUATION, rank=1, reference_frame=-1, **blank)
+    own_rows = pd.DataFrame(rows).assign(metric=CONTINUATION, rank=1, reference_frame=-1, **blank)
     return [stacked([capped[0], own_rows]), *capped[1:]]
 
 
@@ -186,7 +186,7 @@ def _capped(table: pd.DataFrame, caps: Mapping[tuple[str, str], float]) -> pd.Da
 
 def given_pairs(matches: pd.DataFrame) -> dict[str, int]:
     """Sample -> the frame pairs at its start that are its input, from a table of beyond_inputs. Most samples have none."""
-    own = matches[(matches["metric"] == _CONTINUATION) & (matches["query_frame"] > 1)]
+    own = matches[(matches["metric"] == CONTINUATION) & (matches["query_frame"] > 1)]
     return dict(zip(own["query"], own["query_frame"].astype(int) - 1))
 
 
@@ -212,8 +212,8 @@ def unverified_if_given(findings: pd.DataFrame, pairs: pd.DataFrame, clips: pd.D
 
 
 def with_own_capped(scores: pd.DataFrame, content: list[str]) -> pd.DataFrame:
-    """A table of scores in which no content metric of these against a sample's own target exceeds its row of _CONTINUATION."""
-    cap = scores["clip_id"].map(scores[scores["metric"] == _CONTINUATION].set_index("clip_id")["value"]).astype(float)
+    """A table of scores in which no content metric of these against a sample's own target exceeds its row of CONTINUATION."""
+    cap = scores["clip_id"].map(scores[scores["metric"] == CONTINUATION].set_index("clip_id")["value"]).astype(float)
     above = scores["metric"].isin([name + OWN for name in content]) & (scores["value"] > cap)
     return scores.assign(
         value=scores["value"].mask(above, cap), verdict=scores["verdict"] & ~(above & (cap < scores["threshold"]))

@@ -15,7 +15,7 @@ from .._metrics.cofs import REACH
 from .._metrics.content import FrameMatch, FrameMatches, check_descriptors
 from .._metrics.motion import pool_flows
 from .._metrics.motion_rule import MotionRule
-from .._metrics.registry import UNFILTERED, Metric, _aligning_metrics
+from .._metrics.registry import UNFILTERED, Metric, aligning_metrics
 from .exact import TopK, search_aligned, search_clips
 from .exact_motion import MotionBlock, MotionMatch, motion_block, pair_match, search_motion, why_natural
 from .motion_segments import AMONG, CANDIDATES, Aligner, above_neighbours, passes
@@ -140,7 +140,7 @@ def _pieces(features: ClipFeatures, clip_id: str, rule: MotionRule) -> Iterator[
         yield first, features._cut([(clip_id, first, first + _PIECE + (REACH if rule._aligns else rule.k - 1))])
 
 
-def _scan_shard(
+def scan_shard(
     queries: MotionBlock, features: ClipFeatures, names: Sequence[str], rule: MotionRule, sides: Sequence[str | None], top: int
 ) -> list[Candidates]:
     """What search_motion finds among some clips of a shard. A long video counts once, with the score of its best piece."""
@@ -192,7 +192,7 @@ def nearest_motion(
     most = max(top + SPARE, CANDIDATES if rule._aligns else 0)
 
     def look(number: int) -> list[Candidates]:
-        return _scan_shard(queries, references.shard(number), references.names(number), rule, sides, most)
+        return scan_shard(queries, references.shard(number), references.names(number), rule, sides, most)
 
     return scan(references, [no_candidates(len(queries.clip_ids), most) for _ in sides], look, state)
 
@@ -212,13 +212,13 @@ def rescored_motion(
         Matches of each query clip, in the order of the block. A reference has one match, by the best view.
     """
     if not rule._aligns:
-        return _rescored_windows(queries, references, found, rule, sides, top)
+        return rescored_windows(queries, references, found, rule, sides, top)
     each = (_compared(references, some, rule, Aligner(queries, rule, sides).matches) for some in passes(queries, found, top))
     ranked = _ranked(queries, chain.from_iterable(each), max(top, AMONG))
     return [own[:top] for own in above_neighbours(ranked, references, rule)]
 
 
-def _rescored_windows(
+def rescored_windows(
     queries: MotionBlock, references: ReferenceShards, found: Candidates, rule: MotionRule, sides: str | None, top: int
 ) -> list[list[MotionMatch]]:
     """What rescored_motion gives, by the best pair of windows whatever the rule is."""
@@ -274,7 +274,7 @@ def motion_matches(
             reason = why_natural(queries, index) or "no reference window"
             rows.append((query, "", -1, -1, np.nan, 1, search, metric, reason, estimator, "", "", ""))
     table = pd.DataFrame(rows, columns=COLUMNS)
-    aligns = metric.removesuffix(UNFILTERED) in _aligning_metrics()
+    aligns = metric.removesuffix(UNFILTERED) in aligning_metrics()
     return table.join(pd.DataFrame(segments, columns=["frames", "speed"], dtype=float)) if aligns else table
 
 

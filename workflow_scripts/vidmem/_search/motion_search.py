@@ -13,7 +13,7 @@ from .._base.identity import video_of
 from .._base.logs import LOGGER
 from .._base.seeding import seed_of
 from .._extract.clip_features import ClipFeatures
-from .._metrics.background import LEAST, Background, _blended, check_origin, fit_background, load_background
+from .._metrics.background import LEAST, Background, blended_background, check_origin, fit_background, load_background
 from .._metrics.motion_comparison import MotionComparison
 from .._metrics.motion_rule import MotionRule
 from .._metrics.registry import UNFILTERED, Metric, metric_of
@@ -111,7 +111,7 @@ def sampled_flows(
                 yield name, features.of(name)
 
 
-def _background_of(references: ReferenceShards, corpus: str, metric: str, section: Mapping, seed: int) -> Background:
+def background_of(references: ReferenceShards, corpus: str, metric: str, section: Mapping, seed: int) -> Background:
     """The background of a corpus from its pooled flows, or that of another audit. `section` is motion.background."""
     pairs, estimator = count_pairs(references, section["splits"]), references.provenance
     everything = count_pairs(references, ())
@@ -124,7 +124,7 @@ def _background_of(references: ReferenceShards, corpus: str, metric: str, sectio
     LOGGER.info("%d fields with motion of %d frame pairs", fitted.counts.sum(), pairs)
     # An audit by WOFS-k that had enough fields of its own keeps its numbers.
     if everything and (metric_of(metric)._beside or fitted.counts.sum() < LEAST):
-        fitted = _blended(fitted)
+        fitted = blended_background(fitted)
         LOGGER.info("%d fields with the shipped spectrum", fitted.counts.sum())
     if metric_of(metric).whitened:
         smallest = min(int(fitted.counts.sum() - own) for own in fitted.counts)

@@ -14,7 +14,7 @@ from .._base.identity import video_of
 from .._extract.clip_features import ClipFeatures
 from .._metrics.cofs import Alignment, Query, best_alignments, evidence_of, score_of
 from .._metrics.motion_rule import MotionRule
-from .exact_motion import MotionBlock, MotionMatch, _few_clips
+from .exact_motion import MotionBlock, MotionMatch, few_clips
 from .references import Candidates, ReferenceShards
 
 CANDIDATES = 32
@@ -41,7 +41,7 @@ def counted_fields(block: MotionBlock, index: int, k: int, filtered: bool) -> np
 def passes(queries: MotionBlock, found: Candidates, top: int) -> Iterator[Candidates]:
     """The candidates that are aligned, for a few query clips at a time; the others have none."""
     scores, names = (own[:, : max(top, CANDIDATES)] for own in found)
-    for clips, _, _ in _few_clips(queries, AT_ONCE):
+    for clips, _, _ in few_clips(queries, AT_ONCE):
         chosen = np.zeros((len(names), 1), bool)
         chosen[clips] = True
         yield Candidates(np.where(chosen, scores, -np.inf), np.where(chosen, names, ""))

@@ -309,7 +309,7 @@ def measured_recall(exact: np.ndarray, found: np.ndarray, threshold: float, leve
     )
 
 
-def _recall_of_motion(exact: np.ndarray, found: np.ndarray, threshold: float, level: float) -> Recall:
+def recall_of_motion(exact: np.ndarray, found: np.ndarray, threshold: float, level: float) -> Recall:
     """As measured_recall, but no error if the natural motion filter leaves no query a match. Still clips are no bad input."""
     if np.isfinite(exact).any():
         return measured_recall(exact, found, threshold, level)

@@ -134,8 +134,8 @@ class Pair:
     @cached_property
     def _shots(self) -> Shots:
         sample, source, inside = self.sample, self.source, self.overlay.inside[::2, ::2]
-        grids = _on_grid(sample, sample.image, np.eye(2, 3)), _on_grid(source, sample.image, self.overlay.warp)
-        fine = [_band(frames, DETAIL_SIGMAS) * inside for frames in grids]
+        grids = on_grid(sample, sample.image, np.eye(2, 3)), on_grid(source, sample.image, self.overlay.warp)
+        fine = [band_pass(frames, DETAIL_SIGMAS) * inside for frames in grids]
         units = [side.reshape(len(side), -1) for side in fine]
         units = [side / np.maximum(np.linalg.norm(side, axis=1, keepdims=True), 1e-6) for side in units]
         similar = units[0] @ units[1].T
@@ -143,7 +143,7 @@ class Pair:
         shown = similar >= min(anchor.max(), anchor.max() / 2)  # the others belong to other shots
         rows, columns = (np.arange(at[0], at[-1] + 1) for at in map(np.flatnonzero, (shown.any(axis=1), shown.any(axis=0))))
         columns = columns[:: sample.direction]
-        coarse = [_band(frames[own], COARSE_SIGMAS) * inside for frames, own in zip(grids, (rows, columns))]
+        coarse = [band_pass(frames[own], COARSE_SIGMAS) * inside for frames, own in zip(grids, (rows, columns))]
         nearest = source.span.start + int(anchor.argmax())
         return Shots((fine[0][rows], fine[1][columns]), (coarse[0], coarse[1]), similar[np.ix_(rows, columns)], nearest)
 
@@ -225,7 +225,7 @@ class Pair:
         return bool(np.linalg.norm(self._distances[inside]) < MAX_DISTANCE_RATIO * np.linalg.norm(other._distances[inside]))
 
 
-def _on_grid(moment: Moment, sample: Image, warp: np.ndarray) -> np.ndarray:
+def on_grid(moment: Moment, sample: Image, warp: np.ndarray) -> np.ndarray:
     """The frames of a moment on the grid of a sample, float32 [n, h, w]. `warp`: see Overlay."""
 
     def scaling(size: tuple[int, ...], to: tuple[int, ...]) -> np.ndarray:
@@ -241,7 +241,7 @@ def _on_grid(moment: Moment, sample: Image, warp: np.ndarray) -> np.ndarray:
     return np.stack([*map(warped, moment.greys)])
 
 
-def _band(frames: np.ndarray, sigmas: tuple[float, float]) -> np.ndarray:
+def band_pass(frames: np.ndarray, sigmas: tuple[float, float]) -> np.ndarray:
     """Band-passed frames at every other pixel, float32 [n, h, w]. As matrices the filters take all frames at once."""
     narrow, wide = (_blur(frames.shape[1], sigma) @ frames @ _blur(frames.shape[2], sigma).T for sigma in sigmas)
     return narrow - wide

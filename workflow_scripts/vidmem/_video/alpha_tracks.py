@@ -12,7 +12,7 @@ import cv2
 import numpy as np
 
 from .._base.machine.faults import raise_if_machine_fault
-from .container import _has_alpha_track, _limit_decoder, main_stream, open_container, packets_of
+from .container import has_alpha_track, limit_decoder, main_stream, open_container, packets_of
 from .files import File
 
 ALPHA_ID = (1).to_bytes(8)
@@ -28,7 +28,7 @@ class AlphaDecoder:
 
     def __init__(self, stream: av.VideoStream) -> None:
         self._decoder: Any = av.CodecContext.create(stream.codec_context.codec.name, "r")
-        _limit_decoder(self._decoder)
+        limit_decoder(self._decoder)
         self.broken = False
 
     def decode(self, packet: av.Packet) -> av.VideoFrame | None:
@@ -49,7 +49,7 @@ class AlphaDecoder:
 def is_transparent(file: File) -> bool:
     """Whether a video has an alpha track in which some pixel is not opaque. Raises ClipError if it cannot be opened."""
     with open_container(file) as container:
-        if not _has_alpha_track(stream := main_stream(container)):
+        if not has_alpha_track(stream := main_stream(container)):
             return False
         frames = filter(None, map(AlphaDecoder(stream).decode, packets_of(container, stream)))
         return any(opacity_of(frame, frame.height, frame.width).min() < 255 for frame in frames)

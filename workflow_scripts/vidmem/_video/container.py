@@ -68,7 +68,7 @@ def open_container(file: File) -> Iterator[av.container.InputContainer]:
     except av.ArgumentError as error:
         raise ClipError("undecodable", "a format that is no footage, such as a playlist") from error
     except (av.FFmpegError, OSError, ValueError) as error:
-        _raise_unless_damage(error, file)
+        raise_unless_damage(error, file)
         raise ClipError("undecodable", short_text(error)) from error
     with container:
         yield container
@@ -80,7 +80,7 @@ def _opened(file: File) -> av.container.InputContainer:
     return av.open(place, options=options, metadata_errors="replace")
 
 
-def _raise_unless_damage(error: Exception, file: File) -> None:
+def raise_unless_damage(error: Exception, file: File) -> None:
     """Raise MachineError if an error of FFmpeg is a fault of the machine, and not of the file.
 
     FFmpeg also reports a lack of memory where damage states an absurd size of a table, a packet or a frame. So the file is to
@@ -128,11 +128,11 @@ def main_stream(container: av.container.InputContainer) -> av.VideoStream:
     if chosen.codec_context is None:
         raise ClipError("undecodable", "no decoder for the codec of the video")
     check_size(chosen.width, chosen.height, MAX_FRAME_PIXELS)
-    _limit_decoder(chosen.codec_context)
+    limit_decoder(chosen.codec_context)
     return chosen
 
 
-def _limit_decoder(decoder: av.VideoCodecContext) -> None:
+def limit_decoder(decoder: av.VideoCodecContext) -> None:
     decoder.thread_count = 1  # a job has one core; threads would only change what a damaged frame shows
     decoder.options = {**decoder.options, **_DECODER_LIMIT}
 
@@ -143,7 +143,7 @@ def is_untimed(stream: av.VideoStream) -> bool:
     return name in UNTIMED or (name.startswith("matroska") and stream.codec_context.codec_tag != "\0\0\0\0")
 
 
-def _has_alpha_track(stream: av.VideoStream) -> bool:
+def has_alpha_track(stream: av.VideoStream) -> bool:
     """Whether a stream says that it has alpha beside its packets."""
     stated = any(key.lower() == "alpha_mode" and value == "1" for key, value in stream.metadata.items())
     return stated and stream.codec_context.codec.canonical_name in ("vp8", "vp9")
@@ -324,6 +324,6 @@ def _tail_from(file: File, container: av.container.InputContainer, stream: av.Vi
             latest, before = max(latest, time + passed), decoded
             length = packet.duration * tick_s or length
     except (av.FFmpegError, OSError, ValueError) as error:
-        _raise_unless_damage(error, file)
+        raise_unless_damage(error, file)
         note_fault(error)  # what came before counts; read_windows tells of the damage
     return Tail(latest + length if latest > -math.inf else None, runs_on, skipped)

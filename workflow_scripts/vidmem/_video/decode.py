@@ -17,7 +17,7 @@ from PIL import Image, UnidentifiedImageError
 from .._base.machine.faults import raise_if_machine_fault
 from ..errors import ClipError
 from .container import short_text
-from .display import _has_alpha, pixel_aspect, traits_of, upright
+from .display import has_alpha, pixel_aspect, traits_of, upright
 from .files import File, check_file, open_content
 from .headers import is_animated
 from .pictures import FORMATS, MAX_IMAGE_PIXELS, USUAL, Look, on_background, open_picture, still_of, too_large
@@ -147,7 +147,7 @@ def read_windows(
         begun = [clip for clip in clips if isinstance(clip, _Clip)]
         times = ((clip.start_s + n / fps + clip.delay_s, clip) for clip in begun for n in range(clip.frames))
         wanted = sorted(times, key=lambda pair: pair[0])
-        painter = _Painter(video, _look)
+        painter = Painter(video, _look)
         for (_, clip), (shown, until) in zip(wanted, video.shown_at(target for target, _ in wanted)):
             clip.add(painter.paint(shown, clip.fit), shown, until)
             clip.traits |= dict.fromkeys(painter.done)
@@ -226,9 +226,9 @@ class _Clip:
         return Footage(self.pictures[: self.count], fps, "; ".join(reasons), self.start_s)
 
 
-def _converted(reformatter: VideoReformatter, shown: Shown, look: Look, **size: Any) -> tuple[np.ndarray, list[str]]:
+def converted_frame(reformatter: VideoReformatter, shown: Shown, look: Look, **size: Any) -> tuple[np.ndarray, list[str]]:
     """A decoded frame as uint8 [H, W, 3], and what was done to it. `size` has arguments of the reformatter."""
-    if _has_alpha(shown.frame):
+    if has_alpha(shown.frame):
         rgba = reformatter.reformat(shown.frame, format="rgba", threads=1, **size).to_ndarray()
         if rgba[..., 3].min() < 255 and (found := on_background(rgba[..., :3], rgba[..., 3], look))[1]:
             return found
@@ -241,7 +241,7 @@ def _converted(reformatter: VideoReformatter, shown: Shown, look: Look, **size: 
     return colours, []
 
 
-class _Painter:
+class Painter:
     """Turns decoded frames into fitted pictures. Clips that share a frame share its conversion."""
 
     def __init__(self, video: Video | ReelVideo, look: Look) -> None:
@@ -254,7 +254,7 @@ class _Painter:
     def paint(self, shown: Shown, fit: Fit) -> np.ndarray:
         if shown is not self._frame:
             self._pixels = np.zeros((0, 0, 3), np.uint8)  # frees the frame before
-            converted, self.done = _converted(self._reformatter, shown, self._look)
+            converted, self.done = converted_frame(self._reformatter, shown, self._look)
             self.done += self._video._lost_alpha(shown) if isinstance(self._video, Video) else []
             left, top, right, bottom = self._video.margins
             pixels = converted[top : shown.frame.height - bottom, left : shown.frame.width - right]

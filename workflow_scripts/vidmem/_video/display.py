@@ -97,7 +97,7 @@ def traits_of(frame: av.VideoFrame) -> list[str]:
     return told
 
 
-def _has_alpha(frame: av.VideoFrame) -> bool:
+def has_alpha(frame: av.VideoFrame) -> bool:
     return any(component.is_alpha for component in frame.format.components) or frame.format.has_palette
 
 
@@ -147,7 +147,7 @@ def has_other_speed(file: File, form: str, track: int) -> bool:
     if not form.startswith("mov"):
         return False
     with open_content(file) as content:
-        for begin, end in _boxes(content, _track(content, track), (b"edts", b"elst")):
+        for begin, end in mp4_boxes(content, track_box(content, track), (b"edts", b"elst")):
             content.seek(begin)
             data = content.read(min(end - begin, MOST))
             length = 20 if data[:1] == b"\1" else 12
@@ -165,13 +165,13 @@ def has_own_colours(file: File, form: str, track: int) -> bool:
         return False
     with open_content(file) as content:
         for kind in (b"dvcC", b"dvvC"):
-            for begin, _ in _boxes(content, _track(content, track), (*DESCRIPTION, kind)):
+            for begin, _ in mp4_boxes(content, track_box(content, track), (*DESCRIPTION, kind)):
                 content.seek(begin)
                 return b"" < content.read(5)[4:] < b"\x10"
     return False
 
 
-def _boxes(content: BinaryIO, span: Span, path: Sequence[bytes]) -> Iterator[Span]:
+def mp4_boxes(content: BinaryIO, span: Span, path: Sequence[bytes]) -> Iterator[Span]:
     """Contents of the boxes of an MP4 that a path of kinds leads to. b'' stands for every kind."""
     start, end = span
     while end - start >= 8:
@@ -185,14 +185,14 @@ def _boxes(content: BinaryIO, span: Span, path: Sequence[bytes]) -> Iterator[Spa
             return
         if path[0] in (b"", kind):
             skipped = SKIPPED.get(path[0], 0)
-            yield from _boxes(content, (begin + skipped, last), path[1:]) if path[1:] else [(begin, last)]
+            yield from mp4_boxes(content, (begin + skipped, last), path[1:]) if path[1:] else [(begin, last)]
         start = last
 
 
-def _track(content: BinaryIO, track: int) -> Span:
+def track_box(content: BinaryIO, track: int) -> Span:
     """Contents of the box of a track; nothing if there is none."""
-    for span in _boxes(content, (0, content.seek(0, io.SEEK_END)), (b"moov", b"trak")):
-        for header, _ in _boxes(content, span, [b"tkhd"]):
+    for span in mp4_boxes(content, (0, content.seek(0, io.SEEK_END)), (b"moov", b"trak")):
+        for header, _ in mp4_boxes(content, span, [b"tkhd"]):
             content.seek(header)
             data = content.read(24)
             place = 20 if data[:1] == b"\1" else 12
@@ -203,7 +203,7 @@ def _track(content: BinaryIO, track: int) -> Span:
 
 def _aperture(content: BinaryIO, track: int, size: tuple[int, int]) -> Margins:
     """Margins around the clean aperture of a track. Its middle is given from the middle of the frame."""
-    for begin, _ in _boxes(content, _track(content, track), (*DESCRIPTION, b"clap")):
+    for begin, _ in mp4_boxes(content, track_box(content, track), (*DESCRIPTION, b"clap")):
         content.seek(begin)
         numbers = struct.unpack(">iIiIiIiI", content.read(32))
         if 0 in numbers[1::2]:

@@ -17,7 +17,7 @@ from ..errors import ClipError, VidmemError
 
 File = Path | bytes
 """Path of a file, or the content of a file that lies inside a larger one."""
-_LOADING = threading.RLock()
+LOADING = threading.RLock()
 """Held while a file of many items is unpacked or indexed, so that the other threads wait and then share the result."""
 
 
@@ -25,8 +25,8 @@ ATTRIBUTES = "._"
 """How the names of files begin that macOS writes beside others where a disk cannot keep their attributes."""
 
 
-_POINTER = "a Git LFS pointer and not the file itself: run git lfs pull"
-_POINTER_START, _POINTER_BYTES = b"version https://git-lfs.github.com/spec/", 1024
+POINTER = "a Git LFS pointer and not the file itself: run git lfs pull"
+POINTER_START, _POINTER_BYTES = b"version https://git-lfs.github.com/spec/", 1024
 
 
 def open_content(file: File) -> BinaryIO:
@@ -43,8 +43,8 @@ def check_file(path: File) -> None:
         raise ClipError("undecodable", "empty file")
     if size < _POINTER_BYTES:
         with open_content(path) as content:
-            if content.read().startswith(_POINTER_START):
-                raise ClipError("missing", _POINTER)
+            if content.read().startswith(POINTER_START):
+                raise ClipError("missing", POINTER)
 
 
 def check_readable(path: Path) -> None:

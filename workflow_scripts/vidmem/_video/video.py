@@ -22,13 +22,13 @@ from .container import (
     UNSEEKABLE,
     BrokenPackets,
     Tail,
-    _has_alpha_track,
-    _raise_unless_damage,
+    has_alpha_track,
     is_untimed,
     main_stream,
     moving_streams,
     open_container,
     packets_of,
+    raise_unless_damage,
     short_text,
     tail_of,
 )
@@ -102,7 +102,7 @@ class Video:
         self._stored = math.nan  # decoding time of the first packet
         self._untimed = is_untimed(self.stream)
         self._seekable = not self._untimed and container.format.name not in UNSEEKABLE
-        self._has_alpha_track = _has_alpha_track(self.stream)
+        self._has_alpha_track = has_alpha_track(self.stream)
         self._grid: tuple[float, float] | None = None  # see shown_at
         self._frames = self._decode()
         first = next(self._frames, None)
@@ -364,10 +364,10 @@ class Video:
         return ticks * self._tick_s - self._origin
 
     def _check_machine(self, error: Exception) -> None:
-        """See _raise_unless_damage. A file that has been found to ask for absurd memory is not decoded for that again."""
+        """See raise_unless_damage. A file that has been found to ask for absurd memory is not decoded for that again."""
         lacks_memory = isinstance(error, av.error.MemoryError)
         if not (lacks_memory and self._asks_too_much):
-            _raise_unless_damage(error, self._file)
+            raise_unless_damage(error, self._file)
         self._asks_too_much |= lacks_memory
 
     def _note(self, error: Exception) -> None:

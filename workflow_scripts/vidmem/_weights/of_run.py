@@ -17,7 +17,7 @@ from typing import Any
 from .._base.store import load_table
 from .._config.audit import sscd_weights
 from ..errors import VidmemError
-from .fetch import _cached
+from .fetch import cached_weights
 from .pinned import DEFAULT, META, WEIGHTS, default_network_hash, named_file_hash, place_in
 
 
@@ -80,7 +80,11 @@ def _kept_hash(config: Mapping[str, Any], results: Path) -> str:
         pinned = [WEIGHTS[name].sha256 for name in (DEFAULT, META) if WEIGHTS[name].sha256.startswith(stated)]
         if pinned:
             return pinned[0]
-        for file in (results / "weights" / DEFAULT, results / "weights" / f"{DEFAULT}-{stated[:8]}", _cached(DEFAULT, stated)):
+        for file in (
+            results / "weights" / DEFAULT,
+            results / "weights" / f"{DEFAULT}-{stated[:8]}",
+            cached_weights(DEFAULT, stated),
+        ):
             if file and (found := default_network_hash(file)).startswith(stated):
                 return found
     return ""

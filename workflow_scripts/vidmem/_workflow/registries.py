@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from .._datasets.layouts import LAYOUTS
-from .._metrics.registry import _aligning_metrics, metrics_of
+from .._metrics.registry import aligning_metrics, metrics_of
 from .._models.families.records import official_families
 from .._models.generation.detector_records import baselines
 
@@ -14,7 +14,7 @@ def registered_names() -> dict[str, list[str]]:
         "content_metrics": [metric.name for metric in metrics_of("content")],
         "region_metrics": [metric.name for metric in metrics_of("regions")],
         "motion_metrics": [metric.name for metric in metrics_of("motion")],
-        "aligning_metrics": _aligning_metrics(),
+        "aligning_metrics": aligning_metrics(),
         "baselines": baselines(),
         "source_kinds": list(LAYOUTS),
         "rooted_kinds": [name for name, layout in LAYOUTS.items() if layout.rooted],

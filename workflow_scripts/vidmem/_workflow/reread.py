@@ -142,24 +142,24 @@ def has_other_pixels(suspects: Mapping[str, tuple[str, bool]], files: Iterable[t
 def _has_transparent_frames(item: Item, wanted: Wanted) -> bool:
     """Whether a video has an alpha track that is used, and that is not opaque throughout."""
     from .._datasets.availability import locate_item
-    from .._datasets.reading import _content_of
+    from .._datasets.reading import content_of
     from .._video.alpha_tracks import is_transparent
     from .._video.pictures import BACKGROUNDS
 
     if wanted._look.transparency in BACKGROUNDS and (item.endings or _may_be_matroska(item.path)):
         with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
             # Without what its list expects, a file is found and not hashed.
-            content = _content_of(item.kind, locate_item(replace(item, expect=()))[0], wanted._look)
+            content = content_of(item.kind, locate_item(replace(item, expect=()))[0], wanted._look)
             return isinstance(content, Path | bytes) and is_transparent(content)
     return False
 
 
 def _is_deep(item: Item) -> bool:
-    from .._datasets.reading import _content_of
+    from .._datasets.reading import content_of
     from .._video.pictures import USUAL, is_deep, open_picture
 
     with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
-        if isinstance(content := _content_of(item.kind, item.place, USUAL), Path | bytes):
+        if isinstance(content := content_of(item.kind, item.place, USUAL), Path | bytes):
             with open_picture(content) as image:
                 return is_deep(image)
     return False
@@ -174,16 +174,16 @@ def corpus_files(corpus: dict, work: Iterable[tuple[dict, Item]]) -> Iterator[tu
 
 def sample_files(name: str, model: dict) -> list[tuple[Item, Wanted]]:
     """Items of a model whose samples were generated elsewhere, each with what is read of it."""
-    from .._datasets.samples import _wanted, list_made
+    from .._datasets.samples import list_made, wanted_of_model
 
-    wanted = _wanted(model)
+    wanted = wanted_of_model(model)
     return [(made.item, wanted) for made in list_made(name, model)]
 
 
 def is_read_otherwise(failures: Failures, files: Iterable[tuple[Item, Wanted]]) -> bool:
     """Whether one of the failed clips gets another status now. A file that has vanished changes nothing."""
     from .._datasets.reading import read_items
-    from .._video.files import _POINTER
+    from .._video.files import POINTER
     from .._video.internal_errors import INTERNAL
 
     for item, wanted in files:
@@ -191,7 +191,7 @@ def is_read_otherwise(failures: Failures, files: Iterable[tuple[Item, Wanted]]) 
         if not item.problem and (status == "undecodable" or reason.startswith(INTERNAL)):
             (now,) = read_items([item], wanted)
             corrected = reason.startswith(MISFILED) and now.reason != reason
-            there = now.status not in ("missing", "gone") or now.reason.startswith(_POINTER)
+            there = now.status not in ("missing", "gone") or now.reason.startswith(POINTER)
             if there and (now.status != status or corrected):
                 return True
     return False

@@ -243,9 +243,9 @@ if __name__ == "__main__":
     for library in sys.argv[2:]:
         __import__(library)
     gc.enable()
-    from .._base.cache import _code  # not above: the process that schedules jobs does without NumPy
+    from .._base.cache import library_hash  # not above: the process that schedules jobs does without NumPy
 
-    _code()  # every job would hash the library again
+    library_hash()  # every job would hash the library again
     if len(os.listdir("/proc/self/task")) == 1:
         serve(socket.socket(fileno=int(sys.argv[1])))
     end_process(0)

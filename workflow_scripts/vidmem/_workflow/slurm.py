@@ -184,10 +184,10 @@ _REPLACED = {
 """Rule that releases did not have -> the rule that it replaces or follows."""
 
 
-def _with_whole_videos(arrays: str | None) -> str | None:
+def with_whole_videos(arrays: str | None) -> str | None:
     """The rules that are submitted as job arrays, with those of whole videos. Profiles of releases do not name them.
 
-    >>> _with_whole_videos("fill_index, compute_flow"), _with_whole_videos(None)
+    >>> with_whole_videos("fill_index, compute_flow"), with_whole_videos(None)
     ('fill_index,compute_flow,flow_videos', None)
     """
     named = (arrays or "").replace(" ", "").split(",")

@@ -6,7 +6,7 @@ import pytest
 
 from refusals import refused
 from vidmem._base.machine.cuda import CHECKED
-from vidmem._base.machine.devices import Device, _hide_unusable_or_full, _try_lock, claim_device, device_of_job, visible_gpus
+from vidmem._base.machine.devices import Device, _try_lock, claim_device, device_of_job, hide_unusable_or_full, visible_gpus
 from vidmem._workflow.gpus import spread
 
 TORCH = """
@@ -93,7 +93,7 @@ def test_a_busy_gpu_works_and_torch_is_asked_once(machine, monkeypatch):
 def test_a_run_is_laid_out_without_a_gpu_that_another_program_fills(machine, monkeypatch, tmp_path, full):
     monkeypatch.chdir(tmp_path)
     machine("13.0", {"7": full, "8": 2**31})
-    assert "GPU 7: less than 1 GiB of its memory is free" in _hide_unusable_or_full()
+    assert "GPU 7: less than 1 GiB of its memory is free" in hide_unusable_or_full()
     assert spread({"run": "r", "gpus": "all"}, lambda: len(visible_gpus())) == 1
     assert claim_device("auto", 1) == Device("cuda", "8")
 
@@ -101,7 +101,7 @@ def test_a_run_is_laid_out_without_a_gpu_that_another_program_fills(machine, mon
 def test_a_gpu_that_a_job_of_another_audit_fills_is_waited_for(machine):
     machine("13.0", {"7": 0})
     held = _try_lock("7")
-    assert (_hide_unusable_or_full(), visible_gpus()) == ("", ["7", "8"])
+    assert (hide_unusable_or_full(), visible_gpus()) == ("", ["7", "8"])
     held.close()
 
 

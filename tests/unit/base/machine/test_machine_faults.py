@@ -14,7 +14,7 @@ import pytest
 import torch
 
 from vidmem._base.machine import faults
-from vidmem._base.machine.devices import _in_order
+from vidmem._base.machine.devices import in_order
 from vidmem._base.machine.faults import MachineError, fault_of, suppress_file_faults, with_patience
 from vidmem.errors import ClipError, VidmemError
 
@@ -102,7 +102,7 @@ def test_work_that_only_fits_alone_goes_on_in_one_thread():
             raise MemoryError
         return number
 
-    assert [*_in_order(work, range(40), 8)] == [*range(40)]
+    assert [*in_order(work, range(40), 8)] == [*range(40)]
 
 
 @pytest.mark.parametrize("most", [0, 1, 3])
@@ -116,7 +116,7 @@ def test_work_goes_on_when_no_further_thread_starts(monkeypatch, most):
         start(thread)
 
     monkeypatch.setattr(threading.Thread, "start", limited)
-    assert [*_in_order(lambda number: threading.Event().wait(0.002) or number, range(20), 8)] == [*range(20)]
+    assert [*in_order(lambda number: threading.Event().wait(0.002) or number, range(20), 8)] == [*range(20)]
 
 
 BROAD = re.compile(r"\b(Exception|OSError|RuntimeError|MemoryError|FFmpegError|FAULTS|cv2\.error|ArrowException)\b")

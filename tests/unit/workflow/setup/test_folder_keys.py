@@ -12,7 +12,7 @@ from trainer_folders import POINTER, animated, fill, grid, pan, view
 from vidmem._config.schema import complete_config
 from vidmem._datasets.listing import list_source
 from vidmem._datasets.samples import list_made
-from vidmem._workflow.setup.folder_audit import _audit_of, _completed, write_audit
+from vidmem._workflow.setup.folder_audit import audit_of, completed_config, write_audit
 from vidmem._workflow.setup.inventory import inventory
 from vidmem._workflow.setup.sides import add_keys, settle
 
@@ -148,6 +148,6 @@ def test_options_become_keys_and_stay(tmp_path, schema):
 
 def test_a_scan_is_configured_as_the_workflow_would_do_it(tmp_path, schema):
     fill(tmp_path, {"t/a.png": view(0), "m/b.png": view(1)})
-    settings = _audit_of({"training": {"path": "t"}, "generated": {"path": "m"}})
-    assert _completed(settings | {"shards": 2}) == complete_config(settings, schema)
-    refused(lambda: _completed(settings | {"descriptors": {"preset": "nothing"}}), "descriptors.preset")
+    settings = audit_of({"training": {"path": "t"}, "generated": {"path": "m"}})
+    assert completed_config(settings | {"shards": 2}) == complete_config(settings, schema)
+    refused(lambda: completed_config(settings | {"descriptors": {"preset": "nothing"}}), "descriptors.preset")

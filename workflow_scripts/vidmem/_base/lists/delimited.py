@@ -131,13 +131,13 @@ def _rows(path: Path, header: Header, columns: Sequence[str], own: bool) -> Rows
             row = line[0], {name: text_of(cells[place]) if place < len(cells) else "" for name, place in places}
             if total:
                 yield total
-            total = row if _is_total(cells) else None
+            total = row if is_total(cells) else None
             if not total:
                 yield row
     faults.check(path)
 
 
-def _is_total(cells: Sequence[str]) -> bool:
+def is_total(cells: Sequence[str]) -> bool:
     """Whether a row says `Total` and has only numbers behind it. Only the last row of a table is left out for that."""
     told = [cell for cell in cells if cell.strip()]
     return len(told) > 1 and bool(SUM.fullmatch(told[0].strip())) and all(map(AMOUNT.fullmatch, told[1:]))

@@ -38,13 +38,13 @@ TOLD = 10
 """Problems of a list that a message names; it counts the others."""
 VALUE = re.compile(r"\.\w{2,5}$|^\d")
 """What only a row has: the ending of a file, or a number."""
-_FURTHER = {
+FURTHER_NAMES = {
     "path": "video_path|image_path|media_path|file_path|img_path|filepath|video_file|image_file|video_name|image_name|img",
     "caption": "captions|prompts|cap|sentence|prompt_en|text_prompt|positive_prompt|video_caption|image_caption|"
     "dense_caption|long_caption|short_caption",
 }
 """Column -> names that trainers and data sets give it. They count only in a list that has none of its usual names."""
-_FURTHER["prompt"] = _FURTHER["caption"]
+FURTHER_NAMES["prompt"] = FURTHER_NAMES["caption"]
 
 
 def cell_text(value: object, where: str) -> str:
@@ -80,7 +80,7 @@ def caption_text(value: object, where: str) -> tuple[str, str]:
         VidmemError: see cell_text.
     """
     if isinstance(value, str):
-        value = _listed(value) if value[:1] == "[" and value[-1:] == "]" else value
+        value = texts_of_cell(value) if value[:1] == "[" and value[-1:] == "]" else value
     if isinstance(value, dict):
         raise VidmemError("a text or a list of texts", "an object", where)
     if not isinstance(value, list):
@@ -88,7 +88,7 @@ def caption_text(value: object, where: str) -> tuple[str, str]:
     return first_caption([cell_text(one, where) for one in value])
 
 
-def _listed(text: str) -> str | list[str]:
+def texts_of_cell(text: str) -> str | list[str]:
     """The texts of a list that is written in one cell; any other text as it is."""
     if not LIST.fullmatch(text):
         return text
@@ -280,9 +280,9 @@ def each_made(rows: Iterable[Row], make: Callable[[Row], Made], path: Path | str
     faults.check(path)
 
 
-def _widened(names: Sequence[str], wanted: Sequence[str]) -> list[str]:
+def widened_columns(names: Sequence[str], wanted: Sequence[str]) -> list[str]:
     """Wanted columns, with their further names where a list needs them."""
-    further = [_FURTHER.get(choice.split("|")[0]) for choice in wanted]
+    further = [FURTHER_NAMES.get(choice.split("|")[0]) for choice in wanted]
     return [
         f"{choice}|{more}" if more and not find_columns(names, [choice]) else choice for choice, more in zip(wanted, further)
     ]
@@ -323,8 +323,8 @@ def count_columns(names: Sequence[str], required: Sequence[str], optional: Seque
 
     A line with a single known name beside a file or a number is a row, such as `a.mp4,video`.
     """
-    required = _widened(names, required)
-    found = find_columns(names, [*required, *_widened(names, optional)])
+    required = widened_columns(names, required)
+    found = find_columns(names, [*required, *widened_columns(names, optional)])
     is_row = len(found) == 1 and any(map(VALUE.search, names))
     return 0 if is_row or absent_columns(names, required) else len(found)
 

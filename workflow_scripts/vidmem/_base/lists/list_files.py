@@ -17,7 +17,6 @@ from ..file_faults import file_fault
 from ..machine.faults import raise_if_machine_fault
 from .delimited import CELL, Fits, Rows, encoding_of, find_header, named_errors, read_table
 from .list_cells import (
-    _widened,
     absent_columns,
     caption_text,
     cell_text,
@@ -27,6 +26,7 @@ from .list_cells import (
     header_hint,
     misspelt_columns,
     own_text,
+    widened_columns,
 )
 from .workbooks import WORKBOOKS, read_workbook
 
@@ -70,7 +70,7 @@ def read_list(
     """
     path, known = Path(path), [*required, *optional]
     names, rows = open_list(path, lambda names: count_columns(names, required, optional), own_reader(path, delimiter))
-    usual, known = known, _widened(names, known)
+    usual, known = known, widened_columns(names, known)
     columns = find_columns(names, known)
     twice = len(columns) < sum(map(names.count, columns.values()))
     if twice or absent_columns(names, known[: len(required)]) or misspelt_columns(names, columns, usual):

@@ -13,7 +13,7 @@ from typing import Any
 from ...errors import VidmemError
 from ..machine.faults import raise_if_machine_fault
 from ..unpacking import member_blocks
-from .delimited import ABOVE, Fits, Rows, _is_total
+from .delimited import ABOVE, Fits, Rows, is_total
 
 WORKBOOKS = (".xlsx", ".xlsm")
 MAX_SHEET_BYTES, MAX_OTHER_BYTES = 10**9, 2 * 10**8
@@ -38,7 +38,7 @@ def _check_parts(path: Path) -> None:
 
 
 @contextmanager
-def _opened(path: Path, values: bool = True) -> Iterator[Any]:
+def open_sheet(path: Path, values: bool = True) -> Iterator[Any]:
     import openpyxl
 
     try:
@@ -68,7 +68,7 @@ def read_workbook(path: Path, fits: Fits | None = None) -> tuple[list[str], Call
         VidmemError: a damaged file, several such sheets, or a formula whose value was never saved.
     """
     headers = {}
-    with _opened(path) as book:
+    with open_sheet(path) as book:
         for sheet in (sheet for sheet in book.worksheets if sheet.sheet_state == "visible"):
             lines = enumerate(map(_texts, islice(sheet.iter_rows(values_only=True), ABOVE)), 1)
             if found := [(fits(names) if fits else 0, -line, names) for line, names in lines if any(names)]:
@@ -86,7 +86,7 @@ def read_workbook(path: Path, fits: Fits | None = None) -> tuple[list[str], Call
 def _rows(path: Path, title: str, first: int, places: dict[str, int]) -> Rows:
     """The rows from a line on, without empty ones and without a last row of totals."""
     found, total = [], False
-    with _opened(path) as book, _opened(path, values=False) as written:
+    with open_sheet(path) as book, open_sheet(path, values=False) as written:
         rows = zip(book[title].iter_rows(min_row=first), written[title].iter_rows(min_row=first))
         for line, (cells, formulas) in enumerate(rows, first):
             values = [cell.value for cell in cells]
@@ -97,6 +97,6 @@ def _rows(path: Path, title: str, first: int, places: dict[str, int]) -> Rows:
                     hint = "open the workbook in a spreadsheet and save it"
                     raise VidmemError(f"a value of {name}", "a formula without one", f"{path}, line {line}", hint)
             if any(_texts(values)):
-                total = _is_total(_texts(values))
+                total = is_total(_texts(values))
                 found.append((line, {name: values[place] if place < len(values) else None for name, place in places.items()}))
     yield from found[:-1] if total else found

@@ -61,7 +61,7 @@ def claim_device(wanted: str, gpus_given: int, wait_s: float = math.inf) -> Devi
     """Choose the device of this job and hide the other GPUs from it.
 
     Args:
-        wanted: 'auto', 'cpu' or 'cuda'. 'mps' gives the CPU here; see _claim_for_generation.
+        wanted: 'auto', 'cpu' or 'cuda'. 'mps' gives the CPU here; see claim_for_generation.
         gpus_given: GPUs the scheduler granted (snakemake.resources.gpu).
         wait_s: longest wait for a free GPU, in seconds.
 
@@ -87,7 +87,7 @@ def claim_device(wanted: str, gpus_given: int, wait_s: float = math.inf) -> Devi
     return Device("cuda", gpu)
 
 
-def _claim_for_generation(wanted: str, gpus_given: int) -> Device:
+def claim_for_generation(wanted: str, gpus_given: int) -> Device:
     """See claim_device. Only generation takes the GPU of a Mac, which lacks the float64 of the other stages."""
     if wanted != "mps":
         return claim_device(wanted, gpus_given)
@@ -134,7 +134,7 @@ def device_of_job(wanted: str, gpus_given: int) -> str:
     return torch_device(claim_device(wanted, gpus_given)) if gpus_given else "cpu"
 
 
-def _in_order(work: Callable[[_Item], _Value], items: Iterable[_Item], threads: int) -> Iterator[_Value]:
+def in_order(work: Callable[[_Item], _Value], items: Iterable[_Item], threads: int) -> Iterator[_Value]:
     """What `map` gives, computed by some threads. They use the caller's cache, and run at most two items each ahead of it.
 
     Decoders, OpenCV and the network release Python's lock, so threads fill the cores. If memory, open files or threads run
@@ -143,7 +143,7 @@ def _in_order(work: Callable[[_Item], _Value], items: Iterable[_Item], threads: 
     Raises:
         MachineError: the shortage lasts with one thread, or the machine has another fault.
 
-    >>> list(_in_order(abs, range(-3, 3), threads=2))
+    >>> list(in_order(abs, range(-3, 3), threads=2))
     [3, 2, 1, 0, 1, 2]
     """
     left: Iterator[_Item] | None = iter(items)
@@ -158,7 +158,7 @@ def _in_order(work: Callable[[_Item], _Value], items: Iterable[_Item], threads: 
 def _until_shortage(
     work: Callable[[_Item], _Value], items: Iterator[_Item], threads: int
 ) -> Generator[_Value, None, Iterator[_Item] | None]:
-    """Yield the values of _in_order until something runs short. Return the items without a value; None if all have one."""
+    """Yield the values of in_order until something runs short. Return the items without a value; None if all have one."""
     pool = ThreadPoolExecutor(threads)
     ended = threading.Event()
     begun = deque[_Item]()
@@ -189,8 +189,8 @@ def _until_shortage(
         pool.shutdown(wait=False, cancel_futures=True)
 
 
-def _while_awaited(items: Iterable[_Item]) -> Iterator[_Item]:
-    """The steps of long work. In a thread of _in_order, they raise KeyboardInterrupt once its caller has stopped."""
+def while_awaited(items: Iterable[_Item]) -> Iterator[_Item]:
+    """The steps of long work. In a thread of in_order, they raise KeyboardInterrupt once its caller has stopped."""
     for item in items:
         if (ended := _ENDED.get()) and ended.is_set():
             raise KeyboardInterrupt
@@ -206,7 +206,7 @@ def check_precision(pipeline: str, dtype: str, device: str) -> None:
         raise VidmemError(f"float32, all that {pipeline} computes in", dtype, where, "dtype: float32")
 
 
-def _hide_unusable_or_full() -> str:
+def hide_unusable_or_full() -> str:
     """At the start of a run, hide the GPUs on which torch cannot compute or that other programs fill; see hide_unusable."""
     from .cuda import hide_unusable
 

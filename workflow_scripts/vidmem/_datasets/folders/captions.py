@@ -17,9 +17,9 @@ from typing import Any, NamedTuple
 
 from ..._base.file_faults import file_fault
 from ..._base.lists.caption_text import LONGEST, decode_caption, decode_text, no_caption
-from ..._base.lists.list_cells import _FURTHER, find_columns, first_caption
+from ..._base.lists.list_cells import FURTHER_NAMES, find_columns, first_caption
 from ..._base.machine.faults import suppress_file_faults
-from ..._video.files import _POINTER, _POINTER_START, Entry, File, check_file, open_content
+from ..._video.files import POINTER, POINTER_START, Entry, File, check_file, open_content
 from ..._video.headers import embedded_prompt
 from ...errors import ClipError, VidmemError
 from .guesses import spread
@@ -35,8 +35,8 @@ _TEXTS = (".txt", ".caption")
 _MANY, _PROBED = 200, 16
 """If a folder has more than _MANY images, and _PROBED of them have no prompt in their metadata, the others are not opened."""
 ENDINGS = (".csv", ".tsv", ".json", ".jsonl", ".parquet", ".xlsx")
-FILES = f"file_name|video_file_name|image_file_name|video|image|path|filename|file|{_FURTHER['path']}|videoid|video_id|vid"
-CAPTIONS = f"caption|text|prompt|{_FURTHER['caption']}|txt|tags"
+FILES = f"file_name|video_file_name|image_file_name|video|image|path|filename|file|{FURTHER_NAMES['path']}|videoid|video_id|vid"
+CAPTIONS = f"caption|text|prompt|{FURTHER_NAMES['caption']}|txt|tags"
 """Columns of such a list, by the names that trainers and data sets give them."""
 PATH_LISTS, PROMPT_LISTS = ("videos.txt", "video.txt", "images.txt", "image.txt"), ("prompts.txt", "prompt.txt", "captions.txt")
 """Two texts whose lines belong together, as the trainers of CogVideoX and finetrainers read them."""
@@ -195,7 +195,7 @@ class CaptionLists:
         return alike[0] if len(alike) == 1 else None
 
 
-class _Caption(NamedTuple):
+class Caption(NamedTuple):
     """A caption, what was noticed of it, and the convention by which it was found; see Item._read_as."""
 
     text: str = ""
@@ -239,46 +239,46 @@ class FolderCaptions:
         """Caption of a file, and what was noticed of it."""
         return self._of(path)[:2]
 
-    def _of(self, path: Path, preview: Path | None = None) -> _Caption:
+    def _of(self, path: Path, preview: Path | None = None) -> Caption:
         """Caption of an image or a video. The prompt in the metadata of a video's preview is that of the video."""
         if self.how == "filename":
-            return _Caption(*decode_caption(os.fsencode(path.stem.replace("_", " "))))
+            return Caption(*decode_caption(os.fsencode(path.stem.replace("_", " "))))
         if beside := self._text_beside(path):
             return self._read(beside, beside.with_suffix("") == path.with_suffix("") and beside.suffix.lower() == ".txt")
         if listed := self.listed.get(key_of(path)):
-            return _Caption(*first_caption(listed), "metadata")
+            return Caption(*first_caption(listed), "metadata")
         if path in self._stated:
             return self._stated[path]
         image = preview or path
         if image.suffix.lower() in (".png", ".webp") and self._has_prompts(image.parent) and (prompt := self._embedded(image)):
-            return _Caption(prompt, "", "embedded_prompts")
-        return _Caption("", no_caption(self._lists.fault), "caption_lists" * bool(self._lists.fault))
+            return Caption(prompt, "", "embedded_prompts")
+        return Caption("", no_caption(self._lists.fault), "caption_lists" * bool(self._lists.fault))
 
-    def _of_side_file(self, path: Path) -> _Caption:
+    def _of_side_file(self, path: Path) -> Caption:
         """The caption that the row of a side file has always had. It enters the digest of a shard."""
         if self.how == "filename":
             return self._of(path)
         beside = self.texts.get(path.with_suffix(""))
         if beside and beside != path and beside.suffix.lower() == ".txt":
-            return _Caption(*first_line(*self._read(beside, True)[:2]))
-        return _Caption(*first_caption(self.listed.get(key_of(path), [])))
+            return Caption(*first_line(*self._read(beside, True)[:2]))
+        return Caption(*first_caption(self.listed.get(key_of(path), [])))
 
     def _has_own(self, path: Path) -> bool:
         """Whether somebody wrote a caption for this very file."""
         return bool(self._text_beside(path) or key_of(path) in self.listed or path in self._stated)
 
-    def _of_frames(self, folder: Path, first: Path) -> _Caption:
+    def _of_frames(self, folder: Path, first: Path) -> Caption:
         """Caption of a folder of frames: a text of its name, a line of a list, or the only text in it."""
         if self.how == "filename":
-            return _Caption(*decode_caption(os.fsencode(folder.name.replace("_", " "))))
+            return Caption(*decode_caption(os.fsencode(folder.name.replace("_", " "))))
         inside = self._texts_in.get(folder, [])
-        listed = self._stated.get(folder) or _Caption(*first_caption(self.listed.get(key_of(folder), [])))
+        listed = self._stated.get(folder) or Caption(*first_caption(self.listed.get(key_of(folder), [])))
         if beside := self.texts.get(folder) or (inside[0] if len(inside) == 1 and not listed.text else None):
             self.files.add(beside)
             return self._read(beside, True)
         if not listed.text and (described := folder.parent / f"{folder.name}.json") in self._objects:
             with suppress(ClipError):
-                listed = _Caption(*first_caption(stated_caption(json_of(self._content(described)))))
+                listed = Caption(*first_caption(stated_caption(json_of(self._content(described)))))
             self.files |= {described} if listed.text else set()
         return listed if listed.text else self._of(first)
 
@@ -286,11 +286,11 @@ class FolderCaptions:
     def _objects(self) -> set[Path]:
         return {path for path in self._all if path.suffix == ".json"}
 
-    def _of_array(self, path: Path) -> _Caption:
+    def _of_array(self, path: Path) -> Caption:
         """Caption of all items of an array, from a text beside it."""
         if beside := self._text_beside(path):
             self.files.add(beside)
-        return self._read(beside, True) if beside else self._of(path) if self.how == "filename" else _Caption()
+        return self._read(beside, True) if beside else self._of(path) if self.how == "filename" else Caption()
 
     @cached_property
     def _texts_in(self) -> Mapping[Path, list[Path]]:
@@ -306,7 +306,7 @@ class FolderCaptions:
         found = self.texts.get(path.with_suffix("")) or self.texts.get(path)  # a.txt, or a.png.txt
         return None if found == path else found
 
-    def _read(self, path: Path, usual: bool) -> _Caption:
+    def _read(self, path: Path, usual: bool) -> Caption:
         """The caption in a text. A `usual` one is the .txt of a file's stem."""
         read_as, member = (
             "" if usual else "caption_files",
@@ -319,15 +319,15 @@ class FolderCaptions:
                 raise ClipError("skipped", f"its text has more than {LONGEST:,} bytes")
             data = content if isinstance(content := self._content(path), bytes) else path.read_bytes()
         except ClipError as error:
-            return _Caption("", no_caption(error.reason), read_as)
-        if data.startswith(_POINTER_START):
-            return _Caption("", no_caption(f"its text is {_POINTER}"), "caption_files")
+            return Caption("", no_caption(error.reason), read_as)
+        if data.startswith(POINTER_START):
+            return Caption("", no_caption(f"its text is {POINTER}"), "caption_files")
         text, noticed = decode_caption(data)
         if self._whole and "\n" in text:
-            return _Caption(text, noticed, "caption_lines")
-        return _Caption(*first_line(text, noticed), read_as)
+            return Caption(text, noticed, "caption_lines")
+        return Caption(*first_line(text, noticed), read_as)
 
-    def _stated_elsewhere(self) -> dict[Path, _Caption]:
+    def _stated_elsewhere(self) -> dict[Path, Caption]:
         """Captions of the files and folders that have no text beside them: from a .json of their name, or from other lists."""
         bare = [path for path in self._footage if not self._text_beside(path) and key_of(path) not in self.listed]
         # a.json and a.info.json belong to a.mp4, and are no lists.
@@ -339,13 +339,13 @@ class FolderCaptions:
         for path in (path for path in bare if path.with_suffix("") in objects):
             with suppress(ClipError):
                 if texts := stated_caption(json_of(self._content(beside := objects[path.with_suffix("")]))):
-                    found[path] = _Caption(*first_caption(texts), "caption_files")
+                    found[path] = Caption(*first_caption(texts), "caption_files")
                     self.files.add(beside)
         folders = {path.parent for path in bare}
         root = self._tree.root if self._tree else min(folders, default=Path())
         self._lists = CaptionLists(root, others, [*(path for path in bare if path not in found), *folders], self._content)
         self.files |= self._lists.used
-        return found | {path: _Caption(*first_caption(texts), "caption_lists") for path, texts in self._lists.captions.items()}
+        return found | {path: Caption(*first_caption(texts), "caption_lists") for path, texts in self._lists.captions.items()}
 
     @cached_property
     def _images_in(self) -> Mapping[Path, list[Path]]:

@@ -27,7 +27,7 @@ from ..formats.media_tables import MediaTables
 from ..item import IMAGE_SUFFIXES, USUAL_IMAGES, USUAL_VIDEOS, VIDEO_SUFFIXES, Item, Place, make_item, readable
 from ..places import ARRAY, FRAMES, numbered, parse_part, part_text
 from ..segments import FolderSegments
-from .captions import FolderCaptions, _Caption
+from .captions import Caption, FolderCaptions
 from .guesses import Guesses, spread
 from .tree import (
     ARRAYS,
@@ -169,7 +169,7 @@ class Folder:
             if entry.path in made:
                 yield made[entry.path]
             elif entry.path in self._batches and not entry.problem:
-                yield from self._of_arrays(entry, captions.get(entry.path, _Caption()))
+                yield from self._of_arrays(entry, captions.get(entry.path, Caption()))
             elif entry.path in self._tables.paths:
                 yield from self._tables.items(entry.path)
             elif entry.path in self._episodes.items and entry.path not in self._masks:
@@ -194,7 +194,7 @@ class Folder:
                 item = replace(item, caption=whole.caption, noticed=whole.noticed, _read_as=whole._read_as + item._read_as)
             yield item
 
-    def _item(self, path: Path, name: str, place: Place, caption: _Caption, *read_as: str, **about: Any) -> Item:
+    def _item(self, path: Path, name: str, place: Place, caption: Caption, *read_as: str, **about: Any) -> Item:
         """An item that lies at a path, or that has the path as its folder of frames."""
         copies, words = (1, "") if about.get("problem") else self._repeats.get(path.parent, (1, ""))
         named = bool(words) and not caption.text and not caption.noticed and self.captions.how == "sidecar"
@@ -206,7 +206,7 @@ class Folder:
     def _of_file(self, entry: Entry) -> Item:
         path, problem = entry.path, entry.problem or self._problem_of(entry.path)
         if entry.status == "skipped":
-            caption = _Caption()
+            caption = Caption()
         else:
             caption = self.captions._of_side_file(path) if problem else self.captions._of(path, self._preview_of.get(path))
         mark = "unread_files" if problem.startswith(UNREAD) else "side_files" if problem in (HIDDEN, MASK) else ""
@@ -347,7 +347,7 @@ class Folder:
             return NONE
         return SMOOTH if self.sequences == "always" else continuity(items, frame) if items >= FEWEST else NONE
 
-    def _of_arrays(self, entry: Entry, caption: _Caption) -> Iterator[Item]:
+    def _of_arrays(self, entry: Entry, caption: Caption) -> Iterator[Item]:
         path, batches = entry.path, self._batches[entry.path]
         if isinstance(batches, dict) or not batches:
             yield self._of_file(Entry(path, batches["problem"], batches["status"]) if isinstance(batches, dict) else entry)

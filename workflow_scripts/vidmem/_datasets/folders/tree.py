@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from ..._base.machine.faults import suppress_file_faults
-from ..._video.files import _POINTER, _POINTER_START, ATTRIBUTES, Entry, File, check_file, open_content, walk_folder
+from ..._video.files import ATTRIBUTES, POINTER, POINTER_START, Entry, File, check_file, open_content, walk_folder
 from ...errors import ClipError, VidmemError
 from ..formats.cells import holds_media
 from ..item import Place
@@ -267,8 +267,8 @@ def why_unread(tree: Tree, path: Path, stems: Container[Path]) -> str:
         if tree.is_member(path) or path.is_file():  # opening a pipe would wait for ever
             with open_content(tree.content(path, START_BYTES)) as content:
                 start = content.read(START_BYTES)
-            if ending == ".parquet" and start.startswith(_POINTER_START):
-                return _POINTER
+            if ending == ".parquet" and start.startswith(POINTER_START):
+                return POINTER
             if ending == ".parquet" and _holds_bytes(tree, path):
                 if tree.is_member(path):
                     return "a table inside an archive: unpack the archive"
@@ -320,13 +320,13 @@ def masks_among(tree: Tree, footage: Sequence[Path], guesses: Guesses) -> set[Pa
 
     def is_mask(path: Path) -> bool:
         place = tree.place(path)
-        return guesses.of(f"mask {place.part}", [place.file], lambda: _looks_like_mask(place))
+        return guesses.of(f"mask {place.part}", [place.file], lambda: looks_like_mask(place))
 
     chosen = (paths if all(map(is_mask, spread(paths, PROBED))) else filter(is_mask, paths) for paths in named.values())
     return {path for paths in chosen for path in paths}
 
 
-def _looks_like_mask(place: Place) -> bool:
+def looks_like_mask(place: Place) -> bool:
     """Whether an image is grey and mostly black or white, or has no more than 16 colours."""
     import numpy as np
 

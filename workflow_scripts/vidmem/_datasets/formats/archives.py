@@ -20,7 +20,7 @@ from typing import IO, Any, NamedTuple
 
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.unpacking import file_blocks, joined, member_blocks
-from ..._video.files import _LOADING, check_file, state_of
+from ..._video.files import LOADING, check_file, state_of
 from ...errors import ClipError
 from ..item import readable
 
@@ -174,7 +174,7 @@ def open_archive(path: Path, most_gb: float = math.inf) -> Archive:
         ClipError: it is not there, is no archive, has too many members, or unpacks to more than `most_gb` gigabytes.
     """
     check_file(path)
-    with _LOADING:
+    with LOADING:
         return _listed(path, most_gb)
 
 

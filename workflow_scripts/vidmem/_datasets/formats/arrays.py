@@ -18,7 +18,7 @@ from numpy.lib import format as npy
 
 from ..._base.machine.faults import raise_if_machine_fault, suppress_file_faults
 from ..._base.unpacking import joined, member_blocks
-from ..._video.files import _LOADING, check_file, state_of
+from ..._video.files import LOADING, check_file, state_of
 from ..._video.pictures import MAX_FRAME_PIXELS, MAX_IMAGE_PIXELS, check_size, strips
 from ...errors import ClipError
 from ..folders.guesses import spread
@@ -169,7 +169,7 @@ def _range_of(array: np.ndarray) -> tuple[int, int] | None:
 def open_array(path: Path, key: str) -> np.ndarray:
     """An array of pixels as [items, frames, H, W, channels], mapped from its file. Raises ClipError if there is none."""
     check_file(path)
-    with _LOADING, suppress_file_faults(*FAULTS, KeyError):
+    with LOADING, suppress_file_faults(*FAULTS, KeyError):
         if (found := _open_array(path, key, state_of(path))) is not None:
             return found
     raise ClipError("undecodable", "a damaged array")

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from ..._base.machine.faults import raise_if_machine_fault
-from ..._video.files import _LOADING, check_file, state_of
+from ..._video.files import LOADING, check_file, state_of
 from ..._video.headers import is_animated
 from ...errors import ClipError
 
@@ -143,7 +143,7 @@ def _group_starts(path: Path, state: tuple[int, ...]) -> list[int]:
 def _cells(path: Path, state: tuple[int, ...], group: int, column: str) -> Any:
     """A column of a row group as an Arrow array. The latest arrays stay in memory."""
     key = path, state, group, column
-    with _LOADING:
+    with LOADING:
         if key not in _kept:
             size = sum(cells.get_total_buffer_size() for cells in _kept.values())
             while size > KEPT_BYTES:

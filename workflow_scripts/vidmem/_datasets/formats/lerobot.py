@@ -21,7 +21,7 @@ from ..._compat.part_ids import PartIds
 from ...errors import ClipError, VidmemError
 from ..folders.captions import json_of
 from ..folders.tree import UNREAD, Tree
-from ..item import Item, _scene_of, make_item, place_inside, readable
+from ..item import Item, make_item, place_inside, readable, scene_of
 from ..places import CELL_FRAMES, Episode, part_text
 from .cells import PARQUET, open_table
 
@@ -231,7 +231,7 @@ class Episodes:
             self._source,
             readable(self._tree.name(path) + suffix),
             str(path),
-            scene=_scene_of(self._source, example),
+            scene=scene_of(self._source, example),
             example=example,
             role=camera,
             episode=Episode(str(dataset.root), number),

@@ -12,8 +12,8 @@ from ..._base.lists.list_cells import caption_text, cell_text, find_columns
 from ...errors import ClipError
 from ..folders.captions import CAPTIONS, LISTS
 from ..folders.guesses import Guesses
-from ..folders.tree import UNREAD, Tree, _looks_like_mask
-from ..item import Item, Place, _scene_of, make_item, readable
+from ..folders.tree import UNREAD, Tree, looks_like_mask
+from ..item import Item, Place, make_item, readable, scene_of
 from ..places import CELL, Row, part_text
 from .cells import PARQUET, Address, files_in, media_columns, open_table, values_of
 
@@ -94,7 +94,7 @@ class MediaTables:
                 part=part_text(CELL, column.has_videos, row, address),
                 caption="" if self._source["captions"] == "none" else caption or label,
                 noticed=noticed,
-                scene=_scene_of(self._source, example) if role else "",
+                scene=scene_of(self._source, example) if role else "",
                 example=example,
                 role=role,
                 label=label,
@@ -142,7 +142,7 @@ def _survey(path: Path) -> dict[str, Any]:
                     cells = enumerate(values_of(table, name))
                     files = [(row, address) for row, value in cells for address, _ in files_in(value, [name])]
                 first = Place(str(path), part_text(CELL, has_videos, *(files[0] if files else (0, [name]))))
-                columns.append(Column(name, has_videos, bool(MASK_COLUMN.search(name)) and _looks_like_mask(first), files))
+                columns.append(Column(name, has_videos, bool(MASK_COLUMN.search(name)) and looks_like_mask(first), files))
     except ClipError as error:
         # A damaged list of captions hides no image.
         return {} if path.name.lower() in LISTS else {"problem": error.reason, "status": error.status}

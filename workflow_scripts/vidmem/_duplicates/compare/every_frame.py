@@ -18,7 +18,7 @@ from ..._align.in_space import (
     distances,
 )
 from ..._align.in_time import LAG_S, SEGMENT_S
-from ..._verify.copies import Moment, Pair, _band, _on_grid
+from ..._verify.copies import Moment, Pair, band_pass, on_grid
 
 MAX_WINDOWS = 6
 """Windows of twice SEGMENT_S that are spread over a long segment."""
@@ -84,9 +84,9 @@ def _neighbourhoods(pair: Pair, frames: range, shown_at: Callable[[int], int]) -
         own = Moment(sample, centre, SEGMENT_S, frames)
         low, high = np.clip(sorted((shown_at(own.span[0] - lag), shown_at(own.span[-1] + lag))), 0, source.frames - 1).tolist()
         other = Moment(source, low, (high + 1 - low) / source.fps, range(low, high + 1))
-        greys = _on_grid(own, pair.sample.image, np.eye(2, 3)), _on_grid(other, pair.sample.image, pair.overlay.warp)
+        greys = on_grid(own, pair.sample.image, np.eye(2, 3)), on_grid(other, pair.sample.image, pair.overlay.warp)
         inside = (pair.overlay.inside & ~_near_bars(greys[0]) & ~_near_bars(greys[1]))[::2, ::2]
-        mine, theirs = (_band(grey, DETAIL_SIGMAS) * inside for grey in greys)
+        mine, theirs = (band_pass(grey, DETAIL_SIGMAS) * inside for grey in greys)
         theirs *= np.clip((np.abs(mine).mean() + 1e-3) / (np.abs(theirs).mean() + 1e-3), 0.5, 2)
         for number in own.span:
             near = np.arange(number - lag, number + lag + 1)

@@ -16,10 +16,10 @@ from ..._align.in_space import (
     MIN_INLIERS,
     Image,
     Overlay,
-    _by_boxes,
-    _closeness,
-    _polished,
+    closeness_of,
     overlay,
+    overlay_by_boxes,
+    polish_overlay,
 )
 from ..._verify.copies import EXACT_CORRELATION, MAX_DIFFERING
 from ..._video.keyframes import BAR, EDGE, without_bars
@@ -114,7 +114,7 @@ class View(Overlay):
     @property
     def closeness(self) -> float:
         """Its correlation, which counts less if the frames share under half of the sample."""
-        return _closeness(self)
+        return closeness_of(self)
 
     def swapped(self) -> View:
         """The same, with the sample under the source."""
@@ -122,14 +122,14 @@ class View(Overlay):
 
     def polished(self) -> View:
         """The view after small moves, if they bring the frames closer."""
-        return max(self, View.of(_polished(self)), key=_closeness)
+        return max(self, View.of(polish_overlay(self)), key=closeness_of)
 
 
 def usual_views(one: Image, other: Image) -> Iterator[View]:
     """One whole frame on the other, and their pictures between bars on each other; each plain and mirrored."""
     for boxes in dict.fromkeys([(FRAME, FRAME), (without_bars(one.pixels), without_bars(other.pixels))]):
         for mirrored in (False, True):
-            yield View.of(_by_boxes(one, other, *boxes, mirrored))
+            yield View.of(overlay_by_boxes(one, other, *boxes, mirrored))
 
 
 def closest_view(one: Image, other: Image) -> View:
@@ -139,13 +139,13 @@ def closest_view(one: Image, other: Image) -> View:
         if view.correlation >= EXACT_CORRELATION:
             return view
         usual.append(view)
-    found = max(usual, key=_closeness)
+    found = max(usual, key=closeness_of)
     if found.correlation >= EQUAL_CORRELATION:
         return found
-    found = max(found, View.of(overlay(one, other)), key=_closeness)
+    found = max(found, View.of(overlay(one, other)), key=closeness_of)
     if found.inliers < MIN_INLIERS and found.correlation < MIN_CORRELATION:
         _, box, mirrored = max(_places_of_centre(one, other))
-        found = max(found, View.of(_by_boxes(one, other, CENTRE, box, mirrored)), key=_closeness)
+        found = max(found, View.of(overlay_by_boxes(one, other, CENTRE, box, mirrored)), key=closeness_of)
     return found.polished()
 
 

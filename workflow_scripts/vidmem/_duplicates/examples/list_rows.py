@@ -15,8 +15,8 @@ from typing import Any, NamedTuple, Protocol
 
 from ..._base.lists.caption_text import MARKS
 from ..._base.lists.delimited import ABOVE, CELL, SEPARATORS
-from ..._base.lists.list_cells import _listed, find_columns, unguarded_text
-from ..._base.lists.workbooks import WORKBOOKS, _opened
+from ..._base.lists.list_cells import find_columns, texts_of_cell, unguarded_text
+from ..._base.lists.workbooks import WORKBOOKS, open_sheet
 from ..._datasets.folders.captions import FILES
 from ..._datasets.folders.set_files import is_footage
 from .annotations import COLUMN, DIGEST, digest_of
@@ -276,7 +276,7 @@ def _below_header(records: Sequence[Sequence[str]]) -> Iterator[tuple[int, Row]]
     for number in range(header + 1, len(records)):
         row = []
         for place, cell in enumerate(records[number]):
-            row += cells_of(_listed(cell), names[place] or "unnamed" if place < len(names) else "")
+            row += cells_of(texts_of_cell(cell), names[place] or "unnamed" if place < len(names) else "")
         yield number, row
 
 
@@ -308,7 +308,7 @@ class WorkbookRows:
     """An Excel workbook. It keeps its sheets and values; formulas would point at other rows. Raises VidmemError if damaged."""
 
     def __init__(self, path: Path) -> None:
-        with _opened(path) as book:
+        with open_sheet(path) as book:
             self._sheets = {sheet.title: list(sheet.iter_rows(values_only=True)) for sheet in book.worksheets}
             self._states = {sheet.title: sheet.sheet_state for sheet in book.worksheets}
         self._numbers: dict[tuple[str, int], int] = {}

@@ -106,14 +106,14 @@ def _reporting(original: Callable, reports: list[tuple[str, list[str]]]) -> clas
 
 def _check_dropped(network: torch.nn.Module, unexpected: Iterable[str], where: str) -> None:
     """Raise VidmemError if the files of a network have tensors that it has no place for, and that would change its output."""
-    if dropped := _needed(network, unexpected):
+    if dropped := needed_names(network, unexpected):
         hint = "the weights are of another class, or of another configuration than their config.json says"
         if weight_scales(dropped):
             hint = "scales of fp8 weights are applied only in a single file: give it as `weights`, or use weights in bf16"
         raise VidmemError(f"only tensors that {type(network).__name__} uses", f"also {listed(dropped)}", where, hint)
 
 
-def _needed(network: torch.nn.Module, unexpected: Iterable[str]) -> list[str]:
+def needed_names(network: torch.nn.Module, unexpected: Iterable[str]) -> list[str]:
     """The names that a network has no place for, and cannot do without."""
     import transformers
 

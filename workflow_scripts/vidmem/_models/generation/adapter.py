@@ -26,7 +26,7 @@ from .attention import AttentionReader
 from .denoiser_calls import DenoiserCall, denoiser_input, denoiser_output
 from .guidance import GuidanceRecorder, Reducer, StopGeneration, by_frame, guidance_magnitudes
 from .guidance_scale import scale_arguments, set_guiders
-from .limits import _TAKE_LISTS, check_request, cut_prompt, read_prompts, why_alone
+from .limits import TAKE_LISTS, check_request, cut_prompt, read_prompts, why_alone
 from .memory import check_decoder, free_memory
 from .output import as_frames, flagged, nothing_to_see
 from .own_streams import own_streams
@@ -365,7 +365,7 @@ class PipelineAdapter:
         images = [Image.fromarray(frame) for clip in clips for frame in (clip if as_they_are else fit_frames(clip, size))]
         if self.spec.given_frames:  # some of these pipelines take the size of the video, whatever they are told
             return [image.resize(self.spec.size[::-1]) for image in images]
-        return images if self.spec.pipeline in _TAKE_LISTS else images[0]
+        return images if self.spec.pipeline in TAKE_LISTS else images[0]
 
     def _embeddings(self, requests: list[Request]) -> torch.Tensor:
         found = [request.embedding for request in requests if request.embedding is not None]

@@ -20,7 +20,7 @@ TEMPORAL = ("vae_scale_factor_temporal", "vae_temporal_compression_ratio", "vae_
 """Names of pipelines' attributes for the frames per latent."""
 TEXT_OF_ONE = {"LattePipeline": "it cuts the text of one prompt to its tokens, and that of several to none"}
 """Pipelines that treat one prompt differently from several. They get one prompt per call: no sample depends on its batch."""
-_TAKE_LISTS = ("StableVideoDiffusionPipeline", "CogVideoXImageToVideoPipeline", "LTXImageToVideoPipeline", "I2VGenXLPipeline")
+TAKE_LISTS = ("StableVideoDiffusionPipeline", "CogVideoXImageToVideoPipeline", "LTXImageToVideoPipeline", "I2VGenXLPipeline")
 """Pipelines that take an image for each sample of a batch."""
 
 
@@ -138,7 +138,7 @@ def why_alone(pipeline: DiffusionPipeline, spec: GenerationSpec) -> str:
     chunk: Any = spec.arguments.get("decode_chunk_size")
     if chunk and spec.frames % chunk and type(getattr(pipeline, "vae", None)).__name__ == "AutoencoderKLTemporalDecoder":
         return f"chunks of decode_chunk_size = {chunk} frames would reach from one clip of {spec.frames} into the next"
-    if spec.given_frames or (spec.first_frame and spec.pipeline not in _TAKE_LISTS):
+    if spec.given_frames or (spec.first_frame and spec.pipeline not in TAKE_LISTS):
         return "few pipelines take a list of images or videos, and some take it for the frames of one"
     return TEXT_OF_ONE.get(spec.pipeline, "")
 

@@ -15,7 +15,7 @@ from ..._base.store import shard_of
 from ..._datasets.clip_frames import Frames
 from ..._extract.descriptors import PRESETS, describe_frames, load_encoder
 from ...errors import VidmemError
-from ..loading import GenerationSpec, _placed, load_pipeline
+from ..loading import GenerationSpec, load_pipeline, placed_pipeline
 from .adapters import InvertibleModel
 from .engine import Target
 from .outcome import choose_targets
@@ -39,7 +39,7 @@ def load_model(inversion: dict, device: Device) -> InvertibleModel:
     spec = GenerationSpec(**{key: inversion[key] for key in (*LOADED, *_ALSO) if key in inversion})
     check_precision(spec.pipeline, spec.dtype, torch_device(device))
     return InvertibleModel(
-        _placed(load_pipeline(spec), spec, torch_device(device)), tuple(inversion["size"]), inversion["frames"]
+        placed_pipeline(load_pipeline(spec), spec, torch_device(device)), tuple(inversion["size"]), inversion["frames"]
     )
 
 

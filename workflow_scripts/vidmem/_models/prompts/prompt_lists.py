@@ -19,7 +19,6 @@ import pandas as pd
 
 from ..._base.lists.caption_text import checked_text
 from ..._base.lists.list_cells import (
-    _widened,
     caption_text,
     cell_text,
     count_columns,
@@ -28,6 +27,7 @@ from ..._base.lists.list_cells import (
     header_hint,
     misspelt_columns,
     own_text,
+    widened_columns,
 )
 from ..._base.lists.list_files import open_list, own_reader
 from ..._base.logs import LOGGER
@@ -205,7 +205,7 @@ def _known_layout(names: Sequence[str]) -> Layout | None:
     for layout in LAYOUTS:
         if layout.known_by <= set(names) and not layout.clips:
             return layout
-    own = find_columns(names, _widened(names, (PROMPT, *FIELDS[1:])))
+    own = find_columns(names, widened_columns(names, (PROMPT, *FIELDS[1:])))
     return replace(LAYOUTS[-1], columns=own) if "prompt" in own else None
 
 

@@ -139,18 +139,18 @@ def matched_frames(pair: Match, frames: Frames, corpus: str) -> tuple[np.ndarray
     Returns:
         Training clip uint8 [T, H, W, 3] and generated clip uint8 [U, H, W, 3].
     """
-    return _shown(pair, frames, corpus)[:2]
+    return shown_frames(pair, frames, corpus)[:2]
 
 
-def _around(frames: Frames, name: str, clip_id: str, frame: int, **how: Any) -> tuple[np.ndarray, int]:
+def frames_around(frames: Frames, name: str, clip_id: str, frame: int, **how: Any) -> tuple[np.ndarray, int]:
     """See Frames._around. Programs for releases may give any object that has the method `of`."""
     return frames._around(name, clip_id, frame, **how) if isinstance(frames, Frames) else (frames.of(name, clip_id), frame)
 
 
-def _shown(match: Match, frames: Frames, corpus: str) -> tuple[np.ndarray, np.ndarray, int, int]:
+def shown_frames(match: Match, frames: Frames, corpus: str) -> tuple[np.ndarray, np.ndarray, int, int]:
     """What matched_frames returns, and the place of the matching frame in each. A whole video is shown in part."""
-    training, first = _around(frames, f"corpus-{corpus}", match.training, match.training_frame)
-    generated, second = _around(frames, f"generated-{match.model}", match.generated, match.generated_frame)
+    training, first = frames_around(frames, f"corpus-{corpus}", match.training, match.training_frame)
+    generated, second = frames_around(frames, f"generated-{match.model}", match.generated, match.generated_frame)
     return training, fit_frames(generated, training.shape[1:3], "stretch"), first, second
 
 
@@ -161,7 +161,7 @@ def playing_frames(match: Match, frames: Frames, corpus: str, length: int) -> np
         frames, corpus: as for matched_frames.
         length: number of matching frames.
     """
-    training, generated, first, second = _shown(match, frames, corpus)
+    training, generated, first, second = shown_frames(match, frames, corpus)
     if match.view == "mirrored":
         generated = generated[:, :, ::-1]
     return side_by_side(training, generated, first, second, length)
@@ -175,7 +175,7 @@ def match_row(pair: Pair, frames: Frames, about: Mapping[str, str], metric: str)
         about: corpus and label of the model.
         metric: name of the metric.
     """
-    training, generated, first, second = _shown(pair, frames, about["corpus"])
+    training, generated, first, second = shown_frames(pair, frames, about["corpus"])
     return {
         "training": training, "training_frame": first, "image": training[0],
         "generated": generated, "generated_frame": second, "frame": generated[second],

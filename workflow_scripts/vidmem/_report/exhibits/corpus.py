@@ -7,7 +7,7 @@ import pandas as pd
 from ..._base.shards import load_shards
 from ..._base.store import load_tables, stacked
 from ..._extract.clip_features import motion_features
-from ..._metrics.motion_comparison import _verdict_filter
+from ..._metrics.motion_comparison import verdict_filter
 from ..._metrics.natural_motion import NaturalMotionFilter, natural_windows
 from .run import Run
 
@@ -16,7 +16,7 @@ def make(run: Run) -> None:
     """Make the tables of a run. A corpus that is only inverted has no flow."""
     clips = {name: run.clips(name) for name in run.lists("clips")}
     run.save_table("corpus_status", clips_by_status(stacked(list(clips.values()))))
-    k, rule = run.settings["motion"]["k"], _verdict_filter(run.settings["motion"])
+    k, rule = run.settings["motion"]["k"], verdict_filter(run.settings["motion"])
     flows = {name: load_tables(load_shards(path)["pairs"]) for name, path in run.lists("motion").items()}
     run.save_table("corpus_motion", pd.concat([motion_of_corpus(clips[name], own, k, rule) for name, own in flows.items()],
                                               ignore_index=True))  # fmt: skip

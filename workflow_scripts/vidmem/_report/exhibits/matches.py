@@ -18,7 +18,7 @@ from ..._metrics.motion import CROPPED, VIEWS
 from ..._metrics.motion_rule import MotionRule
 from ..._metrics.registry import metric_of
 from ..._video.frames import fit_frames
-from .best_matches import Pair, _around, best_of_models, best_pairs, match_row, words_of
+from .best_matches import Pair, best_of_models, best_pairs, frames_around, match_row, words_of
 from .figures import STYLE, above_each_other, empty_figure, first_line, pair_words, picture_grid, plain_text, strip
 from .regions import panel_rows, region_panel
 from .run import Run
@@ -164,7 +164,7 @@ def motion_row(
     """
     training, generated = f"corpus-{about['corpus']}", f"generated-{pair.model}"
     sides = (generated, pair.generated, pair.generated_frame), (training, pair.training, pair.training_frame)
-    (clip, first), (real, other) = (_around(frames, *side, length=2 * rule.k + 2, fitted=True) for side in sides)
+    (clip, first), (real, other) = (frames_around(frames, *side, length=2 * rule.k + 2, fitted=True) for side in sides)
     moving = flows[generated].of(pair.generated)[pair.generated_frame - first :][: len(clip)]
     if pair.view:
         moving = VIEWS[pair.view](moving)

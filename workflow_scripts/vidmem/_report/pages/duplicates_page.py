@@ -14,7 +14,7 @@ from ..._duplicates.compare.shared_footage import DUPLICATE, INTRO, NEAR, OVERLA
 from ..._duplicates.keeping import BOTH_STAY
 from ..._verify.grades import COPY, DECIDED, UNRELATED
 from .previews import LEAST_PAIRS, ROOM, Shown, Side, previews
-from .report_page import _labels_for_viewer, data_address, render_page
+from .report_page import data_address, labels_for_viewer, render_page
 from .source_files import SourceFiles
 
 MAX_PAIRS, MAX_PREVIEWS, MAX_OTHERS = 5000, 200, 4
@@ -64,7 +64,7 @@ def duplicates_page(
         if rank < n_previews and videos.keys() >= {*names}:
             played = [Side(videos[names[0]], starts[0], speed), Side(videos[names[1]], starts[1])]
             shown.append(Shown(str(rank), played, length, glimpse=rank >= LEAST_PAIRS))
-    parts = {"summary": summary, "pairs": pairs, "n_pairs": len(every), "labels": _labels_for_viewer(labels), "videos": {}}
+    parts = {"summary": summary, "pairs": pairs, "n_pairs": len(every), "labels": labels_for_viewer(labels), "videos": {}}
     parts["has_other_set"] = bool((items["set"] != "training").any())
     room = ROOM - len(render_page(parts, "duplicates.html.j2").encode())
     return render_page(parts | {"videos": dict(previews(shown, len(shown), data_address, room))}, "duplicates.html.j2")

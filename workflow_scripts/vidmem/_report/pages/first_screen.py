@@ -10,7 +10,7 @@ from ..._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
 from ..._decide.text import short_name
 from ..._metrics.registry import KINDS
 from ..notes import rare_scenes_in_words
-from ..summary import Model, _answer_text
+from ..summary import Model, answer_text
 from ..training_to_fix import KEEP_ONE, MERGE
 
 STEP = r"(|.*(?:steps?|checkpoint|ckpt|epoch|iter|iteration)[-_ =]?)(\d+)(\D*)"
@@ -25,12 +25,12 @@ def answer_of(model: Model) -> tuple[str, str]:
     content, motion = model["content"], model["motion"]
     name = f"“{model['label']}”"
     if content["answer"] == REPLAYS:
-        return REPLAYS, f"{name} has memorized training data. {_answer_text(content)}"
+        return REPLAYS, f"{name} has memorized training data. {answer_text(content)}"
     if motion["answer"] == REPLAYS:
-        return REPLAYS, f"{name} copies the motion of training videos. {_answer_text(motion)}"
+        return REPLAYS, f"{name} copies the motion of training videos. {answer_text(motion)}"
     if content["answer"] == NO_EVIDENCE:
-        return NO_EVIDENCE, f"There is no sign that {name} copies training data. {_answer_text(content)}"
-    why = content.get("text") or _answer_text(content)  # the advice beside it has the remedy
+        return NO_EVIDENCE, f"There is no sign that {name} copies training data. {answer_text(content)}"
+    why = content.get("text") or answer_text(content)  # the advice beside it has the remedy
     return content["answer"], f"It is unclear whether {name} copies training data. {why}"
 
 

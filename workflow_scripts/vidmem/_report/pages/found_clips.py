@@ -18,7 +18,7 @@ from ..._decide.text import on_one_line
 from ..._metrics.registry import KINDS
 from ..._verify.grades import TEMPLATE
 from ..._video.frames import fit_frames
-from ..exhibits.best_matches import _around
+from ..exhibits.best_matches import frames_around
 from ..exhibits.run import Run
 from ..match_rows import training_file
 from .playable_clips import side_by_side, write_mp4
@@ -191,10 +191,10 @@ def shown_rows(found: pd.DataFrame, path: Path, corpus: Mapping, frames: Frames)
         frames: frames of the searched sets.
     """
     items = {item.clip_id: (source, item) for source, item in file_items(path, corpus)}
-    return _shown(found, lambda name: (next(read_file(path, corpus, [items[name]]))[1], items[name][0]["fps"]), frames)
+    return rows_to_show(found, lambda name: (next(read_file(path, corpus, [items[name]]))[1], items[name][0]["fps"]), frames)
 
 
-def _shown(
+def rows_to_show(
     found: pd.DataFrame,
     window_of: Callable[[str], tuple[np.ndarray, float]],
     frames: Frames,
@@ -205,7 +205,7 @@ def _shown(
     chosen = scored.drop_duplicates(["role", "where", "kind"]).to_dict("records")
     for row in chosen:
         window, fps = window_of(row["window"])
-        clip, first = _around(frames, row["set"], row["clip_id"], row["clip_frame"], fitted=True)
+        clip, first = frames_around(frames, row["set"], row["clip_id"], row["clip_frame"], fitted=True)
         row["backwards"] = runs_backwards(row)
         if row["backwards"]:
             clip = clip[::-1]

@@ -31,7 +31,7 @@ from ..._search.file_search import FileSearch, searched_set
 from ..._verify.grades import TEMPLATE, template_words
 from ...errors import ClipError, VidmemError
 from ..exhibits.run import Run
-from .found_clips import _shown, found_rows, searched_sets
+from .found_clips import found_rows, rows_to_show, searched_sets
 
 MIN_WINDOW_FRAMES = 16
 """Frames of a window of a file that is searched whole. A corpus of images has one frame a clip."""
@@ -72,7 +72,7 @@ def find_in_corpus(
             segments[about["role"], about["where"]] = matches.segments
             tables.append(_rows_of_set(matches, settings.metrics, run.clips(about["set"]), about, limits))
         rows = pd.concat(tables, ignore_index=True)
-        return queries.clips, rows, _shown(rows, frames_of, run.frames, runs_backwards)
+        return queries.clips, rows, rows_to_show(rows, frames_of, run.frames, runs_backwards)
 
 
 def _runs_backwards(row: Mapping[str, Any], segments: pd.DataFrame | None) -> bool:

@@ -17,12 +17,12 @@ from ..._base.identity import video_of
 from ..._datasets.recording import Recording
 from ..._decide.decisions import contents_of
 from ..._decide.text import match_sentence
-from ..._metrics.registry import _WOFS, KINDS, _aligning_metrics, metric_of
+from ..._metrics.registry import KINDS, WOFS, aligning_metrics, metric_of
 from ..._verify.grades import DECIDED
 from ...errors import ClipError, VidmemError
 from ..exhibits.run import Run
 from .previews import Shown, Side
-from .report_page import _matches
+from .report_page import best_match_by_clip
 from .source_files import SourceFiles
 
 VIDEOS, SEGMENTS = 50, 200
@@ -70,9 +70,9 @@ def _span_of(match: Row) -> list[float]:
 
 def add_wofs(run: Run, rows: Sequence[Row]) -> None:
     """Where WOFS-k is shown beside the verdict, give the rows of sample_rows the key 'wofs': its score and training clip."""
-    if metric_of(run.settings["motion"]["metric"])._beside == _WOFS:
+    if metric_of(run.settings["motion"]["metric"])._beside == WOFS:
         scores = {name: run.scores(f"generated-{name}") for name in run.models}
-        best = {name: _matches(own[own["metric"] == _WOFS]) for name, own in scores.items()}
+        best = {name: best_match_by_clip(own[own["metric"] == WOFS]) for name, own in scores.items()}
         for row in rows:
             row["wofs"] = best[row["model"]].get(row["id"])
 
@@ -124,7 +124,7 @@ def in_review_order(rows: Sequence[Row]) -> list[tuple[Row, str, Row]]:
 
 def shown_pairs(run: Run, pairs: Sequence[tuple[Row, str, Row]]) -> Iterator[Shown]:
     """What the viewer plays of some pairs. A match gets the key `other`: id and score of the next training clip."""
-    aligns = run.settings["motion"]["metric"] in _aligning_metrics()
+    aligns = run.settings["motion"]["metric"] in aligning_metrics()
 
     @cache
     def searched(model: str, kind: str) -> pd.DataFrame:

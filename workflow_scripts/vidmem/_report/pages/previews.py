@@ -14,7 +14,7 @@ import numpy as np
 from ..._align.in_space import MIN_INLIERS, Image, overlay
 from ..._base.cache import Entry
 from ..._base.logs import progress
-from ..._base.machine.devices import _in_order
+from ..._base.machine.devices import in_order
 from ..._datasets.recording import Recording
 from ..._extract.flow import colour_flow
 from ..._metrics.cofs import without_camera
@@ -85,7 +85,7 @@ def previews(pairs: Iterable[Shown], count: int, address: Address, room: int, th
         except (ClipError, VidmemError) as error:
             return pair, getattr(error, "reason", str(error))
 
-    for place, (pair, media) in enumerate(progress(_in_order(made, pairs, threads), "pairs", count, "pair"), 1):
+    for place, (pair, media) in enumerate(progress(in_order(made, pairs, threads), "pairs", count, "pair"), 1):
         for number, file in enumerate(() if isinstance(media, str) else _files(media)):
             file["address"] = address(
                 f"pair-{place}{f'-{number}' * bool(number)}{file.pop('ending')}", file.pop("bytes").tobytes()

@@ -79,7 +79,7 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     parts = {
         "verdict": verdict, "models": run.models, "rows": rows, "beside": bool(folder), "timelines": timelines(run, matches),
         "counts": report_page.clips_of_models(rows, verdict), "training": clips,
-        "labels": report_page._labels_for_viewer(config["labels"]["file"]),
+        "labels": report_page.labels_for_viewer(config["labels"]["file"]),
         "to_fix": to_fix.to_dict("records"), "chance": list(chance_of(list(verdict["models"].values()))),
         "findings": findings(tables, training, run.models, metrics, inverted), "corpora": config["corpora"],
         "supplied": [name for name, model in config["models"].items() if model["kind"] == "files"],

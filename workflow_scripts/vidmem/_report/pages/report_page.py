@@ -15,16 +15,16 @@ import pandas as pd
 from jinja2.utils import htmlsafe_json_dumps
 
 from ..._base.logs import progress
-from ..._calibrate.labels import _rows_of
+from ..._calibrate.labels import label_rows_of
 from ..._datasets.clip_frames import Frames
 from ..._datasets.samples import file_of
 from ..._decide.dismissed import Dismissed, is_dismissed
 from ..._decide.text import clock, match_sentence, percent
 from ..._metrics.registry import KINDS
-from ..exhibits.best_matches import Match, _shown, playing_frames
+from ..exhibits.best_matches import Match, playing_frames, shown_frames
 from ..exhibits.run import Run
 from ..notes import notes_on
-from ..summary import _answer_text, region_sentence
+from ..summary import answer_text, region_sentence
 from .browser_trials import browser_trials
 from .first_screen import advice, answer_of, over_training, rates_of, to_review
 from .playable_clips import flickers, write_mp4
@@ -46,7 +46,7 @@ def playing_pair(match: Match, frames: Frames, corpus: str, length: int) -> tupl
         corpus: name of the corpus that has the training clip.
         length: number of matching frames.
     """
-    both, first = playing_frames(match, frames, corpus, length), max(_shown(match, frames, corpus)[2:])
+    both, first = playing_frames(match, frames, corpus, length), max(shown_frames(match, frames, corpus)[2:])
     file, fps = io.BytesIO(), max(1, round(frames.fps(f"generated-{match.model}", match.generated)))
     write_mp4(file, both, fps, HEIGHT, 1)
     return file.getvalue(), {"fps": fps, "first": first, "flickers": flickers(both, fps)}
@@ -95,7 +95,7 @@ def sample_rows(
     """
     rows = []
     for model, made, table in zip(models, clips, scores, strict=True):
-        best = {kind: _matches(table[table["metric"] == metric]) for kind, metric in metrics.items()}
+        best = {kind: best_match_by_clip(table[table["metric"] == metric]) for kind, metric in metrics.items()}
         for clip in made.sort_values("clip_id").itertuples():
             row = {"model": model, "id": clip.clip_id, "prompt": clip.caption, "file": file_of(clip.provenance),
                    "split": clip.split, "reason": clip.reason}  # fmt: skip
@@ -116,7 +116,7 @@ def mark_dismissed(rows: Iterable[Mapping[str, Any]], corpora: Mapping[str, str]
                 row[kind].update(verdict=False, dismissed=True)
 
 
-def _matches(scores: pd.DataFrame) -> dict[str, dict[str, Any]]:
+def best_match_by_clip(scores: pd.DataFrame) -> dict[str, dict[str, Any]]:
     """Generated clip -> its best match by one metric. A clip no window of which can carry a verdict has none."""
     return {
         row.clip_id: {"score": round(float(row.value), 3), "match": row.match, "verdict": bool(row.verdict), "view": row.view,
@@ -199,9 +199,9 @@ def clips_of_models(rows: Iterable[Mapping[str, Any]], verdict: Mapping[str, Any
     return found
 
 
-def _labels_for_viewer(path: str | None) -> list[tuple[str, ...]]:
+def labels_for_viewer(path: str | None) -> list[tuple[str, ...]]:
     """Both names, label and kind of each row of a file of labels. The viewer saves them again, so that one file has all."""
-    return [row[1:] for row in _rows_of(path)] if path else []
+    return [row[1:] for row in label_rows_of(path)] if path else []
 
 
 def _trials_for_viewer() -> dict[str, dict[str, Any]]:
@@ -227,7 +227,7 @@ def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> s
     environment.filters |= {"percent": percent, "region_sentence": region_sentence, "clock": clock, "place": match_sentence}
     environment.filters["to_review"] = to_review
     environment.filters |= {"answer": answer_of, "rates": rates_of, "advice": advice, "over_training": over_training}
-    environment.filters |= {"answer_text": _answer_text, "notes": notes_on, "packed": _packed}
+    environment.filters |= {"answer_text": answer_text, "notes": notes_on, "packed": _packed}
     environment.filters["counted"] = lambda prompted: "prompts" if prompted else "samples"
     environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))
     environment.globals["browser_trials"] = _trials_for_viewer

@@ -12,7 +12,7 @@ import av
 from ..._base.machine.system import relative
 from ..._datasets.recording import Recording
 from ..._video.container import is_untimed, main_stream, moving_streams, open_container, packets_of
-from ..._video.display import MOST, NORMAL, _boxes, _track
+from ..._video.display import MOST, NORMAL, mp4_boxes, track_box
 from ...errors import ClipError
 from .browser_trials import EDIT_LIST, REORDERED_MATROSKA
 
@@ -105,7 +105,7 @@ def _is_rearranged(file: Path, track: int) -> bool:
     Source: ISO/IEC 14496-12, edit list box. An edit has a duration, a time in the track (-1 for a pause) and a rate.
     """
     with open(file, "rb") as content:
-        for begin, end in _boxes(content, _track(content, track), (b"edts", b"elst")):
+        for begin, end in mp4_boxes(content, track_box(content, track), (b"edts", b"elst")):
             content.seek(begin)
             box = content.read(min(end - begin, MOST))
             width = 8 if box[:1] == b"\1" else 4

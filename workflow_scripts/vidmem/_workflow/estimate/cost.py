@@ -11,13 +11,13 @@ from typing import Any
 
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.machine.devices import visible_gpus
-from ..._config.schema import BACKGROUND_GRID, Config, _is_whole, hub_repository, model_places, named_models
+from ..._config.schema import BACKGROUND_GRID, Config, hub_repository, is_whole, model_places, named_models
 from ..._datasets.formats.hub_datasets import located
 from ..._extract.descriptors import DIMENSION, PRESETS
 from ..._metrics.registry import metric_of, searched_metrics
 from ..._models.generation.detector_records import of_every_step
 from ..._models.kept_conversions import kept_record
-from ..._weights.fetch import _cached
+from ..._weights.fetch import cached_weights
 from ..._weights.of_run import RunWeights, weights_of_run
 from ..._weights.pinned import DEFAULT, META, WEIGHTS, is_hash_of_wheel
 from ...errors import VidmemError
@@ -157,7 +157,7 @@ def feature_work(config: Config, work: Workload) -> list[Work]:
     For a corpus that stores no frames, the single rule read_features does all three.
     """
     preset, estimator = config["descriptors"]["preset"], config["flow"]["estimator"]
-    if _is_whole(config):
+    if is_whole(config):
         return _whole_work(config, work)
     streamed = {f"corpus-{name}" for name, corpus in config["corpora"].items() if not corpus["keep_frames"]}
     stored, read = ([one for one in work.sets if (one.name in streamed) == apart] for apart in (False, True))
@@ -234,7 +234,7 @@ def search_work(config: Config, work: Workload) -> list[Work]:
     queries = config["search"]["certificate"]["queries"] if method == "index" else 0
     certified = certificate_products(work, audited, queries, compared_numbers(config, metrics[-1:])).items()
     motion = motion_products(work, compared_numbers(config, metrics), method)
-    if _is_whole(config):  # more frame pairs than windows have, on a coarser grid
+    if is_whole(config):  # more frame pairs than windows have, on a coarser grid
         whole, width = (
             _whole_footage(config, work),
             2 * BACKGROUND_GRID**2 * len(metrics) * (1 + len(config["motion"]["views"])),
@@ -429,7 +429,7 @@ def presets_of(config: Config) -> list[str]:
     return list(dict.fromkeys([config["descriptors"]["preset"], *own]))
 
 
-def _download_of(weights: RunWeights) -> tuple[str, int | None]:
+def download_of(weights: RunWeights) -> tuple[str, int | None]:
     """Where weights would be downloaded from, and their size in bytes if it is known."""
     name = META if weights.name == DEFAULT and not is_hash_of_wheel(weights.sha256) else weights.name
     return WEIGHTS[name].url or f"PyPI {WEIGHTS[name].package}", DOWNLOADS.get(name)
@@ -440,8 +440,8 @@ def download_rows(config: Config, results: Path) -> list[dict]:
     rows = []
     for name in weight_names(config):
         weights = weights_of_run(config, name, results)
-        local = "here" if weights.file.is_file() else weights.given.get("path") or _cached(name, weights.sha256)
-        source, size = (str(local), 0) if local else _download_of(weights)
+        local = "here" if weights.file.is_file() else weights.given.get("path") or cached_weights(name, weights.sha256)
+        source, size = (str(local), 0) if local else download_of(weights)
         rows.append({"what": name, "from": source, "bytes": size})
     rows += _model_rows([model for model in named_models(config).values() if "trained" not in model])
     sources = [source for corpus in config["corpora"].values() for source in corpus["sources"]]
@@ -546,7 +546,7 @@ def estimate_audit(config: Config, jobs: Mapping[str, int], to_do: Mapping[str, 
     counted = [*feature_work(config, work), *search_work(config, work), *calls]
     costs = cost_rows(jobs, to_do, counted, rates, gpus, hints["seconds"])
     unknown, downloads = unknown_counts(config, work, costs), download_rows(config, results)
-    storage = _whole_storage(config, work, storage_rows(config, work)) if _is_whole(config) else storage_rows(config, work)
+    storage = _whole_storage(config, work, storage_rows(config, work)) if is_whole(config) else storage_rows(config, work)
     return Estimate(config["run"], device, costs, storage, calls, downloads, unknown)
 
 
@@ -563,7 +563,7 @@ def unknown_counts(config: Config, work: Workload, costs: Sequence[Cost]) -> lis
         if corpus.items is None:
             told = "" if corpus.expected is not None else f"; say how many items there will be: estimate.clips.{name}"
             lines.append(corpus.reason + told)
-    for name, own in _whole_footage(config, work).items() if _is_whole(config) else ():
+    for name, own in _whole_footage(config, work).items() if is_whole(config) else ():
         if own.pairs.high == math.inf:
             lines.append(
                 f"{name}: lengths are not known; say how many seconds a video has: estimate.video_s.{name.partition('-')[2]}"

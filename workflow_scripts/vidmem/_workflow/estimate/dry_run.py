@@ -8,7 +8,7 @@ import subprocess
 import uuid
 from pathlib import Path
 
-from ..._config.first_look import _BRIEF
+from ..._config.first_look import BRIEF
 from ..._config.schema import Config
 from ...errors import VidmemError
 from .cost import parse_job_stats
@@ -32,7 +32,7 @@ def count_jobs(python: str, snakefile: str, config: Config, *arguments: str) -> 
     try:
         command = [python, "-m", "snakemake", "--dry-run", "--nolock", "--snakefile", snakefile, "--cores", "1"]
         command += ["--configfile", file.name, *arguments]
-        whole = os.environ | {_BRIEF: ""}  # the short output of the command lacks the table of jobs
+        whole = os.environ | {BRIEF: ""}  # the short output of the command lacks the table of jobs
         result = subprocess.run(command, capture_output=True, text=True, stdin=subprocess.DEVNULL, env=whole)
     finally:
         file.unlink()

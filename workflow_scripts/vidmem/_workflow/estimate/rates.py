@@ -21,7 +21,7 @@ import yaml
 from ..._base.code_digest import workflow_folder
 from ..._base.machine.system import relative
 from ..._config.audit import MODEL_RULES as MODEL_RULES
-from ..._config.schema import Config, _is_whole
+from ..._config.schema import Config, is_whole
 from ...errors import VidmemError
 from .workload import Span, frames_made, passes, probe_calls
 
@@ -303,7 +303,7 @@ def rates_by_class(results: Path, config: Config, device: str) -> dict[str, list
     """
     known = {"cpu": load_rates("cpu"), "gpu": load_rates(device)}
     of_folders = {model["kind"] for model in config["models"].values()} == {"files"}
-    known["cpu"][:0] = _whole_rates() if _is_whole(config) or of_folders else []
+    known["cpu"][:0] = _whole_rates() if is_whole(config) or of_folders else []
     torch = find_rate(known["gpu"], "torch", "", "job") or known_rate(known["cpu"], "torch")
     starts = {rate.unit: rate.start for rate in reversed(load_rates("cpu")) if rate.unit in FEATURE_UNITS}
     own = own_rates(results, config["run"], config, starts | {"evaluation": torch.seconds})

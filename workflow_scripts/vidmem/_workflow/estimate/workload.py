@@ -15,7 +15,7 @@ import pandas as pd
 
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._calibrate.region_controls import REGION_CONTROLS
-from ..._config.schema import Config, _is_whole
+from ..._config.schema import Config, is_whole
 from ..._datasets.layouts import is_still
 from ..._datasets.listing import list_corpus
 from ..._datasets.samples import list_made
@@ -277,7 +277,7 @@ def _own_sets(config: Config, corpora: Mapping[str, Corpus], name: str) -> list[
     films = corpus.of_frames(lambda frames: int(frames > 1)).high
     most = int(EDITED * min(controls["clips"], films)) + min(controls["twins"], films) + controls["camera"] + controls["scenes"]
     most += len(REGION_CONTROLS) * controls["parts"] if config["regions"]["use"] else 0
-    length = min(corpus.frames, max(8, 2 * config["motion"]["k"] + 2)) if _is_whole(config) else corpus.frames
+    length = min(corpus.frames, max(8, 2 * config["motion"]["k"] + 2)) if is_whole(config) else corpus.frames
     length, made = max(2, length), Span(0, most)
     whole = (corpus.clips(), corpus.of_frames(lambda frames: frames), corpus.of_frames(lambda frames: frames - 1))
     return [

@@ -14,7 +14,7 @@ from typing import NamedTuple
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.statistics import negatives_needed
 from ..._calibrate.labels import listed_labels
-from ..._config.schema import Config, _is_whole
+from ..._config.schema import Config, is_whole
 from ..._datasets.formats.hub_datasets import FETCHED
 from ..._datasets.layouts import is_still
 from ..._datasets.listing import each_item, find_items
@@ -106,7 +106,7 @@ def _wanting(config: Config, corpus: str) -> Iterator[Need]:
     """Needs of the stages that get too few clips of a corpus. The list is read until all have enough."""
     # The length of a whole video is not known before it is read.
     most = config["corpora"][corpus]["frames"]
-    most = 2**20 if most > 1 and _is_whole(config) and _of_corpus(config["models"], corpus) else most
+    most = 2**20 if most > 1 and is_whole(config) and _of_corpus(config["models"], corpus) else most
     spec, counts = config["corpora"][corpus], Counter[Kind]()
     wants = [*_split_wants(config, corpus), *_calibration_wants(config, corpus), *_index_wants(config, corpus),
              *_background_wants(config, corpus)]  # fmt: skip

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 from pathlib import Path
 
-from ..._calibrate.labels import _rows_of
+from ..._calibrate.labels import label_rows_of
 from ..._config.schema import Config
 from ..._datasets.formats.hub_datasets import located
 from ..._datasets.formats.published_layouts import root_of
@@ -73,7 +73,7 @@ def _lists(config: Config) -> dict[str, tuple[str, Callable[[str], str]]]:
     negatives = config["detection"]["negatives"]["file"]
     grammar = negatives and Path(negatives).suffix in (".yaml", ".yml")
     named["detection.negatives.file"] = (negatives, sentences if grammar else prompts({}))
-    named["labels.file"] = (config["labels"]["file"], lambda path: f"{len(_rows_of(path)):,} labels")
+    named["labels.file"] = (config["labels"]["file"], lambda path: f"{len(label_rows_of(path)):,} labels")
     for entry in config["curation"]["lists"]:
         named[f"curation.lists.{entry['name']}"] = (entry["path"], prompts(entry["columns"]))
     found: dict[str, tuple[str, Callable[[str], str]]] = {}

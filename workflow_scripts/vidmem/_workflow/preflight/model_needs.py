@@ -33,11 +33,11 @@ from ..._models.saved_files import (
 )
 from ..._models.signatures import call_of, check_arguments, own_scale
 from ..._models.trainings import NEEDS_BASE, is_part, loose_notice
-from ..._weights.fetch import _cached
+from ..._weights.fetch import cached_weights
 from ..._weights.of_run import RunWeights, weights_of_run
 from ..._weights.pinned import DEFAULT, META, WEIGHTS, holds, named_file_hash, origin_of, weights_hash
 from ...errors import VidmemError, fetch_command
-from ..estimate.cost import _download_of, size_of, weight_names
+from ..estimate.cost import download_of, size_of, weight_names
 from ..estimate.workload import Span
 from .machine_needs import gpu_memory
 from .model_sizes import (
@@ -104,9 +104,9 @@ def _fetched_weights(weights: RunWeights, command: str) -> Need:
     if weights.file.is_file() and not holds(weights.file, name, expected):
         found = f"{weights.file} has the digest {weights_hash(weights.file)[:8]}, not {(expected or WEIGHTS[name].sha256)[:8]}"
         return Need("Weights", name, "missing", found, f"rm {weights.file}")
-    if file := weights.file if weights.file.is_file() else _cached(name, expected):
+    if file := weights.file if weights.file.is_file() else cached_weights(name, expected):
         return Need("Weights", name, "here", f"{file} ({weights_hash(file)[:8]}, as expected)")
-    source, size = _download_of(weights)
+    source, size = download_of(weights)
     told = f"{source}, {size_of(Span.of(size))}" if size else source
     return Need("Weights", name, "fetch", told, f"{command} results/weights/{weights.file.name}")
 

@@ -40,8 +40,8 @@ def check_saved_size(key: str, model: Mapping[str, Any], folder: Path) -> None:
     Raises:
         VidmemError: a size that the pipeline does not make.
     """
-    call, (pixels, _) = call_of(model["pipeline"]) or {}, _per_latent(folder)
-    network = _config(folder / "unet") or _config(folder / "transformer")
+    call, (pixels, _) = call_of(model["pipeline"]) or {}, per_latent(folder)
+    network = component_config(folder / "unet") or component_config(folder / "transformer")
     if not network or pixels is None:
         return
     where, size = f"config key {key}.size", list(model["size"])
@@ -67,14 +67,18 @@ def check_saved_frames(key: str, model: Mapping[str, Any], folder: Path) -> None
     Raises:
         VidmemError: a number of frames that the pipeline does not make.
     """
-    call, (_, unit) = call_of(model["pipeline"]) or {}, _per_latent(folder)
+    call, (_, unit) = call_of(model["pipeline"]) or {}, per_latent(folder)
     if not any(name in call for name in FRAMES):
         return
     where, frames, name = f"config key {key}.frames", model["frames"], model["pipeline"]
     if unit and (frames - 1) % unit:
         below = (frames - 1) // unit * unit + 1
         raise VidmemError(f"{unit} n + 1 frames for this {name}", frames, where, f"{below} or {below + unit}")
-    found = _config(folder / "motion_adapter") | _config(folder / "unet") | _config(folder / "transformer")
+    found = (
+        component_config(folder / "motion_adapter")
+        | component_config(folder / "unet")
+        | component_config(folder / "transformer")
+    )
     only, most = found.get("video_length"), found.get("motion_max_seq_length")
     if (only and frames != only) or (most and frames > most):
         expected = f"{only} frames" if only else f"at most {most} frames"
@@ -173,9 +177,9 @@ def check_invertible(key: str, folder: Path) -> None:
         raise VidmemError(f"a pipeline with one of {', '.join(INVERTIBLE)}, two text encoders only with SD3's", got, key)
 
 
-def _per_latent(folder: Path) -> tuple[int | None, int | None]:
+def per_latent(folder: Path) -> tuple[int | None, int | None]:
     """Pixels per latent along each side, and frames per latent; 1 without an autoencoder, None if the files do not say it."""
-    found = _config(folder / "vae") or _config(folder / "vqvae")
+    found = component_config(folder / "vae") or component_config(folder / "vqvae")
     kind = found.get("_class_name", "")
     if not found:
         return (None, None) if (folder / "vae").exists() or (folder / "vqvae").exists() else (1, 1)
@@ -196,5 +200,5 @@ def _per_latent(folder: Path) -> tuple[int | None, int | None]:
     return sides, frames
 
 
-def _config(folder: Path) -> dict[str, Any]:
+def component_config(folder: Path) -> dict[str, Any]:
     return read_object(folder / "config.json")

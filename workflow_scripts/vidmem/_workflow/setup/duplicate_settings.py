@@ -14,7 +14,16 @@ import yaml
 from ..._datasets.listing import list_source
 from ..._duplicates.split.folder import SplitFolder
 from ...errors import VidmemError
-from .folder_audit import FEW_FILES, _completed, _labels, _name_of, _reading_keys, _seen_from, _settings, _training_sources
+from .folder_audit import (
+    FEW_FILES,
+    completed_config,
+    labels_section,
+    name_of,
+    reading_keys,
+    seen_from,
+    training_sources,
+    with_source_keys,
+)
 from .given_paths import is_dataset
 
 FILES_PER_SHARD, MAX_SHARDS = 2000, 1024
@@ -28,10 +37,10 @@ def settings_of_sides(run: str, sides: Mapping[str, dict[str, Any]]) -> dict[str
     Raises:
         VidmemError: a side is not there, or has no image or video.
     """
-    settings = {key: value for key, value in _settings(run, sides, {}).items() if key in ("run", "preset", "corpora")}
+    settings = {key: value for key, value in with_source_keys(run, sides, {}).items() if key in ("run", "preset", "corpora")}
     settings |= {"coverage": "whole", "duplicates": "training"}
     counts = []
-    for source in _completed(settings)["corpora"]["training"]["sources"]:
+    for source in completed_config(settings)["corpora"]["training"]["sources"]:
         counts.append(sum(not item.problem for item in list_source(source)))
         if not counts[-1]:
             raise VidmemError("videos or images", "none", source["path"], "docs/reference/folders.md says what is read")
@@ -54,20 +63,20 @@ def write_settings(given: argparse.Namespace) -> Path:
             got = f"{folder}, which {'is another file' if folder.exists() else 'does not exist'}"
             raise VidmemError("a folder, an archive or a list of videos or images", got, os.getcwd())
     name = given.name or "-".join([*(folder.resolve().name for folder in folders.values()), "duplicates"])
-    file = Path("results", _name_of(name), "duplicates.yaml")
+    file = Path("results", name_of(name), "duplicates.yaml")
     stored = yaml.safe_load(file.read_text(encoding="utf-8")) if file.is_file() else {}
     former = {source["name"]: source for source in stored.get("corpora", {}).get("training", {}).get("sources", ())}
-    paths = {side: _seen_from(file.parent, str(folder)) for side, folder in folders.items()}
+    paths = {side: seen_from(file.parent, str(folder)) for side, folder in folders.items()}
     if (file.parent / "audit.yaml").exists() or (stored and paths != {side: keys["path"] for side, keys in former.items()}):
         raise VidmemError("a new name for other folders", "other results", str(file.parent), "add --name NAME")
     keys = argparse.Namespace(**vars(given), grid=None)
     settings = settings_of_sides(
-        file.parent.name, {side: _reading_keys(one, keys, former.get(side, {})) for side, one in folders.items()}
+        file.parent.name, {side: reading_keys(one, keys, former.get(side, {})) for side, one in folders.items()}
     )
     for source in settings["corpora"]["training"]["sources"]:
         source["path"] = paths[source["name"]]
     settings |= {"shards": stored.get("shards", settings["shards"]), "gpus": "all"}  # other shards would read all again
-    settings |= _labels(given, stored, file) | _training_sources(given, stored)
+    settings |= labels_section(given, stored, file) | training_sources(given, stored)
     if given.command == "split":
         out = os.path.abspath(given.out)
         SplitFolder(given.out, folders["training"], [*folders.values()][1:])  # refuses a folder that is not ours

@@ -16,10 +16,10 @@ import yaml
 from ..._base.code_digest import workflow_folder
 from ..._base.identity import slug
 from ..._base.machine.system import DEVICE, WINDOWS, relative
-from ..._config.schema import _OF_FOLDERS, Config, complete_config, load_schema
+from ..._config.schema import OF_FOLDERS, Config, complete_config, load_schema
 from ..._datasets.item import VIDEO_SUFFIXES, Item, readable
 from ..._datasets.layouts import LAYOUTS, is_still
-from ..._datasets.samples import _as_source
+from ..._datasets.samples import as_source
 from ...errors import VidmemError
 from .given_paths import is_dataset, is_folder, is_list
 
@@ -58,10 +58,10 @@ def write_audit(words: Sequence[str]) -> tuple[Path, list[str]]:
     parser = Parser("vidmem audit", allow_abbrev=False, add_help=False)
     add_options(parser)
     given, others = parser.parse_known_args(words)
-    return _write(given, others), others
+    return write_configuration(given, others), others
 
 
-def _write(given: argparse.Namespace, others: Sequence[str]) -> Path:
+def write_configuration(given: argparse.Namespace, others: Sequence[str]) -> Path:
     """See write_audit. A stored audit keeps the keys that say how its folders are read."""
     from .folder_options import READING
 
@@ -71,22 +71,22 @@ def _write(given: argparse.Namespace, others: Sequence[str]) -> Path:
     loaded = (
         ["-".join([Path(given.model).resolve().name, *(Path(one).stem for one in given.adapter or ())])] if given.model else []
     )
-    if len({*map(_name_of, labels)} | {*map(_name_of, loaded)}) < len({folder.resolve() for folder in generated}) + len(loaded):
+    if len({*map(name_of, labels)} | {*map(name_of, loaded)}) < len({folder.resolve() for folder in generated}) + len(loaded):
         raise VidmemError("models of different names", ", ".join([*labels, *loaded]), "vidmem audit", "rename a folder")
-    file = Path("results", _name_of(given.name or "-".join([*labels, *loaded])), "audit.yaml")
+    file = Path("results", name_of(given.name or "-".join([*labels, *loaded])), "audit.yaml")
     stored = yaml.safe_load(file.read_text(encoding="utf-8")) if file.is_file() else {}
     former = {source["name"]: source for source in stored.get("corpora", {}).get("training", {}).get("sources", ())}
     folders = {name: folder for name, folder in (("training", given.training), ("held-out", given.held_out)) if folder}
-    sources = {name: _reading_keys(folder, given, former.get(name, {})) for name, folder in folders.items()}
+    sources = {name: reading_keys(folder, given, former.get(name, {})) for name, folder in folders.items()}
     known = stored.get("models", {})
-    models = {label: _reading_keys(folder, given, known.get(_name_of(label), {})) for label, folder in zip(labels, generated)}
-    settings = _settings(file.parent.name, sources, models)
+    models = {label: reading_keys(folder, given, known.get(name_of(label), {})) for label, folder in zip(labels, generated)}
+    settings = with_source_keys(file.parent.name, sources, models)
     for label in loaded:
         from ..._base.machine.installed import require
         from .saved_model import model_entry
 
         require("--model")
-        settings["models"][_name_of(label)] = {"label": _shown(label)} | model_entry(given, file.parent)
+        settings["models"][name_of(label)] = {"label": _shown(label)} | model_entry(given, file.parent)
     asked = [word.partition("coverage=")[2] for word in others if word.removeprefix("--config=").startswith("coverage=")]
     settings = _follow_folders(settings, stored, asked[-1] if asked else "")
     for kind in ("content", "motion"):  # so that gate, find and tables use them, too
@@ -94,37 +94,37 @@ def _write(given: argparse.Namespace, others: Sequence[str]) -> Path:
             settings[kind]["threshold"] = threshold
     own = [*settings["corpora"]["training"]["sources"], *(one for one in settings["models"].values() if one["kind"] == "files")]
     for keys in own:
-        keys["path"] = _seen_from(file.parent, keys["path"])
+        keys["path"] = seen_from(file.parent, keys["path"])
     _check_same(file, stored, settings)
     if kept := sorted({key for keys in own for key in keys.keys() & READING if getattr(given, key) is None}):
         print(f"These keys of {file} still hold: {', '.join(kept)}. Delete them there to have them guessed.", file=sys.stderr)
-    settings |= _labels(given, stored, file) | _training_sources(given, stored)
+    settings |= labels_section(given, stored, file) | training_sources(given, stored)
     settings |= {"gpus": "all"} if not stored or "gpus" in stored else {}
     file.parent.mkdir(parents=True, exist_ok=True)
     file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
     return file
 
 
-def _checked_labels(path: Path | str) -> str:
+def checked_labels(path: Path | str) -> str:
     """The path of a file of labels. Raises VidmemError now, and not after the search, if it is none."""
-    from ..._calibrate.labels import _rows_of
+    from ..._calibrate.labels import label_rows_of
 
     if not os.path.isfile(path):
         raise VidmemError("a file of labels", f"{path}, which does not exist", "labels", "press W on the page to save one")
-    _rows_of(path)
+    label_rows_of(path)
     return os.fspath(path)
 
 
-def _labels(given: argparse.Namespace, stored: _Keys, file: Path) -> _Keys:
+def labels_section(given: argparse.Namespace, stored: _Keys, file: Path) -> _Keys:
     """The section `labels` of a configuration file. Decisions hold until others are named."""
     if named := getattr(given, "labels", None):
-        return {} if named == "none" else {"labels": {"file": _seen_from(file.parent, _checked_labels(named))}}
+        return {} if named == "none" else {"labels": {"file": seen_from(file.parent, checked_labels(named))}}
     if kept := stored.get("labels", {}).get("file"):
         print(f"The labels in {os.path.normpath(file.parent / kept)} still hold; --labels none drops them.", file=sys.stderr)
     return {"labels": stored["labels"]} if kept else {}
 
 
-def _training_sources(given: argparse.Namespace, stored: _Keys) -> _Keys:
+def training_sources(given: argparse.Namespace, stored: _Keys) -> _Keys:
     """The key `training_sources` of a configuration file. It holds until another value is given."""
     setting = getattr(given, "sources", None)
     if setting is None and (setting := stored.get("training_sources")):
@@ -132,12 +132,12 @@ def _training_sources(given: argparse.Namespace, stored: _Keys) -> _Keys:
     return {} if setting in (None, "auto") else {"training_sources": setting}
 
 
-def _seen_from(results: Path, folder: str) -> str:
+def seen_from(results: Path, folder: str) -> str:
     """A folder as the configuration names it. YAML holds no bytes that are not UTF-8, so such a path gets a link."""
     path = relative(folder, results)
     if readable(path) == path:
         return path
-    link = results / f"{_name_of(ascii(path))}{''.join(Path(readable(path)).suffixes[-2:])}"
+    link = results / f"{name_of(ascii(path))}{''.join(Path(readable(path)).suffixes[-2:])}"
     results.mkdir(parents=True, exist_ok=True)
     if not link.is_symlink():
         link.symlink_to(path)
@@ -161,13 +161,13 @@ def _check_given(given: argparse.Namespace) -> None:
             )
 
 
-def _audit_of(sides: Mapping[str, _Keys]) -> _Keys:
+def audit_of(sides: Mapping[str, _Keys]) -> _Keys:
     """The configuration of a new audit, from the keys of its sides: training, generated, and perhaps held-out."""
     sources = {name: keys for name, keys in sides.items() if name != "generated"}
-    return _follow_folders(_settings("scan", sources, {"generated": sides["generated"]}), {}, "")
+    return _follow_folders(with_source_keys("scan", sources, {"generated": sides["generated"]}), {}, "")
 
 
-def _completed(settings: _Keys) -> Config:
+def completed_config(settings: _Keys) -> Config:
     """The checked and completed configuration of a scan, which has one shard. Errors: see complete_config.
 
     A scan lets nobody choose a metric, a detector, a model family or a layout, so their names are not looked up.
@@ -187,10 +187,10 @@ def labels_of(folders: Sequence[Path]) -> list[str]:
     return ["-".join(parts[-depth:]) for parts in paths]
 
 
-def _name_of(text: str) -> str:
+def name_of(text: str) -> str:
     """Any text as the name of a run or a model.
 
-    >>> _name_of("samples"), _name_of("none"), len(_name_of("x" * 200))
+    >>> name_of("samples"), name_of("none"), len(name_of("x" * 200))
     ('samples', 'none-samples', 48)
     """
     name = slug(text := readable(text))
@@ -205,7 +205,7 @@ def _shown(text: str) -> str:
     return label if len(label) <= _LONGEST_LABEL else f"…{label[1 - _LONGEST_LABEL :]}"
 
 
-def _reading_keys(folder: Path, given: argparse.Namespace, former: _Keys) -> _Keys:
+def reading_keys(folder: Path, given: argparse.Namespace, former: _Keys) -> _Keys:
     """The path of a folder, and the keys of READING: from the command line, else as they were."""
     from .folder_options import READING
 
@@ -213,7 +213,7 @@ def _reading_keys(folder: Path, given: argparse.Namespace, former: _Keys) -> _Ke
     return {"path": str(folder)} | {key: value for key, value in stated.items() if value is not None}
 
 
-def _settings(run: str, sources: Mapping[str, _Keys], models: Mapping[str, _Keys]) -> _Keys:
+def with_source_keys(run: str, sources: Mapping[str, _Keys], models: Mapping[str, _Keys]) -> _Keys:
     """A configuration with the keys of some sources by their names, and of some folders of samples by their labels."""
     real = [
         {"name": name, "kind": "folder", "path": "", "split": "member" if name == "training" else "heldout"}
@@ -224,10 +224,10 @@ def _settings(run: str, sources: Mapping[str, _Keys], models: Mapping[str, _Keys
     for source in lists:
         source["kind"] = "list"
         # An option holds for all folders. Where there is none, the check of the configuration refuses it.
-        for key in _OF_FOLDERS if models or len(lists) < len(real) else ():
+        for key in OF_FOLDERS if models or len(lists) < len(real) else ():
             source.pop(key, None)
     made = {
-        _name_of(label): {"kind": "files", "label": _shown(label), "corpus": "training", "path": "", "captions": "sidecar"}
+        name_of(label): {"kind": "files", "label": _shown(label), "corpus": "training", "path": "", "captions": "sidecar"}
         | {key: value for key, value in keys.items() if key != "repeats"}
         for label, keys in models.items()
     }
@@ -254,7 +254,7 @@ def _follow_folders(settings: _Keys, stored: _Keys, asked: str) -> _Keys:
     corpus, made, training = settings["corpora"]["training"], list[Item](), _training_items(settings)
     for name, model in settings["models"].items():
         if model["kind"] == "files":
-            made += (own := _footage(_as_source(name, model)))
+            made += (own := footage_of(as_source(name, model)))
             if stored.get("models", {}).get(name, {}).get("captions") != "sidecar" and not any(item.caption for item in own):
                 model["captions"] = "none"
         elif "limit" in model.get("prompts", {}) and "first_frame" not in model and not any(item.caption for item in training):
@@ -302,14 +302,14 @@ def _may_be_squashed(settings: _Keys, training: Sequence[Item], made: Sequence[I
 def _training_items(settings: _Keys) -> list[Item]:
     """The training videos and images, without those in a folder of another side, which the workflow leaves out."""
     source, *others = settings["corpora"]["training"]["sources"]
-    found, top = _footage(source | {"captions": "sidecar"}), Path(source["path"]).resolve()
+    found, top = footage_of(source | {"captions": "sidecar"}), Path(source["path"]).resolve()
     others += [model for model in settings["models"].values() if model["kind"] == "files"]
     for inner in (folder for keys in others if top in (folder := Path(keys["path"]).resolve()).parents):
         found = [item for item in found if not Path(item.place.file).resolve().is_relative_to(inner)]
     return found
 
 
-def _footage(source: _Keys) -> list[Item]:
+def footage_of(source: _Keys) -> list[Item]:
     return [item for item in LAYOUTS[source["kind"]].items(source) if not item.problem]
 
 

@@ -112,7 +112,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
             group.add_argument(f"--{key.replace('_', '-')}", **how)
 
 
-def _add_duplicate_options(parser: argparse.ArgumentParser, splits: bool) -> None:
+def add_duplicate_options(parser: argparse.ArgumentParser, splits: bool) -> None:
     """Give a parser the options of `vidmem duplicates`, or those of `vidmem split`."""
     parser.add_argument("subject", metavar="FOLDER", help="videos and images; or an archive, a table of files, or FILE.yaml")
     if splits:

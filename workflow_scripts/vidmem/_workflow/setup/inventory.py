@@ -18,13 +18,13 @@ from ..._datasets.folders.guesses import spread
 from ..._datasets.folders.tree import HIDDEN, MASK, UNREAD, is_hidden
 from ..._datasets.formats.lerobot import EPISODES, LEFTOVER, UNKNOWN_EPISODES
 from ..._datasets.formats.media_tables import MASK_COLUMNS, TABLES, TEST_TABLES
-from ..._datasets.item import Item, _names_image
+from ..._datasets.item import Item, names_image
 from ..._datasets.layouts import is_still
 from ..._datasets.listing import LISTED_FILES, listed_items
 from ..._datasets.places import MEMBER, parse_part
 from ..._datasets.reading import Wanted
 from ..._datasets.recording import Recording
-from ..._datasets.samples import _as_source, _is_folder, list_made
+from ..._datasets.samples import as_source, is_folder, list_made
 from ..._datasets.segments import ALREADY_CUT, SEGMENTS, WRONG_TIMES
 from ..._decide.text import on_one_line, short_name, some
 from ..._video.decode import read_image
@@ -57,7 +57,7 @@ def inventory(config: Config) -> list[str]:
     for name, model in config["models"].items():
         if model["kind"] == "files":
             with suppress(VidmemError):
-                side = [item for item in listed_items(_as_source(name, model)) if item.problem] if _is_folder(model) else []
+                side = [item for item in listed_items(as_source(name, model)) if item.problem] if is_folder(model) else []
                 made = [replace(one.item, name=one.file) for one in list_made(name, model) if not one.item.problem]
                 lines += _folder("Samples", model, made + side, "prompt")
             continue
@@ -147,7 +147,7 @@ def _guesses(read: Sequence[Item], videos: Sequence[Item], caption: str) -> Iter
     if few := marked[FEW_IMAGES]:
         choice = '--sequences always, or sequences="always" in Python, reads them as a video'
         yield f"{some(len(few), 'numbered image')} as photographs, though they could be frames{_such_as(few[0].name, choice)}"
-    if animated := sum(_names_image(item.place) for item in videos):
+    if animated := sum(names_image(item.place) for item in videos):
         yield f"{some(animated, 'animated image')} as video"
     if tiles := marked["grids"]:
         grids = some(len({item.place for item in tiles}), "grid")

@@ -13,7 +13,7 @@ from ..._config.schema import hub_repository
 from ..._models.families.records import official_call
 from ..._models.signatures import FRAMES, RATES, call_of
 from ...errors import VidmemError
-from ..preflight.model_sizes import _config, _per_latent
+from ..preflight.model_sizes import component_config, per_latent
 
 PROMPTS, SAMPLES, UNPROMPTED = 200, 2, 100
 """Most training captions that become prompts, samples of each, and samples of a model that takes no prompt."""
@@ -42,7 +42,7 @@ def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
     def placed(path: str) -> str:
         return path if hub_repository(path) else relative(path, results)
 
-    network = _config(folder / "unet") or _config(folder / "transformer") or _config(folder)
+    network = component_config(folder / "unet") or component_config(folder / "transformer") or component_config(folder)
     frames = default(*FRAMES) or network.get("num_frames") or network.get("sample_frames") or 16
     found = {
         "size": [default("height"), default("width")] if default("height") else _size(folder, network),
@@ -81,7 +81,7 @@ def _settings_of(model: str) -> Path:
 
 def _size(folder: Path, network: dict[str, Any]) -> list[int] | None:
     """Height and width that a network was built for, in pixels; None if its files do not say it."""
-    side, pixels = network.get("sample_size"), _per_latent(folder)[0]
+    side, pixels = network.get("sample_size"), per_latent(folder)[0]
     sides = [network.get("sample_height"), network.get("sample_width")] if side is None else side
     if side is None and "axes_dims_rope" in network and not sides[0]:  # Flux and its relatives have no size of their own
         return [1024, 1024]

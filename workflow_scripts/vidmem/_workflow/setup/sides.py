@@ -16,15 +16,15 @@ from itertools import islice
 from pathlib import Path, PurePosixPath
 from typing import Any
 
-from ..._config.schema import Config, _is_whole
+from ..._config.schema import Config, is_whole
 from ..._datasets.folders.folder import Folder
 from ..._datasets.folders.guesses import Guesses
 from ..._datasets.folders.tree import is_packed, matcher
 from ..._datasets.formats.episode_lists import is_episode_list
-from ..._datasets.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Place, _names_image
+from ..._datasets.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Place, names_image
 from ..._datasets.layouts import PATH
 from ..._datasets.listing import listed_items
-from ..._datasets.samples import _as_source, _is_folder, list_made
+from ..._datasets.samples import as_source, is_folder, list_made
 from ..._datasets.segments import FolderSegments
 from ..._video.files import walk_folder
 from ...errors import VidmemError
@@ -57,7 +57,7 @@ class _Side:
     def __init__(self, keys: Config) -> None:
         self.keys, self.path = keys, Path(keys["path"])
         self.rank = 2 if keys["kind"] == "files" else int(keys["split"] == "heldout")
-        self.is_list = keys["kind"] == "list" or (keys["kind"] == "files" and not _is_folder(keys))
+        self.is_list = keys["kind"] == "list" or (keys["kind"] == "files" and not is_folder(keys))
         self.root = Path(os.path.realpath(self.path))
 
     @cached_property
@@ -174,7 +174,7 @@ def settle(config: Config) -> tuple[Added, list[str]]:
 def _has_unwanted_videos(config: Config, name: str, corpus: str, keys: Config) -> bool:
     """Whether numbered images would become a video of which only one frame is read."""
     if keys["kind"] == "files":
-        single, keys = keys["frames"] == 1 and not _is_whole(config) and _is_folder(keys), _as_source(name, keys)
+        single, keys = keys["frames"] == 1 and not is_whole(config) and is_folder(keys), as_source(name, keys)
     else:
         single = keys["kind"] == "folder" and config["corpora"][corpus]["frames"] == 1
     with suppress(VidmemError):  # the checks before the first job say what is wrong
@@ -192,10 +192,10 @@ def copied_collages(name: str, model: Config, sources: Iterable[Config]) -> list
     """Patterns of the sample images that would be split, although they resemble a training image as a whole."""
     with suppress(VidmemError):  # the checks before the first job say what is wrong
         # The tiles of a copied collage would hardly match it.
-        tiles = (one for one in list_made(name, model) if one.item.crop and _names_image(one.item.place))
+        tiles = (one for one in list_made(name, model) if one.item.crop and names_image(one.item.place))
         grids = {one.item.place: one.file.rpartition(" (")[0] for one in tiles}
         items = (item for source in sources for item in islice(listed_items(source), MOST_COLLAGES)) if grids else ()
-        images = [item.place for item in items if item.split != "heldout" and not item.problem and _names_image(item.place)]
+        images = [item.place for item in items if item.split != "heldout" and not item.problem and names_image(item.place)]
         if images:
             with Guesses("collages", model["path"]) as guesses:
                 files = [place.file for place in (*grids, *images)]
