@@ -1,0 +1,4 @@
+"""List the items of a training set or a set of samples, and read them as clips.
+
+Start with item.py. listing.py turns a configured source into items, and reading.py turns items into frames.
+"""

@@ -1,0 +1,4 @@
+"""Generate samples with any diffusers pipeline, and record its guidance for the detectors.
+
+Start with adapter.py.
+"""

@@ -1,0 +1,4 @@
+"""The prompts that a model is audited with: captions of the training set, lists, and unrelated prompts.
+
+Start with audit_prompts.py.
+"""

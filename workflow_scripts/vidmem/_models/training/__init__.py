@@ -1,0 +1,4 @@
+"""Train the small reference models, whose training data is known.
+
+Start with train.py.
+"""
