@@ -121,7 +121,7 @@ def nearest_motion(
     preset = comparison.preset(metric, references.provenance)
     tables = [pd.DataFrame(columns=MATCH_COLUMNS)]
     for rule, group in comparison.by_rule(metric, queries.clips, names):
-        depth = 2 * CANDIDATES if rule._aligns else top  # those of a sample, and as many of the clip's own scene
+        depth = 2 * CANDIDATES if rule.aligns_segments else top  # those of a sample, and as many of the clip's own scene
         for block, found in _candidates(queries, group, references, rule, depth + SPARE):
             if sources:
                 is_take = np.vectorize(sources.are_takes, [bool])(np.array(block.clip_ids)[:, None], found.names)
@@ -452,14 +452,14 @@ def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
         }  # fmt: skip
         if threshold is not None and (why := why_blind(scores, metric, threshold)):
             chosen[metric]["unused"] = why
-        if not enough and (raised := metric_of(metric)._raised):
+        if not enough and (raised := metric_of(metric).raise_threshold):
             chosen[metric] |= raised(values[values > FLOOR])
     return chosen
 
 
 def why_blind(scores: pd.DataFrame, metric: str, threshold: float) -> str:
     """Why a calibrated threshold must not be used; '' if copies reach it. `scores`: see calibration_scores."""
-    if threshold > metric_of(metric)._ceiling:
+    if threshold > metric_of(metric).max_threshold:
         return f"motions recur among the real videos, so the threshold would be {threshold:.2f}, which few copies reach"
     if metric_of(metric).kind != "content":
         return ""

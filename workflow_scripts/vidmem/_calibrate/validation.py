@@ -70,7 +70,10 @@ def pair_scores(
     vectors = _vectors(descriptors, names)
     seen_to_move = pairs[~pairs["control"].isin(["unrelated", "picture-of-motion-twin"])]
     preset = (corpus.provenance.split() or [""])[0]
-    shown = (*comparison.metrics, *(metric for metric in metrics_of("motion") if metric._beside == comparison.configured.name))
+    shown = (
+        *comparison.metrics,
+        *(metric for metric in metrics_of("motion") if metric.companion == comparison.configured.name),
+    )
     tables = [content_values(pairs, vectors, preset), motion_values(seen_to_move, flows, replace(comparison, metrics=shown))]
     if regions:
         looked_up, compared = _vectors(regions.looked_up, names), _vectors(regions.compared, names)
@@ -185,7 +188,7 @@ def partial_filter(rule: NaturalMotionFilter, parts: str) -> NaturalMotionFilter
     names = [] if parts == "none" else parts.split("+")
     limits = ("static", "static_magnitude", "affine", "entropy")
     kept = {name: getattr(rule, name) if name.partition("_")[0] in names else None for name in limits}
-    return NaturalMotionFilter(**kept, sides=rule.sides, _repeats=rule._repeats)
+    return NaturalMotionFilter(**kept, sides=rule.sides, jumps_are_motion=rule.jumps_are_motion)
 
 
 def motion_values(pairs: pd.DataFrame, flows: Sequence[ClipFeatures], comparison: MotionComparison) -> pd.DataFrame:
@@ -209,8 +212,10 @@ def motion_values(pairs: pd.DataFrame, flows: Sequence[ClipFeatures], comparison
     for metric in comparison.metrics:
         for rule, names in comparison.by_rule(metric, clips, list(dict.fromkeys(chosen["first"]))):
             group = chosen[chosen["first"].isin(names)]
-            rules = [rule] if rule._pools else [replace(rule, cosine=own) for own in dict.fromkeys([*COSINES, rule.cosine])]
-            values = _segment_values if rule._aligns else _values_by_rule
+            rules = (
+                [rule] if rule.pools_flows else [replace(rule, cosine=own) for own in dict.fromkeys([*COSINES, rule.cosine])]
+            )
+            values = _segment_values if rule.aligns_segments else _values_by_rule
             tables += [values(group, owner, varied).assign(metric=metric.name) for varied in rules]
     result = pd.concat(tables[1:] or tables, ignore_index=True)[COLUMNS]
     return result.sort_values(["metric", "variant", "filter"], kind="stable", ignore_index=True)

@@ -65,17 +65,17 @@ class MotionRule:
         """Flows as vectors whose inner product is their cosine by this rule: float [P, 2, h, w] to float32 [P, d]."""
         if self.weights is not None:
             return whitened_fields(flows, self.weights)
-        return compensated_fields(flows) if self._aligns else normalise_flows(flows, self.cosine)
+        return compensated_fields(flows) if self.aligns_segments else normalise_flows(flows, self.cosine)
 
     @property
-    def _aligns(self) -> bool:
+    def aligns_segments(self) -> bool:
         """Whether whole segments are aligned, at any speed and without the camera's motion."""
         return self.cosine == "compensated"
 
     @property
-    def _pools(self) -> bool:
+    def pools_flows(self) -> bool:
         """Whether `fields` brings flows to the grid of the background itself."""
-        return self._aligns or self.weights is not None
+        return self.aligns_segments or self.weights is not None
 
     def seen(self, flows: np.ndarray) -> dict[str, np.ndarray]:
         """The flows of a query clip as they are looked up, by view: as they are (''), and in the views of the rule."""
@@ -114,5 +114,5 @@ def cofs_by_rule(first: np.ndarray, second: np.ndarray, rule: MotionRule) -> Ali
 
 def cofs_rule(rule: MotionRule) -> MotionRule:
     """COFS subtracts the camera's motion, so a window is natural only if hardly anything else is left."""
-    natural = replace(rule.filter, affine=max(rule.filter.affine or 0, CAMERA), entropy=None, _repeats=True)
+    natural = replace(rule.filter, affine=max(rule.filter.affine or 0, CAMERA), entropy=None, jumps_are_motion=True)
     return replace(rule, cosine="compensated", filter=natural)

@@ -43,7 +43,7 @@ class NaturalMotionFilter:
     entropy: float | None = None
     sides: str = "either"
     static_magnitude: float | None = None
-    _repeats: bool = field(default=False, repr=False)
+    jumps_are_motion: bool = field(default=False, repr=False)
 
     def __post_init__(self) -> None:
         if self.sides not in SIDES:
@@ -64,7 +64,7 @@ def natural_windows(features: FlowFeatures, k: int, rule: NaturalMotionFilter) -
     reasons = np.full(windows, "", dtype="U8")
     measures = (features.area, features.magnitude, features.energy, features.residual, features.entropy)
     area, magnitude, energy, residual, entropy = (_window_means(values, k) for values in measures)
-    if rule._repeats and windows:  # footage of a lower rate than it is read at moves in jumps, and never steadily
+    if rule.jumps_are_motion and windows:  # footage of a lower rate than it is read at moves in jumps, and never steadily
         own = np.lib.stride_tricks.sliding_window_view(features.magnitude, k)
         area = np.where((own.min(axis=1) < _REPEATED * own.max(axis=1)) & (own.max(axis=1) >= _JUMP), 1.0, area)
     explained = np.where(energy > 0, 1 - residual / np.maximum(energy, 1e-12), 0.0)

@@ -52,11 +52,11 @@ class Metric:
         stacked: function that compares many pairs of clips of equal lengths as `pair` compares two, content only. It takes
             float [n, T, d] and [n, U, d], and returns FrameMatches. Without it every pair is compared by itself.
         whitened: whether flows are compared without the background of common motion, see background.py; motion only.
-        _rule: turns the configured MotionRule into the metric's own, with its cosine and its filter.
-        _beside: metric that is searched and shown beside this one. Table 1 of an audit by either has both.
-        _threshold, _ceiling: its default threshold, and the highest calibrated one that is used; motion only.
-        _baseline: so many of so many unrelated samples in our benchmark reached `_threshold`, each among so many videos.
-        _raised: function that raises the threshold of a corpus too small to calibrate it, as raised_threshold does.
+        adapt_rule: turns the configured MotionRule into the metric's own, with its cosine and its filter.
+        companion: metric that is searched and shown beside this one. Table 1 of an audit by either has both.
+        default_threshold, max_threshold: its default threshold, and the highest calibrated one that is used; motion only.
+        benchmark: so many of so many unrelated samples in our benchmark reached `default_threshold`, each among so many videos.
+        raise_threshold: function that raises the threshold of a corpus too small to calibrate it, as raised_threshold does.
 
     Raises:
         VidmemError: an unknown kind, or a name that ends with OWN or UNFILTERED.
@@ -71,12 +71,12 @@ class Metric:
     pairs: Callable | None = None
     whitened: bool = False
     stacked: Callable | None = None
-    _rule: Callable[[MotionRule], MotionRule] = lambda rule: rule
-    _beside: str = ""
-    _threshold: float = 0.0
-    _ceiling: float = float("inf")
-    _baseline: tuple[int, int, int] | None = None
-    _raised: Callable | None = None
+    adapt_rule: Callable[[MotionRule], MotionRule] = lambda rule: rule
+    companion: str = ""
+    default_threshold: float = 0.0
+    max_threshold: float = float("inf")
+    benchmark: tuple[int, int, int] | None = None
+    raise_threshold: Callable | None = None
 
     def __post_init__(self) -> None:
         if self.kind not in (*KINDS, REGIONS):
@@ -85,9 +85,9 @@ class Metric:
             raise VidmemError(f"a name without the endings {OWN} and {UNFILTERED}", self.name, "metric")
 
     @property
-    def _pools(self) -> bool:
+    def pools_flows(self) -> bool:
         """Whether flows are compared on the grid of the background, whatever grid they are stored on."""
-        return self.whitened or self._rule(MotionRule())._pools
+        return self.whitened or self.adapt_rule(MotionRule()).pools_flows
 
 
 METRICS: dict[str, Metric] = {}
@@ -123,12 +123,12 @@ def metrics_of(kind: str) -> list[Metric]:
 
 def aligning_metrics() -> list[str]:
     """Names of the metrics that align whole segments, so that their matches have ends and a speed."""
-    return [name for name, metric in METRICS.items() if metric._rule(MotionRule())._aligns]
+    return [name for name, metric in METRICS.items() if metric.adapt_rule(MotionRule()).aligns_segments]
 
 
 def searched_metrics(kind: str, configured: str) -> list[Metric]:
     """The metrics of one kind that the search uses: GSSCD or OFS-k, and the configured metric if it is another."""
-    names = {"content": GSSCD, "motion": OFS}.get(kind), metric_of(configured)._beside, configured
+    names = {"content": GSSCD, "motion": OFS}.get(kind), metric_of(configured).companion, configured
     return [metric_of(name) for name in dict.fromkeys(names) if name]
 
 
@@ -154,6 +154,19 @@ register_metric(Metric("vsscd", "content", vsscd_match, "aligned", "VSSCD", show
 register_metric(Metric(OFS, "motion", ofs_by_rule, "windows", "OFS-{k}"))
 register_metric(Metric(WOFS, "motion", ofs_by_rule, "windows", "WOFS-{k}", whitened=True))
 # WOFS-k finds more of the short copies than COFS does, so it is shown beside it.
-register_metric(Metric(COFS, "motion", cofs_by_rule, "windows", "COFS", _rule=cofs_rule, _beside=WOFS, _threshold=THRESHOLD,
-                       _ceiling=score_of(CEILING), _baseline=(0, 47, 17), _raised=raised_threshold))  # fmt: skip
+register_metric(
+    Metric(
+        COFS,
+        "motion",
+        cofs_by_rule,
+        "windows",
+        "COFS",
+        adapt_rule=cofs_rule,
+        companion=WOFS,
+        default_threshold=THRESHOLD,
+        max_threshold=score_of(CEILING),
+        benchmark=(0, 47, 17),
+        raise_threshold=raised_threshold,
+    )
+)
 register_metric(Metric("gsscd_region", REGIONS, gsscd, "frames", "GSSCD of regions", stacked=gsscd_stacked))

@@ -180,10 +180,10 @@ def _benchmark(kind: str, results: ModelResults) -> Rate | None:
     """The metric's false positives in our benchmark, if this audit's threshold is no lower and its corpus no larger."""
     definition = _definition(kind, results)
     metric = metric_of(definition["metric"])
-    if not metric._baseline:
+    if not metric.benchmark:
         return None
-    false_positives, samples, corpus_size = metric._baseline
-    if (definition["threshold"] or 0) < metric._threshold or len(results.training) > corpus_size:
+    false_positives, samples, corpus_size = metric.benchmark
+    if (definition["threshold"] or 0) < metric.default_threshold or len(results.training) > corpus_size:
         return None
     return Rate(false_positives, samples, results.interval.share(false_positives, samples))
 

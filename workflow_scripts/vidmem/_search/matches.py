@@ -121,7 +121,7 @@ def block_of(
         query: whether these are query clips, see motion_block.
     """
     flows, counts = features.select(clip_ids)
-    flows = pool_flows(flows, grid) if grid and not rule._pools else flows
+    flows = pool_flows(flows, grid) if grid and not rule.pools_flows else flows
     measured = motion_features(features.table_of(clip_ids))
     return motion_block(clip_ids, counts, flows, measured, rule, query)
 
@@ -137,7 +137,7 @@ def _pieces(features: ClipFeatures, clip_id: str, rule: MotionRule) -> Iterator[
         yield 0, features
         return
     for first in range(0, end - begin - rule.k + 1, _PIECE):
-        yield first, features._cut([(clip_id, first, first + _PIECE + (REACH if rule._aligns else rule.k - 1))])
+        yield first, features._cut([(clip_id, first, first + _PIECE + (REACH if rule.aligns_segments else rule.k - 1))])
 
 
 def scan_shard(
@@ -189,7 +189,7 @@ def nearest_motion(
         Candidates for each of `sides`.
     """
 
-    most = max(top + SPARE, CANDIDATES if rule._aligns else 0)
+    most = max(top + SPARE, CANDIDATES if rule.aligns_segments else 0)
 
     def look(number: int) -> list[Candidates]:
         return scan_shard(queries, references.shard(number), references.names(number), rule, sides, most)
@@ -211,7 +211,7 @@ def rescored_motion(
     Returns:
         Matches of each query clip, in the order of the block. A reference has one match, by the best view.
     """
-    if not rule._aligns:
+    if not rule.aligns_segments:
         return rescored_windows(queries, references, found, rule, sides, top)
     each = (_compared(references, some, rule, Aligner(queries, rule, sides).matches) for some in passes(queries, found, top))
     ranked = _ranked(queries, chain.from_iterable(each), max(top, AMONG))

@@ -123,7 +123,7 @@ def background_of(references: ReferenceShards, corpus: str, metric: str, section
         fitted = fit_background(f"corpus-{corpus}", estimator, flows)
     LOGGER.info("%d fields with motion of %d frame pairs", fitted.counts.sum(), pairs)
     # An audit by WOFS-k that had enough fields of its own keeps its numbers.
-    if everything and (metric_of(metric)._beside or fitted.counts.sum() < LEAST):
+    if everything and (metric_of(metric).companion or fitted.counts.sum() < LEAST):
         fitted = blended_background(fitted)
         LOGGER.info("%d fields with the shipped spectrum", fitted.counts.sum())
     if metric_of(metric).whitened:

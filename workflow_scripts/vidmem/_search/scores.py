@@ -151,7 +151,7 @@ def _motion_scores(
             yield PairScore(metric.name, None, natural="short")
             continue
         natural = [window_reasons(features, name, rule) for features, name in sides]
-        if rule._aligns:
+        if rule.aligns_segments:
             blocks = block_of(own, [clip_id], rule, query=True), block_of(corpus, [target], rule)
             filtered, plain = (_best_segment(*blocks, rule, side) for side in (rule.filter.sides, None))
         else:

@@ -109,7 +109,7 @@ def index_grid(rule: MotionRule | None, search: dict) -> int:
         rule: the rule of motion; None for an index of content.
         search: section `search` of the configuration.
     """
-    return search["motion_grid"] if rule is None or not rule._pools else GRID
+    return search["motion_grid"] if rule is None or not rule.pools_flows else GRID
 
 
 def indexed_kind(rule: MotionRule | None) -> str:

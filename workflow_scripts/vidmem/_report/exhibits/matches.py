@@ -171,7 +171,7 @@ def motion_row(
         clip = PICTURES[pair.view](clip)
     own = real, flows[training].of(pair.training)[pair.training_frame - other :]
     return {
-        "metric": metric, "view": pair.view, "compensated": rule._aligns,
+        "metric": metric, "view": pair.view, "compensated": rule.aligns_segments,
         "training": motion_window(*own, other, rule),
         "generated": motion_window(clip, moving, first, rule),
         **words_of(pair, about["label"]),
@@ -190,7 +190,7 @@ def motion_window(frames: np.ndarray, flows: np.ndarray, first: int, rule: Motio
     fields = [np.asarray(flows[first : first + rule.k], np.float32)]
     if rule.weights is not None:
         fields.append(without_background(fields[0], rule.weights))
-    elif rule._aligns:
+    elif rule.aligns_segments:
         fields.append(without_camera(fields[0]))
     colours = zip(*([fit_frames(colour_flow(one)[None], (SIDE, SIDE), "stretch")[0] for one in kind] for kind in fields))
     return [(pictures[first + place], pictures[first + place + 1], *tiles) for place, tiles in enumerate(colours)]

@@ -33,7 +33,9 @@ def make(run: Run) -> None:
     """Make the tables of a run."""
     variants, tables, ablations = variants_of(run.settings["motion"]), [], []
     # The threshold of the configuration is not meant for a metric that has its own and gives no verdict.
-    beside = {name: metric._threshold for name, metric in METRICS.items() if metric._threshold and name not in variants}
+    beside = {
+        name: metric.default_threshold for name, metric in METRICS.items() if metric.default_threshold and name not in variants
+    }
     for corpus in run.corpora:
         pairs = run.scores(f"validation-{corpus}").assign(corpus=corpus)
         thresholds = thresholds_of(run.file("thresholds.json"), corpus, {*variants, *pairs["metric"]} - {*beside}) | beside

@@ -175,7 +175,7 @@ def _on_transfers(rows: pd.DataFrame, metric: str) -> list[str]:
         return [f"{harder}, and {metric} has many false positives: try {COFS}."]
     said = [f"{harder}; docs/reference/methods/motion.md says how many {metric} finds."]
     said += [] if metric == COFS else [f"motion: {{metric: {COFS}}} finds more of them."]
-    beside = rows[(rows["metric"] == metric_of(metric)._beside) & rows["recall"].notna()]
+    beside = rows[(rows["metric"] == metric_of(metric).companion) & rows["recall"].notna()]
     said += [f"{name}, not used for the verdict, has a recall of {percent(recall)} on the edited copies of {corpus}."
              for name, recall, corpus in beside[["metric", "recall", "corpus"]].to_numpy()]  # fmt: skip
     return [" ".join(said)]

@@ -70,7 +70,7 @@ def _span_of(match: Row) -> list[float]:
 
 def add_wofs(run: Run, rows: Sequence[Row]) -> None:
     """Where WOFS-k is shown beside the verdict, give the rows of sample_rows the key 'wofs': its score and training clip."""
-    if metric_of(run.settings["motion"]["metric"])._beside == WOFS:
+    if metric_of(run.settings["motion"]["metric"]).companion == WOFS:
         scores = {name: run.scores(f"generated-{name}") for name in run.models}
         best = {name: best_match_by_clip(own[own["metric"] == WOFS]) for name, own in scores.items()}
         for row in rows:

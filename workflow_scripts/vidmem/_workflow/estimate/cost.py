@@ -373,7 +373,7 @@ def storage_rows(config: Config, work: Workload) -> dict[str, Span]:
 
 def indexed_grid(config: Config) -> int:
     """Side of the grid of the windows in an index of motion."""
-    return BACKGROUND_GRID if metric_of(config["motion"]["metric"])._pools else config["search"]["motion_grid"]
+    return BACKGROUND_GRID if metric_of(config["motion"]["metric"]).pools_flows else config["search"]["motion_grid"]
 
 
 def _pixel_bytes(size: tuple[int, int]) -> int:

@@ -406,7 +406,7 @@ def region_products(config: Config, work: Workload) -> Span:
 
 def compared_numbers(config: Config, metrics: Sequence[Metric]) -> int:
     """Numbers of a frame pair that motion metrics compare: a field, or its frequencies, for every view of a query clip."""
-    grids = [GRID if metric._pools else config["flow"]["grid"] for metric in metrics]
+    grids = [GRID if metric.pools_flows else config["flow"]["grid"] for metric in metrics]
     return sum(2 * grid * grid for grid in grids) * (1 + len(config["motion"]["views"]))
 
 
