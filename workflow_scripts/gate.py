@@ -6,8 +6,8 @@ import pandas as pd
 
 from vidmem._base.logs import save_status, start_logging
 from vidmem._base.store import save_csv, save_text
-from vidmem._decide.results import read_verdict
 from vidmem._report.gate import COLUMNS, check_complete, check_limits, compare_verdicts, gate_text
+from vidmem._report.verdict_file import read_verdict
 
 
 def gate(verdict: Path, against: str, section: dict, level: float, destination: Path) -> bool:

@@ -6,7 +6,7 @@ from typing import Any
 
 from vidmem._base.logs import start_logging
 from vidmem._base.store import load_tables, save_text
-from vidmem._decide.decisions import contents_of
+from vidmem._decide.review import contents_of
 from vidmem._pipeline.duplicate_files import save_duplicates
 from vidmem._pipeline.files import listed_corpus
 from vidmem._report.pages.duplicates_page import duplicates_page

@@ -17,7 +17,7 @@ import vidmem
 from long_videos import seconds, write
 from vidmem._base.seeding import seed_of
 from vidmem._cli.command import snakemake_call
-from vidmem._decide.decisions import contents_of
+from vidmem._decide.review import contents_of
 from vidmem._video.keyframes import keyframes
 from vidmem.errors import VidmemError
 from workflow_helpers import ROOT

@@ -13,8 +13,8 @@ import yaml
 
 from trainer_folders import animated, fill, grid, pan, photograph, view
 from vidmem._cli.command import snakemake_call
-from vidmem._decide.text import lost_seconds
 from vidmem._report.gate import check_complete, compare_verdicts
+from vidmem._report.phrases import lost_seconds
 from vidmem.errors import VidmemError
 
 QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]

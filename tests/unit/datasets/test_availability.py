@@ -17,7 +17,7 @@ from vidmem._datasets.item import Place
 from vidmem._datasets.layouts import resolve_path
 from vidmem._datasets.listing import digest_shards, list_corpus, list_source
 from vidmem._datasets.reading import read_clips, read_item
-from vidmem._decide.rates import real_rows
+from vidmem._report.rate_tables import real_rows
 from vidmem._search.scores import VerdictRule
 from vidmem.errors import ClipError, VidmemError
 

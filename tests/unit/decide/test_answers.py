@@ -5,6 +5,7 @@ import pytest
 
 from refusals import refused
 from vidmem._base.statistics import Interval, share_interval
+from vidmem._base.text import percent
 from vidmem._decide.answers import (
     INCONCLUSIVE,
     NO_EVIDENCE,
@@ -15,7 +16,6 @@ from vidmem._decide.answers import (
     difference_interval,
     lacking_parts,
 )
-from vidmem._decide.text import percent
 from vidmem.analysis.answers import answer_of
 
 RULE = AnswerRule(margin=0.1, missing=0.1)

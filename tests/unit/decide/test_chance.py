@@ -5,8 +5,9 @@ import pandas as pd
 import pytest
 
 from vidmem._base.statistics import Interval, IntervalRule
-from vidmem._decide.answers import AnswerRule, Floor, is_clear
-from vidmem._decide.rates import Calibrated, Unseen, enough_clips, judged_at, leaked, left_out_scores, not_calibrated_on
+from vidmem._decide.answers import AnswerRule, Floor, enough_clips, is_clear
+from vidmem._decide.baseline import Unseen, leaked, left_out_scores
+from vidmem._report.calibrated_thresholds import Calibrated, judged_at, not_calibrated_on
 
 RULE = AnswerRule(margin=0.1, missing=0.1)
 

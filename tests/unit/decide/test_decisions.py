@@ -7,7 +7,7 @@ import pytest
 from refusals import refused
 from stated_pairs import tables_of
 from vidmem._calibrate.labels import listed_labels
-from vidmem._decide.decisions import listed_decisions, with_decisions
+from vidmem._decide.review import listed_decisions, with_decisions
 
 PLACE = {"metric": "m", "query_frame": 0, "reference_frame": 0, "view": ""}
 MATCHES = pd.DataFrame(

@@ -9,7 +9,6 @@ import pytest
 
 from refusals import refused
 from vidmem._config.schema import complete_config
-from vidmem._decide.results import read_verdict
 from vidmem._report.gate import (
     COLUMNS,
     NOT_DEFINED,
@@ -22,6 +21,7 @@ from vidmem._report.gate import (
     paired_difference,
     paired_models,
 )
+from vidmem._report.verdict_file import read_verdict
 from workflow_helpers import config_in
 
 

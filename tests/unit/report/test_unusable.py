@@ -8,10 +8,10 @@ import pytest
 from refusals import refused
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._decide.answers import AnswerRule, lacking_parts
-from vidmem._decide.results import read_verdict
 from vidmem._report.coverage import count_unusable
 from vidmem._report.gate import compare_verdicts
 from vidmem._report.notes import unusable_notes
+from vidmem._report.verdict_file import read_verdict
 
 ROWS = [
     ("ok", ""), ("recovered", "found by its hash"), ("missing", "no such file"), ("missing", "no such file"),

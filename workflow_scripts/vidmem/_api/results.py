@@ -16,9 +16,9 @@ import pandas as pd
 
 from .._base.store import CheckedArray, load_csv, load_tables
 from .._datasets.recording import Recording
-from .._decide.results import read_verdict
-from .._decide.text import match_sentence
 from .._report.match_rows import COLUMNS, NUMBERS, TEXTS
+from .._report.phrases import match_sentence
+from .._report.verdict_file import read_verdict
 from .._verify.grades import SCENE
 from .._weights.pinned import weights_in
 from ..errors import ClipError, VidmemError

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from .._base.statistics import Interval
+from .._base.text import percent
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, AnswerRule, Floor, is_clear
-from .._decide.text import percent
 
 
 @dataclass(frozen=True)

@@ -7,9 +7,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from .._base.statistics import Interval
+from .._base.statistics import Interval, IntervalRule
+from .._base.text import on_one_line, percent
 from ..errors import VidmemError
-from .text import cause_of, percent
 
 REPLAYS, NO_EVIDENCE, INCONCLUSIVE, UNDEFINED = "replays", "no evidence", "inconclusive", "not defined"
 WORDS = {REPLAYS: "memorized", NO_EVIDENCE: NO_EVIDENCE, INCONCLUSIVE: INCONCLUSIVE, UNDEFINED: UNDEFINED}
@@ -112,3 +112,33 @@ def lacking_parts(
     if failed > rule.missing * prompts or not prompts:
         found.append(f"{failed} of {prompts} prompts produced no sample{cause_of(unusable.get('generated'))}")
     return found
+
+
+def enough_clips(
+    share: tuple[int, int], floor: tuple[int, int], tries: int, rule: AnswerRule, interval: IntervalRule
+) -> tuple[int, int] | None:
+    """How many prompts and how many unseen clips would end in an answer, if their shares stayed as they are.
+
+    Args:
+        share, floor: how many of how many prompts replay, and unseen clips reach the threshold.
+        tries: clips of a prompt of which any counts.
+
+    Returns:
+        The two numbers; None if a thousand times as many would not do.
+    """
+    for step in range(1, 40):
+        sizes = [round(total * 1.2**step) for _, total in (share, floor)]
+        counts = [round(found / total * size) for (found, total), size in zip((share, floor), sizes, strict=True)]
+        first, second = (interval.share(count, size) for count, size in zip(counts, sizes, strict=True))
+        if is_clear(first, Floor(second, tries), rule):
+            return sizes[0], sizes[1]
+    return None
+
+
+def cause_of(found: Mapping[str, Any] | None) -> str:
+    """The most common cause, to follow a count; '' for a verdict that names none.
+
+    >>> cause_of({"n": 5, "status": "undecodable", "cause": "empty file", "n_cause": 4})
+    ' (most often undecodable: empty file)'
+    """
+    return f" (most often {found['status']}: {on_one_line(found['cause'])})" if found else ""

@@ -10,8 +10,8 @@ from .._calibrate.calibration import is_duplicate
 from .._calibrate.sources import Sources
 from .._metrics.registry import GSSCD
 from .._verify.grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT
+from .baseline import unseen_clips
 from .memorized import real_scores, with_sources
-from .rates import unseen_clips
 from .results import Results
 from .table import LEAK, findings_from, judged, pairs_of_scores
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import math
 from collections.abc import Callable, Hashable, Iterable, Mapping
 from fnmatch import fnmatch
@@ -17,7 +16,6 @@ from .._base.statistics import IntervalRule
 from .._base.store import load_csv, load_table, load_tables
 from .._calibrate.sources import Sources
 from .._calibrate.thresholds import Threshold, load_in_force
-from .._compat.formats import check_format, current_verdict
 from .._config.audit import described
 from .._datasets.clip_frames import Frames
 from .._extract.clip_features import ClipFeatures, listed_clips, listed_features
@@ -26,7 +24,6 @@ from .._metrics.registry import KINDS, REGIONS
 from .._search.scores import COLUMNS as SCORE_COLUMNS
 from .._verify.grades import verification_table
 from ..errors import VidmemError
-from .text import on_one_line
 
 _USER_TEXTS = [
     *("model", "corpus", "source", "file", "caption", "prompt", "generated_file", "training_file", "training_source"),
@@ -106,7 +103,7 @@ class Results:
         role, _, model = clips.partition("-")
         decided = self._decided(model) if role == "generated" else {}
         for kind in {kind for kind, *_ in decided}:
-            from .decisions import with_decisions
+            from .review import with_decisions
 
             if self.files(pattern := f"matches/{clips}/*.{kind}.parquet"):  # the early answer has none by motion
                 scores = with_decisions(scores, decided, kind, self.settings[kind]["metric"], self._parts_once(pattern))
@@ -115,7 +112,7 @@ class Results:
     def _decided(self, model: str) -> Mapping[tuple[str, str, str], str]:
         """A person's decisions on the samples of a model and their training clips, if the job declares the labels."""
         if (path := self.settings.get("labels", {}).get("file")) and (path, model) not in self._decisions:
-            from .decisions import decided_pairs
+            from .review import decided_pairs
 
             sets = f"generated-{model}", f"corpus-{self.models[model]['corpus']}"
             self._decisions[path, model] = decided_pairs(path, *map(self.clips, sets))
@@ -185,59 +182,3 @@ class Results:
         if key not in self._read:
             self._read[key] = read()
         return self._read[key]
-
-
-def _object(**parts: Any) -> dict:
-    """JSON Schema of a mapping that has these parts, and perhaps others."""
-    return {"type": "object", "required": [*parts], "properties": parts}
-
-
-def _known(schema: dict) -> dict:
-    """JSON Schema of a part that is null where an earlier version did not write it."""
-    return schema | {"type": [schema["type"], "null"]}
-
-
-_COUNT = {"type": "integer", "minimum": 0}
-_SHARE = {"type": "number", "minimum": 0, "maximum": 1}
-_IDS = {"type": "array", "items": {"type": "string"}}
-_KIND = _object(definition={"type": "object"}, **dict.fromkeys(("share", "high"), _SHARE | {"type": ["number", "null"]}))
-_MODEL = _object(
-    prompted={"type": "boolean"}, prompts=_known(_IDS), replayed=_known(_object(**dict.fromkeys(KINDS, _IDS))),
-    n_prompts=_COUNT, n_failed=_COUNT, training=_known(_object(n_clips=_COUNT, n_compared=_COUNT)),
-    **dict.fromkeys(KINDS, _KIND),
-)  # fmt: skip
-READ = _object(
-    answer=_object(margin=_SHARE, missing=_SHARE), provenance=_object(corpus_sha256=_known({"type": "string"})),
-    models={"type": "object", "minProperties": 1, "additionalProperties": _MODEL},
-)  # fmt: skip
-"""The parts of a verdict that the gate and load_results read. Other versions of vidmem may write more."""
-
-
-def read_verdict(path: Path | str, key: str) -> dict:
-    """Read a verdict of any release.
-
-    Args:
-        path: file of the verdict.
-        key: what the file is for, named by an error.
-
-    Raises:
-        VidmemError: no JSON, a later format, or a part that the gate reads is not there.
-    """
-    from jsonschema import Draft202012Validator
-
-    where, hint = f"{key}: {path}", "give results/<run>/verdict.json of an audit"
-    try:
-        found = json.loads(Path(path).read_text(encoding="utf-8"), parse_constant=_refuse_constant)
-    except (ValueError, OSError) as error:
-        raise VidmemError("a verdict as JSON", on_one_line(str(error)), where, hint) from error
-    check_format("verdict", found.get("format") if isinstance(found, dict) else None, where, hint)
-    found = current_verdict(found)
-    for fault in Draft202012Validator(READ).iter_errors(found):
-        part = ".".join(["verdict", *map(str, fault.absolute_path)])
-        raise VidmemError("a whole verdict", on_one_line(fault.message), f"{where}: {on_one_line(part)}", hint)
-    return found
-
-
-def _refuse_constant(name: str) -> float:
-    """NaN and the infinities are no JSON, and no share."""
-    raise ValueError(f"{name} is no number")

@@ -10,11 +10,10 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, AnswerRule
+from .._base.text import percent, some
+from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, AnswerRule, enough_clips
 from .evidence import FLAGGED_PROMPTS, SCENES, Comparison, Copies, Evidence, Rate
-from .rates import enough_clips
 from .table import COMMON_SCENE
-from .text import percent, some
 
 SIGN_LEVEL = 0.1
 """Probability below which samples that outscore every real item are a sign of memorization, though no proof."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from .._decide.text import on_one_line
+from .._base.text import on_one_line
 from .collection import BLIND_LEVEL, FEWEST, LEVEL, ClipSet, blind_test, evidence_p, found_share, near_duplicates, repeated
 
 EVIDENCE, NONE, UNKNOWN = "evidence", "no evidence", "cannot tell"

@@ -17,10 +17,10 @@ from .._base.logs import LOGGER
 from .._base.machine.devices import Device, torch_device
 from .._base.machine.faults import raise_if_machine_fault
 from .._base.seeding import seed_of
+from .._base.text import on_one_line
 from .._config.audit import Audit, generation_keys
 from .._datasets.clip_frames import Frames
 from .._datasets.own_clips import listed_clips, own_clips
-from .._decide.text import on_one_line
 from .._extract.descriptors import describer, preset_named
 from .._models.generation.adapter import adapter_of
 from .._models.generation.memory import free_memory

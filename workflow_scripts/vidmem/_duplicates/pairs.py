@@ -8,7 +8,7 @@ from typing import Any, NamedTuple, Protocol
 import numpy as np
 import pandas as pd
 
-from .._decide.decisions import Decided
+from .._decide.review import Decided
 from .._verify.grades import COPY, DECIDED
 from .compare.shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, Shared, Span
 from .compare.versions import Versions

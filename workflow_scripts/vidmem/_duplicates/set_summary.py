@@ -9,8 +9,8 @@ from typing import Any
 
 import pandas as pd
 
+from .._base.text import on_one_line, some
 from .._datasets.item import readable
-from .._decide.text import on_one_line, some
 from .answer import EXAMPLES, examples
 from .examples.examples import Examples
 

@@ -16,7 +16,7 @@ from .._datasets.item import Item, readable
 from .._datasets.listing import list_corpus
 from .._datasets.segments import SEGMENTS
 from .._datasets.source_names import AUTO, SCENES, File, named_sources, setting_of
-from .._decide.decisions import decided_pairs
+from .._decide.review import decided_pairs
 from .._duplicates.answer import TRAINING, Tables, answer_of, duplicate_tables
 from .._duplicates.examples.examples import Examples, examples_of, parts_of
 from .._duplicates.kept_files import save_kept_files

@@ -17,8 +17,8 @@ from .._base.logs import progress
 from .._datasets.listing import each_item
 from .._datasets.reading import wanted_of
 from .._datasets.recording import Recording, Recordings
-from .._decide.decisions import decided_pairs
 from .._decide.results import Results
+from .._decide.review import decided_pairs
 from .._duplicates.answer import Tables, duplicate_tables
 from .._duplicates.compare.shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE, Shared
 from .._duplicates.groups import both_ways, components

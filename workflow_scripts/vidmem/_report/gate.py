@@ -10,6 +10,7 @@ import pandas as pd
 import scipy
 
 from .._base.statistics import Interval, mcnemar, share_interval
+from .._base.text import on_one_line, percent
 from .._compat.formats import KNOWN
 from .._compat.older_audits import (
     exposed_before,
@@ -27,10 +28,10 @@ from .._compat.older_audits import (
 )
 from .._decide.answers import REPLAYS, AnswerRule, difference_interval, lacking_parts
 from .._decide.evidence import Copies
-from .._decide.text import lost_seconds, on_one_line, percent
 from .._metrics.registry import KINDS, REGIONS
 from ..errors import VidmemError
 from .notes import review_notes
+from .phrases import lost_seconds
 from .summary import Model, things
 
 LIMITS = {

@@ -18,14 +18,15 @@ from .._calibrate.thresholds import Threshold
 from .._config.audit import CALIBRATED, is_prompted
 from .._decide.answers import UNDEFINED, AnswerRule, Floor, lacking_parts
 from .._decide.evidence import Evidence, Rate
-from .._decide.rates import HELD_OUT, Calibrated
 from .._decide.rules import Answer, Circumstances, above_benchmark, answer
 from .._decide.table import at_threshold
-from .._decide.text import lost_seconds, unread
 from .._metrics.registry import KINDS, REGIONS, metric_of
 from .._search.scores import VerdictRule, prompt_verdicts
 from . import verdict_keys as keys
+from .calibrated_thresholds import Calibrated
 from .coverage import clips_to_compare, count_unusable, is_clip
+from .phrases import lost_seconds, unread
+from .rate_tables import HELD_OUT
 
 NO_REGIONS = "the model is conditioned on frames, whose regions always match"
 

@@ -8,22 +8,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
+from .._base.text import on_one_line, percent, short_name, some
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS
-from .._decide.text import (
-    HELD,
-    SIDES,
-    ends,
-    on_one_line,
-    percent,
-    seconds_compared,
-    short_name,
-    some,
-    things,
-    unread,
-    unread_files,
-)
 from .._metrics.registry import KINDS, REGIONS
 from .._verify.grades import template_words
+from .phrases import HELD, SIDES, ends, seconds_compared, things, unread, unread_files
 
 Model = Mapping[str, Any]
 """Part of a verdict on one model; see verdict.schema.yaml."""

@@ -10,9 +10,9 @@ import pandas as pd
 
 from .._base.clip_table import usable
 from .._base.seeding import random_stream
+from .._base.text import percent
 from .._config.audit import Audit, is_small
 from .._decide.results import Results
-from .._decide.text import percent
 from .._extract.clip_features import ClipFeatures
 from .._extract.descriptors import preset_named
 from .._video.frames import fit_frames

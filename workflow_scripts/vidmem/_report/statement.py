@@ -13,11 +13,13 @@ import pandas as pd
 from .._base.clip_table import REFERENCE_SPLITS
 from .._base.code_digest import workflow_folder
 from .._base.store import save_json, save_text
+from .._base.text import on_one_line, percent
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
-from .._decide.rates import copies_found, shares
 from .._decide.results import Results
-from .._decide.text import match_sentence, on_one_line, percent
 from .._metrics.registry import KINDS
+from .calibrated_thresholds import copies_found
+from .phrases import match_sentence
+from .rate_tables import shares
 from .summary import SHOWN, Model, answer_text, at_least, notes_of, strongest_match, things
 from .verdict import check_verdict, verdict_of
 

@@ -9,16 +9,17 @@ from itertools import chain, zip_longest
 from typing import Any
 
 from .._base.statistics import Interval
+from .._base.text import on_one_line, percent, some
+from .._base.text import sentence as sentence
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS, difference_interval
-from .._decide.text import ends as ends
-from .._decide.text import match_sentence, on_one_line, percent, some
-from .._decide.text import sentence as sentence
-from .._decide.text import things as things
 from .._metrics.registry import KINDS, REGIONS
 from .notes import DETAIL, notes_on, rare_scenes_in_words
 from .notes import FEW as FEW
 from .notes import Model as Model
 from .notes import calibrated_words as calibrated_words
+from .phrases import ends as ends
+from .phrases import match_sentence
+from .phrases import things as things
 
 SHOWN = {"content": "content", "motion": "motion", REGIONS: "regions"}
 """Kind of a verdict -> what people see of it."""

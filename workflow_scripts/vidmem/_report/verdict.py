@@ -15,17 +15,18 @@ from .._base.code_digest import code_commit
 from .._base.store import hash_text, stacked
 from .._compat.formats import KNOWN
 from .._config.audit import CALIBRATED
-from .._decide.decisions import listed_decisions
-from .._decide.rates import calibrated_thresholds, shares
 from .._decide.results import Results
+from .._decide.review import listed_decisions
 from .._metrics.registry import KINDS, REGIONS
 from .._pipeline.decide import findings_of
 from .._weights.pinned import weights_in
 from ..errors import VidmemError
+from .calibrated_thresholds import calibrated_thresholds
 from .coverage import add_reading, coverage_of
 from .match_rows import names_part
 from .model_verdict import ModelResults, digest_of_corpora, model_verdict
 from .notes import notes_on
+from .rate_tables import shares
 from .sample_quality import doubts_of, shared_matches
 from .summary import comparison_of, summary_lines
 from .verdict_keys import WORST as WORST

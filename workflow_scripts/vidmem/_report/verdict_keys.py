@@ -8,6 +8,7 @@ from typing import Any
 import pandas as pd
 
 from .._base.clip_table import usable
+from .._base.text import sentence
 from .._calibrate.sources import Sources
 from .._datasets.samples import file_of
 from .._datasets.source_names import ways_in_words
@@ -15,7 +16,6 @@ from .._decide.answers import REPLAYS
 from .._decide.evidence import FLAGGED_SAMPLES, SCENES, Comparison, Evidence, Rate
 from .._decide.rules import Answer
 from .._decide.table import COMMON_SCENE, LEAK, counted_rows, judged
-from .._decide.text import sentence
 from .._verify.grades import COPY, LOOK, OTHER_MOMENT, SCENE, UNRELATED
 from .match_rows import seconds_of_match, training_file
 

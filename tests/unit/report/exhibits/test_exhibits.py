@@ -11,7 +11,6 @@ from footage import read_video
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.statistics import IntervalRule
 from vidmem._datasets.samples import NOT_DONE, not_done_for_files
-from vidmem._decide.rates import HELD_OUT, memorization_rows, real_rows
 from vidmem._decide.results import Results
 from vidmem._detection.evaluation import why_not_defined
 from vidmem._detection.tables import judged_tables, not_done_table
@@ -22,6 +21,7 @@ from vidmem._report.exhibits.memorization import copies_figure
 from vidmem._report.exhibits.score_distributions import score_distributions
 from vidmem._report.exhibits.table_files import save_exhibit, to_latex, to_markdown
 from vidmem._report.pages.playable_clips import MARK, save_mp4, side_by_side
+from vidmem._report.rate_tables import HELD_OUT, memorization_rows, real_rows
 from vidmem._search.scores import VerdictRule, prompt_verdicts
 from workflow_helpers import ROOT
 

@@ -15,9 +15,9 @@ from hostile_names import NAMES
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.statistics import IntervalRule
 from vidmem._base.store import load_csv, save_csv, save_json
+from vidmem._base.text import short_name
 from vidmem._decide.evidence import Evidence
 from vidmem._decide.table import findings_from, pairs_of_scores
-from vidmem._decide.text import short_name
 from vidmem._report.exhibits.best_matches import best_pairs, words_of
 from vidmem._report.exhibits.clips import SHOWN, clip_index, clip_label
 from vidmem._report.exhibits.figures import pair_words, save_figure

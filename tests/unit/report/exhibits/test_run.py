@@ -8,7 +8,7 @@ import pandas as pd
 import pytest
 
 from vidmem._base.store import save_csv
-from vidmem._decide.text import as_stated
+from vidmem._base.text import as_stated
 from vidmem._report.exhibits.catalogue import FIGURES, PAGE_FIGURES, PAGE_TABLES, TABLES
 from vidmem._report.exhibits.run import Run
 from vidmem._report.exhibits.undrawn import is_drawn

@@ -6,7 +6,6 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem._decide.rates import HELD_OUT
 from vidmem._report.pages.findings import (
     calibrated,
     copied_most,
@@ -17,6 +16,7 @@ from vidmem._report.pages.findings import (
     mitigated,
     not_measured,
 )
+from vidmem._report.rate_tables import HELD_OUT
 from vidmem._report.statement import prompts_asked, repeated
 
 LABELS = {"m": "Model M"}

@@ -10,8 +10,8 @@ from typing import Any
 import pandas as pd
 
 from ..._base.seeding import seed_of
+from ..._base.text import on_one_line, percent, short_name, some
 from ..._datasets.folders.trainer_folders import SAMPLE
-from ..._decide.text import on_one_line, percent, short_name, some
 from ...errors import USABLE
 from ..answer import ON_ONE_SIDE, TRAINING, Tables, examples
 from ..compare.shared_footage import INTRO, SCENE

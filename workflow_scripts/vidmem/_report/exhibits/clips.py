@@ -12,8 +12,8 @@ import pandas as pd
 from ..._base.lists.list_cells import unguarded_text
 from ..._base.logs import LOGGER
 from ..._base.store import save_csv
+from ..._base.text import short_name
 from ..._config.audit import PLAYED
-from ..._decide.text import short_name
 from ..pages.playable_clips import save_mp4
 from .best_matches import Pair, best_of_models, playing_frames
 from .run import Run

@@ -21,7 +21,7 @@ from matplotlib.colors import to_rgb
 from matplotlib.text import Text
 
 from ..._base.store import write_atomic
-from ..._decide.text import short_name
+from ..._base.text import short_name
 from .fonts import drawable, installed_families, split_line
 
 PALETTE = [to_rgb(f"#{colour}") for colour in (

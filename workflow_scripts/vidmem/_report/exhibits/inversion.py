@@ -11,8 +11,8 @@ import matplotlib.pyplot as plt
 import numpy as np
 import pandas as pd
 
+from ..._base.text import as_stated
 from ..._datasets.clip_frames import Frames
-from ..._decide.text import as_stated
 from ..._models.inversion.chance import COLUMNS as CHANCE_COLUMNS
 from ..._models.inversion.chance import inverted_row
 from ..._models.inversion.noise_files import load_replays

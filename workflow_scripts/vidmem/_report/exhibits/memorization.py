@@ -11,15 +11,15 @@ import numpy as np
 import pandas as pd
 
 from ..._base.store import save_csv, save_table
-from ..._decide.rates import copies_rows, shares
+from ..._base.text import as_stated
 from ..._decide.table import scored_rows
-from ..._decide.text import as_stated
 from ..._metrics.registry import KINDS
 from ..._pipeline.decide import FINDINGS, findings_of
 from ..._pipeline.duplicates import groups_of
 from ..._search.scores import VerdictRule
 from ..clip_rows import training_clips
 from ..match_rows import matches_table
+from ..rate_tables import copies_rows, shares
 from ..training_to_fix import clips_to_fix
 from .catalogue import checkpoints_of
 from .figures import PALETTE, STYLE, empty_figure, hollow_note, plain_text, points, say_nothing

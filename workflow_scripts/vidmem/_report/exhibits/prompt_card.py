@@ -8,7 +8,7 @@ import pandas as pd
 
 from ... import __version__
 from ..._base.store import hash_text
-from ..._decide.text import on_one_line
+from ..._base.text import on_one_line
 from .table_files import to_markdown
 
 COLUMNS = {

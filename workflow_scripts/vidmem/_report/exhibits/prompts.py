@@ -7,7 +7,7 @@ from pathlib import Path
 import pandas as pd
 
 from ..._base.store import load_table, save_table
-from ..._decide.text import on_one_line
+from ..._base.text import on_one_line
 from .run import Run
 
 PROMPT_COLUMNS = (

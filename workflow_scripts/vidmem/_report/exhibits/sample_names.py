@@ -12,7 +12,7 @@ from typing import Any
 
 import pandas as pd
 
-from ..._decide.text import on_one_line
+from ..._base.text import on_one_line
 from ..._metrics.registry import KINDS
 from .run import Run
 

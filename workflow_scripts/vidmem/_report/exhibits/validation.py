@@ -13,7 +13,7 @@ from ..._calibrate.control_plan import STAGED
 from ..._calibrate.region_controls import REGION_CONTROLS
 from ..._calibrate.thresholds import thresholds_of
 from ..._calibrate.validation import FILTERS, expected_answers, unrelated_control
-from ..._decide.rates import unseen_clips
+from ..._decide.baseline import unseen_clips
 from ..._metrics.motion_comparison import variants_of
 from ..._metrics.registry import METRICS
 from .run import Run

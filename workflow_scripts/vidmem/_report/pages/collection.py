@@ -9,7 +9,7 @@ from typing import Any
 import matplotlib.pyplot as plt
 import numpy as np
 
-from ..._decide.text import on_one_line
+from ..._base.text import on_one_line
 from ..._detection.collection import BLIND_LEVEL, LEVEL
 from .report_page import data_address, render_page
 

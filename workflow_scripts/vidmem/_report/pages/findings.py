@@ -7,11 +7,11 @@ from typing import Any
 
 import pandas as pd
 
-from ..._decide.rates import HELD_OUT
-from ..._decide.text import percent
+from ..._base.text import percent
 from ..._metrics.registry import COFS, KINDS, WOFS, metric_of
 from ..exhibits.calibration import CONFIGURED
 from ..exhibits.detection import steps_read
+from ..rate_tables import HELD_OUT
 from ..statement import prompts_asked, repeated
 from ..summary import SHOWN
 

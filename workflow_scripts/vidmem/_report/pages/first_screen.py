@@ -6,8 +6,8 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from ..._base.text import short_name
 from ..._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
-from ..._decide.text import short_name
 from ..._metrics.registry import KINDS
 from ..notes import rare_scenes_in_words
 from ..summary import Model, answer_text

@@ -11,10 +11,10 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from ..._base.text import on_one_line
 from ..._datasets.clip_frames import Frames
 from ..._datasets.samples import file_of
 from ..._datasets.whole_file import file_items, read_file
-from ..._decide.text import on_one_line
 from ..._metrics.registry import KINDS
 from ..._verify.grades import TEMPLATE
 from ..._video.frames import fit_frames

@@ -15,12 +15,12 @@ import pandas as pd
 from ..._base.clip_table import usable
 from ..._base.identity import video_of
 from ..._datasets.recording import Recording
-from ..._decide.decisions import contents_of
-from ..._decide.text import match_sentence
+from ..._decide.review import contents_of
 from ..._metrics.registry import KINDS, WOFS, aligning_metrics, metric_of
 from ..._verify.grades import DECIDED
 from ...errors import ClipError, VidmemError
 from ..exhibits.run import Run
+from ..phrases import match_sentence
 from .previews import Shown, Side
 from .report_page import best_match_by_clip
 from .source_files import SourceFiles

@@ -10,7 +10,7 @@ import cv2
 import numpy as np
 
 from ..._base.store import write_atomic
-from ..._decide.text import short_name
+from ..._base.text import short_name
 
 MARK = (255, 196, 0)
 """Colour of the frame around matching frames."""

@@ -15,15 +15,16 @@ import pandas as pd
 from jinja2.utils import htmlsafe_json_dumps
 
 from ..._base.logs import progress
+from ..._base.text import clock, percent
 from ..._calibrate.labels import label_rows_of
 from ..._datasets.clip_frames import Frames
 from ..._datasets.samples import file_of
 from ..._decide.dismissed import Dismissed, is_dismissed
-from ..._decide.text import clock, match_sentence, percent
 from ..._metrics.registry import KINDS
 from ..exhibits.best_matches import Match, playing_frames, shown_frames
 from ..exhibits.run import Run
 from ..notes import notes_on
+from ..phrases import match_sentence
 from ..summary import answer_text, region_sentence
 from .browser_trials import browser_trials
 from .first_screen import advice, answer_of, over_training, rates_of, to_review

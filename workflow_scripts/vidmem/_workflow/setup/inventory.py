@@ -11,6 +11,7 @@ from itertools import islice
 from pathlib import Path
 
 from ..._base.machine.faults import suppress_file_faults
+from ..._base.text import on_one_line, short_name, some
 from ..._config.schema import Config
 from ..._datasets.contents import content_at
 from ..._datasets.folders.folder import FEW_IMAGES, FORKED, NO_FOOTAGE, PHOTOGRAPHS, PREVIEW, SIDE_FILES
@@ -26,7 +27,6 @@ from ..._datasets.reading import Wanted
 from ..._datasets.recording import Recording
 from ..._datasets.samples import as_source, is_folder, list_made
 from ..._datasets.segments import ALREADY_CUT, SEGMENTS, WRONG_TIMES
-from ..._decide.text import on_one_line, short_name, some
 from ..._video.decode import read_image
 from ..._video.files import check_file
 from ..._video.pictures import COMPOSITED, SCALED, Look
