@@ -14,18 +14,18 @@ if not workflow.overwrite_configfiles:
     configfile: "config.yaml" if os.path.exists("config.yaml") else os.path.join(workflow.basedir, "config.yaml")
 
 
-include: "rules/_internals.smk"
+include: "rules/internals.smk"
 include: "rules/common.smk"
 include: "rules/answer.smk"
 include: "rules/needs.smk"
 include: "rules/display.smk"
 include: "rules/forks.smk"
 include: "rules/finished.smk"
-include: "rules/_reread.smk"
-include: "rules/_unchanged.smk"
+include: "rules/reread.smk"
+include: "rules/unchanged.smk"
 include: "rules/lock.smk"
 include: "rules/plan.smk"
-include: "rules/_order.smk"
+include: "rules/order.smk"
 include: "rules/inputs/videos.smk"
 include: "rules/fetch.smk"
 include: "rules/corpus.smk"
@@ -60,7 +60,7 @@ rule all:
         collect("results/{run}/figures/{figure}.png", run=audit.run, figure=FIGURES),
         collect("results/{run}/clips/{model}.csv", run=audit.run, model=audit.models),
         collect("results/{run}/clips/{model}-{rank}.mp4", run=audit.run, model=audit.models, rank=CLIP_RANKS),
-        collect("results/{run}/index/{corpus}/{kind}.faiss", run=audit.run, corpus=audit.audited, kind=_INDEXED),
+        collect("results/{run}/index/{corpus}/{kind}.faiss", run=audit.run, corpus=audit.audited, kind=INDEXED),
         [f"{audit.root}/content.txt"] if audit.whole else [],
         f"{audit.root}/verdict.json",
         f"{audit.root}/report.html",
@@ -115,28 +115,28 @@ rule train_reference:
 onstart:
     # Snakemake skips this in a dry run and when there is nothing to be done, so that neither changes a file or its date.
     if not workflow.touch:  # which runs no job
-        _check_installed(workflow.dag)
-        _check_gpus(workflow.dag)
-        _show_inventory(workflow.dag)
-        _check_duplicates(workflow.dag)
+        check_installed(workflow.dag)
+        check_gpus(workflow.dag)
+        show_inventory(workflow.dag)
+        check_duplicates(workflow.dag)
         check_needs(workflow.dag)
-        _check_sources(workflow.dag)
+        check_sources(workflow.dag)
         check_results(workflow.dag)  # it changes files, so only when all jobs can run
         keep_notices()
-        _keep_layout(workflow.dag)
-        _put_answers_first(workflow.dag)
+        keep_layout(workflow.dag)
+        put_answers_first(workflow.dag)
         pace_scheduler()
         watch_cluster()
         show_run()
         run_scripts_in_forks()
-    _note_contents()
+    note_contents()
 
 
 onsuccess:
-    _note_read()
-    _note_downloaded_network()
+    note_read()
+    note_downloaded_network()
     end_display()
-    _warn_of_cache()
+    warn_of_cache()
     print(closing_message(set(workflow.dag_settings.targets)))
     check_compared(set(workflow.dag_settings.targets))
     check_figures()
@@ -144,7 +144,7 @@ onsuccess:
 
 
 onerror:
-    _note_read()
-    _note_downloaded_network()
-    print(end_display() or page_of(set(workflow.dag_settings.targets)) or _unread_files())
-    _warn_of_cache()
+    note_read()
+    note_downloaded_network()
+    print(end_display() or page_of(set(workflow.dag_settings.targets)) or unread_files())
+    warn_of_cache()

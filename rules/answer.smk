@@ -31,8 +31,8 @@ def called_as(cores="1"):
         words += ["--configfile", *(relative(path, start) for path in workflow.overwrite_configfiles)]
     if workflow.config_settings.config_args:
         words += ["--config", *workflow.config_settings.config_args]
-    if config.get("gpus") == "all" and _gpu_limit() is not None:  # the first run lays the audit out by it
-        words += ["--resources", f"gpu={_gpu_limit()}"]
+    if config.get("gpus") == "all" and gpu_limit() is not None:  # the first run lays the audit out by it
+        words += ["--resources", f"gpu={gpu_limit()}"]
     return as_typed([*words, "--cores", cores])
 
 
@@ -88,7 +88,7 @@ def nothing_compared(verdict):
     return "; ".join(why) if len(why) == len(verdict["models"]) else ""
 
 
-def _unread_files():
+def unread_files():
     """After a job has failed: the files that could not be read. Too few clips are the cause of many later errors."""
     from vidmem._report.coverage import unread_so_far
 

@@ -20,8 +20,8 @@ rule find_sources:
     resources:
         mem_mb=growing(3000),
     params:
-        setting=lambda _: _SOURCES_SETTING,  # Snakemake would take the braces of a pattern for wildcards
-        listed=_digest_of_source_tables,
+        setting=lambda _: SOURCES_SETTING,  # Snakemake would take the braces of a pattern for wildcards
+        listed=digest_of_source_tables,
         negatives=config["calibration"]["negatives"],
         seed=config["seed"],
         code=digest_of("find_sources"),
@@ -40,31 +40,31 @@ rule calibrate:
         controls_regions=region_lists("controls"),
         findings=collect("results/{{run}}/verified/corpus-{{corpus}}/{part}.parquet", part=audit.sample_shards),
         background="results/{run}/background/{corpus}.parquet",
-        frames=_of_whole("data/controls-{corpus}/shards-frames.json"),
-        excerpts=_of_whole("data/corpus-{corpus}/excerpts.parquet"),
-        negatives=_of_whole(*(f"negatives/{{corpus}}/{part}.parquet" for part in audit.sample_shards)),
-        weights=_WHOLE_WEIGHTS,
+        frames=of_whole("data/controls-{corpus}/shards-frames.json"),
+        excerpts=of_whole("data/corpus-{corpus}/excerpts.parquet"),
+        negatives=of_whole(*(f"negatives/{{corpus}}/{part}.parquet" for part in audit.sample_shards)),
+        weights=WHOLE_WEIGHTS,
     output:
         scores="results/{run}/scores/calibration-{corpus}.parquet",
         thresholds="results/{run}/scores/thresholds-{corpus}.json",
     log:
-        _of_rule("logs", "calibrate", "calibrate_videos", "{corpus}.log"),
+        of_rule("logs", "calibrate", "calibrate_videos", "{corpus}.log"),
     benchmark:
-        _of_rule("benchmarks", "calibrate", "calibrate_videos", "{corpus}.tsv")
+        of_rule("benchmarks", "calibrate", "calibrate_videos", "{corpus}.tsv")
     wildcard_constraints:
         corpus=one_of([] if audit.whole else config["corpora"]),
     conda:
         DESCRIPTOR_ENVIRONMENT if audit.whole else "../envs/search-cpu.yaml"
-    threads: share_of_cores(2, _WHOLE_GPUS)
+    threads: share_of_cores(2, WHOLE_GPUS)
     resources:
-        gpu=_WHOLE_GPUS,
+        gpu=WHOLE_GPUS,
         mem_mb=growing(4000),
     params:
         seed=config["seed"],
         calibration=config["calibration"],
-        search=_EXACT,
+        search=EXACT,
         corpus=corpus_footage,
-        preset=_corpus_preset,
+        preset=corpus_preset,
         motion=audit.motion_search,
         regions=config["regions"]["use"],
         code=digest_of("calibrate"),

@@ -18,7 +18,7 @@ rule collection:
     threads: share_of_cores(1)
     resources:
         gpu=1,
-        mem_mb=_with_weights(6000),
+        mem_mb=with_weights(6000),
     params:
         code=digest_of("collection"),
     script:

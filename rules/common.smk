@@ -37,7 +37,7 @@ from vidmem._models.families.records import official_call
 from vidmem._models.trainings import loose_notices, place_trainings
 from vidmem._compat.conversions import find_conversions, read_object
 from vidmem._compat.settings import translate
-from vidmem._workflow import gpus as _gpus
+from vidmem._workflow import gpus as gpu_layout
 from vidmem._workflow.setup import sides as _sides
 from vidmem._models.prompts.sample_prompts import n_changed
 
@@ -52,7 +52,7 @@ if command is not None:
 keep_freed_memory(os.environ)
 
 
-def _gpu_limit():
+def gpu_limit():
     """The number in --resources gpu=N, or None."""
     limit = workflow.global_resources.get("gpu")
     limit = getattr(limit, "value", limit)
@@ -62,7 +62,7 @@ def _gpu_limit():
 def _allowed_gpus():
     """Number of the GPUs of this machine that the run may use."""
     present = len(visible_gpus())
-    return present if _gpu_limit() is None else min(present, _gpu_limit())
+    return present if gpu_limit() is None else min(present, gpu_limit())
 
 
 def _given_gpus():
@@ -97,7 +97,7 @@ try:
     CHECKPOINTS = Path(".snakemake/checkpoints", f"{config.get('run')}.json")
     trainings = place_trainings(config, {} if workflow.is_main_process else read_object(CHECKPOINTS))
     notices += trainings.notices
-    _GPUS = _gpus.spread(config, _given_gpus)
+    _GPUS = gpu_layout.spread(config, _given_gpus)
     # A start that has jobs keeps what it said there, so that later starts of the run do not repeat it.
     NOTICES = Path(".snakemake/notices", f"{config.get('run')}.txt")
     if workflow.is_main_process:
@@ -113,9 +113,9 @@ try:
     if workflow.is_main_process and (unmet := why_not_whole(completed)):
         print(f"The {unmet}.", file=sys.stderr)
     # As with checkpoints, the jobs of a run take what its start found.
-    _FOLDERS = Path(".snakemake/folders", f"{config.get('run')}.json")
-    _folder_keys, _left_out = _sides.settle(completed) if workflow.is_main_process else (read_object(_FOLDERS), [])
-    _sides.add_keys(completed, _folder_keys)
+    FOLDERS = Path(".snakemake/folders", f"{config.get('run')}.json")
+    folder_keys, _left_out = _sides.settle(completed) if workflow.is_main_process else (read_object(FOLDERS), [])
+    _sides.add_keys(completed, folder_keys)
     print(*(f"{notice}\n" for notice in _left_out), sep="", end="", file=sys.stderr)
     find_conversions(completed, [origin.content for origin in given], conversion_of)
     config.clear()
@@ -137,7 +137,7 @@ _cache_variables = {
 os.environ.update({name: str(value) for name, value in _cache_variables.items() if value})
 # Path of an input -> `content`, a digest of it, and `since`, the time from which it has had that content. The file lies among the
 # results, so that a copy of them has it.
-_CONTENTS = Path(audit.root, "inputs.json")
+CONTENTS = Path(audit.root, "inputs.json")
 CLIP_RANKS = range(1, PLAYED + 1)
 # Where no job can get a GPU, `--sdm conda` installs torch without CUDA. The nodes of a cluster may have GPUs.
 ON_THIS_MACHINE = workflow.local_exec and not workflow.remote_exec
@@ -157,7 +157,7 @@ INVERSION_FIGURES, FIGURES = (
 LEFT_OUT = {"inversion", *([] if audit.mitigations else ["mitigation"]), *([] if audit.region_shards else ["regions"])}
 TABLES = [name for name, entry in exhibits.TABLES.items() if entry.subject not in LEFT_OUT]
 # An index of the motion of whole videos is larger than all else that they store, so it is made only for a search that uses it.
-_INDEXED = ["content"] if audit.whole and config["search"]["method"] == "exact" else ["content", "motion"]
+INDEXED = ["content"] if audit.whole and config["search"]["method"] == "exact" else ["content", "motion"]
 
 
 def one_of(names):
@@ -198,7 +198,7 @@ def growing(megabytes):
     return lambda wildcards, attempt: megabytes * attempt
 
 
-def _with_weights(megabytes):
+def with_weights(megabytes):
     """Memory of a job that loads a model, in MB: see growing, and the weights, which pass through the host's memory."""
 
     def needed(wildcards, input, attempt):  # with `input`, Snakemake asks once the model has been fetched
@@ -215,16 +215,16 @@ def _with_weights(megabytes):
 def _weights_mb(name, fetched):
     from vidmem._models.saved_files import with_commits
 
-    return _gpus.weights_mb(with_commits(audit.loaded[name], Path(audit.root, "models", f"{name}.json")))
+    return gpu_layout.weights_mb(with_commits(audit.loaded[name], Path(audit.root, "models", f"{name}.json")))
 
 
-def _keep_layout(dag):
+def keep_layout(dag):
     """Keep the number of GPUs that a new audit was laid out for, once it makes data."""
     made = (path for job in dag.needrun_jobs() for path in job.output)
-    if _GPUS and not _gpus.layout_file(config).exists() and any(path.startswith(f"{audit.root}/data/") for path in made):
+    if _GPUS and not gpu_layout.layout_file(config).exists() and any(path.startswith(f"{audit.root}/data/") for path in made):
         from vidmem._base.store import save_json
 
-        save_json(_gpus.layout_file(config), {"gpus": _GPUS})
+        save_json(gpu_layout.layout_file(config), {"gpus": _GPUS})
 
 
 def here(paths):
@@ -232,7 +232,7 @@ def here(paths):
     return [path for path in paths if Path(path).exists()]
 
 
-def _user_inputs(paths):
+def user_inputs(paths):
     """The user's files as inputs of a rule, which has their digest among its parameters.
 
     A path is left out if Snakemake would read a part of it as a wildcard or a variable, or could not record it.
@@ -253,13 +253,13 @@ def digest_of(script, *modules):
     return digest_script(SCRIPTS, script, *modules) if workflow.is_main_process else PLANNED
 
 
-def _digest_prompt_files(paths, columns=None):
+def digest_prompt_files(paths, columns=None):
     """Digest of lists of prompts. It tells those whose comments and options releases took for prompts."""
     return digest_files(*paths) + "-options" * any(n_changed(path, columns) for path in paths)
 
 
 @functools.cache
-def _chosen_weights(name):
+def chosen_weights(name):
     """The weights of a name that this run takes; see vidmem/_weights/of_run.py."""
     from vidmem._weights.of_run import weights_of_run
 
@@ -269,9 +269,9 @@ def _chosen_weights(name):
 def weights_of(name):
     """Path of fetched weights. The jobs of a run take the file that its start chose and noted."""
     if workflow.is_main_process:
-        return _chosen_weights(name).file.as_posix()
+        return chosen_weights(name).file.as_posix()
     usual = f"results/weights/{name}"
-    return next((path for path in read_object(_CONTENTS) if path.startswith(f"{usual}-")), usual)
+    return next((path for path in read_object(CONTENTS) if path.startswith(f"{usual}-")), usual)
 
 
 def corpus_records(wildcards):

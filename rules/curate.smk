@@ -38,7 +38,7 @@ rule curate_prompts:
         scores=lambda wildcards: [
             f"{audit.root}/detection/{name}.one_step.parquet" for name in audit.models_of(wildcards.corpus, audit.guided)
         ],
-        lists=ancient(_user_inputs(audit.prompt_lists)),
+        lists=ancient(user_inputs(audit.prompt_lists)),
     output:
         prompts="results/{run}/prompts/curated-{corpus}.parquet",
         card="results/{run}/prompts/curated-{corpus}.md",

@@ -7,8 +7,8 @@ Makes: results/<run>/findings.parquet.
 
 rule decide:
     input:
-        _decided_files(),
-        listed=ancient(_user_inputs(audit.label_files)),
+        decided_files(),
+        listed=ancient(user_inputs(audit.label_files)),
     output:
         f"{audit.root}/findings.parquet",
     log:

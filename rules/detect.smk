@@ -11,7 +11,7 @@ include: "inputs/detect.smk"
 rule list_negatives:
     input:
         clips=corpus_captions,
-        listed=ancient(_user_inputs(audit.negative_files)),
+        listed=ancient(user_inputs(audit.negative_files)),
     output:
         "results/{run}/prompts/{model}.negatives.parquet",
     log:
@@ -22,7 +22,7 @@ rule list_negatives:
         "../envs/media.yaml"
     params:
         negatives=config["detection"]["negatives"],
-        listed=_digest_prompt_files(audit.negative_files),
+        listed=digest_prompt_files(audit.negative_files),
         seed=config["seed"],
         code=RECIPES["list_negatives"],
     script:
@@ -47,7 +47,7 @@ rule probe_guidance:
     threads: share_of_cores(len(audit.prompted) * len(audit.sample_shards))
     resources:
         gpu=1,
-        mem_mb=_with_weights(4000),
+        mem_mb=with_weights(4000),
     params:
         seed=config["seed"],
         shards=config["sample_shards"],

@@ -75,7 +75,7 @@ def end_display():
     return f"\nStopped. What was finished is kept, and long jobs go on where they were. Go on with the same command{again}"
 
 
-def _warn_of_cache():
+def warn_of_cache():
     """Say once that the feature cache stopped in some jobs. They may run on other nodes, so only their logs tell."""
     from vidmem._base.logs import cache_warning
 

@@ -14,8 +14,8 @@ localrules:
 
 rule certify_duplicates:
     input:
-        references=_ITS_FEATURES,
-        index=_ITS_INDEX,
+        references=ITS_FEATURES,
+        index=ITS_INDEX,
     output:
         "results/{run}/duplicates/recall.json",
     log:
@@ -27,8 +27,8 @@ rule certify_duplicates:
         gpu=INDEX_GPUS,
         mem_mb=growing(4000),
     params:
-        corpus=_DEDUPLICATED,
-        search=_SEARCH,
+        corpus=DEDUPLICATED,
+        search=SEARCH,
         score=config["calibration"]["duplicate"],
         level=config["interval"]["level"],
         code=digest_of("certify_duplicates"),
@@ -38,9 +38,9 @@ rule certify_duplicates:
 
 rule search_duplicates:
     input:
-        references=_ITS_FEATURES,
-        index=_ITS_INDEX,
-        recall=_ITS_RECALL,
+        references=ITS_FEATURES,
+        index=ITS_INDEX,
+        recall=ITS_RECALL,
     output:
         "results/{run}/duplicates/{part}.parquet",
     log:
@@ -53,9 +53,9 @@ rule search_duplicates:
         gpu=INDEX_GPUS,
         mem_mb=growing(3000),
     params:
-        corpus=_DEDUPLICATED,
+        corpus=DEDUPLICATED,
         parts=len(audit.sample_shards),
-        search=_SEARCH,
+        search=SEARCH,
         code=digest_of("search_duplicates"),
     script:
         "../workflow_scripts/search_duplicates.py"
@@ -63,10 +63,10 @@ rule search_duplicates:
 
 rule write_duplicates:
     input:
-        references=_ITS_FEATURES,
+        references=ITS_FEATURES,
         pairs=collect("results/{{run}}/duplicates/{part}.parquet", part=audit.sample_shards),
-        recall=_ITS_RECALL,
-        listed=ancient(_user_inputs(audit.label_files)),
+        recall=ITS_RECALL,
+        listed=ancient(user_inputs(audit.label_files)),
     output:
         multiext("results/{run}/duplicates", ".csv", ".json", ".txt", ".html"),
         "results/{run}/pairs.csv",
@@ -83,7 +83,7 @@ rule write_duplicates:
         mem_mb=growing(3000),
     params:
         listed=digest_files(*audit.label_files),
-        files=_digest_of_all_files,
+        files=digest_of_all_files,
         code=digest_of("write_duplicates"),
     script:
         "../workflow_scripts/write_duplicates.py"
@@ -94,7 +94,7 @@ rule split:
     input:
         multiext(f"{audit.root}/duplicates", ".csv", ".json"),
         f"{audit.root}/pairs.csv",
-        references=_ITS_FEATURES,
+        references=ITS_FEATURES,
     log:
         f"{audit.root}/logs/split.log",
     conda:

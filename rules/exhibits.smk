@@ -35,7 +35,7 @@ for subject, files in FILES.items():
             f"show_{subject}"
         input:
             files,
-            listed=ancient(_user_inputs(audit.label_files if "labels" in SECTIONS.get(subject, []) else [])),
+            listed=ancient(user_inputs(audit.label_files if "labels" in SECTIONS.get(subject, []) else [])),
         output:
             exhibits_of(subject),
         log:
@@ -100,8 +100,8 @@ rule explain_figure:
 
 rule write_content:
     input:
-        _content_files(),
-        listed=ancient(_user_inputs(audit.label_files)),
+        content_files(),
+        listed=ancient(user_inputs(audit.label_files)),
     output:
         text=f"{audit.root}/content.txt",
         table=f"{audit.root}/content.csv",
@@ -122,7 +122,7 @@ rule write_content:
 rule write_verdict:
     input:
         verdict_files(),
-        listed=ancient(_user_inputs(audit.label_files)),
+        listed=ancient(user_inputs(audit.label_files)),
     output:
         report(
             f"{audit.root}/verdict.json",
@@ -147,7 +147,7 @@ rule write_verdict:
 rule write_report:
     input:
         page_files(),
-        listed=ancient(_user_inputs(audit.label_files)),
+        listed=ancient(user_inputs(audit.label_files)),
     output:
         f"{audit.root}/report.html",
         # Without this the videos and pictures are in the page itself.
@@ -156,7 +156,7 @@ rule write_report:
         f"{audit.root}/logs/write_report.log",
     conda:
         "../envs/media.yaml"
-    threads: share_of_cores(_windows_or_whole(1, 2))  # a job that needs all cores starts only after all smaller ones
+    threads: share_of_cores(windows_or_whole(1, 2))  # a job that needs all cores starts only after all smaller ones
     resources:
         mem_mb=growing(2000),
     params:

@@ -15,7 +15,7 @@ FEATURE_ENVIRONMENT = TORCH_ENVIRONMENT if audit.descriptor_gpus or audit.flow_w
 
 rule describe_frames:
     input:
-        frames=_frames_of_shard,
+        frames=frames_of_shard,
         clips="results/{run}/data/{set}/{shard}.clips.parquet",
         weights=weights_of(audit.descriptor_weights),
     output:
@@ -91,30 +91,30 @@ rule describe_regions:
 
 rule compute_flow:
     input:
-        frames=_frames_of_shard,
+        frames=frames_of_shard,
         clips="results/{run}/data/{set}/{shard}.clips.parquet",
         flow_weights=[weights_of(name) for name in audit.flow_weights],
-        after=ancient(_content_first),
+        after=ancient(content_first),
     output:
         flows="results/{run}/data/{set}/{shard}.flows.npy",
-        pooled=_windows_or_whole("results/{run}/data/{set}/{shard}.pooled.npy", []),
+        pooled=windows_or_whole("results/{run}/data/{set}/{shard}.pooled.npy", []),
         pairs="results/{run}/data/{set}/{shard}.flows.parquet",
     log:
-        _of_rule("logs", "compute_flow", "flow_videos", "{set}.{shard}.log"),
+        of_rule("logs", "compute_flow", "flow_videos", "{set}.{shard}.log"),
     benchmark:
-        _of_rule("benchmarks", "compute_flow", "flow_videos", "{set}.{shard}.tsv")
+        of_rule("benchmarks", "compute_flow", "flow_videos", "{set}.{shard}.tsv")
     wildcard_constraints:
         set=one_of([]) if audit.whole else none_of(audit.unstored),
     conda:
         FLOW_ENVIRONMENT
-    threads: share_of_cores(_windows_or_whole(1, 2) * config["shards"])  # whole videos: the corpus and the samples at once
+    threads: share_of_cores(windows_or_whole(1, 2) * config["shards"])  # whole videos: the corpus and the samples at once
     resources:
         gpu=len(audit.flow_weights),
         mem_mb=growing(2000),
     params:
-        **_windows_or_whole({}, _WHOLE_FLOW_KEYS),
+        **windows_or_whole({}, WHOLE_FLOW_KEYS),
         flow=config["flow"],
-        code=_windows_or_whole(RECIPES["compute_flow"], RECIPES["flow_videos"]),
+        code=windows_or_whole(RECIPES["compute_flow"], RECIPES["flow_videos"]),
     script:
         "../workflow_scripts/extract_features.py"
 
@@ -122,7 +122,7 @@ rule compute_flow:
 rule fit_background:
     input:
         references="results/{run}/data/corpus-{corpus}/shards-motion.json",
-        other=ancient(_user_inputs(audit.background_files)),
+        other=ancient(user_inputs(audit.background_files)),
     output:
         "results/{run}/background/{corpus}.parquet",
     log:

@@ -49,7 +49,7 @@ rule generate_clips:
     threads: share_of_cores(len(audit.prompted) * len(audit.sample_shards))
     resources:
         gpu=1,
-        mem_mb=_with_weights(4000),
+        mem_mb=with_weights(4000),
     params:
         seed=config["seed"],
         shards=config["sample_shards"],
@@ -62,32 +62,32 @@ rule generate_clips:
 
 rule read_generated:
     input:
-        listed=_windows_or_whole(ancient(generated_clips), []),
+        listed=windows_or_whole(ancient(generated_clips), []),
         corpus=corpus_captions,
-        weights=_WHOLE_WEIGHTS,
+        weights=WHOLE_WEIGHTS,
     output:
-        frames=_windows_or_whole("results/{run}/data/generated-{model}/{shard}.frames.npy", []),
+        frames=windows_or_whole("results/{run}/data/generated-{model}/{shard}.frames.npy", []),
         clips="results/{run}/data/generated-{model}/{shard}.clips.parquet",
         guidance="results/{run}/data/generated-{model}/{shard}.guidance.parquet",
-        descriptors=_windows_or_whole([], "results/{run}/data/generated-{model}/{shard}.descriptors.npy"),
-        rows=_windows_or_whole([], "results/{run}/data/generated-{model}/{shard}.descriptors.parquet"),
+        descriptors=windows_or_whole([], "results/{run}/data/generated-{model}/{shard}.descriptors.npy"),
+        rows=windows_or_whole([], "results/{run}/data/generated-{model}/{shard}.descriptors.parquet"),
     log:
-        _of_rule("logs", "read_generated", "read_samples", "{model}.{shard}.log"),
+        of_rule("logs", "read_generated", "read_samples", "{model}.{shard}.log"),
     benchmark:
-        _of_rule("benchmarks", "read_generated", "read_samples", "{model}.{shard}.tsv")
+        of_rule("benchmarks", "read_generated", "read_samples", "{model}.{shard}.tsv")
     wildcard_constraints:
         model=one_of([] if audit.whole else audit.from_files),
     conda:
-        _windows_or_whole("../envs/media.yaml", DESCRIPTOR_ENVIRONMENT)
-    threads: _windows_or_whole(1, share_of_cores(len(audit.sample_shards), _WHOLE_GPUS))
+        windows_or_whole("../envs/media.yaml", DESCRIPTOR_ENVIRONMENT)
+    threads: windows_or_whole(1, share_of_cores(len(audit.sample_shards), WHOLE_GPUS))
     resources:
-        gpu=_WHOLE_GPUS,
+        gpu=WHOLE_GPUS,
         mem_mb=growing(2000),
     params:
-        **_windows_or_whole({}, _WHOLE_SAMPLE_KEYS),
+        **windows_or_whole({}, WHOLE_SAMPLE_KEYS),
         shards=config["sample_shards"],
         model=lookup("models/{model}", within=config),
         files=digest_generated,
-        code=_windows_or_whole(RECIPES["read_generated"], RECIPES["read_samples"]),
+        code=windows_or_whole(RECIPES["read_generated"], RECIPES["read_samples"]),
     script:
         "../workflow_scripts/read_generated.py"

@@ -25,7 +25,7 @@ rule invert_images:
     threads: share_of_cores(len(audit.inversions) * len(audit.sample_shards))
     resources:
         gpu=1,
-        mem_mb=_with_weights(6000),
+        mem_mb=with_weights(6000),
     params:
         seed=config["seed"],
         shards=config["sample_shards"],
@@ -54,7 +54,7 @@ rule probe_model:
         TORCH_ENVIRONMENT
     resources:
         gpu=1,
-        mem_mb=_with_weights(4000),
+        mem_mb=with_weights(4000),
     params:
         seed=config["seed"],
         interval=config["interval"],

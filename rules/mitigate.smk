@@ -19,7 +19,7 @@ rule hidden:
     threads: share_of_cores(1)
     resources:
         gpu=1,
-        mem_mb=_with_weights(4000),
+        mem_mb=with_weights(4000),
     params:
         code=digest_of("hidden"),
     script:
@@ -43,7 +43,7 @@ rule mitigate_clips:
     threads: share_of_cores(len(audit.mitigations) * len(audit.sample_shards))
     resources:
         gpu=1,
-        mem_mb=_with_weights(4000),
+        mem_mb=with_weights(4000),
     params:
         seed=config["seed"],
         shards=config["sample_shards"],

@@ -16,11 +16,11 @@ from vidmem._models.saved_files import find_model, hub_cache, lost_files, with_c
 # SHOWING: stages that read footage again if a corpus keeps no frames.
 # All other stages only cite the records of models and data sets.
 READING = ("read_corpus", "read_features", "read_videos", "read_training_frames")
-_SAMPLE_READING = ("read_generated", "read_samples")
+SAMPLE_READING = ("read_generated", "read_samples")
 LOADING = (*MODEL_RULES, *READING)
 LISTING = ("list_prompts", "list_negatives", "show_labels", "curate_prompts")
 # COUNTING: stages that end in an error if the corpus lists too little, or not the targets that a list names.
-COUNTING = ("list_prompts", *_SAMPLE_READING, "mitigate_clips", "invert_images", "probe_model", "calibrate", "train_index",
+COUNTING = ("list_prompts", *SAMPLE_READING, "mitigate_clips", "invert_images", "probe_model", "calibrate", "train_index",
             "fit_background", "show_labels", "calibrate_videos")  # fmt: skip
 SHOWING = ("describe_regions", "sharpen_regions", "save_clips", "show_inversion", "show_matches", "show_regions",
            "write_report", "show_memorization")  # fmt: skip
@@ -76,7 +76,7 @@ def check_needs(dag):
         raise WorkflowError(f"What the run needs is not there; for everything see {called_as()} preflight\n{told}")
 
 
-def _check_installed(dag):
+def check_installed(dag):
     """Stop a run before its first job if it needs what the light install lacks. With conda, jobs bring their own."""
     from vidmem._base.machine.installed import require
 
@@ -87,19 +87,19 @@ def _check_installed(dag):
     try:
         if due & {*MODEL_RULES, "convert_model", "train_model", "train_autoencoder", "trial", "collection", "hidden"}:
             require("this run loads a model; an audit of --training and --generated does not")
-        if due & {*READING, *_SAMPLE_READING, "find"}:
+        if due & {*READING, *SAMPLE_READING, "find"}:
             require("config key descriptors.preset", ("torch",) * bool(audit.descriptor_gpus))
             require("config key flow.estimator", ("torch",) * bool(audit.flow_weights))
-        if due & {*READING, *_SAMPLE_READING, "find", "estimate"}:
+        if due & {*READING, *SAMPLE_READING, "find", "estimate"}:
             require("a source of the kind gameplay, as in the built-in example", ("ale_py",) * ("gameplay" in kinds))
         require("config key search.gpu", ("torch",) * config["search"]["gpu"])
     except VidmemError as error:
         raise WorkflowError(f"What the run needs is not there.\n{error}") from None
 
 
-def _show_inventory(dag):
+def show_inventory(dag):
     """Say what was understood of the user's folders and prompts, if a job is to read them or a preflight is asked for."""
-    if {job.rule.name for job in dag.needrun_jobs()} & {*READING, *_SAMPLE_READING, "list_prompts", "preflight"}:
+    if {job.rule.name for job in dag.needrun_jobs()} & {*READING, *SAMPLE_READING, "list_prompts", "preflight"}:
         from vidmem._workflow.setup.inventory import inventory
 
         print(*(f"{line}\n" for line in inventory(config)), sep="", end="", file=sys.stderr)
@@ -241,12 +241,12 @@ def too_little(due):
 def unreadable_lists(due):
     """An error for each list of the user that a job reads and that is not as it must be."""
     rules = {job.rule.name for job in due}
-    if not rules & {*LISTING, *_SAMPLE_READING}:
+    if not rules & {*LISTING, *SAMPLE_READING}:
         return {}
     from vidmem._workflow.preflight.data_needs import list_needs, made_needs
 
     needs = list_needs(config) if rules & set(LISTING) else []
-    needs += made_needs(config) if rules & set(_SAMPLE_READING) else []
+    needs += made_needs(config) if rules & set(SAMPLE_READING) else []
     return errors_of((need for need in needs if need.found != "not there"), "a list that can be read")  # see missing_files
 
 
@@ -260,7 +260,7 @@ def wrong_corpora(due, errors):
     return {f"corpus {name}": error for name, error in found.items() if error and error.expected != FETCHED}
 
 
-def _check_gpus(dag):
+def check_gpus(dag):
     """Hide the GPUs that are full or of no use to torch from the jobs of a local run, and say why. Other jobs ask for themselves."""
     from vidmem._base.machine.devices import hide_unusable_or_full
 

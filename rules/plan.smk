@@ -68,14 +68,14 @@ def settle_and_plan(plan, **options):
     lacking = lacking_in_profile(workflow.dag_settings.rerun_triggers)
     settle(workflow.dag_settings)
     if workflow.executor_plugin and workflow.executor_plugin.name == "slurm":
-        _check_internals("snakemake-executor-plugin-slurm", _SLURM)
+        check_internals("snakemake-executor-plugin-slurm", SLURM)
         submit_parts()
         workflow.executor_settings.array_jobs = with_whole_videos(workflow.executor_settings.array_jobs)
     plan(**options)
     lock_runs(workflow.persistence)
     know_finished_jobs(workflow.persistence)
     date_copied_results(workflow.persistence)
-    _plan_by_content(workflow.dag)
+    plan_by_content(workflow.dag)
     files, earlier = to_correct(audit.loaded.values())
     workflow.dag.forcefiles.update([*files, *undrawn_figures()])
     for words in filter(None, [lacking, earlier]):
@@ -88,8 +88,8 @@ def keep_notices():
 
     if trainings.patterns:
         save_json(CHECKPOINTS, trainings.patterns)
-    if _folder_keys or _FOLDERS.exists():
-        save_json(_FOLDERS, _folder_keys)
+    if folder_keys or FOLDERS.exists():
+        save_json(FOLDERS, folder_keys)
     if told := [notice for notice in notices if notice not in said]:
         save_text(NOTICES, "".join(f"{notice}\n" for notice in [*said, *told]))
 

@@ -35,6 +35,6 @@ rule trial:
     threads: share_of_cores(1)
     resources:
         gpu=1,
-        mem_mb=_with_weights(4000),
+        mem_mb=with_weights(4000),
     script:
         "../workflow_scripts/trial.py"

@@ -13,12 +13,12 @@ include: "inputs/search.smk"
 SEARCH_ENVIRONMENT = "../envs/search-gpu.yaml" if config["search"]["gpu"] else "../envs/search-cpu.yaml"
 # An index that nobody searches is built on the processor.
 _OWN_ENVIRONMENTS = bool(workflow.deployment_settings.deployment_method)
-_ON_CPU = _gpus.why_on_cpu(config["search"], _OWN_ENVIRONMENTS)
+_ON_CPU = gpu_layout.why_on_cpu(config["search"], _OWN_ENVIRONMENTS)
 _SEARCH_GPUS = int(config["search"]["gpu"] and not _ON_CPU)
 INDEX_GPUS = int(_SEARCH_GPUS and config["search"]["method"] == "index")
 # The centres of the lists are found on a GPU, whatever the codes are.
-_TRAINING_GPUS = INDEX_GPUS or int(bool(_ON_CPU) and (_OWN_ENVIRONMENTS or not _gpus.has_faiss_for_cpus()))
-_SEARCH = config["search"] | ({"gpu": False} if _ON_CPU else {})
+_TRAINING_GPUS = INDEX_GPUS or int(bool(_ON_CPU) and (_OWN_ENVIRONMENTS or not gpu_layout.has_faiss_for_cpus()))
+SEARCH = config["search"] | ({"gpu": False} if _ON_CPU else {})
 if _ON_CPU and workflow.is_main_process:
     print(f"search.gpu: the index is searched on the CPU, and no GPU is reserved for that: {_ON_CPU}.", file=sys.stderr)
 
@@ -126,7 +126,7 @@ rule certify_index:
         gpu=INDEX_GPUS,
         mem_mb=growing(4000),
     params:
-        search=_SEARCH,
+        search=SEARCH,
         metrics={kind: config[kind]["metric"] for kind in audit.kinds},
         motion=audit.motion_search,
         level=config["interval"]["level"],
@@ -139,33 +139,33 @@ rule certify_index:
 rule search_content:
     input:
         unpack(searched_content),
-        given=_given_frames,
-        frames=_windows_or_whole([], _frames_of_shard),
-        weights=_WHOLE_WEIGHTS,
+        given=given_frame_lists,
+        frames=windows_or_whole([], frames_of_shard),
+        weights=WHOLE_WEIGHTS,
     output:
         matches="results/{run}/matches/{set}/{part}.content.parquet",
         segments="results/{run}/segments/{set}/{part}.parquet" if audit.whole else [],
     log:
-        _of_rule("logs", "search_content", "search_videos", "{set}.{part}.log"),
+        of_rule("logs", "search_content", "search_videos", "{set}.{part}.log"),
     benchmark:
-        _of_rule("benchmarks", "search_content", "search_videos", "{set}.{part}.tsv")
+        of_rule("benchmarks", "search_content", "search_videos", "{set}.{part}.tsv")
     wildcard_constraints:
         set=one_of([]) if audit.whole else none_of([]),
     priority: 3  # people wait for the answer on content
     conda:
-        "../envs/search-gpu.yaml" if _WHOLE_GPUS else SEARCH_ENVIRONMENT
-    threads: share_of_cores(2 * len(audit.sample_shards), _WHOLE_GPUS)  # content and motion are looked up at once
+        "../envs/search-gpu.yaml" if WHOLE_GPUS else SEARCH_ENVIRONMENT
+    threads: share_of_cores(2 * len(audit.sample_shards), WHOLE_GPUS)  # content and motion are looked up at once
     resources:
-        gpu=max(_WHOLE_GPUS, _SEARCH_GPUS),
+        gpu=max(WHOLE_GPUS, _SEARCH_GPUS),
         mem_mb=growing(3000),
     params:
         # Which held-out clips of a corpus are looked up here.
         parts=len(audit.sample_shards),
-        search=_SEARCH,
+        search=SEARCH,
         metric=config["content"]["metric"],
         corpus=lambda wildcards: audit.footage(corpus_of_set(wildcards)),
         preset=lambda wildcards: audit.preset_of(wildcards.set),
-        given=_given_corpus,
+        given=given_corpus,
         code=digest_of("search_content"),
     script:
         "../workflow_scripts/search_content.py"
@@ -182,7 +182,7 @@ use rule search_content as search_regions with:
         "results/{run}/benchmarks/search_regions/{set}.{part}.tsv"
     params:
         parts=len(audit.sample_shards),
-        search=_SEARCH,
+        search=SEARCH,
         metric=config["regions"]["metric"],
         code=digest_of("search_content"),
 
@@ -191,7 +191,7 @@ rule search_motion:
     input:
         unpack(searched_motion),
         # It says which frames of a sample are its input.
-        content=lambda wildcards: [rules.search_content.output.matches] if _given_frames(wildcards) else [],
+        content=lambda wildcards: [rules.search_content.output.matches] if given_frame_lists(wildcards) else [],
     output:
         "results/{run}/matches/{set}/{part}.motion.parquet",
     log:
@@ -207,7 +207,7 @@ rule search_motion:
     params:
         # Which held-out clips of a corpus are looked up here.
         parts=len(audit.sample_shards),
-        search=_SEARCH,
+        search=SEARCH,
         motion=audit.motion_search,
         code=digest_of("search_motion"),
     script:

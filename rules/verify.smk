@@ -10,7 +10,7 @@ include: "inputs/verify.smk"
 
 rule verify_matches:
     input:
-        unpack(_verified_files),
+        unpack(verified_files),
         weights=weights_of(audit.descriptor_weights),
     output:
         "results/{run}/verified/{set}/{part}.parquet",

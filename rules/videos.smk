@@ -29,8 +29,8 @@ rule read_videos:
         shards=config["shards"],
         corpus=corpus_footage,
         listed=digest_shard,
-        preset=_corpus_preset,
-        longest_s=_LONGEST_S,
+        preset=corpus_preset,
+        longest_s=LONGEST_S,
         code=RECIPES["read_videos"],
     script:
         "../workflow_scripts/read_corpus.py"
@@ -60,7 +60,7 @@ use rule calibrate as calibrate_videos with:
 rule choose_excerpts:
     input:
         corpus="results/{run}/data/corpus-{corpus}/shards-clips.json",
-        samples=_samples_of_corpus,
+        samples=samples_of_corpus,
     output:
         "results/{run}/data/corpus-{corpus}/excerpts.parquet",
     log:
@@ -101,9 +101,9 @@ rule search_negatives:
         mem_mb=growing(3000),
     params:
         parts=len(audit.sample_shards),
-        search=_EXACT,
+        search=EXACT,
         calibration={key: config["calibration"][key] for key in ("duplicate", "top")},
-        preset=_corpus_preset,
+        preset=corpus_preset,
         code=digest_of("search_negatives"),
     script:
         "../workflow_scripts/search_negatives.py"

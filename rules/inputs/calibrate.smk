@@ -2,12 +2,12 @@
 
 from vidmem._datasets.source_names import column_of, setting_of
 
-_SOURCES_SETTING = setting_of(config)
+SOURCES_SETTING = setting_of(config)
 
 
-def _digest_of_source_tables(wildcards):
+def digest_of_source_tables(wildcards):
     """Digest of the tables that may have the column of sources. No shard changes when somebody edits that column."""
-    if not column_of(_SOURCES_SETTING):
+    if not column_of(SOURCES_SETTING):
         return ""
     from vidmem._datasets.source_column import tables_of
 
@@ -15,11 +15,11 @@ def _digest_of_source_tables(wildcards):
     return digest_files(*(str(table) for dataset in datasets for table in tables_of(dataset)))
 
 
-def _check_sources(dag):
+def check_sources(dag):
     """Name the training sources that jobs will go by, and stop the run if the setting finds none."""
     jobs = list(dag.needrun_jobs())
     corpora = {job.wildcards.corpus for job in jobs if job.rule.name == "find_sources"}
-    corpora |= {_DEDUPLICATED for job in jobs if job.rule.name == "split"}
+    corpora |= {DEDUPLICATED for job in jobs if job.rule.name == "split"}
     for corpus in sorted(corpora):
         from vidmem._workflow.setup.training_sources import source_lines
 

@@ -1,23 +1,23 @@
 """What the rules of duplicates.smk take, and what is checked before their first job."""
 
-_DEDUPLICATED = config.get("duplicates") or next(iter(config["models"].values()))["corpus"]
-_ITS_FEATURES = audit.corpus_list("content", _DEDUPLICATED)
-_ITS_INDEX = [f"{audit.root}/index/{_DEDUPLICATED}/content.{ending}" for ending in ("faiss", "lists")]
-_ITS_INDEX, _ITS_RECALL = (
-    (_ITS_INDEX, [f"{audit.root}/duplicates/recall.json"]) if config["search"]["method"] == "index" else ([], [])
+DEDUPLICATED = config.get("duplicates") or next(iter(config["models"].values()))["corpus"]
+ITS_FEATURES = audit.corpus_list("content", DEDUPLICATED)
+ITS_INDEX = [f"{audit.root}/index/{DEDUPLICATED}/content.{ending}" for ending in ("faiss", "lists")]
+ITS_INDEX, ITS_RECALL = (
+    (ITS_INDEX, [f"{audit.root}/duplicates/recall.json"]) if config["search"]["method"] == "index" else ([], [])
 )
 
 
-def _digest_of_all_files(wildcards):
+def digest_of_all_files(wildcards):
     """What changes with any file of the sets, such as a mask. The digests of the shards only know footage and captions."""
     from vidmem._datasets.folders.set_files import SetFiles, has_own_files
     from vidmem._datasets.listing import list_source
 
-    sources = filter(has_own_files, config["corpora"][_DEDUPLICATED]["sources"])
+    sources = filter(has_own_files, config["corpora"][DEDUPLICATED]["sources"])
     return [SetFiles(source, list_source(source) if source["kind"] == "list" else []).digest(audit.root) for source in sources]
 
 
-def _check_duplicates(dag):
+def check_duplicates(dag):
     """Stop a run before its first job if its targets do not fit the configuration, or if the split has no folder."""
     due = {job.rule.name for job in dag.needrun_jobs()}
     try:

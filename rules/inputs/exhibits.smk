@@ -159,13 +159,13 @@ def _files_of_content():
     ]
 
 
-def _content_files():
+def content_files():
     """Files of the early answer on content. The negatives of windows are scored together with the controls."""
     baseline = parts_of("negatives", audit.whole, "parquet") or CALIBRATED + THRESHOLDS
     return [*_files_of_content(), *parts_of("matches", REAL, "content.parquet"), *baseline]
 
 
-def _decided_files():
+def decided_files():
     """Files that the table of findings is made of."""
     return [
         *scores_of(*GENERATED, *REAL),

@@ -5,12 +5,12 @@ from vidmem._models.generation.detector_records import asked, need_attention
 
 def given_prompts(wildcards):
     """File with the prompts of a model, if the user gives one and it exists."""
-    return _user_inputs(audit.prompt_files(wildcards.model))
+    return user_inputs(audit.prompt_files(wildcards.model))
 
 
 def digest_prompts(wildcards):
     """Digest of the file with the prompts of a model."""
-    return _digest_prompt_files(audit.prompt_files(wildcards.model), prompt_keys(wildcards).get("columns"))
+    return digest_prompt_files(audit.prompt_files(wildcards.model), prompt_keys(wildcards).get("columns"))
 
 
 def prompt_keys(wildcards):
@@ -42,7 +42,7 @@ def generating_keys(wildcards):
 
 def generated_clips(wildcards):
     """List or folder of the clips that were generated elsewhere, if it exists."""
-    return _user_inputs([config["models"][wildcards.model]["path"]])
+    return user_inputs([config["models"][wildcards.model]["path"]])
 
 
 def digest_generated(wildcards):

@@ -65,13 +65,13 @@ def searched_motion(wildcards):
     return searched_files(wildcards, "motion") | {"background": background_of_set(wildcards), "excerpts": excerpts}
 
 
-def _given_frames(wildcards):
+def given_frame_lists(wildcards):
     """Lists of the frames of a set of samples and of its corpus, if the model may have been given frames; else []."""
     model = config["models"].get(wildcards.set.removeprefix("generated-"), {}) if wildcards.set.startswith("generated-") else {}
     given = model.get("first_frame") or (model.get("kind") == "files" and Path(model["path"]).is_file())
     return audit.lists("frames", [wildcards.set, f"corpus-{model['corpus']}"]) if given else []
 
 
-def _given_corpus(wildcards):
+def given_corpus(wildcards):
     """Name -> keys of the corpus of such a set; else {}."""
-    return {(name := corpus_of_set(wildcards)): config["corpora"][name]} if _given_frames(wildcards) else {}
+    return {(name := corpus_of_set(wildcards)): config["corpora"][name]} if given_frame_lists(wildcards) else {}

@@ -1,7 +1,7 @@
 """What the rule of verify.smk takes."""
 
 
-def _verified_files(wildcards):
+def verified_files(wildcards):
     """Descriptors and frames of a part of a set and of its corpus, and the pairs that the search found for samples."""
     name, part, corpus = wildcards.set, wildcards.part, f"corpus-{audit.corpus_of(wildcards.set)}"
     pairs = f"segments/{name}/{part}.parquet" if audit.whole else f"matches/{name}/{part}.content.parquet"

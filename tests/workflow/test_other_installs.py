@@ -11,7 +11,7 @@ import pytest
 
 from workflow_helpers import ROOT, SMOKE, changed
 
-TABLE = (ROOT / "rules/_internals.smk").read_text()
+TABLE = (ROOT / "rules/internals.smk").read_text()
 RULES = "\n".join(path.read_text() for path in (ROOT / "Snakefile", *ROOT.glob("rules/**/*.smk")))
 SAMPLES = "results/smoke/data/generated-tiny-unconditional/0.clips.parquet"
 

@@ -17,7 +17,7 @@ def rules(root):
         followed |= dict(zip(parts[1::3], parts[::3]))
         found |= dict(zip(parts[1::3], parts[2::3]))
     # A rule has these resources only under its name for whole videos.
-    for_windows = {name: re.sub(r"gpu=_WHOLE_GPUS|threads: _windows_or_whole\(1, .*", "", text) for name, text in found.items()}
+    for_windows = {name: re.sub(r"gpu=WHOLE_GPUS|threads: windows_or_whole\(1, .*", "", text) for name, text in found.items()}
     return {name: text + found.get(followed[name], "") for name, text in for_windows.items()}
 
 

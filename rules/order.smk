@@ -8,7 +8,7 @@ _AWAITED = ("write_content", "write_verdict", "write_report")
 """Rules for which people wait, the most urgent first."""
 
 
-def _put_answers_first(dag):
+def put_answers_first(dag):
     """Give the jobs behind an answer precedence. A rule's priority would not reach the jobs that it depends on."""
     if not audit.whole:
         return

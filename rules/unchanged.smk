@@ -10,13 +10,13 @@ import math
 import time
 
 _new_contents = {}
-_CAPTIONED = ("list_prompts", "list_negatives", *_SAMPLE_READING)  # they take of a corpus only what its lists say
+_CAPTIONED = ("list_prompts", "list_negatives", *SAMPLE_READING)  # they take of a corpus only what its lists say
 
 
 def _known_contents():
     """What earlier starts noted. A copy without dates has one date for all files, and nothing holds since a later one."""
-    known = read_object(_CONTENTS)
-    return {path: noted | {"since": min(noted["since"], os.path.getmtime(_CONTENTS))} for path, noted in known.items()}
+    known = read_object(CONTENTS)
+    return {path: noted | {"since": min(noted["since"], os.path.getmtime(CONTENTS))} for path, noted in known.items()}
 
 
 def _made_at(job):
@@ -63,7 +63,7 @@ def _same_weights(dag, known):
     for fetch in [job for job in dag.jobs if job.rule.name == "fetch_weights" and str(job.output[0]) in names]:
         path = str(fetch.output[0])
         name = names[path]
-        if not (expected := _chosen_weights(name).sha256):
+        if not (expected := chosen_weights(name).sha256):
             continue  # the download will decide, or check_needs asks for a hash
         noted = known.get(path)
         stated = {} if noted and not noted["since"] else _stated_hashes(name)  # a run that never had others needs no look
@@ -94,7 +94,7 @@ def _same_captions(dag, known):
     """Force the shards that are read again. Yield the edges from their lists to the jobs that only took their captions."""
     from vidmem._base.stale_files import digest_parameters
 
-    for job in _jobs_to_reread(dag) if RerunTrigger.PARAMS in workflow.dag_settings.rerun_triggers else ():
+    for job in jobs_to_reread(dag) if RerunTrigger.PARAMS in workflow.dag_settings.rerun_triggers else ():
         dag.forcefiles.update(job.output)
         if job.rule.name in READING:
             noted = {"content": digest_parameters(job.params), "since": _listed_between(job, known)[0], "until": time.time()}
@@ -115,7 +115,7 @@ def _orders_only(dag):
     return [(maker, job) for maker, job, files in edges if all(file.is_ancient and os.path.exists(file) for file in files)]
 
 
-def _plan_by_content(dag):
+def plan_by_content(dag):
     """Let Snakemake decide what runs without the edges that bring nothing new."""
     decide = dag.update_needrun
 
@@ -139,7 +139,7 @@ def _plan_by_content(dag):
     dag.update_needrun = update_needrun
 
 
-def _note_contents():
+def note_contents():
     """Keep what this plan has learnt of the contents of inputs, so that a killed run goes on in the same way."""
     if _new_contents:
         from vidmem._base.store import save_json
@@ -147,14 +147,14 @@ def _note_contents():
         # A run has one file for the weights of each name, so the note on another origin's file goes.
         replaced = {path.partition("-")[0] for path in _new_contents if path.startswith("results/weights/")}
         kept = {path: noted for path, noted in _known_contents().items() if path.partition("-")[0] not in replaced}
-        save_json(_CONTENTS, kept | _new_contents)
+        save_json(CONTENTS, kept | _new_contents)
 
 
-def _note_downloaded_network():
+def note_downloaded_network():
     """Note the origin of the default network at the end of the run whose download has decided it."""
     from vidmem._weights.pinned import DEFAULT, default_network_hash
 
-    if DEFAULT in audit.all_weights and not _chosen_weights(DEFAULT).sha256 and Path(audit.root, "data").is_dir():
-        if found := default_network_hash(_chosen_weights(DEFAULT).file):
+    if DEFAULT in audit.all_weights and not chosen_weights(DEFAULT).sha256 and Path(audit.root, "data").is_dir():
+        if found := default_network_hash(chosen_weights(DEFAULT).file):
             _new_contents[weights_of(DEFAULT)] = {"content": found, "since": os.path.getmtime(weights_of(DEFAULT))}
-            _note_contents()
+            note_contents()

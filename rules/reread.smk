@@ -3,7 +3,7 @@
 import contextlib
 import functools
 
-from vidmem._workflow import reread as _reread
+from vidmem._workflow import reread
 
 # Clip table -> the reader with which its failures were last seen. It is only a cache: without it they are tried once more.
 _TRIED = Path(".snakemake/readers", f"{audit.run}.json")
@@ -11,13 +11,13 @@ _TRIED = Path(".snakemake/readers", f"{audit.run}.json")
 
 def _reading_jobs(dag):
     """Jobs of a plan that read the user's footage."""
-    return [job for job in dag.jobs if job.rule.name in (*READING, *_SAMPLE_READING)]
+    return [job for job in dag.jobs if job.rule.name in (*READING, *SAMPLE_READING)]
 
 
 @functools.cache
 def _reader():
     """Digest of the decoders and of our code that reads footage."""
-    return hash_text(_reread.decoder_state(), digest_of("read_corpus"))[:16]
+    return hash_text(reread.decoder_state(), digest_of("read_corpus"))[:16]
 
 
 def _state_of(table):
@@ -30,12 +30,12 @@ def _changes_of(job):
     """The last change to each folder that a job reads whole, as it was when this run was planned."""
     named = job.wildcards
     sources = config["corpora"][named.corpus]["sources"] if job.rule.name in READING else [config["models"][named.model]]
-    return [_reread.last_change(one.get("path")) for one in sources if audit.whole and not one.get("repository")]
+    return [reread.last_change(one.get("path")) for one in sources if audit.whole and not one.get("repository")]
 
 
 @functools.cache
 def _sample_files(model):
-    return _reread.sample_files(model, config["models"][model])
+    return reread.sample_files(model, config["models"][model])
 
 
 @functools.cache
@@ -47,13 +47,13 @@ def _listing_of(corpus):
 
 def _files_of(job):
     """Files that a job may read, each with what is read of it."""
-    if job.rule.name in _SAMPLE_READING:
+    if job.rule.name in SAMPLE_READING:
         return _sample_files(job.wildcards.model)
     corpus = job.wildcards.corpus
-    return _reread.corpus_files(config["corpora"][corpus], _listing_of(corpus).items(int(job.wildcards.shard)))
+    return reread.corpus_files(config["corpora"][corpus], _listing_of(corpus).items(int(job.wildcards.shard)))
 
 
-def _jobs_to_reread(dag):
+def jobs_to_reread(dag):
     """Finished jobs with a file that is read differently now. Each table is tried once with each reader."""
     tried, again, settled = read_object(_TRIED), [], []
     for job in _reading_jobs(dag):
@@ -64,9 +64,9 @@ def _jobs_to_reread(dag):
             continue
         with contextlib.suppress(VidmemError):  # the checks before the first job say what is wrong with a table or a list
             is_tried = _state_of(table) in tried.get(table, ())
-            failures, suspects = ({}, {}) if is_tried else (_reread.failures_of(table), _reread.suspects_of(table))
-            differs = _reread.is_replaced(table) or (failures and _reread.is_read_otherwise(failures, _files_of(job)))
-            (again if differs or (suspects and _reread.has_other_pixels(suspects, _files_of(job))) else settled).append(job)
+            failures, suspects = ({}, {}) if is_tried else (reread.failures_of(table), reread.suspects_of(table))
+            differs = reread.is_replaced(table) or (failures and reread.is_read_otherwise(failures, _files_of(job)))
+            (again if differs or (suspects and reread.has_other_pixels(suspects, _files_of(job))) else settled).append(job)
     _note_tried(settled)
     if again:
         shards = f"{len(again)} shards are" if again[1:] else "1 shard is"
@@ -84,7 +84,7 @@ def _note_tried(jobs):
             save_json(_TRIED, read_object(_TRIED) | states)
 
 
-def _note_read():
+def note_read():
     """Remember the reader of the shards that this run has read."""
     if not workflow.touch:
         _note_tried(job for job in _reading_jobs(workflow.dag) if workflow.dag.finished(job))

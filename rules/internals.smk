@@ -38,7 +38,7 @@ _SNAKEMAKE = {
     "snakemake_interface_executor_plugins.settings:CommonSettings": "non_local_exec",
 }
 """Module, or module:class -> names in it."""
-_SLURM = {
+SLURM = {
     "snakemake_executor_plugin_slurm": "pending_jobs_for_rule",
     "snakemake_executor_plugin_slurm:ExecutorSettings": "array_jobs",
     "snakemake_executor_plugin_slurm:Executor": "format_job_exec max_array_size run_jobs",
@@ -58,7 +58,7 @@ def _has_name(place, name):
     return hasattr(owner, name) or any(name in maker.__code__.co_names for maker in makers if hasattr(maker, "__code__"))
 
 
-def _check_internals(package, places):
+def check_internals(package, places):
     """End the process with one line if the installed version of a package lacks a name."""
     lacking = [f"{place}.{name}" for place, names in places.items() for name in names.split() if not _has_name(place, name)]
     if lacking:
@@ -67,4 +67,4 @@ def _check_internals(package, places):
         sys.exit(f"Expected {package} {_TESTED[package]}, got {got}. Hint: {hint}")
 
 
-_check_internals("snakemake", _SNAKEMAKE)
+check_internals("snakemake", _SNAKEMAKE)
