@@ -25,8 +25,8 @@ from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.identity import shard_of
 from vidmem._base.store import ArrayWriter, save_table
 from vidmem._metrics.background import NUMBERS, fit_background, pooled_fields, save_background
+from vidmem._metrics.flow_measures import flow_features
 from vidmem._metrics.motion_comparison import MotionComparison
-from vidmem._metrics.natural_motion import flow_features
 from vidmem._search.matches import block_of, nearest_motion
 from vidmem._search.references import ReferenceShards
 

@@ -25,9 +25,10 @@ from vidmem._datasets.recording import Recording
 from vidmem._extract.clip_features import ClipFeatures
 from vidmem._metrics.background import fit_background
 from vidmem._metrics.cofs import THRESHOLD, evidence_of
+from vidmem._metrics.flow_measures import FlowFeatures
 from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._metrics.natural_motion import FlowFeatures, NaturalMotionFilter
+from vidmem._metrics.natural_motion import NaturalMotionFilter
 from vidmem._metrics.registry import searched_metrics
 from vidmem._pipeline.extract import extract
 from vidmem._pipeline.records import Settings, Video

@@ -21,8 +21,8 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts")
 
 from vidmem._extract.descriptors import normalise
 from vidmem._metrics.background import GRID, fit_background, pooled_fields
+from vidmem._metrics.flow_measures import FlowFeatures
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._metrics.natural_motion import FlowFeatures
 from vidmem._search.exact import search_clips, search_exact, stream_blocks
 from vidmem._search.exact_motion import MotionBlock, motion_block, search_motion
 

@@ -26,8 +26,8 @@ from vidmem._calibrate.controls import (
     walker,
 )
 from vidmem._extract.flow import clip_flows, load_estimator
+from vidmem._metrics.flow_measures import flow_features
 from vidmem._metrics.motion import ofs_k
-from vidmem._metrics.natural_motion import flow_features
 from vidmem.errors import VidmemError
 
 

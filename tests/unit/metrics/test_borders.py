@@ -6,7 +6,8 @@ import skimage.data
 from PIL import Image
 
 from vidmem._extract.flow import clip_flows, load_estimator
-from vidmem._metrics.natural_motion import flow_features, without_borders
+from vidmem._metrics.flow_measures import flow_features
+from vidmem._video.borders import without_borders
 from vidmem._video.regions import FRAME
 
 PHOTO = np.asarray(Image.fromarray(skimage.data.astronaut()).resize((300, 300)))

@@ -8,6 +8,7 @@ from itertools import product
 import numpy as np
 import pytest
 
+from vidmem._metrics.flow_measures import FlowFeatures, flow_features
 from vidmem._metrics.motion import (
     EPSILON,
     _resampling,
@@ -20,7 +21,7 @@ from vidmem._metrics.motion import (
     window_scores,
 )
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._metrics.natural_motion import FlowFeatures, NaturalMotionFilter, allowed_pairs, flow_features, natural_windows
+from vidmem._metrics.natural_motion import NaturalMotionFilter, allowed_pairs, natural_windows
 from vidmem._search.exact_motion import motion_block, pair_match, search_motion
 from vidmem.errors import VidmemError
 

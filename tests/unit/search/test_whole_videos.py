@@ -18,8 +18,8 @@ from vidmem._datasets.reading import Wanted, read_item
 from vidmem._datasets.recording import Recording
 from vidmem._extract.clip_features import ClipFeatures
 from vidmem._extract.indexing import Describer, index_video, indexed_rows
+from vidmem._metrics.flow_measures import flow_features
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._metrics.natural_motion import flow_features
 from vidmem._pipeline.records import Queries, Settings
 from vidmem._pipeline.search import search
 from vidmem._search import matches

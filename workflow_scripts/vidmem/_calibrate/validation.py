@@ -14,15 +14,15 @@ from .._base.clip_table import usable
 from .._base.logs import LOGGER
 from .._base.seeding import random_stream, seed_of
 from .._extract.clip_features import ClipFeatures, motion_features
+from .._metrics.flow_measures import FlowFeatures
 from .._metrics.motion import COSINES, PAIRINGS
 from .._metrics.motion_comparison import MotionComparison
 from .._metrics.motion_rule import MotionRule
-from .._metrics.natural_motion import FlowFeatures, NaturalMotionFilter
+from .._metrics.natural_motion import NaturalMotionFilter
 from .._metrics.registry import REGIONS, Metric, metric_of, metrics_of
 from .._search.exact_motion import MotionBlock, clip_scores, motion_block, why_left_out
 from .._search.motion_segments import Aligner
 from .control_plan import STAGED, staged_pairs, unrelated_pairs
-from .control_plan import expected_answers as expected_answers
 
 FILTERS = ("none", "static", "static+affine", "static+affine+entropy")
 COLUMNS = ["metric", "variant", "filter", "control", "first", "second", "cluster", "value"]

@@ -160,7 +160,7 @@ MOVED = {
     "features.motion": "_metrics.motion",
     "features.motion_comparison": "_metrics.motion_comparison",
     "features.motion_rule": "_metrics.motion_rule",
-    "features.natural_motion": "_metrics.natural_motion",
+    "features.natural_motion": "_metrics.natural_motion _video.borders _metrics.flow_measures",
     "features.onnx_network": "_extract.onnx_network",
     "features.plain_pictures": "_extract.plain_pictures",
     "features.regions": "_video.regions",

@@ -12,7 +12,7 @@ import pandas as pd
 from .._base.clip_table import REFERENCE_SPLITS, query_clips, usable
 from .._base.shards import LISTED, load_shards
 from .._base.store import load_array, load_table, load_tables, stacked
-from .._metrics.natural_motion import FlowFeatures
+from .._metrics.flow_measures import FlowFeatures
 from ..errors import VidmemError
 
 ShardFiles = Sequence[str | Path]

@@ -20,7 +20,8 @@ from .._base.clip_table import clip_table
 from .._base.logs import progress
 from .._base.store import ArrayWriter, hash_file, save_table
 from .._metrics.background import NUMBERS, pooled_fields
-from .._metrics.natural_motion import flow_features, without_borders
+from .._metrics.flow_measures import flow_features
+from .._video.borders import without_borders
 from .._video.regions import FRAME, Box, RegionPlan
 from .._weights.pinned import weights_hash
 from .clip_features import ClipFeatures, open_features

@@ -19,8 +19,8 @@ from numpy.lib.stride_tricks import as_strided
 from threadpoolctl import ThreadpoolController
 
 from .background import GRID, NUMBERS, on_grid
+from .flow_measures import affine_fields
 from .motion import check_flows
-from .natural_motion import affine_fields
 
 CAMERA = 0.92
 """Share of a window's energy above which an affine field explains it: the rest is noise of the estimator, or parallax."""

@@ -18,8 +18,9 @@ from .._datasets.recording import Recording
 from .._extract.flow import Estimator, clip_flows, estimator_mark, load_estimator
 from .._extract.indexing import Companion, Features, index_video, indexed_rows
 from .._metrics.background import GRID, on_grid
-from .._metrics.natural_motion import flow_features, without_borders
+from .._metrics.flow_measures import flow_features
 from .._metrics.registry import KINDS
+from .._video.borders import without_borders
 from ..errors import ClipError
 from .records import Settings, Video
 

@@ -29,7 +29,7 @@ from .._datasets.samples import Targeted, read_made, wanted_of_model
 from .._extract.clip_features import open_features
 from .._extract.indexing import Describer, save_indexed
 from .._metrics.background import GRID, NUMBERS, pooled_fields
-from .._metrics.natural_motion import FlowFeatures
+from .._metrics.flow_measures import FlowFeatures
 from .._metrics.registry import KINDS
 from .._search.references import ReferenceShards
 from .extract import Extracted, extract, flow_mark

@@ -8,9 +8,10 @@ from typing import NamedTuple
 
 import numpy as np
 
+from .._metrics.flow_measures import FlowFeatures
 from .._metrics.motion import best_window, window_scores, window_sums
 from .._metrics.motion_rule import MotionRule
-from .._metrics.natural_motion import FlowFeatures, allowed_pairs, natural_windows
+from .._metrics.natural_motion import allowed_pairs, natural_windows
 from .references import Candidates, merge_candidates, no_candidates
 
 CACHED_FIELDS = 256
