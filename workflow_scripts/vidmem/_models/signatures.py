@@ -203,7 +203,7 @@ def check_arguments(pipeline: str, given: Iterable[str], accepted: Iterable[str]
 def _classes(modules: tuple[str, ...]) -> dict[str, Path]:
     """Names of pipelines and schedulers -> files that define them. If two share a name, that of a model family counts."""
     specs = [importlib.util.find_spec(module) for module in modules]
-    paths = [Path(spec.origin) for spec in specs if spec and spec.origin]
+    paths = [Path(spec.origin) for spec in specs if spec and spec.origin and spec.has_location]
     found = importlib.util.find_spec("diffusers")
     folders = [Path(__file__).parent / "families"]
     folders += [Path(found.origin).parent / name for name in ("pipelines", "schedulers")] if found and found.origin else []
