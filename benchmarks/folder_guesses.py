@@ -47,7 +47,7 @@ def saved(work, groups):
 
 
 def joined(work, groups):
-    return f"{sum('frames' in item._read_as for item in listed(saved(work, groups)))} of {len(groups)} folders"
+    return f"{sum('frames' in item.read_as for item in listed(saved(work, groups)))} of {len(groups)} folders"
 
 
 def cut(images):
@@ -71,7 +71,7 @@ def main(work, table, folders):
     items = [item for folder in folders for item in listed(folder)]
     split = pd.concat([tiles(folder) for folder in folders])
     print(f"Files taken for grids: {len(split)} of {len(items)}", *split.index)
-    print("Files taken for frames:", sum("frames" in item._read_as for item in items))
+    print("Files taken for frames:", sum("frames" in item.read_as for item in items))
     middles = [cv2.resize(glimpses(item.place, (0, 0.5))[-1], (192, 192), interpolation=cv2.INTER_AREA) for item in items]
     print("One frame of each file, in the order of their names, taken for frames:", joined(work, cut(middles)))
     videos = [glimpses(item.place, tuple(np.arange(48) / 24)) for item in items if not is_still(item)]

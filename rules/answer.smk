@@ -168,19 +168,19 @@ def closing_message(targets):
             *(left_out if audit.from_files else []),
             f"  report   {called_as()} --report {audit.root}/report.zip",
             "",
-            *_with_all_notes(verdict),
+            *verbose_lines(verdict),
             *told,
             *([f"\nOpen {root}/report.html"] if Path(audit.root, "report.html").exists() else []),
         ]
     )
 
 
-def _with_all_notes(verdict):
+def verbose_lines(verdict):
     """The summary with every note. The verdict of an earlier release has only the summary that it stored."""
     from vidmem._report import summary
 
     models = list(verdict["models"].values())
-    return summary._with_all_notes(models) if all("note_data" in model for model in models) else verdict["summary"]
+    return summary.verbose_lines(models) if all("note_data" in model for model in models) else verdict["summary"]
 
 
 def asks_for_all(asked):

@@ -39,7 +39,7 @@ def run_of(root: Path, settings: dict, made: Path) -> Run:
     names += [f"clips/{model}{end}" for model in settings.get("models", ())
               for end in (".csv", *(f"-{rank + 1}.mp4" for rank in range(PLAYED)))]  # fmt: skip
     run = Run(root, sorted(path for path in root.rglob("*") if path.is_file()), [], settings)
-    run._made = {name: str(made / name) for name in names}
+    run.outputs = {name: str(made / name) for name in names}
     return run
 
 

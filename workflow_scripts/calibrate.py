@@ -29,7 +29,7 @@ def calibrate(inputs, calibration, block, motion, both: bool, seed: int, scores:
     controls = Queries({kind: listed_features(made, listed) for kind, (_, made, listed) in lists.items()})
     if settings.whole:
         frames = Frames.listed(inputs.frames)
-        controls = replace(controls, footage=partial(frames._recordings, Path(inputs.frames[0]).parent.name))
+        controls = replace(controls, footage=partial(frames.recordings, Path(inputs.frames[0]).parent.name))
     given = (getattr(inputs, name, []) for name in ("excerpts", "negatives", "findings"))
     negatives = Negatives(*(load_tables(paths) if paths else None for paths in given))
     baseline = step.calibrate(corpus, negatives, controls, settings)

@@ -21,7 +21,7 @@ def search_content(inputs, search, metric, code, threads, device, destination: P
     queries = Queries({"content": load_queries(*asked)}, given=GivenFrames(getattr(inputs, "given", []), given or {}))
     references = ReferenceShards.listed(inputs.references, "content")
     if settings.whole:
-        queries = replace(queries, footage=partial(Frames(asked[0], inputs.frames)._recordings, Path(asked[0][0]).parent.name))
+        queries = replace(queries, footage=partial(Frames(asked[0], inputs.frames).recordings, Path(asked[0][0]).parent.name))
     stamps = ReferenceShards(*asked).stamp(), references.stamp()
     state = ScanState(destination.with_suffix(".scan"), hash_text(code, search, *stamps))
     indexes = {"content": CertifiedIndex.open(inputs.index, inputs.certificate, search, threads)}

@@ -18,7 +18,7 @@ from vidmem._search.references import ReferenceShards
 if "snakemake" in globals():
     snakemake: Any
     settings, inputs, params, name = start_job(snakemake), snakemake.input, snakemake.params, snakemake.wildcards.set
-    footage, real = Frames.listed(inputs.frames, params.corpora)._recordings, f"corpus-{params.corpus}"
+    footage, real = Frames.listed(inputs.frames, params.corpora).recordings, f"corpus-{params.corpus}"
     corpus = Corpus({"content": ReferenceShards.listed(inputs.references, "content")}, partial(footage, real))
     if name == real:
         corpus = replace(corpus, sources=Sources(load_table(inputs.sources)))

@@ -13,7 +13,7 @@ import av
 import numpy as np
 from PIL import Image
 
-from vidmem._datasets.recording import Recording, _fingerprint
+from vidmem._datasets.recording import Recording, content_fingerprint
 from vidmem._report.pages.previews import ROOM, Shown, Side, previews
 from vidmem._report.pages.report_page import data_address, render_page
 from vidmem._report.pages.source_files import SourceFiles
@@ -60,7 +60,7 @@ def write_numbered(
 
 def recording(file: Path) -> Recording:
     """A file as vidmem has searched it."""
-    video = Recording(str(file), "", "folder", FPS, (HEIGHT, WIDTH), fingerprint=_fingerprint(file))
+    video = Recording(str(file), "", "folder", FPS, (HEIGHT, WIDTH), fingerprint=content_fingerprint(file))
     frames = sum(1 for _ in video.pictures(range(10_000)))
     return Recording(**video.stated() | {"frames": frames, "look": video.look})
 

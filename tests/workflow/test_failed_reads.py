@@ -20,7 +20,7 @@ DATA = "results/own/data"
 TARGETS = (f"{DATA}/generated-text/0.clips.parquet", f"{DATA}/generated-made/0.clips.parquet",
            f"{DATA}/corpus-own/shards-content.json")  # fmt: skip
 READER = "workflow_scripts/vidmem/_video/decode.py"
-OPENING = "    with open_footage(file, _look) as video:\n"
+OPENING = "    with open_footage(file, look) as video:\n"
 CONFIG = {
     "run": "own", "shards": 2, "sample_shards": 1, "descriptors": {"preset": "sscd-distilled-160"},
     "corpora": {"own": {"frames": 4, "size": [32, 32], "sources": [{"name": "clips", "kind": "folder", "path": "clips"}]}},

@@ -18,10 +18,10 @@ from PIL import Image
 import vidmem
 from long_videos import FPS, film, seconds, write
 from vidmem._api.results import read_matches
-from vidmem._base import cache as _cache
+from vidmem._base import cache as cache_module
 from vidmem._cli.command import snakemake_call
 from vidmem._datasets import reading
-from vidmem._datasets import recording as _recording
+from vidmem._datasets import recording as recording_module
 from vidmem._datasets.item import Place
 from vidmem._datasets.places import part_text
 from vidmem._extract import indexing
@@ -59,7 +59,7 @@ def work(monkeypatch):
     """The seconds that are decoded of each file, and the frames that are embedded and the motions that are aligned."""
     done = SimpleNamespace(decoded=defaultdict(set), counts=Counter())
     pictures, read, load, align = (
-        _recording.Recording._decoded,
+        recording_module.Recording._decoded,
         reading._read,
         indexing.load_encoder,
         motion_segments.best_alignments,
@@ -83,7 +83,7 @@ def work(monkeypatch):
         encode = load(*given)
         return lambda images: done.counts.update(embedded=len(images)) or encode(images)
 
-    monkeypatch.setattr(_recording.Recording, "_decoded", counted_pictures)
+    monkeypatch.setattr(recording_module.Recording, "_decoded", counted_pictures)
     monkeypatch.setattr(reading, "_read", counted_read)
     monkeypatch.setattr(indexing, "load_encoder", counted_encoder)
     monkeypatch.setattr(motion_segments, "best_alignments", counted_alignments)
@@ -132,7 +132,7 @@ def test_one_more_sample_decodes_only_itself(again, work):
 def test_without_its_frames_only_the_seconds_that_a_sample_matches_are_decoded(again, work):
     for file in again.glob("cache/*.sqlite"):
         with closing(sqlite3.connect(file)) as database, database:
-            database.execute("DELETE FROM entries WHERE age > ? AND length(value) > 50000", [_cache.FRAMES_AGE_S])
+            database.execute("DELETE FROM entries WHERE age > ? AND length(value) > 50000", [cache_module.FRAMES_AGE_S])
     write(again / "samples/late.mp4", seconds("one", 9.5, 11.5))
     result = scan(again)
     assert 9.5 in work.decoded["one.mp4"]
@@ -199,7 +199,7 @@ def test_a_file_of_many_videos_is_hashed_once(tmp_path, monkeypatch):
     np.save(file := tmp_path / "batch.npy", np.zeros((5, 8, 16, 16, 3), np.uint8))
     hashed, hash_file = [], reading.hash_file
     monkeypatch.setattr(reading, "hash_file", lambda path: hashed.append(path) or hash_file(path))
-    monkeypatch.setattr(_cache, "SETTLED_S", 0)
+    monkeypatch.setattr(cache_module, "SETTLED_S", 0)
     places = [Place(str(file), part_text("array", 8, "", number, 0, 255)) for number in range(5)]
     assert len({reading.content_key("folder", place, USUAL) for place in places}) == 5
     assert len(hashed) == 1

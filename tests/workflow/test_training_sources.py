@@ -5,7 +5,7 @@ import pytest
 from PIL import Image
 
 import vidmem
-from vidmem._calibrate import sources as _sources
+from vidmem._calibrate import sources
 from vidmem._extract.indexing import Describer
 
 N_SOURCES, N_MEMORIZED = 24, 6
@@ -51,7 +51,7 @@ def scan(tmp_path, monkeypatch, weights):
 
 @pytest.mark.parametrize("large", [1, 32])
 def test_samples_of_a_known_source_are_memorized(scan, monkeypatch, large):
-    monkeypatch.setattr(_sources, "LARGE_SOURCE", large)
+    monkeypatch.setattr(sources, "LARGE_SOURCE", large)
     result, content = scan("v_Walk_g{:02d}_c{:02d}")
     assert (content["answer"], content["rule"], content["held_out"]["share"]) == ("replays", "memorized_samples", 0)
     assert sorted(result.memorized["training_source"]) == [f"v_Walk_g{one:02d}" for one in range(N_MEMORIZED)]

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from vidmem._config.paths import PATH_KEYS, REPOSITORY, Origin, _places, _value, resolve_paths
+from vidmem._config.paths import PATH_KEYS, REPOSITORY, Origin, places_of_key, resolve_paths, value_at
 from vidmem._config.schema import load_schema
 from vidmem._config.strict_yaml import read_strictly
 
@@ -168,8 +168,8 @@ def test_shipped_configurations_name_the_data_of_the_working_folder(root, tmp_pa
 
 def _values(content):
     """Values of all keys that are paths."""
-    places = [way for key in PATH_KEYS for way in _places(content, key.split("."))]
-    return [value for value in (_value(content, way) for way in places) if isinstance(value, str) and value]
+    places = [way for key in PATH_KEYS for way in places_of_key(content, key.split("."))]
+    return [value for value in (value_at(content, way) for way in places) if isinstance(value, str) and value]
 
 
 def _paths(content, file):

@@ -15,7 +15,7 @@ from vidmem._datasets.recording import Recording
 from vidmem._datasets.source_column import column_values
 from vidmem._duplicates.examples.deletable import verdicts
 from vidmem._duplicates.examples.examples import UNTIMED, Examples
-from vidmem._pipeline.duplicate_files import _audit_command
+from vidmem._pipeline.duplicate_files import audit_command
 from vidmem._workflow.setup.duplicate_settings import settings_of_sides
 from vidmem._workflow.setup.folder_audit import completed_config
 from vidmem._workflow.setup.inventory import inventory
@@ -97,7 +97,7 @@ def test_a_file_is_not_deleted_for_its_segments(root):
 
 def test_the_audit_after_a_split_includes_what_the_split_did(root):
     config = completed_config(settings_of_sides("run", {"training": {"path": str(root), "include": ["a.mp4"]}}))
-    assert "--include a.mp4" in _audit_command(config, {"training": root, "held-out": root}, True, True)
+    assert "--include a.mp4" in audit_command(config, {"training": root, "held-out": root}, True, True)
 
 
 def test_a_cut_clip_with_a_row_for_each_caption_is_read_whole(root):

@@ -155,7 +155,7 @@ def test_photographs_of_one_sitting_stay_photographs(tmp_path, name, seed):
 
 def test_photographs_that_resemble_frames_are_marked_also_in_an_array(tmp_path):
     np.save(tmp_path / "all.npy", images := sitting(np.random.default_rng(0), 2))
-    assert ["photographs" in item._read_as for item in footage(fill(tmp_path, numbered(images))).values()] == [True] * 16
+    assert ["photographs" in item.read_as for item in footage(fill(tmp_path, numbered(images))).values()] == [True] * 16
 
 
 @pytest.mark.parametrize(("seconds", "items"), [(1, 8), (0, 1)])
@@ -195,7 +195,7 @@ WHITE = np.full((256, 256, 3), 255, np.uint8)
 @pytest.mark.parametrize(("count", "swing"), [(4, 20), (4, 4), (6, 10), (8, 8)])
 def test_a_handful_of_poses_on_a_plain_backdrop_are_images_unless_the_user_says_otherwise(tmp_path, count, swing):
     fill(tmp_path, numbered(poses(count, swing, WHITE), "{:02}.jpg"))
-    assert [item._read_as for item in footage(tmp_path).values()] == [("few_numbered_images",)] * count
+    assert [item.read_as for item in footage(tmp_path).values()] == [("few_numbered_images",)] * count
     assert len(footage(tmp_path, sequences="always")) == 1
 
 

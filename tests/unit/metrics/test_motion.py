@@ -11,12 +11,12 @@ import pytest
 from vidmem._metrics.flow_measures import FlowFeatures, flow_features
 from vidmem._metrics.motion import (
     EPSILON,
-    _resampling,
     best_window,
     mirror_flows,
     normalise_flows,
     ofs_k,
     pool_flows,
+    resampling_weights,
     shrink_flows,
     window_scores,
 )
@@ -317,7 +317,7 @@ def test_a_shrunk_field_is_that_of_its_definition(stream):
 
 def test_a_shrunk_field_is_rounded_once_and_so_alike_on_every_cpu(stream):
     flows = stream.normal(size=(4, 2, 16, 16)).astype(np.float16)
-    weights = _resampling(16, 0.9).astype(np.longdouble)  # no BLAS kernel computes with this type
+    weights = resampling_weights(16, 0.9).astype(np.longdouble)  # no BLAS kernel computes with this type
     exact = weights @ flows.astype(np.longdouble) @ weights.T * 0.9
     assert np.array_equal(shrink_flows(flows, 0.9), exact.astype(np.float32))
 

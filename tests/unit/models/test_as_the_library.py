@@ -19,7 +19,7 @@ from vidmem._compat.wrong_models import fault_of
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.loading import GenerationSpec, load_pipeline
 from vidmem._models.precision import main_dtype
-from vidmem._models.trainings import _last, place_trainings
+from vidmem._models.trainings import last_checkpoint, place_trainings
 
 SD, WAN = "StableDiffusionPipeline", "WanPipeline"
 
@@ -231,7 +231,7 @@ def test_the_checkpoint_without_a_number_is_the_last(home, tmp_path, stem):
     (["x-100", "x-200", "x-final"], "x-final"), (["x-100", "x-200", "x-best"], None), (["x-100", "x-200", "x-200-ema-1"], None),
 ])  # fmt: skip
 def test_no_other_checkpoint_is_taken_for_the_last(stems, last):
-    assert _last([*map(Path, stems)]) == (last and Path(last))
+    assert last_checkpoint([*map(Path, stems)]) == (last and Path(last))
 
 
 def test_the_keys_say_which_models_a_release_got_wrong():

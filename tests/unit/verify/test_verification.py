@@ -17,7 +17,7 @@ from vidmem._datasets.recording import Recording
 from vidmem._extract.indexing import Describer, index_video
 from vidmem._pipeline.records import Matches, Queries, Search, Settings
 from vidmem._pipeline.search import search
-from vidmem._pipeline.verify import _Batch, verify
+from vidmem._pipeline.verify import Batch, verify
 from vidmem._verify.copies import Finding
 from vidmem._verify.grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT
 from vidmem.errors import ClipError
@@ -322,8 +322,8 @@ def test_a_match_just_beside_a_template_has_its_finding(monkeypatch):
     video = Recording.of_frames(np.zeros((40, 8, 8, 3), np.uint8), 8, (8, 8))
     footage = Queries({}, lambda names: dict.fromkeys(names, video))
     pairs = [segment(12, 8, 28, 0.7), segment(20, 20, 4, 0.65), segment(7, 4, 4, 0.6), segment(0, 0, 3, 0.55)]
-    monkeypatch.setattr(_Batch, "_judged", lambda _, pair: Finding(False, 5 if pair["query_frame"] == 12 else 0))
-    found = _Batch({"x": pairs}, Matches(footage, footage), (), lambda *_: False).findings("x")
+    monkeypatch.setattr(Batch, "_judged", lambda _, pair: Finding(False, 5 if pair["query_frame"] == 12 else 0))
+    found = Batch({"x": pairs}, Matches(footage, footage), (), lambda *_: False).findings("x")
     assert [(row["query_frame"], row["shared"]) for row in found] == [(12, 5), (0, 0), (7, 5)]
 
 

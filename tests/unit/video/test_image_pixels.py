@@ -58,7 +58,7 @@ def test_a_cut_out_is_composited_as_pillow_does_it(tmp_path, behind):
 
 def test_a_whole_video_remembers_its_background(tmp_path):
     write_with_alpha(tmp_path / "a.mov", np.dstack([view(0), np.zeros((64, 64), np.uint8)]))
-    stated = Recording.of_item(footage(tmp_path)["a.mov"], Wanted(4, (64, 64), 8, "crop", _look=Look("black"))).stated()
+    stated = Recording.of_item(footage(tmp_path)["a.mov"], Wanted(4, (64, 64), 8, "crop", look=Look("black"))).stated()
     ((_, picture, _),) = Recording.of_provenance(json.dumps({"recording": stated})).pictures([1])
     assert picture.max() == 0
 

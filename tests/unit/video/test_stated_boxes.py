@@ -14,7 +14,7 @@ from packed_footage import pixels, source_of
 from vidmem._datasets.item import Item, Place
 from vidmem._datasets.listing import list_source
 from vidmem._datasets.reading import read_item
-from vidmem._video.display import SEGMENT, TRACK, TRACK_LIST, VIDEO, _elements
+from vidmem._video.display import SEGMENT, TRACK, TRACK_LIST, VIDEO, matroska_elements
 
 SIZE, HIDDEN = (48, 96), 16  # a picture of 64 columns between two black borders
 
@@ -54,7 +54,7 @@ def pixel_crop(path):
     data = bytearray(path.read_bytes())
     content, span, begins = io.BytesIO(bytes(data)), (0, len(data)), []
     for wanted in (SEGMENT, TRACK_LIST, TRACK, VIDEO):
-        ((_, span),) = _elements(content, span, [wanted])
+        ((_, span),) = matroska_elements(content, span, [wanted])
         begins.append(span[0])
     added = b"".join(struct.pack(">HBB", number, 0x81, HIDDEN) for number in (0x54CC, 0x54DD))
     for begin in begins:

@@ -37,9 +37,9 @@ from .._pipeline.folder import RunFolder
 from .._report.match_rows import matches_table
 from .._report.statement import save_verdict
 from .._weights.fetch import user_weights
-from .._workflow.setup import sides as _sides
 from .._workflow.setup.folder_audit import audit_of, checked_labels, completed_config, footage_of
 from .._workflow.setup.inventory import inventory
+from .._workflow.setup.sides import add_keys, settle
 from .._workflow.setup.training_sources import source_lines
 from ..errors import VidmemError
 from .inputs import many_items, one_item, real_items
@@ -79,7 +79,7 @@ def compare(
             if (count := len({item.path for item in items})) > 1:
                 hint = "vidmem.scan and the command vidmem audit take several"
                 raise VidmemError("one image or video", f"{count} in {keys['path']}", name, hint)
-            if fps is None and items and {"frames", "arrays"} & {*items[0]._read_as} and not is_still(items[0]):
+            if fps is None and items and {"frames", "arrays"} & {*items[0].read_as} and not is_still(items[0]):
                 rate = parse_part(items[0].place.part)[1]
                 print(f"{name} states no frame rate, so {rate:g} Hz is assumed: set fps, or --frame-rate.", file=sys.stderr)
         audit = _audit(Path(root), sides, fps, descriptors, content_threshold, motion_threshold)
@@ -90,7 +90,7 @@ def compare(
             table = run.clips(clips)
             if not (table["status"] == "ok").any():
                 raise VidmemError("an image or a video", f"{table['status'].iloc[0]}: {table['reason'].iloc[0]}", name)
-        return Comparison._of(matches_table(run), settings.describe.computed_by)
+        return Comparison.of_matches(matches_table(run), settings.describe.computed_by)
 
 
 def scan(
@@ -130,8 +130,8 @@ def scan(
         sides[name] = keys_of(value, Path(owner.name, name)) | reading
     audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold)
     audit.config["labels"] |= labels_setting(labels)
-    added, notices = _sides.settle(audit.config)
-    _sides.add_keys(audit.config, added)
+    added, notices = settle(audit.config)
+    add_keys(audit.config, added)
     audit.config.update(training_sources(sources))
     recognized = source_lines(audit.config, "training")
     for line in (*notices, *([*inventory(audit.config), *recognized] if progress else ())):
@@ -141,7 +141,7 @@ def scan(
         save_table(folder.root / "detection/tables/not_done.parquet", not_done_for_files(audit.config["models"]))
         save_verdict(folder.results(), folder.root / "verdict.json", folder.root / "statement.md")
         save_csv(folder.root / "tables/matches.csv", matches_table(folder.results()))
-    return replace(load_results(audit.root), _owner=owner)
+    return replace(load_results(audit.root), owner=owner)
 
 
 def labels_setting(path: Path | str | None) -> dict[str, str]:

@@ -23,11 +23,11 @@ from .._pipeline.duplicates import pairs_of_part
 from .._pipeline.files import extract_shard, stated_footage
 from .._pipeline.records import Corpus
 from .._search.references import ReferenceShards
-from .._workflow.setup import sides as _sides
 from .._workflow.setup.duplicate_settings import settings_of_sides
 from .._workflow.setup.folder_audit import completed_config
 from .._workflow.setup.given_paths import is_dataset
 from .._workflow.setup.inventory import inventory
+from .._workflow.setup.sides import add_keys, settle
 from .._workflow.setup.training_sources import source_lines
 from ..errors import VidmemError
 from .calls import has_gpu, in_this_process, labels_setting, training_sources
@@ -137,8 +137,8 @@ def _search(
         if "split" in config:
             split_folder(config)
             source_lines(config, "training")  # refuses a wrong setting before the search
-        added, notices = _sides.settle(config)
-        _sides.add_keys(config, added)
+        added, notices = settle(config)
+        add_keys(config, added)
         print(*(f"{line}\n" for line in (*notices, *(inventory(config) if progress else ()))), sep="", end="", file=sys.stderr)
         with in_this_process(audit, progress, cache, weights, on_gpu) as (training, settings):
             extract_shard(

@@ -51,7 +51,7 @@ class Comparison:
     weights: str = field(default="", repr=False)
 
     @classmethod
-    def _of(cls, matches: pd.DataFrame, computed_by: str = "") -> Comparison:
+    def of_matches(cls, matches: pd.DataFrame, computed_by: str = "") -> Comparison:
         scored = strongest_first(matches.dropna(subset="score"))
         scores = scored.groupby("kind")["score"].max()
         spans: list[Any] = [None, None]
@@ -97,7 +97,7 @@ class Result:
     matches: pd.DataFrame
     verdict: dict[str, Any]
     path: Path
-    _owner: object = None
+    owner: object = None
 
     @property
     def copies(self) -> pd.DataFrame:

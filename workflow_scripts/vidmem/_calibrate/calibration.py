@@ -382,13 +382,11 @@ def calibration_scores(
         real = sources.without_takes(found[metric]) if sources else found[metric]
         searched[metric] = real, copies[metric], level, comparison.preset(metric_of(metric), estimator)
     windows = pd.DataFrame([(name, kind, name) for kind in asked for name in asked[kind]], columns=["clip_id", "kind", "group"])
-    table = _score_table(
-        searched, windows, items, plan, {name: scenes[name] for name in targets}, findings, calibration["beta"]
-    )
+    table = score_table(searched, windows, items, plan, {name: scenes[name] for name in targets}, findings, calibration["beta"])
     return table.assign(source=table["target"].map(source), cluster=table["target"].map(named))[COLUMNS]
 
 
-def _score_table(
+def score_table(
     searched: Mapping[str, tuple[pd.DataFrame, pd.DataFrame, pd.Series, str]], excerpts: pd.DataFrame,
     scenes: Mapping[str, set[str]], plan: pd.DataFrame, targets: Mapping[str, set[str]], findings: pd.DataFrame | None,
     beta: float,

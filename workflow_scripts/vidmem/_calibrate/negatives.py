@@ -83,7 +83,7 @@ def fixed_excerpts(clips: pd.DataFrame, count: int, share: float, seed: int) -> 
 def narrowed(flows: ClipFeatures, excerpts: pd.DataFrame) -> ClipFeatures:
     """The flows of excerpts, under the ids of their videos. Other videos are left out."""
     starts = excerpts["first"].astype(int)
-    return flows.only(list(excerpts["clip_id"]))._cut(zip(excerpts["clip_id"], starts, starts + excerpts["count"] - 1))
+    return flows.only(list(excerpts["clip_id"])).cut(zip(excerpts["clip_id"], starts, starts + excerpts["count"] - 1))
 
 
 def excerpt_of(video: Features, first: int, count: int, describe: Describer) -> Features:

@@ -49,7 +49,7 @@ def chance_of(run: Results) -> Chance:
     unseen = {corpus: unseen_clips(run, corpus) for corpus in run.corpora}
     leaks = {corpus: real.leaks for corpus, real in unseen.items()}
     highest = {corpus: real.scores.groupby("metric")["value"].max().to_dict() for corpus, real in unseen.items()}
-    return Chance(shares(run, thresholds), thresholds, leaks, run._in_force, highest)
+    return Chance(shares(run, thresholds), thresholds, leaks, run.in_force, highest)
 
 
 def assemble_verdict(

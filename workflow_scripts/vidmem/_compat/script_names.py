@@ -99,11 +99,11 @@ CALLS: dict[str, Callable[..., Any]] = {
     ),
     "exhibit_data.best_pairs": best_pairs,
     "exhibit_data.load_pairs": load_pairs,
-    "exhibits.answers.region_words": lambda now, model, level: _joined(now._answer_sentences([model], ["regions"])),
+    "exhibits.answers.region_words": lambda now, model, level: _joined(now.answer_sentences([model], ["regions"])),
     "exhibits.answers.scored_words": lambda now, scored, total, kind, before="": (
         f"{before}{scored} have a {kind} score" if scored < total else ""
     ),
-    "exhibits.answers.strongest_matches": lambda now, model: _joined(now._closest([model])),
+    "exhibits.answers.strongest_matches": lambda now, model: _joined(now.closest_match_lines([model])),
     "exhibits.answers.summary_of": lambda now, model, label, level: "\n".join(
         now.summary_lines([{**model, "label": label}], level)
     ),

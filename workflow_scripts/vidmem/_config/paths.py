@@ -52,11 +52,11 @@ def resolve_paths(config: MutableMapping[str, Any], origins: Sequence[Origin], f
     config.update(_unshared(config))  # an alias of YAML is one object in two places
     resolved: dict[tuple[Path, str], str] = {}
     shared: dict[Path, list[str]] = {}
-    for names in [names for key in PATH_KEYS for names in _places(config, key.split("."))]:
-        value, file = _value(config, names), _set_by(origins, names)
+    for names in [names for key in PATH_KEYS for names in places_of_key(config, key.split("."))]:
+        value, file = value_at(config, names), _set_by(origins, names)
         if isinstance(value, str) and value and file and not _in_repository(config, names):
             own, only = _resolved(value, file, folder, _is_model(config, names))
-            _value(config, names[:-1])[names[-1]] = resolved[file, value] = own
+            value_at(config, names[:-1])[names[-1]] = resolved[file, value] = own
             shared.setdefault(file, []).extend([value] if only else [])
     if isinstance(obtained := config.get("obtain"), Mapping):
         config["obtain"] = {_obtained(path, origins, folder, resolved): how for path, how in obtained.items()}
@@ -87,18 +87,18 @@ def _obtained(path: Any, origins: Sequence[Origin], folder: Path, resolved: Mapp
     return resolved.get((file, path)) or _resolved(path, file, folder, False)[0]
 
 
-def _places(value: Any, key: Sequence[str]) -> Iterator[list]:
+def places_of_key(value: Any, key: Sequence[str]) -> Iterator[list]:
     """Yield the names and positions on the way to every value of a key with stars."""
     if not key:
         yield []
     elif key[0] == "*":
         inner = value.items() if isinstance(value, Mapping) else enumerate(value) if isinstance(value, list) else ()
-        yield from ([name, *rest] for name, below in inner for rest in _places(below, key[1:]))
+        yield from ([name, *rest] for name, below in inner for rest in places_of_key(below, key[1:]))
     elif isinstance(value, Mapping) and key[0] in value:
-        yield from ([key[0], *rest] for rest in _places(value[key[0]], key[1:]))
+        yield from ([key[0], *rest] for rest in places_of_key(value[key[0]], key[1:]))
 
 
-def _value(content: Any, names: Sequence) -> Any:
+def value_at(content: Any, names: Sequence) -> Any:
     for name in names:
         content = content[name]
     return content
@@ -108,7 +108,7 @@ def _set_by(origins: Sequence[Origin], names: Sequence) -> Path | None:
     """File that set a value: the strongest that has it; None for the command line."""
     for origin in reversed(origins):
         try:
-            _value(origin.content, names)
+            value_at(origin.content, names)
         except (KeyError, IndexError, TypeError):
             continue
         return origin.file
@@ -117,13 +117,13 @@ def _set_by(origins: Sequence[Origin], names: Sequence) -> Path | None:
 
 def _in_repository(config: Mapping[str, Any], names: Sequence) -> bool:
     """Whether the path lies in a repository of the hub that its source names."""
-    source = _value(config, names[:-1])
+    source = value_at(config, names[:-1])
     return names[0] == "corpora" and names[-1] == "path" and isinstance(source, Mapping) and bool(source.get("repository"))
 
 
 def _is_model(config: Mapping[str, Any], names: Sequence) -> bool:
     """Whether a value is the place of a model, which may be a repository of the hub."""
-    entry = _value(config, names[:2])
+    entry = value_at(config, names[:2])
     clips = isinstance(entry, Mapping) and entry.get("kind") == "files"
     return names[0] in ("models", "inversions") and names[-1] in ("path", "base") and not clips
 

@@ -44,7 +44,7 @@ class Frames:
         self._stored: dict = {}
         self._open: dict = {}
         self._windows: dict[tuple, np.ndarray] = {}
-        self._lost: dict[tuple[str, str], str] = {}  # videos that could not be read again, with the reason
+        self.lost: dict[tuple[str, str], str] = {}  # videos that could not be read again, with the reason
         self.corpora = {f"corpus-{name}": corpus for name, corpus in (corpora or {}).items() if not corpus["keep_frames"]}
         stored = {path.removesuffix(".frames.npy"): path for path in frames}
         for table_path in clips:
@@ -85,7 +85,7 @@ class Frames:
             self.frames[key] = self._open[path][first : first + count]
         absent = {clip_id for clip_id in clip_ids if (name, clip_id) not in self.frames}
         for clip_id in [*absent]:
-            if video := self._recording(name, clip_id):
+            if video := self.recording(name, clip_id):
                 count = self._rows.at[(name, clip_id), "count"]
                 if name not in self.corpora or not self._rows.at[(name, clip_id), "pixels"]:
                     self.frames[name, clip_id] = np.stack([video.fitted(one) for _, one, _ in video.pictures(range(count))])
@@ -134,15 +134,15 @@ class Frames:
     def _rows(self) -> pd.DataFrame:
         return self.clips.set_index(["set", "clip_id"]).sort_index()
 
-    def _recording(self, name: str, clip_id: str) -> Recording | None:
+    def recording(self, name: str, clip_id: str) -> Recording | None:
         """The source of a video that was searched whole; None for any other clip."""
         if (name, clip_id) in self._stored or (name, clip_id) not in self._rows.index:
             return None
         return Recording.of_provenance(self._rows.at[(name, clip_id), "provenance"])
 
-    def _recordings(self, name: str, clip_ids: Iterable[str]) -> dict[str, Recording]:
+    def recordings(self, name: str, clip_ids: Iterable[str]) -> dict[str, Recording]:
         """The footage of clips of a set: the source of a whole video, or the frames of a window. Errors: see `read`."""
-        videos = {clip_id: self._recording(name, clip_id) for clip_id in clip_ids}
+        videos = {clip_id: self.recording(name, clip_id) for clip_id in clip_ids}
         self.read(name, [clip_id for clip_id, video in videos.items() if not video])
         found = {clip_id: video or self._held(name, clip_id) for clip_id, video in videos.items()}
         self.frames.clear()
@@ -153,12 +153,12 @@ class Frames:
         frames = self.of(name, clip_id)
         return Recording.of_frames(frames, self.fps(name, clip_id) if len(frames) > 1 else 0.0, frames.shape[1:3])
 
-    def _read_around(self, name: str, places: Iterable[tuple[str, int]], length: int = _SHOWN, fitted: bool = False) -> None:
-        """Load what _around gives for some clip ids and frames of a set. Each video is read once."""
+    def read_around(self, name: str, places: Iterable[tuple[str, int]], length: int = _SHOWN, fitted: bool = False) -> None:
+        """Load what around gives for some clip ids and frames of a set. Each video is read once."""
         wanted: dict[str, set[int]] = {}
         for clip_id, frame in places:
             wanted.setdefault(clip_id, set()).add(frame)
-        videos = {clip_id: self._recording(name, clip_id) for clip_id in wanted}
+        videos = {clip_id: self.recording(name, clip_id) for clip_id in wanted}
         self.read(name, [clip_id for clip_id, video in videos.items() if not video])
         for clip_id, video in ((clip_id, video) for clip_id, video in videos.items() if video):
             spans = {_span(video, frame, length) for frame in wanted[clip_id]}
@@ -167,29 +167,27 @@ class Frames:
             try:
                 shown = video.kept_frames(numbers, video.fitted if fitted else video.padded)
             except ClipError as error:
-                self._lost[name, clip_id] = error.reason
+                self.lost[name, clip_id] = error.reason
             grey = np.full((*video.size, 3), 128, np.uint8)
             self._windows |= {(name, clip_id, span, fitted): np.stack([shown.get(one, grey) for one in span]) for span in spans}
 
-    def _around(
-        self, name: str, clip_id: str, frame: int, length: int = _SHOWN, fitted: bool = False
-    ) -> tuple[np.ndarray, int]:
+    def around(self, name: str, clip_id: str, frame: int, length: int = _SHOWN, fitted: bool = False) -> tuple[np.ndarray, int]:
         """Frames of a clip to show around one of them, uint8 [T, H, W, 3], and the place of that one among them.
 
         A whole video gives `length` frames: padded, or `fitted` as they are compared. They are grey if its file is lost.
         """
-        if (video := self._recording(name, clip_id)) is None:
+        if (video := self.recording(name, clip_id)) is None:
             return self.of(name, clip_id), frame
-        self._read_around(name, [(clip_id, frame)], length, fitted)
+        self.read_around(name, [(clip_id, frame)], length, fitted)
         span = _span(video, frame, length)
         return self._windows[name, clip_id, span, fitted], frame - span.start
 
-    def _middles(self, name: str, clip_ids: Sequence[str]) -> list[np.ndarray]:
+    def middle_frames(self, name: str, clip_ids: Sequence[str]) -> list[np.ndarray]:
         """The middle frame of some clips of a set, uint8 [H, W, 3] each."""
-        videos = {clip_id: self._recording(name, clip_id) for clip_id in clip_ids}
+        videos = {clip_id: self.recording(name, clip_id) for clip_id in clip_ids}
         places = [(clip_id, video.frames // 2 if video else 0) for clip_id, video in videos.items()]
-        self._read_around(name, places, 1, True)
-        return [own[len(own) // 2] for own, _ in (self._around(name, *place, 1, True) for place in places)]
+        self.read_around(name, places, 1, True)
+        return [own[len(own) // 2] for own, _ in (self.around(name, *place, 1, True) for place in places)]
 
     def fps(self, name: str, clip_id: str) -> float:
         """Frames per second of a clip."""

@@ -116,7 +116,7 @@ class Item:
         endings: endings that the file may have instead of the one in `place` and `others`.
         noticed: what its row says although the item is read; '' for nothing.
         name: file as the list or the folder names it; hostile text that exhibits show.
-        _read_as: the conventions of trainers by which a folder was understood here, such as 'frames' or 'repeats'.
+        read_as: the conventions of trainers by which a folder was understood here, such as 'frames' or 'repeats'.
         example, role, label: see the Part of an example; '' unless the format states them, as a row of a table does.
         end_s: where a segment ends in its video, seconds; None for the end of the video.
         row: the row that lists or holds the item; None for a file of a folder.
@@ -144,7 +144,7 @@ class Item:
     endings: tuple[str, ...] = ()
     noticed: str = ""
     name: str = ""
-    _read_as: tuple[str, ...] = ()
+    read_as: tuple[str, ...] = ()
     example: str = ""
     role: str = ""
     label: str = ""
@@ -177,7 +177,7 @@ class Item:
 
 LATER = ("endings", "noticed", "end_s")
 """Fields that a digest has only if they say something: earlier items had none of them."""
-_NOT_SHOWN = ("name", "_read_as", "example", "role", "label", "row", "episode")
+_NOT_SHOWN = ("name", "read_as", "example", "role", "label", "row", "episode")
 SHOWN = [(name, "path" if name == "place" else name) for name in Item.__slots__ if name not in _NOT_SHOWN]
 """Fields in the text of an item, with their names there."""
 

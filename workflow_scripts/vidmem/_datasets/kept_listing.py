@@ -127,7 +127,7 @@ def _item(values: list) -> Item:
     about |= {"place": Place(*about["place"]), "others": tuple(Place(*place) for place in about["others"])}
     about["crop"] = about["crop"] and tuple(about["crop"])
     about["expect"] = tuple(map(tuple, about["expect"]))
-    about |= {name: tuple(about[name]) for name in ("window", "endings", "_read_as")}
+    about |= {name: tuple(about[name]) for name in ("window", "endings", "read_as")}
     about["row"] = about["row"] and Row(*about["row"])
     about["episode"] = about["episode"] and Episode(*about["episode"])
     return Item(**about)

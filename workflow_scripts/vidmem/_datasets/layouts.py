@@ -108,7 +108,7 @@ def _listed(source: dict, placed: Callable[[str], tuple[str, str]]) -> Iterator[
         whole = _row_item(source, row | {"start_s": start if times.are_ours else ""}, line, file, identity)
         if span:
             return segment_of(whole, span, ids)
-        return replace(whole, clip_id=ids.of(whole.clip_id), _read_as=(*whole._read_as, *marks))
+        return replace(whole, clip_id=ids.of(whole.clip_id), read_as=(*whole.read_as, *marks))
 
     return each_made(read_list(path, PATH, optional), make, path)
 
@@ -147,7 +147,7 @@ def _row_item(source: dict, row: dict, line: int, path: str, identity: str) -> I
         "row": Row(str(source["path"]), line),
         "noticed": row.get("noticed", ""),
     }
-    about["_read_as"] = (row["_further"],) if "_further" in row else ()
+    about["read_as"] = (row["_further"],) if "_further" in row else ()
     about["packaged"] = row["path"].startswith("package:")
     return make_item(source, row["path"], path, start, crop, split, identity=identity, **about)
 

@@ -44,7 +44,7 @@ class ClipRecord:
         reason: what was noticed, or why the item could not be read; '' for nothing.
         found: path of the file if it was recovered by its hash, else ''.
         start_s: where the frames begin in the video, seconds.
-        _summary: count and hash of the frames, and why they show nothing, if the frames themselves are left out.
+        summary: count and hash of the frames, and why they show nothing, if the frames themselves are left out.
     """
 
     frames: np.ndarray
@@ -54,11 +54,11 @@ class ClipRecord:
     reason: str
     found: str = ""
     start_s: float = 0.0
-    _summary: Sequence[Any] = ()
+    summary: Sequence[Any] = ()
 
     def fields(self) -> dict:
         """Columns of the clip table that describe the outcome."""
-        count, pixels = self._summary[:2] or (len(self.frames), hash_frames(self.frames))
+        count, pixels = self.summary[:2] or (len(self.frames), hash_frames(self.frames))
         return {
             "count": count,
             "fps": float(self.fps),
@@ -68,8 +68,8 @@ class ClipRecord:
             "reason": self.reason,
         }
 
-    def _why_empty(self) -> str:
-        return self._summary[2] if self._summary else why_empty(self.frames) if len(self.frames) else ""
+    def why_empty(self) -> str:
+        return self.summary[2] if self.summary else why_empty(self.frames) if len(self.frames) else ""
 
 
 @dataclass(frozen=True)
@@ -83,8 +83,8 @@ class Wanted:
         fit: 'crop' or 'stretch', as in fit_frames.
         min_information: a clip with less information than so many bits per pixel is skipped.
         max_damaged: a clip with a larger share of damaged frames is undecodable, 0 to 1.
-        _look: how transparency and levels of more than 8 bits are read.
-        _with_frames: false where only the row of a clip is needed.
+        look: how transparency and levels of more than 8 bits are read.
+        with_frames: false where only the row of a clip is needed.
     """
 
     frames: int
@@ -93,8 +93,8 @@ class Wanted:
     fit: str
     min_information: float = 0.0
     max_damaged: float = 1.0
-    _look: Look = USUAL
-    _with_frames: bool = True
+    look: Look = USUAL
+    with_frames: bool = True
 
 
 def read_item(item: Item, *wanted: Any, **named: Any) -> ClipRecord:
@@ -144,22 +144,22 @@ def _kept_records(items: Sequence[Item], wanted: Wanted) -> list[ClipRecord]:
         return [_record(footage, wanted) for footage in _read(items, wanted)]
 
     first = items[0]
-    if wanted._with_frames and wanted.frames > 1 and not is_still(first):
+    if wanted.with_frames and wanted.frames > 1 and not is_still(first):
         return read()
-    source = partial(content_key, first.kind, first.place, wanted._look)
+    source = partial(content_key, first.kind, first.place, wanted.look)
     windows = [(item.start_s, item.end_s, item.crop, item.window) for item in items]
-    entry = Entry(source, is_still(first), windows, vars(wanted), are_frames=wanted._with_frames)
+    entry = Entry(source, is_still(first), windows, vars(wanted), are_frames=wanted.with_frames)
     if kept := entry.load():
         return [ClipRecord(**one) for one in kept]
-    records = read() if wanted._with_frames else [*map(_without_frames, read())]
+    records = read() if wanted.with_frames else [*map(_without_frames, read())]
     if all(record.status in ("ok", "skipped") for record in records):  # a failure may be one of the disk
         entry.save([vars(record) for record in records])
     return records
 
 
 def _without_frames(record: ClipRecord) -> ClipRecord:
-    summary = len(record.frames), hash_frames(record.frames), record._why_empty()
-    return replace(record, frames=record.frames[:0].copy(), _summary=summary)
+    summary = len(record.frames), hash_frames(record.frames), record.why_empty()
+    return replace(record, frames=record.frames[:0].copy(), summary=summary)
 
 
 Box = tuple[float, float, float, float]
@@ -202,7 +202,7 @@ def together(work: Iterable[tuple[dict, Item]]) -> Iterator[list[tuple[dict, Ite
 
 
 def read_clips(
-    corpus: dict, name: str, work: Iterable[tuple[dict, Item]], _with_frames: bool = True
+    corpus: dict, name: str, work: Iterable[tuple[dict, Item]], with_frames: bool = True
 ) -> Iterator[tuple[dict, np.ndarray]]:
     """Read listed items, those of one file together.
 
@@ -218,7 +218,7 @@ def read_clips(
     """
     first, errors = 0, InternalErrors()
     for group in together(work):
-        records = read_items([item for _, item in group], replace(wanted_of(corpus, group[0][0]), _with_frames=_with_frames))
+        records = read_items([item for _, item in group], replace(wanted_of(corpus, group[0][0]), with_frames=with_frames))
         errors.see(_own_file(group[0][1]), [record.reason for record in records])
         for (_, item), record in zip(group, records):
             yield (row := _row(f"corpus-{name}", item, record, first)), record.frames
@@ -260,7 +260,7 @@ def _provenance(item: Item, record: ClipRecord) -> dict:
         "url": item.url,
         "listed": dict(item.expect),
         "found": record.found,
-        "read_as": list(item._read_as),
+        "read_as": list(item.read_as),
     }
     about = {"kind": item.kind, "start_s": record.start_s or item.start_s, "crop": item.crop}
     known["window"] = list(item.window) if item.window[1] > 1 else []
@@ -279,12 +279,12 @@ def _read(items: Sequence[Item], wanted: Wanted) -> list[Footage | ClipError]:
             _fitted(Footage(*record_footage(item.kind, item.place.file, wanted.frames, skip)), fits[item.crop])
             for item in items
         ]
-    content = content_of(items[0].kind, items[0].place, wanted._look)
+    content = content_of(items[0].kind, items[0].place, wanted.look)
     if isinstance(content, np.ndarray) or (not isinstance(content, Reel) and is_picture(content, is_still(items[0]))):
-        still = Footage(content, 0.0) if isinstance(content, np.ndarray) else read_image(content, wanted._look)
+        still = Footage(content, 0.0) if isinstance(content, np.ndarray) else read_image(content, wanted.look)
         return [_fitted(still, fits[item.crop]) for item in items]
     windows = [Window(item.start_s, fits[item.crop], *item.window, item.end_s) for item in items]
-    return read_windows(content, windows, wanted.frames, wanted.fps, wanted.max_damaged, wanted._look)
+    return read_windows(content, windows, wanted.frames, wanted.fps, wanted.max_damaged, wanted.look)
 
 
 def content_of(kind: str, place: Place, look: Look) -> Content:

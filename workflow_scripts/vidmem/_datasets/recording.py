@@ -85,8 +85,8 @@ class Recording:
             from .formats.gameplay import FRAMES_PER_SECOND
 
             return replace(found, fps=FRAMES_PER_SECOND / found._skip)
-        found = replace(found, look=wanted._look, end_s=item.end_s)
-        content = found._content()
+        found = replace(found, look=wanted.look, end_s=item.end_s)
+        content = found.content()
         found = replace(found, fingerprint=found.fingerprint_of(content))
         if isinstance(content, np.ndarray):
             return replace(found, frames=len(content), fps=0.0)
@@ -119,7 +119,7 @@ class Recording:
 
     def fingerprint_of(self, content: Content) -> str:
         """Its fingerprint if its source has this content. Each segment of a file has its own."""
-        whole = _fingerprint(content)
+        whole = content_fingerprint(content)
         return whole if self.end_s is None else hash_text(whole, self.start_s, self.end_s)[:16]
 
     def source_key(self) -> tuple:
@@ -216,7 +216,7 @@ class Recording:
         with self._opened() as source:
             if isinstance(source, np.ndarray):
                 for number in takewhile(lambda number: number < len(source), numbers):
-                    yield number, self._shaped(np.asarray(source[number]), 1.0), False, source[number].size // 3
+                    yield number, self.shaped(np.asarray(source[number]), 1.0), False, source[number].size // 3
                 return
             asked, reformatter = [], VideoReformatter()
             first_s = self.start_s + self.offset / self.fps if self.fps else self.start_s
@@ -291,11 +291,11 @@ class Recording:
 
         return max(1, round(FRAMES_PER_SECOND / self.fps))
 
-    def _content(self) -> Content:
+    def content(self) -> Content:
         return content_of(self.kind, Place(self.file, self.part), self.look)
 
     def _file(self) -> File | Reel:
-        content = self._content()
+        content = self.content()
         if isinstance(content, np.ndarray):
             raise ClipError("mismatch", CHANGED)
         return content
@@ -306,7 +306,7 @@ class Recording:
             yield self.held
         elif LAYOUTS[self.kind].recorded:
             yield record_footage(self.kind, self.file, self.frames, self._skip)[0]
-        elif self.fingerprint_of(content := self._content()) != self.fingerprint:
+        elif self.fingerprint_of(content := self.content()) != self.fingerprint:
             raise ClipError("mismatch", CHANGED)
         elif isinstance(content, np.ndarray):
             yield content
@@ -324,9 +324,9 @@ class Recording:
         height, width = max(1, round(frame.height * scale)), max(1, round(frame.width * scale))
         pixels = converted_frame(reformatter, shown, self.look, width=width, height=height, interpolation="BILINEAR")[0]
         visible = upright(pixels[top : height - bottom, left : width - right], frame)
-        return self._shaped(visible, pixel_aspect(video.stream, frame))
+        return self.shaped(visible, pixel_aspect(video.stream, frame))
 
-    def _shaped(self, picture: np.ndarray, aspect: float) -> np.ndarray:
+    def shaped(self, picture: np.ndarray, aspect: float) -> np.ndarray:
         picture = crop_fraction(picture[None], self.crop)[0] if self.crop and self.held is None else picture
         height, width = picture.shape[0], picture.shape[1] * aspect
         scale = min(1.0, max(self.size) / min(height, width))
@@ -350,7 +350,7 @@ def _stated_seconds(stream: av.VideoStream) -> float:
     return (container.duration or 0) / av.time_base if len(container.streams) == 1 else 0.0
 
 
-def _fingerprint(content: Content) -> str:
+def content_fingerprint(content: Content) -> str:
     if isinstance(content, Reel):
         return content.mark().hex()[:16]
     if isinstance(content, np.ndarray):

@@ -131,7 +131,7 @@ def _split(made: Made, tiles: Sequence[Tile], samples: dict[str, dict[int, str]]
             known = samples.setdefault(prompt_id, {})
             sample = next(free for free in count(len(known)) if free not in known)
             known[sample], clip_id = made.where, f"{prompt_id}-s{sample}"
-        item = replace(made.item, clip_id=clip_id, crop=tile.crop, _read_as=(*made.item._read_as, "grids"))
+        item = replace(made.item, clip_id=clip_id, crop=tile.crop, read_as=(*made.item.read_as, "grids"))
         yield replace(made, item=item, file=file, prompt_id=prompt_id)
 
 
@@ -188,7 +188,7 @@ def _made(name: str, where: str, row: Mapping[str, str], item: Item, known: dict
     prompt, fault = checked_text(row["prompt"])
     noticed = f"no prompt: {fault}" if fault else item.noticed
     own = Item(
-        f"{prompt_id}-s{sample}", name, "folder", item.place, caption=prompt, noticed=noticed, _read_as=item._read_as, **problem
+        f"{prompt_id}-s{sample}", name, "folder", item.place, caption=prompt, noticed=noticed, read_as=item.read_as, **problem
     )
     if isinstance(seed, str):
         noted["seed"], seed = seed, -1
@@ -208,7 +208,7 @@ def _seed(text: str) -> int | str:
 
 def provenance_of(made: Made) -> dict[str, Any]:
     """What the clip table notes about a clip: its file, and what its list says."""
-    known = {"file": made.file, "read_as": list(made.item._read_as)}
+    known = {"file": made.file, "read_as": list(made.item.read_as)}
     return {"kind": "files", **{key: value for key, value in known.items() if value}, **made.noted}
 
 
@@ -249,7 +249,7 @@ def _list_rows(path: Path, exclude: Iterable[str] = ()) -> Iterator[tuple[str, d
                 raise VidmemError("the image or video that the model was given", cells["input"], f"{path}, line {line}")
         cells["prompt"] = checked_text(cells["prompt"])[0] or cells["prompt"]  # without a mark, else a prompt has two ids
         item = Item("", "", "folder", parse_place(str(path.parent / cells["path"])), noticed=cells.get("noticed", ""))
-        item = replace(item, _read_as=(cells["_further"],)) if "_further" in cells else item
+        item = replace(item, read_as=(cells["_further"],)) if "_further" in cells else item
         yield f"{path}, line {line}", cells | {"line": str(line)}, item
 
 
@@ -393,7 +393,7 @@ def with_targets(made: Iterable[Made], corpus: pd.DataFrame, folder: Path) -> li
     return found
 
 
-def read_made(name: str, model: dict, made: Iterable[Targeted], _with_frames: bool = True) -> Iterator[tuple[dict, np.ndarray]]:
+def read_made(name: str, model: dict, made: Iterable[Targeted], with_frames: bool = True) -> Iterator[tuple[dict, np.ndarray]]:
     """Read clips generated elsewhere, one at a time.
 
     Args:
@@ -410,12 +410,12 @@ def read_made(name: str, model: dict, made: Iterable[Targeted], _with_frames: bo
     from .._video.internal_errors import InternalErrors
     from .reading import read_items
 
-    first, errors, wanted = 0, InternalErrors(), replace(wanted_of_model(model), _with_frames=_with_frames)
+    first, errors, wanted = 0, InternalErrors(), replace(wanted_of_model(model), with_frames=with_frames)
     for one, split, copies in made:
         record = read_items([one.item], wanted)[0]
         if one.file:  # without one, the reason is the user's text
             errors.see(one.item.place.file, [record.reason])
-        empty = record._why_empty()
+        empty = record.why_empty()
         row = clip_row(
             provenance_of(one),
             clip_id=one.item.clip_id,
@@ -441,4 +441,4 @@ def wanted_of_model(model: dict) -> Wanted:
     from .reading import Wanted
 
     about = model["frames"], tuple(model["size"]), model["fps"], model["fit"]
-    return Wanted(*about, max_damaged=model["max_damaged"], _look=Look.of(model))
+    return Wanted(*about, max_damaged=model["max_damaged"], look=Look.of(model))

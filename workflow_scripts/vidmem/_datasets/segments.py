@@ -26,7 +26,7 @@ from .places import Row
 
 SEGMENTS = "segments"
 ALREADY_CUT = "already_cut"
-"""Marks in Item._read_as: of a segment, and of a file that is read whole because its times are those of another video."""
+"""Marks in Item.read_as: of a segment, and of a file that is read whole because its times are those of another video."""
 WRONG_TIMES = "wrong_times"
 """Mark of a row whose cells state no segment. Releases ignored these columns, so the row is read without them."""
 TIME_NAMES = (
@@ -174,7 +174,7 @@ def segment_of(whole: Item, span: Span, ids: PartIds) -> Item:
         start_s=span.start_s,
         end_s=span.end_s,
         scene=whole.name,
-        _read_as=(*whole._read_as, SEGMENTS),
+        read_as=(*whole.read_as, SEGMENTS),
     )
 
 
@@ -238,8 +238,8 @@ class FolderSegments:
         for span, caption, row in self._rows_of(Path(whole.place.file)):
             item = replace(whole, row=row)
             if row in self._wrong:
-                item = replace(item, _read_as=(*item._read_as, WRONG_TIMES))
-            if with_captions and (caption or "metadata" in whole._read_as):
+                item = replace(item, read_as=(*item.read_as, WRONG_TIMES))
+            if with_captions and (caption or "metadata" in whole.read_as):
                 text, fault = checked_text(caption)
                 item = replace(item, caption=text, noticed=no_caption(fault))
             found.append(segment_of(item, span or Span(0.0, None), ids))

@@ -42,7 +42,7 @@ def unseen_clips(run: Results, corpus: str) -> Unseen:
     clips, scores = run.clips(f"corpus-{corpus}"), run.scores(f"corpus-{corpus}")
     calibration, same = run.scores(f"calibration-{corpus}"), run.settings["calibration"]["duplicate"]
     held = clips[clips["split"] == "heldout"]
-    own, findings = scores[scores["clip_id"].isin(held["clip_id"])], run._verification(f"corpus-{corpus}")
+    own, findings = scores[scores["clip_id"].isin(held["clip_id"])], run.verification(f"corpus-{corpus}")
     if verifies := bool(run.files(f"verified/corpus-{corpus}/*.parquet")):
         leaks = _verified_leaks(own, findings)
     else:

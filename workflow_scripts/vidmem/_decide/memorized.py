@@ -26,7 +26,7 @@ def real_scores(run: Results, corpus: str, real_findings: pd.DataFrame) -> RealS
     stated = run.settings["content"]
     least = PAPER_THRESHOLD if stated["threshold"] == CALIBRATED else stated["threshold"]
     rate = run.settings["calibration"]["false_positive_rate"]
-    return RealScores(pairs, run._sources(corpus), run._verification(f"corpus-{corpus}"), rate, least)
+    return RealScores(pairs, run.sources(corpus), run.verification(f"corpus-{corpus}"), rate, least)
 
 
 def with_sources(findings: pd.DataFrame, sources: Sources) -> pd.DataFrame:

@@ -35,7 +35,7 @@ def real_findings(run: Results, corpus: str) -> pd.DataFrame:
     """
     real = unseen_clips(run, corpus)
     role = HELD_OUT if real.kind == "heldout" else LEFT_OUT
-    sources = run._sources(corpus)
+    sources = run.sources(corpus)
     tests = _tests(run, corpus, role)
     calibrating = set(run.scores(f"calibration-{corpus}")["clip_id"])
     tables = []
@@ -58,7 +58,7 @@ def real_findings(run: Results, corpus: str) -> pd.DataFrame:
 
 def _tests(run: Results, corpus: str, role: str) -> pd.DataFrame:
     """The verifier's rows on held-out items, on the items of the baseline, and on two moments of one training video."""
-    tests = run._verification(f"corpus-{corpus}")
+    tests = run.verification(f"corpus-{corpus}")
     is_of_one_video = tests["query"].map(video_of) == tests["reference"].map(video_of)
     # A held-out window of a training video is a fault of the split, which fresh data would not share.
     badly_split = tests.loc[(tests["role"] == HELD_OUT) & is_of_one_video, "query"]

@@ -92,24 +92,24 @@ class Results:
     def scores(self, clips: str) -> pd.DataFrame:
         """Scores of a set of clips, as score_clips writes them."""
         self.file(f"scores/{clips}.parquet")  # its error names a file that the job does not declare
-        return self._reviewed(clips, self._stored_scores(clips))
+        return self.reviewed(clips, self.stored_scores(clips))
 
-    def _stored_scores(self, clips: str) -> pd.DataFrame:
+    def stored_scores(self, clips: str) -> pd.DataFrame:
         """The scores of a set without a person's decisions. One pair that `compare` has searched has none."""
         paths = self.files(f"scores/{clips}.parquet")
-        return self._once(partial(load_table, paths[0]), paths[0]) if paths else pd.DataFrame(columns=SCORE_COLUMNS)
+        return self.read_once(partial(load_table, paths[0]), paths[0]) if paths else pd.DataFrame(columns=SCORE_COLUMNS)
 
-    def _reviewed(self, clips: str, scores: pd.DataFrame) -> pd.DataFrame:
+    def reviewed(self, clips: str, scores: pd.DataFrame) -> pd.DataFrame:
         role, _, model = clips.partition("-")
-        decided = self._decided(model) if role == "generated" else {}
+        decided = self.decisions(model) if role == "generated" else {}
         for kind in {kind for kind, *_ in decided}:
             from .review import with_decisions
 
             if self.files(pattern := f"matches/{clips}/*.{kind}.parquet"):  # the early answer has none by motion
-                scores = with_decisions(scores, decided, kind, self.settings[kind]["metric"], self._parts_once(pattern))
+                scores = with_decisions(scores, decided, kind, self.settings[kind]["metric"], self.parts_once(pattern))
         return scores
 
-    def _decided(self, model: str) -> Mapping[tuple[str, str, str], str]:
+    def decisions(self, model: str) -> Mapping[tuple[str, str, str], str]:
         """A person's decisions on the samples of a model and their training clips, if the job declares the labels."""
         if (path := self.settings.get("labels", {}).get("file")) and (path, model) not in self._decisions:
             from .review import decided_pairs
@@ -121,7 +121,7 @@ class Results:
     def clips(self, clips: str) -> pd.DataFrame:
         """Clip table of a set."""
         path = self.files(f"data/{clips}/shards-*.json")[0]
-        return self._once(partial(listed_clips, path), path)
+        return self.read_once(partial(listed_clips, path), path)
 
     def features(self, clips: str, kind: str, chosen: Iterable[str] | None = None) -> ClipFeatures:
         """Features of a set of clips, of all or of the chosen ones; see listed_features."""
@@ -133,18 +133,18 @@ class Results:
         """Tables whose files fit a pattern, as one."""
         return load_tables(self.files(pattern))
 
-    def _parts_once(self, pattern: str) -> pd.DataFrame:
-        return self._once(partial(self.parts, pattern), ("parts", pattern))
+    def parts_once(self, pattern: str) -> pd.DataFrame:
+        return self.read_once(partial(self.parts, pattern), ("parts", pattern))
 
-    def _verification(self, clips: str) -> pd.DataFrame:
+    def verification(self, clips: str) -> pd.DataFrame:
         """The verifier's table of a set; see _grades.TYPES. Programs for releases declare no such files, and get no row."""
         pattern = f"verified/{clips}/*.parquet"
-        found = self._parts_once(pattern) if self.files(pattern) else verification_table()
+        found = self.parts_once(pattern) if self.files(pattern) else verification_table()
         if "scene" not in found:  # 0.2.0 knew no scenes
             found = found.assign(scene=False)
         return found if "tested" in found else found.assign(tested=found["verified"] | found["scene"])
 
-    def _sources(self, corpus: str) -> Sources:
+    def sources(self, corpus: str) -> Sources:
         """The training sources of a corpus. Each video is one for `compare`, and for programs for releases."""
         if corpus not in self._read_sources:
             paths = self.files(f"data/corpus-{corpus}/sources.parquet")
@@ -153,10 +153,10 @@ class Results:
 
     def thresholds(self, corpus: str) -> dict[str, float]:
         """Metric -> threshold in force on a corpus; NaN if the calibration had too few negatives."""
-        return {metric: math.nan if one.value is None else one.value for metric, one in self._in_force[corpus].items()}
+        return {metric: math.nan if one.value is None else one.value for metric, one in self.in_force[corpus].items()}
 
     @cached_property
-    def _in_force(self) -> dict[str, dict[str, Threshold]]:
+    def in_force(self) -> dict[str, dict[str, Threshold]]:
         return load_in_force(self.file("thresholds.json"))
 
     def comparison(self, corpus: str) -> MotionComparison:
@@ -178,7 +178,7 @@ class Results:
             dtype = dict.fromkeys(_USER_TEXTS, str) | dtype
         return load_csv(self.file(f"tables/{name}.csv"), dtype=dtype, **options)
 
-    def _once(self, read: Callable[[], pd.DataFrame], key: Hashable) -> pd.DataFrame:
+    def read_once(self, read: Callable[[], pd.DataFrame], key: Hashable) -> pd.DataFrame:
         if key not in self._read:
             self._read[key] = read()
         return self._read[key]

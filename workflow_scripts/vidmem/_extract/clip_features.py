@@ -101,7 +101,7 @@ class ClipFeatures:
         clips = self.clips[self.clips["clip_id"].isin(set(clip_ids))]
         return ClipFeatures(clips, spans, self.arrays, self.table_of(list(spans)), self.provenance, places)
 
-    def _cut(self, parts: Iterable[tuple[str, int, int]]) -> ClipFeatures:
+    def cut(self, parts: Iterable[tuple[str, int, int]]) -> ClipFeatures:
         """Parts of some clips, each given by clip id, first feature and end. A clip whose part is empty has no features."""
         spans, places = {}, {}
         for name, first, stop in parts:

@@ -108,11 +108,11 @@ def shrink_flows(flows: np.ndarray, scale: float = CROPPED) -> np.ndarray:
     """
     # In float32, the BLAS kernels of two CPUs round differently, and a vector of length EPSILON counts on only one of them.
     flows = np.asarray(flows, np.float64)
-    rows, columns = (_resampling(side, scale) for side in flows.shape[2:])
+    rows, columns = (resampling_weights(side, scale) for side in flows.shape[2:])
     return (np.matmul(np.matmul(rows, flows), columns.T) * scale).astype(np.float32)
 
 
-def _resampling(side: int, scale: float) -> np.ndarray:
+def resampling_weights(side: int, scale: float) -> np.ndarray:
     """Weights of the old places for each new place along a side, float32 [side, side]."""
     middle = (side - 1) / 2
     places = np.clip((np.arange(side) - middle) / scale + middle, 0, side - 1)

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from ..errors import VidmemError
-from . import adapters as _adapters
+from . import adapters as adapter_weights
 from . import single_file
 from .families.whole import load_whole
 from .saved_files import find_model, hub_cache, part_files, read_header
@@ -20,7 +20,7 @@ ORIGINAL = ("model.diffusion_model.", "first_stage_model.", "cond_stage_model.",
 """Beginnings of the names in a checkpoint that has a whole model in the form of its authors."""
 PARTS = {"vae": ("first_stage_model.", "vae."), "text_encoder": ("cond_stage_model.", "conditioner.", "text_encoders.")}
 """Component -> beginnings of its names in such a checkpoint."""
-PAIR = _adapters.PAIR
+PAIR = adapter_weights.PAIR
 NETWORKS = ("unet", "transformer")
 
 
@@ -80,7 +80,7 @@ def add_adapters(pipeline: diffusers.DiffusionPipeline, adapters: Sequence[tuple
     Raises:
         VidmemError: a tensor of an adapter is not applied, or it is not clear which of two experts it is for.
     """
-    _adapters.add(pipeline, [(file, scale, None) for file, scale in adapters])
+    adapter_weights.add(pipeline, [(file, scale, None) for file, scale in adapters])
 
 
 def learn_word(pipeline: diffusers.DiffusionPipeline, file: Path, word: str | None) -> None:

@@ -21,8 +21,7 @@ import torch
 from .._base.logs import LOGGER
 from .._base.machine.installed import install_command
 from ..errors import VidmemError
-from . import adapters as _adapters
-from . import single_file
+from . import adapters, single_file
 from .families.records import FAMILIES
 from .families.whole import AGAIN, OWN_CODE, load_whole
 from .fine_tuning import learn_word, weights_of_part
@@ -137,7 +136,7 @@ def load_pipeline(spec: GenerationSpec) -> diffusers.DiffusionPipeline:
         _cast(part, dtypes.get(name, dtypes["default"]))
     if "vae" in spec.dtypes:
         cast_inputs(pipeline.vae)
-    _adapters.add(pipeline, [(weights_of_part(one), one["scale"], one.get("component")) for one in spec.adapters])
+    adapters.add(pipeline, [(weights_of_part(one), one["scale"], one.get("component")) for one in spec.adapters])
     if spec.scheduler:
         if not hasattr(diffusers, spec.scheduler):
             raise VidmemError("a scheduler class of diffusers", spec.scheduler, "models.scheduler")

@@ -68,7 +68,7 @@ def _placed(
         found = checkpoints(pattern, f"{where}.path", known.get(pattern))
         placed.patterns[pattern] = [str(folder) for _, folder in found]
         placed.notices.extend(f"{folder} is no finished checkpoint, and left out" for folder in unfinished(pattern, found))
-        last = _last([folder for _, folder in found])
+        last = last_checkpoint([folder for _, folder in found])
         width = len(str(max(steps for steps, folder in found if folder != last)))  # so that names sort as the steps do
         if last:
             placed.notices.append(f"{last} counts as the last checkpoint; curves show it at {found[-1][0]:,} steps")
@@ -106,7 +106,7 @@ def checkpoints(pattern: str, where: str, known: Sequence[str] | None = None) ->
     """
     paths = _fitting(pattern, where) if known is None else [Path(path) for path in known]
     paths = [path for path in paths if known or is_part(path) or is_whole(path)]
-    last = _last(paths)
+    last = last_checkpoint(paths)
     found = sorted((int(number[0]), path) for path in paths if path != last and (number := re.search(r"\d+$", path.stem)))
     if last and found:  # one interval later, for its name does not say when
         found.append((found[-1][0] + max(1, found[-1][0] - (found[-2][0] if found[1:] else 0)), last))
@@ -116,7 +116,7 @@ def checkpoints(pattern: str, where: str, known: Sequence[str] | None = None) ->
     return found
 
 
-def _last(paths: Sequence[Path]) -> Path | None:
+def last_checkpoint(paths: Sequence[Path]) -> Path | None:
     """The checkpoint that a trainer saved at the end: x_v1 if all others are named as x_v1-000002, or one that says so."""
 
     def begins_all(path: Path) -> bool:

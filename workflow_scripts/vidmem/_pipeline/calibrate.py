@@ -161,7 +161,7 @@ def _score_calibration(
     level = _content_level(copies, corpus, excerpts, settings)
     searched = {GSSCD: (real, found, pd.concat([real.groupby("query")["level"].first().dropna(), level]), copies.provenance)}
     scenes = items_of(excerpts, negatives.verification)
-    table = calibration._score_table(searched | moving, excerpts, scenes, plan, targets, negatives.verification, section.beta)
+    table = calibration.score_table(searched | moving, excerpts, scenes, plan, targets, negatives.verification, section.beta)
     sources = known.descriptors.clips.set_index("clip_id")["source"]
     table = table.assign(source=table["target"].map(sources), cluster=table["target"].map(corpus.sources.of))
     dense = table[(table["kind"] == "positive") & (table["metric"] == GSSCD)]

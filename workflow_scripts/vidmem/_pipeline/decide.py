@@ -29,19 +29,19 @@ def findings_of(run: Results, name: str) -> pd.DataFrame:
     """The findings on one set of a run. A job that comes before `decide`, such as the early answer, decides by itself."""
     if not run.files(FINDINGS):
         return _decided_once(run, name)
-    table = run._once(lambda: load_table(run.file(FINDINGS)), FINDINGS)
+    table = run.read_once(lambda: load_table(run.file(FINDINGS)), FINDINGS)
     return table[table["set"] == name].drop(columns="set").reset_index(drop=True)
 
 
 def _decided_once(run: Results, name: str) -> pd.DataFrame:
-    return run._once(lambda: _decide_set(run, name), ("findings", name))
+    return run.read_once(lambda: _decide_set(run, name), ("findings", name))
 
 
 def _decide_set(run: Results, name: str) -> pd.DataFrame:
     role, _, model = name.partition("-")
     if role == "corpus":
         return real_findings(run, model)
-    scores = run._stored_scores(name)
+    scores = run.stored_scores(name)
     kinds = [kind for kind in KINDS if run.files(f"matches/{name}/*.{kind}.parquet")]
     tables = [sample_findings(_searched(run, model, kind, scores), _opinion(run, model, kind)) for kind in kinds]
     if REGIONS in run.kinds:
@@ -53,7 +53,7 @@ def _decide_set(run: Results, name: str) -> pd.DataFrame:
     findings = with_given_frames(stacked(tables), scores, training.loc[training["split"] == "heldout", "clip_id"], metrics)
     if not run.files(f"data/corpus-{corpus}/sources.parquet"):  # `compare` has no real items
         return findings
-    sources = run._sources(corpus)
+    sources = run.sources(corpus)
     real = _decided_once(run, f"corpus-{corpus}")
     is_held_out = bool((counted_rows(real, "content")["role"] == HELD_OUT).any())
     return ranked_samples(with_sources(findings, sources), real_scores(run, corpus, real), sources, is_held_out)
@@ -70,7 +70,7 @@ def _searched(run: Results, model: str, kind: str, scores: pd.DataFrame) -> Sear
         sources=run.clips(f"corpus-{corpus}"),
         matches=run.parts(f"matches/{name}/*.{kind}.parquet"),
         segments=run.parts(f"segments/{name}/*.parquet") if has_segments else None,
-        verification=run._verification(name) if kind == "content" else verification_table(),
+        verification=run.verification(name) if kind == "content" else verification_table(),
         with_targets=scores.rename(columns={"clip_id": "query", "match": "reference", "value": "score"}),
         window=run.settings["motion"]["k"] if kind == "motion" else 1,
     )
@@ -79,7 +79,7 @@ def _searched(run: Results, model: str, kind: str, scores: pd.DataFrame) -> Sear
 def _opinion(run: Results, model: str, kind: str) -> Opinion:
     """What the file of labels says about a pair, by a decision or by the label 0."""
     sets = f"generated-{model}", f"corpus-{run.models[model]['corpus']}"
-    decisions = run._decided(model)
+    decisions = run.decisions(model)
     wrong = dismissed_pairs(run.settings.get("labels", {}).get("file"))
 
     def opinion(sample: str, source: str) -> dict[str, Any]:

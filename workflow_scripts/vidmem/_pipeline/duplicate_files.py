@@ -110,7 +110,7 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
     examples = examples_of(listed.values())[source["name"]]
     items = tables.items[tables.items["set"] == TRAINING]
     keys = _record_keys(items, corpus)
-    earlier = _sides_of_whole_files([listed[name][1] for name in keys], folder.sides)
+    earlier = sides_of_whole_files([listed[name][1] for name in keys], folder.sides)
     earlier |= _earlier_sides(items, keys, folder.sides)
     setting = setting_of(config)
     files = [File(name, item.name, item.source, item.scene) for name in items["id"] for item in [listed[name][1]]]
@@ -126,11 +126,11 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
     sides.fill(folder, asked["copy"])
     episodes = save_episode_lists(folder.out, Path(source["path"]), placed)
 
-    has_segments = examples.files.is_list and any(SEGMENTS in item._read_as for item in examples.files.listed)
+    has_segments = examples.files.is_list and any(SEGMENTS in item.read_as for item in examples.files.listed)
     paths = {side: folder.out / side / (examples.files.subject if has_segments else "") for side in SIDES}
     trained = {item.episode for item in placed[TRAINING] if item.episode}
     holds_out = any(item.episode not in trained for item in placed[HELD_OUT])
-    command = _audit_command(config, episodes.paths if episodes else paths, items["seconds"].notna().any(), holds_out)
+    command = audit_command(config, episodes.paths if episodes else paths, items["seconds"].notna().any(), holds_out)
     answer = split_answer(table, command) | _changes(examples, sides, folder)
     answer["summary"][-1:-1] = change_lines(answer)
     if episodes:
@@ -174,9 +174,9 @@ def _earlier_sides(items: pd.DataFrame, keys: Mapping[str, list[str]], recorded:
     return earlier
 
 
-def _sides_of_whole_files(items: list[Item], recorded: Mapping[str, str]) -> dict[str, str]:
+def sides_of_whole_files(items: list[Item], recorded: Mapping[str, str]) -> dict[str, str]:
     """Id -> side, for the segments and episodes of the files that an earlier split has placed whole."""
-    parts = (item for item in items if SEGMENTS in item._read_as or item.end_s is not None)
+    parts = (item for item in items if SEGMENTS in item.read_as or item.end_s is not None)
     files = {item.clip_id: item.name.rpartition(" (")[0] for item in parts}
     return {clip_id: side for clip_id, file in files.items() if (side := recorded.get(f"name {file}"))}
 
@@ -213,7 +213,7 @@ def _holds_in(folder: Path, setting: str) -> bool:
         return False
 
 
-def _audit_command(config: Mapping[str, Any], paths: Mapping[str, Path], has_videos: bool, holds_out: bool) -> str:
+def audit_command(config: Mapping[str, Any], paths: Mapping[str, Path], has_videos: bool, holds_out: bool) -> str:
     """The audit that reads a split as it was read here, and so finds its features in the cache."""
     (source,) = _training_sources(config)
     paths = {side: path.relative_to(Path.cwd()) if path.is_relative_to(Path.cwd()) else path for side, path in paths.items()}

@@ -95,7 +95,7 @@ def groups_of(run: Results, clips: pd.DataFrame) -> pd.DataFrame:
     for name, own in clips.groupby("corpus")["clip_id"]:
         if (real := f"corpus-{name}") in run.lists("frames"):  # programs for releases do not declare them
             references = ReferenceShards.listed(run.lists("content")[real], "content")
-            corpus = Corpus({"content": references}, partial(run.frames._recordings, real))
+            corpus = Corpus({"content": references}, partial(run.frames.recordings, real))
             settings = Settings(size=tuple(run.settings["corpora"][name]["size"]))
             pairs = _pairs_around(corpus, own, settings)
             paired = run.clips(real)[run.clips(real)["clip_id"].isin({*pairs["query"], *pairs["other"]})]

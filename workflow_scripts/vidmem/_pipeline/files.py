@@ -105,7 +105,7 @@ def sample_videos(name: str, model: dict, work: Sequence[Targeted], whole: bool)
 
 def _row(read: Callable[..., Iterator[tuple[dict, np.ndarray]]], *arguments: Any) -> dict:
     """The row that read_clips or read_made gives for one item, which is the last of their arguments."""
-    return next(read(*arguments[:-1], arguments[-1:], _with_frames=False))[0]
+    return next(read(*arguments[:-1], arguments[-1:], with_frames=False))[0]
 
 
 def stated_footage(references: ReferenceShards) -> Recordings:
@@ -157,7 +157,7 @@ def as_queries(found: Extracted, settings: Settings, folder: Path, size: Sequenc
     save_shard(found, settings, paths, size or ())
     files = {kind: [paths[group] for group in LISTED[kind]] for kind in KINDS}
     features = {kind: open_features(clips, array, rows) for kind, (clips, array, rows) in files.items()}
-    return Queries(features, partial(Frames([paths["clips"]], [paths["frames"]] if size else [])._recordings, folder.name))
+    return Queries(features, partial(Frames([paths["clips"]], [paths["frames"]] if size else []).recordings, folder.name))
 
 
 def _saving_frames(found: Extracted, path: str, size: Sequence[int]) -> Extracted:

@@ -69,7 +69,7 @@ def verify(matches: Matches, settings: Settings, are_duplicates: Callable[[str, 
     layouts = LayoutMatcher(weights) if weights else None
     for first in progress(range(0, len(names), QUERIES_AT_ONCE), "verify", unit=f"x {QUERIES_AT_ONCE} samples"):
         batch_pairs = {name: ranked[name] for name in names[first : first + QUERIES_AT_ONCE]}
-        batch = _Batch(batch_pairs, matches, plain, are_duplicates, layouts)
+        batch = Batch(batch_pairs, matches, plain, are_duplicates, layouts)
         rows += [row for name in batch.ranked for row in (*batch.findings(name), *batch.halves(name))]
         batch.release()
     # A sample that shows nothing else is counted by its template.
@@ -81,7 +81,7 @@ def verify(matches: Matches, settings: Settings, are_duplicates: Callable[[str, 
     return replace(matches, verification=verification_table(rows).sort_values("query", kind="stable", ignore_index=True))
 
 
-class _Batch:
+class Batch:
     """Some queries with their pairs, best first. `plain` are the queries without descriptors."""
 
     def __init__(

@@ -27,9 +27,9 @@ class ContentResults(Results):
         return ["content", "motion"]
 
     @cached_property
-    def _in_force(self) -> dict[str, dict[str, Threshold]]:
+    def in_force(self) -> dict[str, dict[str, Threshold]]:
         if not is_whole(self.settings):
-            return super()._in_force
+            return super().in_force
         stated, calibration = {kind: self.settings[kind]["threshold"] for kind in self.kinds}, self.settings["calibration"]
         chosen = {
             corpus: choose_thresholds(self.scores(f"calibration-{corpus}"), calibration["false_positive_rate"])
@@ -41,23 +41,23 @@ class ContentResults(Results):
         """Scores by content of a set of clips, or of the calibration of a corpus."""
         role, _, name = clips.partition("-")
         if role == "calibration":
-            return self._once(partial(self._negatives, name), clips) if is_whole(self.settings) else super().scores(clips)
-        return self._reviewed(clips, self._stored_scores(clips))
+            return self.read_once(partial(self._negatives, name), clips) if is_whole(self.settings) else super().scores(clips)
+        return self.reviewed(clips, self.stored_scores(clips))
 
-    def _stored_scores(self, clips: str) -> pd.DataFrame:
+    def stored_scores(self, clips: str) -> pd.DataFrame:
         role, _, name = clips.partition("-")
         if role == "calibration":
-            return super()._stored_scores(clips)
+            return super().stored_scores(clips)
         corpus, metric = self.models[name]["corpus"] if role == "generated" else name, self.settings["content"]["metric"]
-        self._in_force[corpus][metric].required(f"calibration of corpus {corpus}, metric {metric}")
+        self.in_force[corpus][metric].required(f"calibration of corpus {corpus}, metric {metric}")
         prompts = dict(zip(self.clips(clips)["clip_id"], self.clips(clips)["prompt_id"]))
-        return top_scores(self._parts_once(f"matches/{clips}/*.content.parquet"), prompts, self.thresholds(corpus))
+        return top_scores(self.parts_once(f"matches/{clips}/*.content.parquet"), prompts, self.thresholds(corpus))
 
     def _negatives(self, corpus: str) -> pd.DataFrame:
         excerpts = self.parts(f"data/corpus-{corpus}/excerpts.parquet")
-        matches, findings = self.parts(f"negatives/{corpus}/*.parquet"), self._verification(f"corpus-{corpus}")
+        matches, findings = self.parts(f"negatives/{corpus}/*.parquet"), self.verification(f"corpus-{corpus}")
         rate = self.settings["calibration"]["false_positive_rate"]
-        return with_crowding(content_negatives(matches, excerpts, findings), self._sources(corpus), findings, rate)
+        return with_crowding(content_negatives(matches, excerpts, findings), self.sources(corpus), findings, rate)
 
 
 def content_answer(run: ContentResults) -> tuple[list[str], pd.DataFrame, dict[str, dict]]:

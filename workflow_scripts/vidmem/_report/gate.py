@@ -389,11 +389,11 @@ def check_limits(verdict: Mapping[str, Any], limits: Mapping[str, float]) -> Ite
             yield _row(name, model, kind=kind, rule=limit, now=value, allowed=allowed, passes=passes, note=note)
 
 
-def gate_text(table: pd.DataFrame, _models: Mapping[str, Model] | None = None) -> str:
-    """The gate in words: a line for each row, and the prompts that replay now only. `_models` are those of the new verdict."""
+def gate_text(table: pd.DataFrame, models: Mapping[str, Model] | None = None) -> str:
+    """The gate in words: a line for each row, and the prompts that replay now only. `models` are those of the new verdict."""
     if table.empty:
         return "Nothing to check: run vidmem gate VERDICT.json, or set gate.limits in the configuration."
-    models = _models or {}
+    models = models or {}
     lines = [line for row in table.to_dict("records") for line in _lines(row, models.get(row["model"], {}).get("names", {}))]
     for name, model in models.items():
         lines += [f"      {on_one_line(name)}: {note.text}" for note in review_notes(model) if note.kind == "reviewed"]

@@ -36,14 +36,14 @@ def shares(run: Results, thresholds: Mapping[str, Mapping[str, Calibrated]] = Ma
     rules, rows = {kind: VerdictRule.of(run.settings[kind]) for kind in run.kinds}, []
     for model, about in run.models.items():
         corpus = about["corpus"]
-        scores = run._reviewed(f"generated-{model}", judged_at(run.scores(f"generated-{model}"), thresholds.get(corpus, {})))
+        scores = run.reviewed(f"generated-{model}", judged_at(run.scores(f"generated-{model}"), thresholds.get(corpus, {})))
         own = run.clips(f"generated-{model}"), scores, run.clips(f"corpus-{corpus}")
         rows += memorization_rows(model, corpus, *own, rules, run.interval)
     for corpus in run.corpora:
         real = unseen_clips(run, corpus)
         real = not_calibrated_on(real, run.scores(f"calibration-{corpus}")) if thresholds else real
         scores = judged_at(real.scores, thresholds.get(corpus, {}))
-        scores = scores.assign(own_source=scores.get("video", scores["clip_id"]).map(run._sources(corpus).of))
+        scores = scores.assign(own_source=scores.get("video", scores["clip_id"]).map(run.sources(corpus).of))
         rows += real_rows(corpus, real.clips, scores, rules, run.interval, real.kind)
     return as_stated(pd.DataFrame(rows))
 

@@ -48,7 +48,7 @@ def shared_matches(run: Results) -> dict[str, tuple[int, int]]:
     for name, about in run.models.items():
         matches = run.parts(f"matches/generated-{name}/*.content.parquet")
         fires = matches[(matches["metric"] == metric) & (matches["score"] >= run.thresholds(about["corpus"])[metric])]
-        counts = fires["reference"].map(run._sources(about["corpus"]).of).groupby(fires["query"]).nunique()
+        counts = fires["reference"].map(run.sources(about["corpus"]).of).groupby(fires["query"]).nunique()
         found[name] = int((counts >= SHARED).sum()), len(counts)
     return found
 
@@ -127,8 +127,8 @@ def why_rough(run: Results, made: str, real: str) -> str:
     chosen = {name: sampled(run.clips(name), run.settings["seed"]) for name in (made, real)}
     if min(map(len, chosen.values())) < FEWEST:
         return ""
-    middle = {name: run.frames._middles(name, clips) for name, clips in chosen.items()}
-    if run.frames._lost:
+    middle = {name: run.frames.middle_frames(name, clips) for name, clips in chosen.items()}
+    if run.frames.lost:
         return ""
     size = tuple(min(own[0].shape[side] for own in middle.values()) for side in (0, 1))
     ours, theirs = (np.array([roughness(frame, size) for frame in middle[name]]) for name in (made, real))

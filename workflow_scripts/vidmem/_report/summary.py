@@ -44,7 +44,7 @@ def summary_lines(models: Sequence[Model], level: float) -> list[str]:
 
 
 def summary_of_audit(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
-    answers = _answer_sentences if len(models) <= _MOST_MODELS else _answer_table
+    answers = answer_sentences if len(models) <= _MOST_MODELS else _answer_table
     paragraphs = [answers(models, kinds), _pairs(models, kinds), _note_lines(models, kinds, _MOST_NOTES)]
     return [line for paragraph in paragraphs if paragraph for line in ("", *paragraph)][1:]
 
@@ -63,7 +63,7 @@ def answer_text(found: Mapping[str, Any]) -> str:
     return sentence(found["reason"]) + rate  # a verdict of a release
 
 
-def _answer_sentences(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
+def answer_sentences(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
     lines = []
     for model in models:
         for kind in _answered(model, kinds):
@@ -126,7 +126,7 @@ def _pairs(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
                 lines.append("  and more in the CSV file of matches")
         if kind == "content":
             lines += chain.from_iterable(by_sources)
-    return lines or _closest(models)
+    return lines or closest_match_lines(models)
 
 
 def _by_sources(model: Model, with_label: bool) -> list[str]:
@@ -165,7 +165,7 @@ def _pairs_of(model: Model, kind: str, names_by_sources: bool) -> list[Mapping[s
     return [match for match in model[kind]["worst"] if match["memorised"]]
 
 
-def _closest(models: Sequence[Model]) -> list[str]:
+def closest_match_lines(models: Sequence[Model]) -> list[str]:
     for model in models if (best := strongest_match(models)) else ():
         if any(match is best for kind in KINDS for match in model[kind]["worst"]):
             heading = "Closest match, a template:" if best and best.get("shared") else "Closest match:"
@@ -203,10 +203,10 @@ def _note_lines(models: Sequence[Model], kinds: Sequence[str], most: int | None)
     return ["Notes:", *lines] if lines else []
 
 
-def _with_all_notes(models: Sequence[Model]) -> list[str]:
+def verbose_lines(models: Sequence[Model]) -> list[str]:
     """The summary as --verbose prints it."""
     kinds = [*SHOWN]
-    paragraphs = [_answer_sentences(models, kinds), _pairs(models, kinds), _note_lines(models, kinds, None)]
+    paragraphs = [answer_sentences(models, kinds), _pairs(models, kinds), _note_lines(models, kinds, None)]
     return [line for paragraph in paragraphs if paragraph for line in ("", *paragraph)][1:]
 
 

@@ -65,10 +65,10 @@ def models_of(run: Results) -> dict[str, dict]:
             regions=run.parts(f"regions/{samples}/*.parquet") if REGIONS in run.kinds else None,
             coverage=coverage_of(run, name),
             doubt=doubts[name],
-            in_force=run._in_force[corpus],
+            in_force=run.in_force[corpus],
             calibrated=calibrated[corpus],
             calibrated_shares=calibrated_table2,
-            sources=run._sources(corpus),
+            sources=run.sources(corpus),
         )
         model = models[name] = model_verdict(results, files.get(name)) | shared_key(*shared[name])
         add_reading(model, run, name)

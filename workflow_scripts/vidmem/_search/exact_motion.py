@@ -95,8 +95,8 @@ class MotionMatch:
     query_pair: int
     reference_pair: int
     view: str = ""
-    _frames: int = field(default=0, repr=False)
-    _speed: float = field(default=1.0, repr=False)
+    segment_frames: int = field(default=0, repr=False)
+    speed: float = field(default=1.0, repr=False)
 
 
 def search_motion(

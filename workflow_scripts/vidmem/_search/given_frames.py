@@ -150,8 +150,8 @@ def beyond_inputs(
         others = pairs[(pairs["query"] == clip.clip_id) & (pairs["reference"] != clip.target)].drop_duplicates("reference")
         needed = {*others["reference"], *{clip.target} & known}
         real = {one: sources[one] for one in needed & sources.keys() if json.loads(clip.provenance).get(SOURCE_FRAME)}
-        real |= frames._recordings(f"corpus-{name}", needed - real.keys())
-        video, target = frames._recordings(clip.set, [clip.clip_id])[clip.clip_id], real.get(clip.target)
+        real |= frames.recordings(f"corpus-{name}", needed - real.keys())
+        video, target = frames.recordings(clip.set, [clip.clip_id])[clip.clip_id], real.get(clip.target)
         sample = _sample_of(clip.provenance, video, target, corpus)
         caps[clip.clip_id, clip.target] = own = sample.of_own(target) if target else np.nan
         rows.append({"query": clip.clip_id, "reference": clip.target, "score": own, "query_frame": max(0, sample.starts[0])})
@@ -192,7 +192,7 @@ def given_pairs(matches: pd.DataFrame) -> dict[str, int]:
 
 def after_inputs(flows: ClipFeatures, given: Mapping[str, int]) -> ClipFeatures:
     """The flows of samples without their given_pairs."""
-    return flows._cut((name, given.get(name, 0), end) for name, (*_, end) in flows.spans.items()) if given else flows
+    return flows.cut((name, given.get(name, 0), end) for name, (*_, end) in flows.spans.items()) if given else flows
 
 
 def counted_from_start(frames: pd.Series, samples: pd.Series, given: Mapping[str, int]) -> pd.Series:

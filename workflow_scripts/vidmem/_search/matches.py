@@ -137,7 +137,7 @@ def _pieces(features: ClipFeatures, clip_id: str, rule: MotionRule) -> Iterator[
         yield 0, features
         return
     for first in range(0, end - begin - rule.k + 1, _PIECE):
-        yield first, features._cut([(clip_id, first, first + _PIECE + (REACH if rule.aligns_segments else rule.k - 1))])
+        yield first, features.cut([(clip_id, first, first + _PIECE + (REACH if rule.aligns_segments else rule.k - 1))])
 
 
 def scan_shard(
@@ -269,7 +269,7 @@ def motion_matches(
         for rank, match in enumerate(matches, 1):
             score, places = match.score, (match.query_pair, match.reference_pair)
             rows.append((query, match.reference, *places, score, rank, search, metric, "", estimator, match.view, "", ""))
-        segments += [(match._frames, match._speed) for match in matches] or [(np.nan, np.nan)]
+        segments += [(match.segment_frames, match.speed) for match in matches] or [(np.nan, np.nan)]
         if not matches:
             reason = why_natural(queries, index) or "no reference window"
             rows.append((query, "", -1, -1, np.nan, 1, search, metric, reason, estimator, "", "", ""))

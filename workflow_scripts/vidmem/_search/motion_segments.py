@@ -106,7 +106,7 @@ def _chance(matches: Sequence[MotionMatch], features: ClipFeatures, rule: Motion
     """Mean evidence of the next matches after the best one, without its duplicates. A real video passes over its own, too."""
 
     def flows(match: MotionMatch, margin: int = 0) -> np.ndarray:
-        end = match.reference_pair + max(rule.k, round(match._frames * match._speed)) + margin
+        end = match.reference_pair + max(rule.k, round(match.segment_frames * match.speed)) + margin
         return features.of(match.reference)[max(0, match.reference_pair - margin) : end]
 
     def unlike(first: MotionMatch, others: Sequence[MotionMatch]) -> Iterator[MotionMatch]:
@@ -118,7 +118,7 @@ def _chance(matches: Sequence[MotionMatch], features: ClipFeatures, rule: Motion
                 found = best_alignments(queries(), rule.fields(around))
                 return max((_evidence(one.score) for one in found if one), default=0.0)
 
-            around = flows(other, first._frames)
+            around = flows(other, first.segment_frames)
             return Entry(flows(first), around, repr(rule)).get(compute)
 
         def is_duplicate(other: MotionMatch) -> bool:

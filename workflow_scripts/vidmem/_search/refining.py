@@ -164,11 +164,11 @@ def refine(
 
     Without `describe` no further frame is embedded. A segment then has the score of its keyframes, or 0 if it has none.
     """
-    frames, found, network = _Frames(source.recording), list[Segment](), describe and describe.key
+    frames, found, network = LazyFrames(source.recording), list[Segment](), describe and describe.key
     for place in sorted(places, key=lambda place: (place.source_frames.start, place.query, place.sample_frames.start)):
         sample = samples[place.query]
         entry = Entry(sample.recording.key, source.recording.key, network, sample.keyframes, sample.descriptors, place[2:])
-        pair = _Pair(place, sample, source, _Frames(sample.recording), frames, describe)
+        pair = _Pair(place, sample, source, LazyFrames(sample.recording), frames, describe)
         try:
             found += [Segment(place.query, place.reference, *values) for values in entry.get(pair.segment_values)]
         except ClipError as error:
@@ -182,7 +182,7 @@ def coarse_segment(query: str, reference: str, seed: Seed) -> Segment:
     return Segment(query, reference, *seed, seed.sample_frame, seed.source_frame)
 
 
-class _Frames:
+class LazyFrames:
     """Frames of a recording, which are decoded only when they are asked for. The spans must begin in ascending order."""
 
     def __init__(self, recording: Recording) -> None:
@@ -217,8 +217,8 @@ class _Pair:
     place: Place
     sample: Features
     source: Features
-    sample_frames: _Frames
-    source_frames: _Frames
+    sample_frames: LazyFrames
+    source_frames: LazyFrames
     describe: Describer | None
 
     def segment_values(self) -> list[tuple]:

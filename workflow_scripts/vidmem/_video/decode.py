@@ -93,7 +93,7 @@ def _has_several(file: File) -> bool:
         return b"\xff\xd9\xff\xd8" in content.read(JPEG)
 
 
-def read_image(path: File, _look: Look = USUAL) -> Footage:
+def read_image(path: File, look: Look = USUAL) -> Footage:
     """Read a still image as a clip of one frame, turned upright by its EXIF orientation.
 
     Args:
@@ -104,7 +104,7 @@ def read_image(path: File, _look: Look = USUAL) -> Footage:
     """
     check_file(path)
     try:
-        pixels, told = still_of(path, _look)
+        pixels, told = still_of(path, look)
         return Footage(pixels[None], 0.0, "; ".join(told))
     except Image.DecompressionBombError as error:
         raise too_large(f"more than {MAX_IMAGE_PIXELS / 1e6:g} megapixels") from error
@@ -122,7 +122,7 @@ WORTH = 0.05  # a further window has to add at least this share of its length as
 
 
 def read_windows(
-    file: File | Reel, windows: Sequence[Window], frames: int, fps: float, max_damaged: float = 1.0, _look: Look = USUAL
+    file: File | Reel, windows: Sequence[Window], frames: int, fps: float, max_damaged: float = 1.0, look: Look = USUAL
 ) -> list[Footage | ClipError]:
     """Sample clips of a video at a stated rate, by presentation time, in one pass over the video.
 
@@ -142,12 +142,12 @@ def read_windows(
     Raises:
         ClipError: missing, empty, no footage, without a video stream, or without a frame that can be decoded.
     """
-    with open_footage(file, _look) as video:
+    with open_footage(file, look) as video:
         clips = [_begin(video, window, frames, fps) for window in windows]
         begun = [clip for clip in clips if isinstance(clip, _Clip)]
         times = ((clip.start_s + n / fps + clip.delay_s, clip) for clip in begun for n in range(clip.frames))
         wanted = sorted(times, key=lambda pair: pair[0])
-        painter = Painter(video, _look)
+        painter = Painter(video, look)
         for (_, clip), (shown, until) in zip(wanted, video.shown_at(target for target, _ in wanted)):
             clip.add(painter.paint(shown, clip.fit), shown, until)
             clip.traits |= dict.fromkeys(painter.done)
@@ -255,7 +255,7 @@ class Painter:
         if shown is not self._frame:
             self._pixels = np.zeros((0, 0, 3), np.uint8)  # frees the frame before
             converted, self.done = converted_frame(self._reformatter, shown, self._look)
-            self.done += self._video._lost_alpha(shown) if isinstance(self._video, Video) else []
+            self.done += self._video.lost_alpha(shown) if isinstance(self._video, Video) else []
             left, top, right, bottom = self._video.margins
             pixels = converted[top : shown.frame.height - bottom, left : shown.frame.width - right]
             self._pixels, self._frame, self._fitted = upright(pixels, shown.frame), shown, {}

@@ -217,17 +217,17 @@ def _aperture(content: BinaryIO, track: int, size: tuple[int, int]) -> Margins:
 def _pixel_crop(content: BinaryIO, track: int) -> Margins:
     """Margins that a Matroska file states for a track."""
     whole = (0, content.seek(0, io.SEEK_END))
-    segments = (span for _, span in _elements(content, whole, [SEGMENT]))
-    lists = (tracks for segment in segments for _, tracks in _elements(content, segment, [TRACK_LIST]))
+    segments = (span for _, span in matroska_elements(content, whole, [SEGMENT]))
+    lists = (tracks for segment in segments for _, tracks in matroska_elements(content, segment, [TRACK_LIST]))
     for tracks in lists:
-        own = [entry for _, entry in _elements(content, tracks, [TRACK])][track : track + 1]
-        videos = [video for entry in own for _, video in _elements(content, entry, [VIDEO])]
-        crops = {number: _whole(content, span) for video in videos for number, span in _elements(content, video, CROPS)}
+        own = [entry for _, entry in matroska_elements(content, tracks, [TRACK])][track : track + 1]
+        videos = [video for entry in own for _, video in matroska_elements(content, entry, [VIDEO])]
+        crops = {number: _whole(content, span) for video in videos for number, span in matroska_elements(content, video, CROPS)}
         return Margins(*(crops.get(number, 0) for number in CROPS))
     return Margins()
 
 
-def _elements(content: BinaryIO, span: Span, wanted: Sequence[int]) -> Iterator[tuple[int, Span]]:
+def matroska_elements(content: BinaryIO, span: Span, wanted: Sequence[int]) -> Iterator[tuple[int, Span]]:
     """Numbers and contents of the wanted elements of a part of a Matroska file."""
     start, end = span
     while start < end:

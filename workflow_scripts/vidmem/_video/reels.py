@@ -59,7 +59,7 @@ class ReelVideo:
         self.length = self.end = self._starts[-1]
         self.traits, self.damage = [*reel.traits], reel.damage
 
-    def shown_at(self, targets: Iterable[float], _grid: object = None) -> Iterator[tuple[Shown, float]]:
+    def shown_at(self, targets: Iterable[float], grid: object = None) -> Iterator[tuple[Shown, float]]:
         """See Video.shown_at. A frame that cannot be decoded is black, and damaged."""
         shown, before = None, -1
         for target in targets:
@@ -85,21 +85,21 @@ class ReelVideo:
 class _OpenVideo(ExitStack):
     """The video file that was opened last, as long as its reading can go on; see Video.shown_at."""
 
-    _video: Video | None = None
-    _file: tuple = ()
+    video: Video | None = None
+    file_state: tuple = ()
 
     @contextmanager
     def of(self, file: File) -> Iterator[Video]:
-        video, self._video = self._video, None  # after an error it is opened anew
+        video, self.video = self.video, None  # after an error it is opened anew
         state: tuple = ()
         with suppress_file_faults(OSError):  # open_video tells of it
             state = file, state_of(file) if isinstance(file, Path) else ()
-        if video is None or video._remembered is None or video.damage or state != self._file:
+        if video is None or video.remembered is None or video.damage or state != self.file_state:
             self.close()
             video = self.enter_context(open_video(file))
-            video._remembered = {}
+            video.remembered = {}
         yield video
-        self._video, self._file = video, state
+        self.video, self.file_state = video, state
 
 
 _OPEN: ContextVar[_OpenVideo | None] = ContextVar("open video", default=None)

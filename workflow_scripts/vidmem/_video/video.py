@@ -110,12 +110,12 @@ class Video:
             raise ClipError("skipped" if self.damage == _GROWN.reason else "undecodable", self.damage or "no decodable frame")
         self._first = [first]  # shown_at takes it out, so that its memory is freed
         self._now: tuple[Shown, Shown | None] | None = None  # the frame that is shown, and the next one
-        self._remembered: dict[float, tuple[Shown, float]] | None = None  # see shown_at
+        self.remembered: dict[float, tuple[Shown, float]] | None = None  # see shown_at
 
     def close(self) -> None:
         """Free the decoder and its frames now. The video and its generator refer to each other."""
         self._frames.close()
-        self._now = self._remembered = None
+        self._now = self.remembered = None
 
     @cached_property
     def _tail(self) -> Tail:
@@ -151,7 +151,7 @@ class Video:
         begin = self._origin if math.isnan(self._stored) or not self._untimed else self._stored
         return None if self._tail.end is None else self._tail.end - begin
 
-    def shown_at(self, targets: Iterable[float], _grid: tuple[float, float] | None = None) -> Iterator[tuple[Shown, float]]:
+    def shown_at(self, targets: Iterable[float], grid: tuple[float, float] | None = None) -> Iterator[tuple[Shown, float]]:
         """Yield the frame that is shown at each time, and when the next frame takes its place.
 
         The frame is the last one whose start is not after the time. Where it stands for frames that are lost, it counts as
@@ -162,20 +162,20 @@ class Video:
 
         Args:
             targets: times in seconds from the first frame, ascending.
-            _grid: a time and a rate in Hz, if the targets are among the times at that rate. Then frames are left out that
+            grid: a time and a rate in Hz, if the targets are among the times at that rate. Then frames are left out that
                 are shown at none of them and that no other frame needs. So the next frame may be a later one.
         """
         # A frame of HEVC that says that none needs it may still be needed by a higher temporal layer.
         is_plain = self.stream.codec_context.name == "h264" and self._container.format.name.startswith(("mov", "matroska"))
-        self._grid = _grid if is_plain and not self._untimed else None
-        again, self._remembered = (self._remembered, None) if self._remembered else ({}, self._remembered)
+        self._grid = grid if is_plain and not self._untimed else None
+        again, self.remembered = (self.remembered, None) if self.remembered else ({}, self.remembered)
         for target in targets:
             if (found := again.pop(target, None) or self._shown_at(target)) is None:
                 return
-            if self._remembered is not None:
-                self._remembered[target], count = found, len(self._remembered) + 1
+            if self.remembered is not None:
+                self.remembered[target], count = found, len(self.remembered) + 1
                 if count > _REMEMBERED[1] or max(count, _REMEMBERED[0]) * _bytes_of(found[0].frame) > _HELD_BYTES:
-                    self._remembered = None
+                    self.remembered = None
             yield found
 
     def _shown_at(self, target: float) -> tuple[Shown, float] | None:
@@ -243,7 +243,7 @@ class Video:
         """Whether a frame is a key frame. An alpha track has key frames of its own."""
         return shown.frame.key_frame and (not self._has_alpha_track or bool(shown.alpha and shown.alpha.key_frame))
 
-    def _lost_alpha(self, shown: Shown) -> list[str]:
+    def lost_alpha(self, shown: Shown) -> list[str]:
         """A note for a frame that should have alpha, and has none."""
         return [ALPHA_LOST] if self._has_alpha_track and shown.alpha is None else []
 

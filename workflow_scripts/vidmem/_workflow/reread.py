@@ -66,7 +66,7 @@ def is_replaced(table: str) -> bool:
     for video in filter(None, map(Recording.of_provenance, load_table(table).get("provenance", ()))):
         with suppress_file_faults(OSError, ClipError):  # a file that is gone changes the digest of its shard
             if max(map(os.path.getctime, files_of(video.file, video.part))) > os.path.getmtime(table):
-                if video.fingerprint_of(video._content()) != video.fingerprint:
+                if video.fingerprint_of(video.content()) != video.fingerprint:
                     return True
     return False
 
@@ -146,10 +146,10 @@ def _has_transparent_frames(item: Item, wanted: Wanted) -> bool:
     from .._video.alpha_tracks import is_transparent
     from .._video.pictures import BACKGROUNDS
 
-    if wanted._look.transparency in BACKGROUNDS and (item.endings or _may_be_matroska(item.path)):
+    if wanted.look.transparency in BACKGROUNDS and (item.endings or _may_be_matroska(item.path)):
         with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
             # Without what its list expects, a file is found and not hashed.
-            content = content_of(item.kind, locate_item(replace(item, expect=()))[0], wanted._look)
+            content = content_of(item.kind, locate_item(replace(item, expect=()))[0], wanted.look)
             return isinstance(content, Path | bytes) and is_transparent(content)
     return False
 

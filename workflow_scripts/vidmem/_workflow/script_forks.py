@@ -90,21 +90,21 @@ class ScriptForks:
         self.connection, self.process, self.networks = connection, process, networks
 
     @classmethod
-    def started(cls, library: Path, environment: Mapping[str, str], networks: bool = True, _draws: bool = True) -> ScriptForks:
+    def started(cls, library: Path, environment: Mapping[str, str], networks: bool = True, draws: bool = True) -> ScriptForks:
         """Start the process that forks.
 
         Args:
             library: folder of the package vidmem.
             environment: variables of the scripts.
             networks: as for the class.
-            _draws: whether some scripts make tables or figures.
+            draws: whether some scripts make tables or figures.
         """
         ours, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
         paths = os.pathsep.join(filter(None, [str(library), environment.get("PYTHONPATH")]))
         variables = {"HF_HUB_OFFLINE": "1"} | dict(environment) | ONE_THREAD | {"PYTHONPATH": paths}
         with theirs:
             loaded = (*LIBRARIES, *NETWORKS) if networks else _OF_FOLDERS
-            command = [sys.executable, "-m", __name__, str(theirs.fileno()), *loaded, *[EXHIBITS] * _draws]
+            command = [sys.executable, "-m", __name__, str(theirs.fileno()), *loaded, *[EXHIBITS] * draws]
             return cls(ours, subprocess.Popen(command, pass_fds=[theirs.fileno()], env=variables), networks)
 
     def ready(self, wait: bool = False) -> bool:

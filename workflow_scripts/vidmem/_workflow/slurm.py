@@ -84,10 +84,10 @@ def submit_parts() -> None:
         executor.Executor.run_jobs = submit_arrays
         vars(executor)["pending_jobs_for_rule"] = lambda dag, rule: 0
         if own := vars(executor).get("set_gres_string"):
-            vars(executor)["set_gres_string"] = partial(_with_hyphens, own)
+            vars(executor)["set_gres_string"] = partial(with_hyphens, own)
 
 
-def _with_hyphens(gres_of: Callable[[Any], str], job: Any) -> str:
+def with_hyphens(gres_of: Callable[[Any], str], job: Any) -> str:
     """The executor's options for the GPUs of a job. It refuses a model such as a100-80gb, which Slurm takes."""
     model = job.resources.get("gpu_model")
     if not model or not re.fullmatch(r"[\w.][\w.-]*", str(model), re.ASCII) or job.resources.get("gres"):

@@ -6,7 +6,7 @@ import pytest
 
 from refusals import refused
 from vidmem._base.machine.cuda import CHECKED
-from vidmem._base.machine.devices import Device, _try_lock, claim_device, device_of_job, hide_unusable_or_full, visible_gpus
+from vidmem._base.machine.devices import Device, claim_device, device_of_job, hide_unusable_or_full, try_lock, visible_gpus
 from vidmem._workflow.gpus import spread
 
 TORCH = """
@@ -100,7 +100,7 @@ def test_a_run_is_laid_out_without_a_gpu_that_another_program_fills(machine, mon
 
 def test_a_gpu_that_a_job_of_another_audit_fills_is_waited_for(machine):
     machine("13.0", {"7": 0})
-    held = _try_lock("7")
+    held = try_lock("7")
     assert (hide_unusable_or_full(), visible_gpus()) == ("", ["7", "8"])
     held.close()
 

@@ -16,7 +16,7 @@ from vidmem._base import file_locks, store
 from vidmem._base.logs import allow_open_files
 from vidmem._base.machine import installed, system
 from vidmem._base.machine.devices import claim_device
-from vidmem._duplicates.split.folder import _link
+from vidmem._duplicates.split.folder import make_link
 
 
 @pytest.fixture
@@ -39,7 +39,7 @@ def test_without_links_a_folder_is_copied_but_a_split_says_so(tmp_path, without_
     (tmp_path / "clips/inner/a.txt").write_text("a")
     system.stand_in(tmp_path / "clips", tmp_path / "same")
     assert (tmp_path / "same/inner/a.txt").read_text() == "a"
-    refused(lambda: _link(tmp_path / "b.txt", tmp_path / "clips/inner/a.txt"), "links are allowed", "--copy")
+    refused(lambda: make_link(tmp_path / "b.txt", tmp_path / "clips/inner/a.txt"), "links are allowed", "--copy")
 
 
 def test_on_windows_a_file_is_closed_before_it_is_replaced_and_a_scanner_is_waited_for(tmp_path, monkeypatch):

@@ -80,7 +80,7 @@ def test_only_items_behind_the_first_tar_are_marked(tmp_path):
     (tmp_path / "all.tar").write_bytes(tar([0]) + tar([1]))
     for kind in KINDS:
         items = [item for _, item in list_corpus([source_of(kind, tmp_path, captions="sidecar")])]
-        assert ["joined_tars" in item._read_as for item in items] == [False, True]
+        assert ["joined_tars" in item.read_as for item in items] == [False, True]
 
 
 @pytest.mark.parametrize("kind", KINDS)

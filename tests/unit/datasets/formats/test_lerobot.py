@@ -11,7 +11,7 @@ from vidmem._compat.older_audits import with_other_reading
 from vidmem._datasets import kept_listing
 from vidmem._datasets.formats.episode_lists import episode_files, save_episode_lists
 from vidmem._datasets.source_names import AUTO, File, named_sources
-from vidmem._pipeline.duplicate_files import _sides_of_whole_files
+from vidmem._pipeline.duplicate_files import sides_of_whole_files
 from vidmem.errors import VidmemError
 
 SPANS = [(0, 9), (9, 14), (14, 27)]
@@ -96,7 +96,7 @@ def test_episodes_inherit_the_id_the_side_and_the_copies_of_their_whole_file(tmp
     items = [*footage(tmp_path).values()]
     ids = [item.clip_id for item in items if item.role == "top"]
     assert ids[0] == whole.clip_id
-    assert _sides_of_whole_files(items, {f"name {whole.name}": "training"}) == dict.fromkeys(ids, "training")
+    assert sides_of_whole_files(items, {f"name {whole.name}": "training"}) == dict.fromkeys(ids, "training")
 
     def verdict(marks, copied):
         model = {"read_as": {"training": marks}, "prompts": [], "content": {"verified": {"training": copied}}}

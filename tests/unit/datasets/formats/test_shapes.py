@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from vidmem._datasets.formats.shapes import RADIUS, SIDE, SPEED, _paths, draw_shapes
+from vidmem._datasets.formats.shapes import RADIUS, SIDE, SPEED, draw_shapes, shape_centres
 from vidmem._datasets.item import Item, Place
 from vidmem._datasets.reading import Wanted, read_items
 from vidmem._datasets.recording import Recording
@@ -34,7 +34,7 @@ def test_the_flow_follows_the_motion_and_the_picture_follows_the_look():
 
 @pytest.mark.parametrize("motion", ["waltz", "tango", "polka"])
 def test_shapes_stay_in_the_picture_and_apart_at_their_speed(motion):
-    paths = _paths(motion, np.arange(8) / 15)
+    paths = shape_centres(motion, np.arange(8) / 15)
     assert max(abs(paths.real - 0.5).max(), abs(paths.imag - 0.5).max()) < 0.45
     assert abs(paths - np.roll(paths, 1, axis=0)).min() > 1.9 * RADIUS
     speeds = 15 * abs(np.diff(paths))

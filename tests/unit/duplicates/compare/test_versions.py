@@ -8,9 +8,9 @@ from PIL import Image, ImageDraw, ImageEnhance, ImageFilter, ImageOps
 from skimage import data
 
 from long_videos import FPS, seconds, write
-from vidmem._datasets.recording import Recording, _fingerprint
+from vidmem._datasets.recording import Recording, content_fingerprint
 from vidmem._duplicates.compare import detail
-from vidmem._duplicates.compare import versions as _versions
+from vidmem._duplicates.compare import versions as versions_module
 from vidmem._duplicates.compare.shared_footage import shared_footage
 from vidmem._duplicates.compare.traits import links_on
 from vidmem._duplicates.compare.versions import compare_versions
@@ -21,7 +21,14 @@ PHOTOGRAPH = Image.fromarray(data.coffee()).resize((360, 240), Image.LANCZOS)
 
 def features(file):
     fps = 8 if file.suffix in (".mp4", ".gif") else 0
-    about = {"file": str(file), "part": "", "kind": "folder", "fps": fps, "size": (256, 256), "fingerprint": _fingerprint(file)}
+    about = {
+        "file": str(file),
+        "part": "",
+        "kind": "folder",
+        "fps": fps,
+        "size": (256, 256),
+        "fingerprint": content_fingerprint(file),
+    }
     recording = Recording(**about, frames=max(1, round(Recording(**about).seconds()[0] * fps)))
     numbers = range(min(2, recording.frames - 1), recording.frames, 4)
     small = [
@@ -63,9 +70,9 @@ WORSE = {
     "blurred": (detail.BLURRED, lambda image: image.filter(ImageFilter.GaussianBlur(1))),
     "upscaled": (detail.UPSCALED, lambda image: image.resize((720, 480), Image.LANCZOS)),
     "sharpened": (detail.SHARPENED, lambda image: image.filter(ImageFilter.UnsharpMask(1.5, 120, 0))),
-    "grey": (_versions.GREY, ImageOps.grayscale),
-    "palette": (_versions.PALETTE, lambda image: image.convert("P")),
-    "cropped": (_versions.CROP, lambda image: image.crop((20, 0, 360, 240))),
+    "grey": (versions_module.GREY, ImageOps.grayscale),
+    "palette": (versions_module.PALETTE, lambda image: image.convert("P")),
+    "cropped": (versions_module.CROP, lambda image: image.crop((20, 0, 360, 240))),
 }
 
 
@@ -119,7 +126,7 @@ def test_what_was_put_around_an_image_does_not_replace_it(tmp_path, ground):
     }[ground]
     ImageDraw.Draw(framed).text((20, 15), "Monday again", "white", font_size=24)
     framed.paste(PHOTOGRAPH, (0, 60))
-    assert defects(*saved(tmp_path, PHOTOGRAPH, framed)) == (_versions.CROP, _versions.FRAMED)
+    assert defects(*saved(tmp_path, PHOTOGRAPH, framed)) == (versions_module.CROP, versions_module.FRAMED)
 
 
 def test_a_thumbnail_loses_though_the_middle_is_out_of_focus(tmp_path):
@@ -138,7 +145,7 @@ def test_what_was_put_after_a_clip_does_not_replace_it(tmp_path, ending):
     fade = [cv2.addWeighted(frames[-1], 1 - share, seconds("two", 0, 1)[0], share, 0) for share in np.linspace(0, 1, FPS)]
     added = {"fade": fade + fade[-1:] * FPS, "freeze": [frames[-1]] * 24, "loop": frames[::-1]}[ending]
     files = write(tmp_path / "a.mp4", frames), write(tmp_path / "b.mp4", np.concatenate([frames, added]))
-    assert defects(*files) == (_versions.EXCERPT, _versions.COMPILATION)
+    assert defects(*files) == (versions_module.EXCERPT, versions_module.COMPILATION)
 
 
 def with_logo(frames):
@@ -146,11 +153,14 @@ def with_logo(frames):
 
 
 WORSE_VIDEOS = {
-    "logo": (_versions.MARKED, with_logo),
-    "repeated frames": (_versions.FEWER_FRAMES, lambda frames: np.repeat(frames[::2], 2, axis=0)),
-    "faster": (_versions.FEWER_FRAMES, lambda frames: frames[1::2]),
-    "pale bars": (_versions.CROP, lambda frames: np.pad(frames[:, :, 32:-32], ((0,), (0,), (32,), (0,)), constant_values=255)),
-    "excerpt": (_versions.EXCERPT, lambda frames: frames[9:41]),
+    "logo": (versions_module.MARKED, with_logo),
+    "repeated frames": (versions_module.FEWER_FRAMES, lambda frames: np.repeat(frames[::2], 2, axis=0)),
+    "faster": (versions_module.FEWER_FRAMES, lambda frames: frames[1::2]),
+    "pale bars": (
+        versions_module.CROP,
+        lambda frames: np.pad(frames[:, :, 32:-32], ((0,), (0,), (32,), (0,)), constant_values=255),
+    ),
+    "excerpt": (versions_module.EXCERPT, lambda frames: frames[9:41]),
 }
 
 
@@ -163,12 +173,14 @@ def test_the_original_video_wins(tmp_path, kind):
 
 def test_a_video_and_its_reverse_both_stay(tmp_path):
     frames = seconds("one", 3, 5)
-    assert defects(write(tmp_path / "a.mp4", frames), write(tmp_path / "b.mp4", frames[::-1])) == (_versions.REVERSED,) * 2
+    assert (
+        defects(write(tmp_path / "a.mp4", frames), write(tmp_path / "b.mp4", frames[::-1])) == (versions_module.REVERSED,) * 2
+    )
 
 
 def test_a_compilation_does_not_stand_for_its_clip(tmp_path):
     files = write(tmp_path / "clip.mp4", seconds("one", 3, 6)), write(tmp_path / "all.mp4", seconds("one", 1, 8))
-    assert defects(*files) == (_versions.EXCERPT, _versions.COMPILATION)
+    assert defects(*files) == (versions_module.EXCERPT, versions_module.COMPILATION)
 
 
 def test_windows_overlap_though_no_sampled_frames_agree(tmp_path):

@@ -11,7 +11,7 @@ from vidmem._models.fingerprint import model_fingerprint
 from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter, Request, Sample
 from vidmem._models.generation.guidance import GuidancePass, guidance_magnitudes
 from vidmem._models.generation.latent_axes import frames_first
-from vidmem._models.generation.shard import _part, drop_parts, generate_resumable, guidance_rows
+from vidmem._models.generation.shard import drop_parts, generate_resumable, guidance_rows, part_file
 from vidmem._models.loading import pipeline_class
 from vidmem.errors import VidmemError
 
@@ -189,7 +189,7 @@ def test_parts_go_when_their_shard_is_written_and_those_of_another_recipe_with_t
 def test_another_shard_may_end_or_write_while_parts_go(tmp_path, monkeypatch, step, other):
     parts, own, remove = tmp_path / "parts", getattr(Path, step), Path.rmdir
     parts.mkdir()
-    sample = _part(parts, "recipe", REQUESTS[1])
+    sample = part_file(parts, "recipe", REQUESTS[1])
 
     def after_the_other(path):
         remove(parts) if other == "ends" else sample.touch()

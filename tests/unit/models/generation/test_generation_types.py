@@ -14,7 +14,7 @@ from vidmem._calibrate.controls import reencode
 from vidmem._metrics.continuation import beyond_input, framed, framing, small
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.loading import GenerationSpec
-from vidmem._workflow.preflight.model_needs import _input_needs
+from vidmem._workflow.preflight.model_needs import input_needs
 
 
 def adapter_of(pipeline, folder, **keys):
@@ -96,4 +96,4 @@ def test_a_sample_that_shows_the_middle_of_its_input_is_compared_with_the_middle
 ])  # fmt: skip
 def test_the_preflight_names_what_an_image_to_video_model_lacks(first_frame, splits, remedies):
     model = {"pipeline": "WanImageToVideoPipeline", "first_frame": first_frame, "prompts": {"splits": splits}}
-    assert [need.remedy for need in _input_needs("m", model, {"image": None})] == remedies
+    assert [need.remedy for need in input_needs("m", model, {"image": None})] == remedies

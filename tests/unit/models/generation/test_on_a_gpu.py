@@ -19,8 +19,8 @@ from vidmem._models.generation.trial import trial_text, tried
 from vidmem._models.inversion.adapters import InvertibleModel
 from vidmem._models.inversion.orientation import upright_evidence
 from vidmem._models.loading import GenerationSpec
-from vidmem._workflow import gpus as _gpus
-from vidmem._workflow.slurm import _with_hyphens
+from vidmem._workflow import gpus as gpus_module
+from vidmem._workflow.slurm import with_hyphens
 
 SD = "StableDiffusionPipeline"
 
@@ -112,7 +112,7 @@ def test_a_new_audit_takes_its_gpus_and_keeps_its_layout(tmp_path, monkeypatch):
 
     def laid_out(gpus, **keys):
         config = {"run": "r", "gpus": "all", **keys}
-        _gpus.spread(config, lambda: gpus)
+        gpus_module.spread(config, lambda: gpus)
         return config.get("shards"), config.get("sample_shards"), config.get("descriptors", {}).get("preset")
 
     assert [laid_out(gpus) for gpus in (0, 1, 4)] == [(None,) * 3, (2, 2, "sscd-288-gpu"), (4, 4, "sscd-288-gpu")]
@@ -129,19 +129,19 @@ def test_a_new_audit_takes_its_gpus_and_keeps_its_layout(tmp_path, monkeypatch):
 ])  # fmt: skip
 def test_what_faiss_cannot_search_on_a_gpu_is_named(keys, told):
     search = {"gpu": True, "method": "index", "index": "OPQ128_512,IVF64,PQ64", "parameters": "", "candidates": 100} | keys
-    found = _gpus.why_on_cpu(search, True)
+    found = gpus_module.why_on_cpu(search, True)
     assert (told in found, bool(found)) == (True, bool(told))
 
 
 def test_a_job_asks_for_the_memory_of_its_weights():
-    path, known = max(_gpus.PUBLISHED.items(), key=lambda one: sum(one[1].counts.values()))
-    found = _gpus.weights_mb({"path": path, "revision": "0" * 40, "variant": None, "dtype": "bfloat16"})
+    path, known = max(gpus_module.PUBLISHED.items(), key=lambda one: sum(one[1].counts.values()))
+    found = gpus_module.weights_mb({"path": path, "revision": "0" * 40, "variant": None, "dtype": "bfloat16"})
     assert 2 * sum(known.counts.values()) < found * 10**6 < 3 * sum(known.counts.values())
 
 
 def test_a_gpu_model_may_have_a_hyphen():
     asked = [SimpleNamespace(resources={"gpu": 1, "gpu_model": model}) for model in ("a100-80gb", "a; rm")]
-    assert [_with_hyphens(lambda job: "checked by the plugin", job) for job in asked] == [
+    assert [with_hyphens(lambda job: "checked by the plugin", job) for job in asked] == [
         " --gpus=a100-80gb:1",
         "checked by the plugin",
     ]

@@ -6,7 +6,7 @@ import torch
 from diffusers import DDPMPipeline
 
 from vidmem._models.inversion.adapters import InvertibleModel
-from vidmem._models.inversion.orientation import NOISE, _times, upright_evidence
+from vidmem._models.inversion.orientation import NOISE, probe_times, upright_evidence
 from vidmem._models.noising import FlowPath
 
 
@@ -54,6 +54,6 @@ def test_a_clip_upside_down_has_the_opposite_evidence(trained, stream):
 
 def test_flow_models_are_asked_at_the_same_noise():
     model = type("Model", (), {"path": FlowPath()})
-    first, *later = _times(model).tolist()
+    first, *later = probe_times(model).tolist()
     assert first == 0
     assert [level / (1 - level) for level in later] == pytest.approx(NOISE, rel=0.01)

@@ -212,7 +212,7 @@ def hide_unusable_or_full() -> str:
 
     present, idle = visible_gpus(), []
     for gpu in present:
-        if (handle := _try_lock(gpu)) is not None:
+        if (handle := try_lock(gpu)) is not None:
             handle.close()
             idle.append(gpu)
     return hide_unusable(present, idle)
@@ -224,7 +224,7 @@ def _lock_folder() -> Path:
     return Path(os.environ.get("VIDMEM_LOCKS", Path(tempfile.gettempdir()) / f"vidmem-gpus-{owner}"))
 
 
-def _try_lock(gpu: str) -> BinaryIO | None:
+def try_lock(gpu: str) -> BinaryIO | None:
     """The open and locked file of a GPU; None if another job has it."""
     _lock_folder().mkdir(mode=0o700, parents=True, exist_ok=True)
     name = gpu.replace("/", "_")  # of a part of a GPU: MIG-GPU-.../1/0
@@ -238,7 +238,7 @@ def _lock_free_gpu(present: list[str], wait_s: float) -> str:
     deadline = time.monotonic() + wait_s
     while True:
         for gpu in present:
-            if (handle := _try_lock(gpu)) is not None:
+            if (handle := try_lock(gpu)) is not None:
                 _HELD.append(handle)
                 return gpu
         if time.monotonic() > deadline:

@@ -196,7 +196,7 @@ class CaptionLists:
 
 
 class Caption(NamedTuple):
-    """A caption, what was noticed of it, and the convention by which it was found; see Item._read_as."""
+    """A caption, what was noticed of it, and the convention by which it was found; see Item.read_as."""
 
     text: str = ""
     noticed: str = ""
@@ -210,7 +210,7 @@ class FolderCaptions:
         entries: what lies in the folder.
         wanted: endings of its footage.
         how: 'filename' for the files' names, 'sidecar' for texts beside them, lists and metadata, or 'none'.
-        _tree, _keys: the tree of the entries, and the keys of its source.
+        tree, keys: the tree of the entries, and the keys of its source.
     """
 
     def __init__(
@@ -218,14 +218,14 @@ class FolderCaptions:
         entries: Collection[Entry],
         wanted: Collection[str],
         how: str,
-        _tree: Tree | None = None,
-        _keys: Mapping[str, Any] = MappingProxyType({}),
+        tree: Tree | None = None,
+        keys: Mapping[str, Any] = MappingProxyType({}),
     ):
-        self.how, self._tree, self._whole = how, _tree, _keys.get("caption_lines", "all") == "all"
+        self.how, self._tree, self._whole = how, tree, keys.get("caption_lines", "all") == "all"
         self._all = [entry.path for entry in entries if not entry.folder] if how == "sidecar" else []
         self._footage = [path for path in self._all if path.suffix.lower() in wanted]
         self.texts: dict[Path, Path] = {}
-        for ending in [_keys["caption_extension"].lower()] if "caption_extension" in _keys else reversed(_TEXTS):
+        for ending in [keys["caption_extension"].lower()] if "caption_extension" in keys else reversed(_TEXTS):
             texts = sorted((path for path in self._all if path.suffix.lower() == ending), reverse=True)  # .txt replaces .TXT
             self.texts |= {path.with_suffix(""): path for path in texts}
         self.lists = [path for path in self._all if path.name.lower() in LISTS and _names_files(path)]
@@ -237,9 +237,9 @@ class FolderCaptions:
 
     def of(self, path: Path) -> tuple[str, str]:
         """Caption of a file, and what was noticed of it."""
-        return self._of(path)[:2]
+        return self.of_file(path)[:2]
 
-    def _of(self, path: Path, preview: Path | None = None) -> Caption:
+    def of_file(self, path: Path, preview: Path | None = None) -> Caption:
         """Caption of an image or a video. The prompt in the metadata of a video's preview is that of the video."""
         if self.how == "filename":
             return Caption(*decode_caption(os.fsencode(path.stem.replace("_", " "))))
@@ -250,24 +250,24 @@ class FolderCaptions:
         if path in self._stated:
             return self._stated[path]
         image = preview or path
-        if image.suffix.lower() in (".png", ".webp") and self._has_prompts(image.parent) and (prompt := self._embedded(image)):
+        if image.suffix.lower() in (".png", ".webp") and self._has_prompts(image.parent) and (prompt := self.embedded(image)):
             return Caption(prompt, "", "embedded_prompts")
         return Caption("", no_caption(self._lists.fault), "caption_lists" * bool(self._lists.fault))
 
-    def _of_side_file(self, path: Path) -> Caption:
+    def of_side_file(self, path: Path) -> Caption:
         """The caption that the row of a side file has always had. It enters the digest of a shard."""
         if self.how == "filename":
-            return self._of(path)
+            return self.of_file(path)
         beside = self.texts.get(path.with_suffix(""))
         if beside and beside != path and beside.suffix.lower() == ".txt":
             return Caption(*first_line(*self._read(beside, True)[:2]))
         return Caption(*first_caption(self.listed.get(key_of(path), [])))
 
-    def _has_own(self, path: Path) -> bool:
+    def has_own(self, path: Path) -> bool:
         """Whether somebody wrote a caption for this very file."""
         return bool(self._text_beside(path) or key_of(path) in self.listed or path in self._stated)
 
-    def _of_frames(self, folder: Path, first: Path) -> Caption:
+    def of_frames(self, folder: Path, first: Path) -> Caption:
         """Caption of a folder of frames: a text of its name, a line of a list, or the only text in it."""
         if self.how == "filename":
             return Caption(*decode_caption(os.fsencode(folder.name.replace("_", " "))))
@@ -280,17 +280,17 @@ class FolderCaptions:
             with suppress(ClipError):
                 listed = Caption(*first_caption(stated_caption(json_of(self._content(described)))))
             self.files |= {described} if listed.text else set()
-        return listed if listed.text else self._of(first)
+        return listed if listed.text else self.of_file(first)
 
     @cached_property
     def _objects(self) -> set[Path]:
         return {path for path in self._all if path.suffix == ".json"}
 
-    def _of_array(self, path: Path) -> Caption:
+    def of_array(self, path: Path) -> Caption:
         """Caption of all items of an array, from a text beside it."""
         if beside := self._text_beside(path):
             self.files.add(beside)
-        return self._read(beside, True) if beside else self._of(path) if self.how == "filename" else Caption()
+        return self._read(beside, True) if beside else self.of_file(path) if self.how == "filename" else Caption()
 
     @cached_property
     def _texts_in(self) -> Mapping[Path, list[Path]]:
@@ -356,9 +356,9 @@ class FolderCaptions:
 
     def _probe(self, folder: Path) -> bool:
         images = self._images_in.get(folder, [])
-        return bool(images) and (len(images) <= _MANY or any(map(self._embedded, spread(images, _PROBED))))
+        return bool(images) and (len(images) <= _MANY or any(map(self.embedded, spread(images, _PROBED))))
 
-    def _embedded(self, path: Path) -> str:
+    def embedded(self, path: Path) -> str:
         with suppress(ClipError):
             if isinstance(content := self._content(path), bytes) or not file_fault(path):
                 return embedded_prompt(content)

@@ -95,7 +95,7 @@ other as frames do, and are no video. Nor is a handful of images that could be e
 PHOTOGRAPHS = "photographs"
 FEW_IMAGES = "few_numbered_images"
 KEPT_APART = {SITTING: PHOTOGRAPHS, EITHER: FEW_IMAGES}
-"""Marks of the images that resemble frames and stay images, in Item._read_as."""
+"""Marks of the images that resemble frames and stay images, in Item.read_as."""
 
 
 class Frames(NamedTuple):
@@ -164,7 +164,7 @@ class Folder:
         joined = {path for frames in self.videos.values() for path in frames.paths}
         alone = Counter(path.parent for path in self.videos)
         made = {first: self._of_frames(frames, alone[first.parent] == 1) for first, frames in self.videos.items()}
-        captions = {path: self.captions._of_array(path) for path, own in self._batches.items() if isinstance(own, list) and own}
+        captions = {path: self.captions.of_array(path) for path, own in self._batches.items() if isinstance(own, list) and own}
         for entry in self.tree.entries:
             if entry.path in made:
                 yield made[entry.path]
@@ -178,7 +178,7 @@ class Folder:
                 item = self._of_file(entry)
                 if not item.problem and (fault := self._episodes.faults.get(entry.path)):
                     noticed = "; ".join(filter(None, (item.noticed, fault)))
-                    item = replace(item, noticed=noticed, _read_as=(*item._read_as, UNKNOWN_EPISODES))
+                    item = replace(item, noticed=noticed, read_as=(*item.read_as, UNKNOWN_EPISODES))
                 if not item.problem and self._segments.lists_of(entry.path) and not self.tree.included(item.name):
                     yield from self._segments.items(item, self.captions.how == "sidecar")
                 else:
@@ -191,7 +191,7 @@ class Folder:
         whole = self._of_file(entry) if entry.path.suffix.lower() in self.wanted else None
         for item in self._episodes.items[entry.path]:
             if whole and whole.name == item.name and whole.caption:
-                item = replace(item, caption=whole.caption, noticed=whole.noticed, _read_as=whole._read_as + item._read_as)
+                item = replace(item, caption=whole.caption, noticed=whole.noticed, read_as=whole.read_as + item.read_as)
             yield item
 
     def _item(self, path: Path, name: str, place: Place, caption: Caption, *read_as: str, **about: Any) -> Item:
@@ -201,14 +201,14 @@ class Folder:
         marks = (*read_as, caption.read_as, "folder_names" * (named or copies > 1), "archives" * self.tree.is_member(path))
         marks += (JOINED_TARS * self.tree.is_joined(path), self._kept_apart.get(path, ""))
         about |= {"caption": readable(words) if named else caption.text, "noticed": caption.noticed, "copies": copies}
-        return make_item(self.source, readable(name), place.file, part=place.part, _read_as=tuple(filter(None, marks)), **about)
+        return make_item(self.source, readable(name), place.file, part=place.part, read_as=tuple(filter(None, marks)), **about)
 
     def _of_file(self, entry: Entry) -> Item:
         path, problem = entry.path, entry.problem or self._problem_of(entry.path)
         if entry.status == "skipped":
             caption = Caption()
         else:
-            caption = self.captions._of_side_file(path) if problem else self.captions._of(path, self._preview_of.get(path))
+            caption = self.captions.of_side_file(path) if problem else self.captions.of_file(path, self._preview_of.get(path))
         mark = "unread_files" if problem.startswith(UNREAD) else "side_files" if problem in (HIDDEN, MASK) else ""
         packed = UNREAD_ARCHIVES * (entry.problem.startswith(UNREAD) and is_archive(path.name))
         about = {"problem": problem, "status": entry.status or "skipped"}
@@ -253,7 +253,7 @@ class Folder:
         runs = numbered_runs(images, fewest := 2 if forced else FEWEST)
         for paths, step in ((own, step) for run, step in runs for own in self._by_prompt(run) if len(own) >= fewest):
             # Images with captions of their own, or in a folder of kohya's, were trained on as images, wherever they came from.
-            apart = paths[0].parent in self._repeats or 2 * sum(map(self.captions._has_own, paths)) > len(paths)
+            apart = paths[0].parent in self._repeats or 2 * sum(map(self.captions.has_own, paths)) > len(paths)
             if not forced and (apart or not 0 < step <= LARGEST_STEP or OF_TRAINING.search(_numbered(paths[0])[0][0])):
                 continue
             places = [self.tree.place(path) for path in paths]
@@ -266,7 +266,7 @@ class Folder:
 
     def _by_prompt(self, paths: list[Path]) -> list[list[Path]]:
         """ComfyUI numbers the frames of all its runs in a row. The prompts in their metadata tell the runs apart."""
-        prompt = self.captions._embedded
+        prompt = self.captions.embedded
         several = len({prompt(path) for path in spread(paths, 3)} - {""}) > 1
         return [list(run) for _, run in groupby(paths, prompt)] if several else [paths]
 
@@ -307,7 +307,7 @@ class Folder:
         place = Place(file, part_text(FRAMES, frames.rate, last, skipped, parse_part(part)[-1]))
         joined = JOINED_TARS * any(map(self.tree.is_joined, frames.paths))
         name = self.tree.name(folder if own else folder / f"{before}{start}-{last}{after}")
-        return self._item(named, name, place, self.captions._of_frames(named, first), "frames", "archives" * bool(part), joined)
+        return self._item(named, name, place, self.captions.of_frames(named, first), "frames", "archives" * bool(part), joined)
 
     def _arrays(self, guesses: Guesses) -> dict[Path, list[list] | dict[str, str]]:
         """What _batches_in finds of the arrays. One with the name of an image is its cache, unless it has several frames."""

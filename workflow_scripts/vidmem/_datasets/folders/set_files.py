@@ -174,7 +174,7 @@ class SetFiles:
 
     def _lists_above(self) -> Iterator[Path]:
         """The trainers of CogVideoX keep videos.txt and prompts.txt beside the folder of the videos."""
-        if any("caption_lists" in item._read_as for item in self.items.values()):
+        if any("caption_lists" in item.read_as for item in self.items.values()):
             above = (self.root.parent / name for name in (*PATH_LISTS, *PROMPT_LISTS) if name not in self.places)
             yield from filter(Path.is_file, above)
 

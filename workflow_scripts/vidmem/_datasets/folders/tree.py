@@ -35,7 +35,7 @@ HIDDEN_FOLDERS = ("__MACOSX", "@eaDir", "$RECYCLE.BIN")
 UNREAD = "not read, and it may hold images or videos"
 """How the problem of a file begins that counts against coverage."""
 JOINED_TARS = "joined_tars"
-"""Mark of the items behind the first end mark of a tar, in Item._read_as."""
+"""Mark of the items behind the first end mark of a tar, in Item.read_as."""
 UNREAD_ARCHIVES = "unread_archives"
 """Mark of the item that stands for an archive, or for a part of it, that is not read."""
 HIDDEN, MASK = "a hidden file", "the mask of another file"

@@ -26,7 +26,7 @@ from ..places import CELL_FRAMES, Episode, part_text
 from .cells import PARQUET, open_table
 
 EPISODES = "episodes"
-"""Mark of these items in Item._read_as."""
+"""Mark of these items in Item.read_as."""
 UNKNOWN_EPISODES = "unknown_episodes"
 """Mark of a video that is read whole, because the folder meta does not say where its episodes lie."""
 LEFTOVER = "a frame that LeRobot left behind when it saved its episode"
@@ -235,7 +235,7 @@ class Episodes:
             example=example,
             role=camera,
             episode=Episode(str(dataset.root), number),
-            _read_as=(EPISODES,),
+            read_as=(EPISODES,),
             **about,
         )
 

@@ -20,7 +20,7 @@ from .cells import PARQUET, Address, files_in, media_columns, open_table, values
 TABLES = "tables"
 TEST_TABLES = "test_tables"
 MASK_COLUMNS = "mask_columns"
-"""Marks in Item._read_as: of all these items, of those that their file's name holds out, and of those with ignored masks."""
+"""Marks in Item.read_as: of all these items, of those that their file's name holds out, and of those with ignored masks."""
 CAPTION = f"{CAPTIONS}|description|edit_prompt|instruction|edit_instruction|en_text"
 LABEL = "label|labels|fine_label|class|class_name|category"
 MASK_COLUMN = re.compile(r"(^|[^a-z])(masks?|mattes?|annotations?|segmentations?|labels?)([^a-z]|$)", re.I)
@@ -72,7 +72,7 @@ class MediaTables:
             yield from self._rows(path, name, split, [Column(*values) for values in survey["columns"]])
         except ClipError as error:
             about: dict[str, Any] = {"problem": f"{UNREAD}: {error.reason}", "status": error.status}
-            yield make_item(self._source, name, str(path), split=split, _read_as=("unread_files",), **about)
+            yield make_item(self._source, name, str(path), split=split, read_as=("unread_files",), **about)
 
     def _rows(self, path: Path, name: str, split: str, columns: Sequence[Column]) -> Iterator[Item]:
         read = [one for one in columns if not one.is_mask or self._tree.included(f"{name}/{one.name}")] or columns
@@ -99,7 +99,7 @@ class MediaTables:
                 role=role,
                 label=label,
                 row=Row(str(path), row + 1),
-                _read_as=tuple(marks),
+                read_as=tuple(marks),
             )
 
 

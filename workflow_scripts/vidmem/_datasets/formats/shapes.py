@@ -44,7 +44,7 @@ def draw_shapes(name: str, frames: int, stride: int) -> tuple[np.ndarray, float]
     stream = random_stream("shapes", "look", look)
     clip = np.repeat(0.4 * _texture(stream)[None] + 0.2 * stream.random(3), frames, axis=0)
     pixels = (np.arange(SIDE) + 1j * np.arange(SIDE)[:, None]) / SIDE
-    for path in _paths(motion, np.arange(frames) * stride / FRAMES_PER_SECOND):
+    for path in shape_centres(motion, np.arange(frames) * stride / FRAMES_PER_SECOND):
         offset = pixels - path[:, None, None]
         outline = RADIUS * (1 + 0.2 * np.cos(stream.integers(2, 5) * np.angle(offset) + stream.uniform(0, 2 * np.pi)))
         cover = np.clip((outline - np.abs(offset)) * SIDE, 0, 1)[..., None]
@@ -69,7 +69,7 @@ def _photograph(name: str) -> np.ndarray:
     return read_image(resolve_path(f"package:skimage/data/{name}.png", Path())).frames[0]
 
 
-def _paths(motion: str, seconds: np.ndarray) -> np.ndarray:
+def shape_centres(motion: str, seconds: np.ndarray) -> np.ndarray:
     """Centres of the shapes at some times, as complex [SHAPES, T]: x + iy in shares of the side. Each follows a circle."""
     stream = random_stream("shapes", "motion", motion)
     times = np.concatenate([np.linspace(0, PLANNED_S, 8), seconds])

@@ -84,7 +84,7 @@ def list_webdataset(source: dict) -> Iterator[Item]:
             yield from _not_inside(source, path, {_name_of(key) for key, _ in samples}, damage.removeprefix(f"{UNREAD}: "))
         if damage.startswith(UNREAD) or (damage and not os.path.lexists(listed)):
             marks = (UNREAD_ARCHIVES,)
-            yield make_item(source, f"{path.name}/rest", str(path), problem=damage, status="undecodable", _read_as=marks)
+            yield make_item(source, f"{path.name}/rest", str(path), problem=damage, status="undecodable", read_as=marks)
         elif not samples and not os.path.lexists(listed):
             raise VidmemError("at least one sample", "none", str(path))
 
@@ -166,7 +166,7 @@ def _sample_item(source: dict, path: Path, file: BinaryIO, key: str, sample: Sam
         others = f"{len(endings) - 1} further pictures or videos of its sample are not read"
         noticed = "; ".join(filter(None, (noticed, others)))
     about: dict[str, Any] = {"caption": caption, "url": url, "noticed": noticed}
-    about["_read_as"] = (JOINED_TARS,) * any(isinstance(member, _JoinedMember) for member in sample.values())
+    about["read_as"] = (JOINED_TARS,) * any(isinstance(member, _JoinedMember) for member in sample.values())
     if not endings:
         return make_item(source, name, str(path), problem="a sample without picture or video", **about)
     member, problem = sample[endings[0]], ""

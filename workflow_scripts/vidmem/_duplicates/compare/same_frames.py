@@ -63,8 +63,8 @@ class SameFrame(NamedTuple):
 class _Unresampled(Recording):
     """A recording whose pixels stay as they are stored, square or not. Stretching them would blur the frame."""
 
-    def _shaped(self, picture: np.ndarray, aspect: float) -> np.ndarray:
-        return super()._shaped(picture, 1.0)
+    def shaped(self, picture: np.ndarray, aspect: float) -> np.ndarray:
+        return super().shaped(picture, 1.0)
 
 
 def frames_around(video: Recording, seconds: Sequence[float], reach_s: float, side: int) -> list[list[Frame]]:

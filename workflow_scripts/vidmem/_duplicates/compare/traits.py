@@ -37,7 +37,7 @@ def traits_of(video: Recording) -> frozenset[str]:
 def _file_of(video: Recording) -> File | None:
     if video.held is not None or LAYOUTS[video.kind].recorded:
         return None
-    content = video._content()
+    content = video.content()
     return None if isinstance(content, Reel | np.ndarray) else content
 
 

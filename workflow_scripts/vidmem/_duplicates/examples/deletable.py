@@ -66,7 +66,7 @@ def _verdict(examples: Examples, name: str, dropped: Mapping[str, str]) -> Verdi
 
 def _is_excerpt(item: Item) -> bool:
     """Whether the file of an item may have other seconds, a wider view, or other columns."""
-    return bool(item.start_s or item.end_s or item.crop) or TABLES in item._read_as
+    return bool(item.start_s or item.end_s or item.crop) or TABLES in item.read_as
 
 
 def _only_describes(examples: Examples, name: str) -> bool:

@@ -314,7 +314,7 @@ class Examples:
 
     def _annotations(self) -> dict[str, dict[str, Place | bytes]]:
         found = defaultdict[str, dict[str, Place | bytes]](dict)
-        for table in {item.place.file for item in self.files.items.values() if TABLES in item._read_as}:
+        for table in {item.place.file for item in self.files.items.values() if TABLES in item.read_as}:
             rows = self.rows[self.files.name_of(table)]
             for line, digest in table_annotations(Path(table)):
                 for clip_id in rows.get(line, ()):
@@ -360,7 +360,7 @@ def _is_of_concept(name: str) -> bool:
 def _with_wrong_times(files: SetFiles) -> dict[str, str]:
     """Clip id -> UNTIMED, for such rows of a file with segments. They are read to its end, and must not replace these."""
     cut = {item.place for item in files.items.values() if item.end_s is not None}
-    return {name: UNTIMED for name, item in files.items.items() if WRONG_TIMES in item._read_as and item.place in cut}
+    return {name: UNTIMED for name, item in files.items.items() if WRONG_TIMES in item.read_as and item.place in cut}
 
 
 def _numbered(name: str, uses: Counter[str]) -> str:

@@ -88,7 +88,7 @@ class SplitFolder:
             return
         if not copy and not goal.exists():
             goal.parent.mkdir(parents=True, exist_ok=True)
-            _link(goal, file)
+            make_link(goal, file)
         elif goal.exists() and _state(goal) == _state(file):
             self._written[name] = _state(goal)
         elif self._may_replace(name, lambda: _hash(file)):
@@ -186,7 +186,7 @@ class SplitFolder:
         save_text(self.out / RECORD, json.dumps(record, indent=2, sort_keys=True) + "\n")  # ASCII holds any name of a file
 
 
-def _link(goal: Path, file: Path) -> None:
+def make_link(goal: Path, file: Path) -> None:
     """Make a relative link, which holds when both folders move. Raises VidmemError where links are not allowed."""
     why = "none was made"
     try:

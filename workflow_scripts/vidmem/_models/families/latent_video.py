@@ -121,7 +121,7 @@ class LatentVideoPipeline(DiffusionPipeline):
         videos = images.unflatten(0, (len(latents), -1)).transpose(1, 2)
         return self.video_processor.postprocess_video(videos.float(), output_type=output_type)
 
-    def _generate(
+    def generate(
         self, prompt: Prompt, negative_prompt: Prompt, prompt_embeds: torch.Tensor | None, shape: tuple[int, int, int],
         steps: int, scale: float, told: dict, options: dict, output_type: str, return_dict: bool,
     ) -> VideoOutput | tuple:  # fmt: skip

@@ -347,7 +347,7 @@ class LaViePipeline(LatentVideoPipeline):
         """
         shape, options = (num_frames, height, width), {"generator": generator}
         given = (prompt, negative_prompt, prompt_embeds)
-        return self._generate(*given, shape, num_inference_steps, guidance_scale, {}, options, output_type, return_dict)
+        return self.generate(*given, shape, num_inference_steps, guidance_scale, {}, options, output_type, return_dict)
 
 
 def lavie_scheduler() -> DDPMScheduler:

@@ -425,7 +425,7 @@ class VideoCrafterPipeline(LatentVideoPipeline):
         """
         shape, told = (num_frames, height, width), {"fps": fps}
         given, options = (prompt, negative_prompt, prompt_embeds), {"generator": generator, "eta": eta}
-        return self._generate(*given, shape, num_inference_steps, guidance_scale, told, options, output_type, return_dict)
+        return self.generate(*given, shape, num_inference_steps, guidance_scale, told, options, output_type, return_dict)
 
 
 def _three(values: torch.Tensor) -> list[torch.Tensor]:

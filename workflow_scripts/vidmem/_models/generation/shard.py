@@ -116,11 +116,11 @@ def generate_resumable(adapter: PipelineAdapter, requests: list[Request], parts:
     generated = (sample for batch in adapter.generate(missing) for sample in batch)
     for sample in progress(generated, "generate", len(missing), "clip"):
         if sample.status == "ok":
-            _save_part(_part(parts, recipe, sample.request), sample)
+            _save_part(part_file(parts, recipe, sample.request), sample)
         else:
             failed[sample.request] = sample
     for request in requests:
-        yield failed.get(request) or _load_part(_part(parts, recipe, request), request)
+        yield failed.get(request) or _load_part(part_file(parts, recipe, request), request)
 
 
 def _unfinished(requests: list[Request], batch: int, parts: Path, recipe: str) -> list[Request]:
@@ -129,13 +129,13 @@ def _unfinished(requests: list[Request], batch: int, parts: Path, recipe: str) -
     The last bits of a sample depend on its batch. A resumed job must therefore form the batches of a job that was never killed.
     """
     batches = [requests[first : first + batch] for first in range(0, len(requests), batch)]
-    due = [group for group in batches if not all([_is_whole(_part(parts, recipe, request)) for request in group])]
+    due = [group for group in batches if not all([_is_whole(part_file(parts, recipe, request)) for request in group])]
     return [request for group in due for request in group]
 
 
 def drop_parts(parts: Path, recipe: str, requests: list[Request]) -> None:
     """Remove the kept samples of requests once their shard is written, and samples that another recipe left behind."""
-    mine = {_part(parts, recipe, request).stem for request in requests}
+    mine = {part_file(parts, recipe, request).stem for request in requests}
     with suppress(FileNotFoundError):  # the shards share the folder, and each of them may remove it
         for path in parts.iterdir():
             if path.stem in mine or not path.name.lstrip(".").startswith(_prefix(recipe)):
@@ -148,7 +148,7 @@ def _prefix(recipe: str) -> str:
     return hash_text(recipe)[:8]
 
 
-def _part(parts: Path, recipe: str, request: Request) -> Path:
+def part_file(parts: Path, recipe: str, request: Request) -> Path:
     return parts / f"{_prefix(recipe)}-{hash_text(recipe, request.prompt_id, request.prompt, request.sample)[:24]}.json"
 
 

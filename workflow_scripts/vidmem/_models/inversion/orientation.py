@@ -62,7 +62,7 @@ def upright_evidence(model: AskedModel, clips: np.ndarray, captions: Sequence[st
 def _changes(model: AskedModel, clips: np.ndarray, told: Any) -> torch.Tensor:
     """Mean squared difference between the noise that is predicted of clean clips, and of clips with it: [len(NOISE), N]."""
     clean = torch.stack([model.encode(clip) for clip in clips]).to(model.device)
-    first, *later = (time.expand(len(clean)).to(model.device) for time in _times(model))
+    first, *later = (time.expand(len(clean)).to(model.device) for time in probe_times(model))
     noise = _predicted(model, clean, first, told)
     changes = [_predicted(model, model.path.mix(clean, noise, time), time, told) - noise for time in later]
     return torch.stack([change.square().flatten(1).mean(1) for change in changes])
@@ -73,7 +73,7 @@ def _predicted(model: AskedModel, noisy: torch.Tensor, times: torch.Tensor, told
     return model.path.noise_of(noisy, output, times)
 
 
-def _times(model: AskedModel) -> torch.Tensor:
+def probe_times(model: AskedModel) -> torch.Tensor:
     """The first time of the schedule, and those at which noise / signal is NOISE."""
     times = model.path.times_at(torch.linspace(0, 0.999, 1000))
     signal, noise = (level.flatten().cpu() for level in model.path.levels(times, torch.zeros(1, 1)))

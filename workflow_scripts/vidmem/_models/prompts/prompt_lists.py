@@ -64,7 +64,7 @@ class Layout:
         note: reason of a row whose target is gone.
         listed: whether a target is written as a list in brackets.
         clips: whether it is a user's own list: its targets are clip ids of the corpus, not addresses elsewhere.
-        _addressed: whether it is read as a user's own list is, but has a column of addresses for its targets.
+        has_addresses: whether it is read as a user's own list is, but has a column of addresses for its targets.
     """
 
     name: str
@@ -77,7 +77,7 @@ class Layout:
     note: str = ""
     listed: bool = False
     clips: bool = False
-    _addressed: bool = False
+    has_addresses: bool = False
 
 
 def _layout(name: str, columns: Mapping[str, str], also: Sequence[str] = (), **known: Any) -> Layout:
@@ -189,7 +189,7 @@ def _with_addresses(layout: Layout, names: Sequence[str]) -> Layout:
     if "target" in layout.columns or not address:
         return layout
     columns = {**layout.columns, "target": address["url"]}
-    return replace(layout, name="addresses", columns=columns, clips=False, listed=True, _addressed=True)
+    return replace(layout, name="addresses", columns=columns, clips=False, listed=True, has_addresses=True)
 
 
 def _count_known(names: Sequence[str]) -> int:
@@ -215,12 +215,12 @@ def _cells(row: Mapping[str, object], layout: Layout, where: str) -> dict[str, s
         raise VidmemError(f"a value of {layout.columns['prompt']!r}", sorted(row), where)
     cells = {name: cell_text(row.get(column), where) for name, column in layout.columns.items() if name != "prompt"}
     cells["prompt"], _ = caption_text(row[layout.columns["prompt"]], where)
-    if layout.clips or layout._addressed:
+    if layout.clips or layout.has_addresses:
         cells = {name: own_text(text) for name, text in cells.items()}
     if layout.listed and cells["target"].startswith("["):
         if LISTED.fullmatch(cells["target"]):
             cells["target"] = " ".join("".join(pair) for pair in re.findall(r"""'([^']*)'|"([^"]*)\"""", cells["target"]))
-        elif not layout._addressed:
+        elif not layout.has_addresses:
             raise VidmemError("a list of quoted addresses in brackets", repr(cells["target"][:80]), where)
     return dict.fromkeys(FIELDS, "") | cells
 
@@ -240,7 +240,7 @@ def _prompt_row(
     if status == "ok" and state == "gone":
         reason = layout.note or "the list says its target is gone"
     # Releases read such a list without its addresses. Another id would be another seed, and its samples would be made again.
-    identifying = "" if layout._addressed else cells["target"]
+    identifying = "" if layout.has_addresses else cells["target"]
     return cells | {
         "prompt_id": _identity(prompt or cells["prompt"], identifying, repeats),
         "prompt": prompt,

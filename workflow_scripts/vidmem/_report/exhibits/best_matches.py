@@ -119,7 +119,7 @@ def load_pairs(
     }
     for corpus in sorted({about["corpus"] for about in models.values()}):
         own = [pair for model, found in pairs.items() if models[model]["corpus"] == corpus for pair in found]
-        frames._read_around(f"corpus-{corpus}", [(pair.training, pair.training_frame) for pair in own])
+        frames.read_around(f"corpus-{corpus}", [(pair.training, pair.training_frame) for pair in own])
     return pairs
 
 
@@ -143,8 +143,8 @@ def matched_frames(pair: Match, frames: Frames, corpus: str) -> tuple[np.ndarray
 
 
 def frames_around(frames: Frames, name: str, clip_id: str, frame: int, **how: Any) -> tuple[np.ndarray, int]:
-    """See Frames._around. Programs for releases may give any object that has the method `of`."""
-    return frames._around(name, clip_id, frame, **how) if isinstance(frames, Frames) else (frames.of(name, clip_id), frame)
+    """See Frames.around. Programs for releases may give any object that has the method `of`."""
+    return frames.around(name, clip_id, frame, **how) if isinstance(frames, Frames) else (frames.of(name, clip_id), frame)
 
 
 def shown_frames(match: Match, frames: Frames, corpus: str) -> tuple[np.ndarray, np.ndarray, int, int]:

@@ -21,7 +21,7 @@ def contact_sheet(run: Run, model: str) -> bytes:
     names = sampled(run.clips(clips), run.settings["seed"])[: COLUMNS * ROWS]
     if not names:
         return b""
-    return sheet_of(run.frames._middles(clips, names))
+    return sheet_of(run.frames.middle_frames(clips, names))
 
 
 def sheet_of(pictures: list[np.ndarray]) -> bytes:

@@ -52,8 +52,8 @@ def challenge(run: Run, config: Mapping[str, Any], name: str, describe: Callable
     matched = gone["prompt_id"].map(own.set_index("prompt_id")["reference_frame"])
     places = list(zip(gone["match"], matched))  # in a whole video, the frames around the match count
     how = config["corpora"][spec["corpus"]]["frames"], True
-    run.frames._read_around(corpus, places, *how)
-    frames = [run.frames._around(corpus, *place, *how)[0] for place in places]
+    run.frames.read_around(corpus, places, *how)
+    frames = [run.frames.around(corpus, *place, *how)[0] for place in places]
     replays = [Replay(prompt, prompts[prompt], clip) for prompt, clip in zip(gone["prompt_id"], frames, strict=True)]
     harmless = load_table(run.file(f"prompts/{model}.negatives.parquet"))
     found = [tried.attempts(replays, seed), tried.ordinary(requests_of(harmless[harmless["status"] == "ok"].head(COMPARED), 1))]

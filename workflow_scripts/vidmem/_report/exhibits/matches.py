@@ -82,7 +82,7 @@ def motion_rows(run: Run) -> list[dict]:
     label, rows = metric.label.format(k=run.settings["motion"]["k"]), []
     for corpus in run.corpora:
         own = [(pair.training, pair.training_frame) for pair in pairs if run.models[pair.model]["corpus"] == corpus]
-        run.frames._read_around(f"corpus-{corpus}", own, 2 * run.settings["motion"]["k"] + 2, fitted=True)
+        run.frames.read_around(f"corpus-{corpus}", own, 2 * run.settings["motion"]["k"] + 2, fitted=True)
     for pair in pairs:
         about = run.models[pair.model]
         rows.append(motion_row(pair, run.frames, flows, about, label, compared[about["corpus"]].rule_of(metric)))

@@ -41,7 +41,7 @@ def make(run: Run) -> None:
     rows = [row for model, own in made.items() for row in copies_rows(model, *own, content, run.interval)]
     copies = as_stated(pd.DataFrame(rows, columns=COPIES))
     run.save_table("copies", copies)
-    if "tables/matches.csv" in run._made:  # programs for releases do not ask for it
+    if "tables/matches.csv" in run.outputs:  # programs for releases do not ask for it
         run.save_table("matches", matches_table(run))
     training = training_clips(run)
     save_csv(run.made("tables/clips.csv"), training)

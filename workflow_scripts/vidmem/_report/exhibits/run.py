@@ -24,7 +24,7 @@ class Run(Results):
 
     def __init__(self, root: Path | str, files: Iterable[Path | str], made: Iterable[Path | str], settings: Mapping[str, Any]):
         super().__init__(root, files, settings)
-        self._made = {relative(path, root): str(path) for path in made}
+        self.outputs = {relative(path, root): str(path) for path in made}
 
     def made(self, name: str) -> str:
         """Path of a file that the job makes, by its name.
@@ -32,9 +32,9 @@ class Run(Results):
         Raises:
             VidmemError: the catalogue does not have it.
         """
-        if name not in self._made:
+        if name not in self.outputs:
             raise VidmemError("a table or clip of this subject", name, "what the job makes", "add it to exhibits/catalogue.py")
-        return self._made[name]
+        return self.outputs[name]
 
     def save_table(self, name: str, table: pd.DataFrame, exhibit: Exhibit | None = None) -> None:
         """Save a table of the folder tables; see save_exhibit."""
@@ -45,7 +45,7 @@ class Run(Results):
 
         The workflow finds such a picture by what it says of itself, ends the run with an error, and draws it again next time.
         """
-        if f"figures/{name}.png" not in self._made:
+        if f"figures/{name}.png" not in self.outputs:
             return
         path = self.made(f"figures/{name}.png")
         try:

@@ -66,7 +66,7 @@ def find_in_corpus(
         found = extract((Video(*one) for one in progress(read, f"read {path.name}", unit="window")), settings)
         queries = as_queries(found, settings, Path(folder, FILE_SET), None if settings.whole else settings.size)
         for about in searched_sets(run, name):
-            searched, footage = searched_set(about, lookup, threads), partial(run.frames._recordings, about["set"])
+            searched, footage = searched_set(about, lookup, threads), partial(run.frames.recordings, about["set"])
             matches = search(queries, Corpus(searched.references, footage, comparison, searched.indexes), settings)
             matches = verify(matches, settings)
             segments[about["role"], about["where"]] = matches.segments

@@ -132,7 +132,7 @@ def shown_pairs(run: Run, pairs: Sequence[tuple[Row, str, Row]]) -> Iterator[Sho
         return table[(table["metric"] == run.settings[kind]["metric"]) & table["score"].notna()]
 
     def side(name: str, clip_id: str, start_s: float, speed: float, with_flow: bool = False) -> Side:
-        video, flows = run.frames._recordings(name, [clip_id])[clip_id], None
+        video, flows = run.frames.recordings(name, [clip_id])[clip_id], None
         if with_flow and clip_id in (features := run.features(name, "motion", [clip_id])).spans:
             flows = np.asarray(features.of(clip_id))
         return Side(video, start_s, speed, flows, aligns)
@@ -160,7 +160,7 @@ def timelines(run: Run, matches: pd.DataFrame) -> list[dict[str, Any]]:
     flagged = matches[matches["flagged"] & matches["training_s"].notna()]
     flagged, found = flagged.assign(corpus=[run.models[name]["corpus"] for name in flagged["model"].astype(str)]), []
     for (corpus, clip_id), own in sorted(flagged.groupby(["corpus", "training_id"]), key=lambda group: -len(group[1]))[:VIDEOS]:
-        if video := run.frames._recording(f"corpus-{corpus}", clip_id):
+        if video := run.frames.recording(f"corpus-{corpus}", clip_id):
             end = video.start_s + video.frames / video.fps
             segments = [
                 {"left": 100 * (one["training_s"] + min(0, one["duration_s"] * one["speed"])) / end,

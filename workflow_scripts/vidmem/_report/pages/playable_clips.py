@@ -32,7 +32,7 @@ def write_mp4(
     height: int = 256,
     loops: int = 3,
     title: str = "",
-    _quick: dict[str, str] | None = None,
+    encoder_options: dict[str, str] | None = None,
 ) -> None:
     """Write a clip as H.264, yuv420p. It is enlarged by a whole factor, so that small clips stay sharp.
 
@@ -47,12 +47,14 @@ def write_mp4(
     size = (frames.shape[2] * factor // 2 * 2, frames.shape[1] * factor // 2 * 2)
     large = [cv2.resize(frame, size, interpolation=cv2.INTER_NEAREST) for frame in frames]
     # OpenCV converts three times as fast as FFmpeg, but takes the colour of one pixel in four.
-    large, form = ([cv2.cvtColor(one, cv2.COLOR_RGB2YUV_I420) for one in large], "yuv420p") if _quick else (large, "rgb24")
+    large, form = (
+        ([cv2.cvtColor(one, cv2.COLOR_RGB2YUV_I420) for one in large], "yuv420p") if encoder_options else (large, "rgb24")
+    )
     with av.open(file, "w", format="mp4") as container:
         if title:
             container.metadata["title"] = short_name(title, 200)
         # One thread and fixed metadata, so that small clips have equal bytes on every run.
-        options = {"crf": "20", "threads": "1"} | (_quick or _QUICK if frames.shape[1] >= 128 else {})
+        options = {"crf": "20", "threads": "1"} | (encoder_options or _QUICK if frames.shape[1] >= 128 else {})
         stream = container.add_stream("libx264", rate=max(1, round(fps)), options=options)
         stream.width, stream.height, stream.pix_fmt = *size, "yuv420p"
         for frame in large * loops:

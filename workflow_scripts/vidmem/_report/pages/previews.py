@@ -157,7 +157,7 @@ def _encoded(frames: np.ndarray, fps: float) -> dict[str, Any]:
             "ending": ending,
             "bytes": cv2.imencode(ending, frames[0, ..., ::-1], [cv2.IMWRITE_JPEG_QUALITY, 88] * (ending == ".jpg"))[1].ravel(),
         }
-    write_mp4(file := io.BytesIO(), frames, fps, 64, 1, _quick=QUICK)
+    write_mp4(file := io.BytesIO(), frames, fps, 64, 1, encoder_options=QUICK)
     return {"ending": ".mp4", "bytes": np.frombuffer(file.getvalue(), np.uint8), "flickers": bool(flickers(frames, fps))}
 
 

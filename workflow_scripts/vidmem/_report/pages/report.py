@@ -90,6 +90,6 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     }  # fmt: skip
     taken = len(report_page.render_page(parts | {"videos": {}}).encode())
     videos = dict(previews(shown_pairs(run, pairs), len(pairs), address, max(LEAST, ROOM - taken), threads))
-    lost = {f"{video.file}: {why}" for key, why in run.frames._lost.items() if (video := run.frames._recording(*key))}
+    lost = {f"{video.file}: {why}" for key, why in run.frames.lost.items() if (video := run.frames.recording(*key))}
     lost |= {why for why in videos.values() if isinstance(why, str)}
     save_text(page, report_page.render_page(parts | {"videos": videos, "lost": sorted(lost)}))

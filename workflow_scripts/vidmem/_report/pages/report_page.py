@@ -64,10 +64,10 @@ def playing_pairs(
     corpora = {name: about["corpus"] for name, about in run.models.items()}
     plain = [match for match, _ in pairs]
     for match in plain:
-        run.frames._read_around(f"generated-{match.model}", [(match.generated, match.generated_frame)])
+        run.frames.read_around(f"generated-{match.model}", [(match.generated, match.generated_frame)])
     for corpus in run.corpora:
         places = [(match.training, match.training_frame) for match in plain if corpora[match.model] == corpus]
-        run.frames._read_around(f"corpus-{corpus}", places)
+        run.frames.read_around(f"corpus-{corpus}", places)
 
     def film(pair: tuple[Match, str]) -> tuple[bytes, dict[str, Any]]:
         match, kind = pair

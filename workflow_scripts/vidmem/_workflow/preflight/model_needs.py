@@ -264,13 +264,13 @@ def setting_needs(config: Config, models: Mapping[str, Config], cache: Path) -> 
         if kind == "models" and model["unconditional"] and "prompt" in (call or {}):
             found = f"{model['pipeline']} takes prompts: it generates {model['unconditional']} samples from the empty prompt"
             rows.append(Need("Models", f"models.{name}.unconditional", "here", found))
-        rows += _input_needs(name, model, call or {}) if kind == "models" else []
+        rows += input_needs(name, model, call or {}) if kind == "models" else []
         folder = find_model(model["path"], model["revision"], cache)
         rows += _saved_needs(f"{kind}.{name}", model, folder)
     return rows
 
 
-def _input_needs(name: str, model: Config, call: Mapping[str, object]) -> list[Need]:
+def input_needs(name: str, model: Config, call: Mapping[str, object]) -> list[Need]:
     """What a model that starts from an image or a class lacks. Else it shows only after the samples are generated."""
     if "class_labels" in call and "prompt" not in call:
         found = "each prompt must be the number of a class, or a label under id2label in model_index.json"

@@ -89,7 +89,7 @@ class RunDisplay(logging.Handler):
         stages: rule -> stage, of the rules that do some work.
         screen_of: makes the screen.
         clock: seconds that never go back.
-        _words: gives what a rule does for the user. With it, no job is named.
+        activity_of: gives what a rule does for the user. With it, no job is named.
 
     Attributes:
         interrupted: whether the user stopped the run. Whatever fails from then on fails because of that, and is not shown.
@@ -99,12 +99,12 @@ class RunDisplay(logging.Handler):
 
     def __init__(
         self, before: logging.Handler, times: RunTimes, stages: Mapping[str, str], screen_of: ScreenMaker,
-        clock: Callable[[], float] = time.monotonic, _words: Callable[[str], str] | None = None,
+        clock: Callable[[], float] = time.monotonic, activity_of: Callable[[str], str] | None = None,
     ):  # fmt: skip
         super().__init__()
         self.interrupted, self.failed, self.held = False, set[str](), cast("list[str] | None", None)
         self._before, self._times, self._stages, self._clock = before, times, stages, clock
-        self._words, self._begun = _words, {""}
+        self._words, self._begun = activity_of, {""}
         self._screen = screen_of(self.view)
 
     def emit(self, record: logging.LogRecord) -> None:

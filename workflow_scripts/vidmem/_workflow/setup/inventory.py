@@ -71,7 +71,7 @@ def inventory(config: Config) -> list[str]:
 
 def _has_times(source: Config) -> bool:
     """Whether a list has starts and ends, by its first rows. Nothing is guessed of any other list."""
-    return any({SEGMENTS, ALREADY_CUT, WRONG_TIMES} & {*item._read_as} for item in islice(listed_items(source), TIMED))
+    return any({SEGMENTS, ALREADY_CUT, WRONG_TIMES} & {*item.read_as} for item in islice(listed_items(source), TIMED))
 
 
 def _path(path: str) -> str:
@@ -137,9 +137,9 @@ def _such_as(name: str, key: str = "") -> str:
 def _guesses(read: Sequence[Item], videos: Sequence[Item], caption: str) -> Iterator[str]:
     marked = defaultdict[str, list[Item]](list)
     for item in read:
-        for mark in item._read_as:
+        for mark in item.read_as:
             marked[mark].append(item)
-    if joined := [item for item in videos if {"frames", "arrays"} & {*item._read_as}]:
+    if joined := [item for item in videos if {"frames", "arrays"} & {*item.read_as}]:
         rates = " or ".join(f"{rate:g}" for rate in sorted({parse_part(item.place.part)[1] for item in joined}))
         yield f"{some(len(joined), 'video')} of single frames at {rates} Hz{_such_as(joined[0].name, 'sequences, frame_rate')}"
     if apart := marked[PHOTOGRAPHS]:
