@@ -20,7 +20,7 @@ import pandas as pd
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
 from vidmem._base.store import load_table
-from vidmem._calibrate.validation import expected_answers
+from vidmem._calibrate.control_plan import expected_answers
 from vidmem._extract.clip_features import load_features, motion_features
 from vidmem._metrics.motion import COSINES
 from vidmem._metrics.motion_rule import MotionRule

@@ -296,7 +296,7 @@ MOVED = {
     "scoring.region_controls": "_calibrate.region_controls",
     "scoring.scores": "_search.scores",
     "scoring.thresholds": "_calibrate.thresholds",
-    "scoring.validation": "_calibrate.validation",
+    "scoring.validation": "_calibrate.validation _calibrate.control_plan",
     "search._alignment": "_align.in_time",
     "search._copies": "_verify.copies",
     "search._every_frame": "_duplicates.compare.every_frame",

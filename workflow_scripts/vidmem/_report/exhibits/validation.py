@@ -9,10 +9,10 @@ import numpy as np
 import pandas as pd
 
 from ..._base.statistics import IntervalRule, precision_recall
-from ..._calibrate.control_plan import STAGED
+from ..._calibrate.control_plan import STAGED, expected_answers
 from ..._calibrate.region_controls import REGION_CONTROLS
 from ..._calibrate.thresholds import thresholds_of
-from ..._calibrate.validation import FILTERS, expected_answers, unrelated_control
+from ..._calibrate.validation import FILTERS, unrelated_control
 from ..._decide.baseline import unseen_clips
 from ..._metrics.motion_comparison import variants_of
 from ..._metrics.registry import METRICS
