@@ -1,4 +1,4 @@
-# configs/paper-image.yaml on data sets and random checkpoints of tests/small_data.py: the same keys, smaller numbers.
+# configs/paper-image.yaml on data sets and random checkpoints of tests/support/small_data.py: the same keys, smaller numbers.
 run: paper-image
 seed: 0
 device: auto

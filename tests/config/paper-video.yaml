@@ -1,4 +1,4 @@
-# configs/paper-video.yaml on data sets and random checkpoints of tests/small_data.py: the same keys, smaller numbers.
+# configs/paper-video.yaml on data sets and random checkpoints of tests/support/small_data.py: the same keys, smaller numbers.
 run: paper-video
 seed: 0
 device: auto

@@ -1,4 +1,4 @@
-# configs/video-dit.yaml on a data set and random checkpoints of tests/small_data.py: the same keys, smaller numbers.
+# configs/video-dit.yaml on a data set and random checkpoints of tests/support/small_data.py: the same keys, smaller numbers.
 run: video-dit
 seed: 0
 device: auto

@@ -1,4 +1,4 @@
-# configs/your-model.yaml on clips and a random checkpoint of tests/small_data.py: the same keys, smaller numbers.
+# configs/your-model.yaml on clips and a random checkpoint of tests/support/small_data.py: the same keys, smaller numbers.
 run: mine
 preset: standard
 coverage: whole

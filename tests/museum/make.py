@@ -1,6 +1,6 @@
 """Make the exhibits of a release: small finished runs, packed with the records and the dates that its own code left.
 
-    PYTHONPATH=tests:workflow_scripts python tests/museum/make.py COMMIT [KIND...]
+    PYTHONPATH=tests/support:workflow_scripts python tests/museum/make.py COMMIT [KIND...]
 
 Each kind is a folder beside this file. Without a kind, all are made.
 

@@ -23,7 +23,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.skipif(not PYTHON, reason="VIDMEM_LE
 
 def lerobot(folder, *words):
     environment = os.environ | {"HF_HUB_OFFLINE": "1", "HF_HOME": str(folder / "hub")}
-    command = [PYTHON, ROOT / "tests/lerobot_program.py", *words]
+    command = [PYTHON, ROOT / "tests/support/lerobot_program.py", *words]
     ended = subprocess.run(command, cwd=folder, env=environment, capture_output=True, text=True)
     assert ended.returncode == 0, ended.stderr[-3000:]
 

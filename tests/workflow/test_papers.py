@@ -40,7 +40,7 @@ LISTED = {
     "openvid": {("openvid", "member", "ok"): 6},
     "mine": {("clips", "member", "ok"): 3, ("clips", "heldout", "ok"): 2},
 }
-"""Of every corpus of the small configurations what tests/small_data.py made, by source, split and status."""
+"""Of every corpus of the small configurations what tests/support/small_data.py made, by source, split and status."""
 
 
 def read(path) -> dict:

@@ -1,6 +1,6 @@
 """Small programs for release 17c07a6: the calls of its README.
 
-17c07a6.json has the numbers that the release itself computes; see c2f3d33.py. Add tests to PYTHONPATH.
+17c07a6.json has the numbers that the release itself computes; see c2f3d33.py. Add tests/support to PYTHONPATH.
 """
 
 from __future__ import annotations

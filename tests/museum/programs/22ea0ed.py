@@ -1,6 +1,6 @@
 """Small programs for release 22ea0ed: the calls that it added.
 
-22ea0ed.json has the results that the release itself computes; see c2f3d33.py. Add tests to PYTHONPATH.
+22ea0ed.json has the results that the release itself computes; see c2f3d33.py. Add tests/support to PYTHONPATH.
 """
 
 from __future__ import annotations

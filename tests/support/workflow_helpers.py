@@ -19,7 +19,7 @@ from vidmem._config.paths import Origin, resolve_paths
 from vidmem._report.exhibits.catalogue import FIGURES, TABLES
 from vidmem._report.exhibits.run import Run
 
-ROOT = Path(__file__).resolve().parents[1]
+ROOT = Path(__file__).resolve().parents[2]
 SMOKE = ("--configfile", "tests/config/smoke.yaml")
 STAGES = {
     rule: path.stem for path in (ROOT / "rules").glob("*.smk") for rule in re.findall(r"^rule (\w+):", path.read_text(), re.M)

@@ -1,6 +1,6 @@
 """Small random checkpoints of published pipeline classes, saved to folders as the hub's repositories are.
 
-    python tests/checkpoints.py StableDiffusionPipeline /tmp/sd
+    python tests/support/checkpoints.py StableDiffusionPipeline /tmp/sd
 
 They have the components, the number formats, the compression ratios and the constraints of the published models, and no
 weights of them: what a test proves with one is that the pipeline is loaded, called and read as it should be.
@@ -304,7 +304,7 @@ def save_animate_diff_apart(folder: Path, adapter: Path) -> None:
 
 
 if __name__ == "__main__":
-    sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
+    sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "workflow_scripts"))
     save_checkpoint(sys.argv[1], Path(sys.argv[2]))
     frames, size = SHAPES[sys.argv[1]]
     print(json.dumps({"pipeline": sys.argv[1], "path": sys.argv[2], "frames": frames, "size": size}))

@@ -1,7 +1,7 @@
 """Names in the files that an audit leaves: columns of its tables, and keys of its JSON files.
 
-`python tests/stored_layouts.py FOLDER...` prints those of some audits together. tests/museum/files/names.json has those of one
-configuration, audited by every released state.
+`python tests/support/stored_layouts.py FOLDER...` prints those of some audits together. tests/museum/files/names.json
+has those of one configuration, audited by every released state.
 """
 
 from __future__ import annotations
