@@ -138,6 +138,7 @@ def test_only_families_and_former_modules_are_imported_by_name(root):
         "_models/families/saved_names",
         "_models/loading",
         "_compat/old_calls",
+        "_compat/old_cosines",
         "_compat/old_names",
         "_compat/wrong_models",
     }

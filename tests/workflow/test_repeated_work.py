@@ -6,6 +6,7 @@ import shutil
 import sqlite3
 from collections import Counter, defaultdict
 from contextlib import closing
+from functools import wraps
 from itertools import islice
 from pathlib import Path
 from types import SimpleNamespace
@@ -25,8 +26,8 @@ from vidmem._datasets import recording as recording_module
 from vidmem._datasets.item import Place
 from vidmem._datasets.places import part_text
 from vidmem._extract import indexing
+from vidmem._metrics.cofs import COFS
 from vidmem._pipeline import records
-from vidmem._search import motion_segments
 from vidmem._video import decode, video
 from vidmem._video.pictures import USUAL
 
@@ -62,7 +63,7 @@ def work(monkeypatch):
         recording_module.Recording._decoded,
         reading._read,
         indexing.load_encoder,
-        motion_segments.best_alignments,
+        COFS.encoder.aligner.align,
     )
 
     def counted_pictures(recording, numbers):
@@ -75,6 +76,7 @@ def work(monkeypatch):
         done.decoded[Path(items[0].place.file).name].add(0.0)
         return read(items, wanted)
 
+    @wraps(align)  # the cache keeps only what code of the library aligns
     def counted_alignments(*given):
         done.counts.update(aligned=len(found := align(*given)))
         return found
@@ -86,7 +88,7 @@ def work(monkeypatch):
     monkeypatch.setattr(recording_module.Recording, "_decoded", counted_pictures)
     monkeypatch.setattr(reading, "_read", counted_read)
     monkeypatch.setattr(indexing, "load_encoder", counted_encoder)
-    monkeypatch.setattr(motion_segments, "best_alignments", counted_alignments)
+    monkeypatch.setitem(vars(COFS.encoder.aligner), "align", counted_alignments)
     return done
 
 

@@ -7,8 +7,8 @@ from scipy.ndimage import gaussian_filter, uniform_filter
 
 from vidmem._align import in_time
 from vidmem._extract.clip_features import ClipFeatures
-from vidmem._metrics.cofs import THRESHOLD
-from vidmem._metrics.motion_rule import MotionRule, cofs_by_rule, cofs_rule
+from vidmem._metrics.cofs import COFS, THRESHOLD, cofs_by_rule
+from vidmem._metrics.motion_rule import MotionRule
 from vidmem._search.exact_motion import MotionMatch
 from vidmem._search.motion_segments import above_neighbours
 from vidmem._search.references import OpenReferences
@@ -52,7 +52,7 @@ def test_all_paths_at_once_compare_changes_as_one_path_after_another_does(stream
 
 
 def best_scores(queries, training):
-    rule, counts = cofs_rule(MotionRule()), np.cumsum([0, *map(len, training.values())])
+    rule, counts = COFS.rule_from(MotionRule()), np.cumsum([0, *map(len, training.values())])
     spans = {name: (0, int(first), int(end)) for name, first, end in zip(training, counts, counts[1:])}
     clips, rows = pd.DataFrame({"clip_id": [*training]}), pd.DataFrame(index=range(counts[-1]))
     references = OpenReferences(ClipFeatures(clips, spans, [np.concatenate([*training.values()])], rows, ""), [*training])

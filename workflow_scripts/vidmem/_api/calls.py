@@ -30,7 +30,7 @@ from .._datasets.listing import list_corpus
 from .._datasets.places import parse_part
 from .._datasets.samples import list_made, not_done_for_files
 from .._datasets.source_names import AUTO, CHOICES
-from .._metrics.cofs import THRESHOLD
+from .._metrics.registry import RECOMMENDED_MOTION
 from .._pipeline import steps
 from .._pipeline.files import sample_videos, settings_of, training_videos
 from .._pipeline.folder import RunFolder
@@ -50,7 +50,8 @@ CONTENT_THRESHOLD = 0.5
 
 
 def compare(
-    generated: Any, training: Any, *, content_threshold: float = CONTENT_THRESHOLD, motion_threshold: float = THRESHOLD,
+    generated: Any, training: Any, *, content_threshold: float = CONTENT_THRESHOLD,
+    motion_threshold: float = RECOMMENDED_MOTION.default_threshold,
     fps: float | None = None, descriptors: str | None = None, progress: bool = True, cache: Path | str | bool | None = None,
     weights: Path | str | None = None,
 ) -> Comparison:  # fmt: skip

@@ -29,7 +29,7 @@ COLUMNS = ["metric", "variant", "filter", "control", "first", "second", "cluster
 CLIPS = 200
 """Largest number of corpus clips that form unrelated pairs. From a larger corpus a seeded sample is drawn."""
 _ALIGNED = 64
-"""The same for COFS, which compares one pair at a time."""
+"""The same for a metric that aligns segments, which compares one pair at a time."""
 
 
 def sample_clips(clips: pd.DataFrame, seed: int) -> list[str]:
@@ -243,7 +243,7 @@ def _values_by_rule(pairs: pd.DataFrame, owner: dict[str, ClipFeatures], rule: M
 
 
 def _segment_values(pairs: pd.DataFrame, owner: dict[str, ClipFeatures], rule: MotionRule) -> pd.DataFrame:
-    """What _values_by_rule gives, by COFS and for the configured pairing. Unrelated pairs are those of _ALIGNED clips."""
+    """What _values_by_rule gives, by an aligner and for the configured pairing. Unrelated pairs are those of _ALIGNED clips."""
     unrelated = pairs["control"] == "unrelated-moving"
     few = sorted({*pairs.loc[unrelated, "first"], *pairs.loc[unrelated, "second"]}, key=partial(seed_of, "aligned"))[:_ALIGNED]
     pairs = pairs[~unrelated | (pairs["first"].isin(few) & pairs["second"].isin(few))]

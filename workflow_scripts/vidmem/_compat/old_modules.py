@@ -156,7 +156,7 @@ MOVED = {
     "features.descriptors": "_extract.descriptors",
     "features.flow": "_extract.flow",
     "features.looks": "_metrics.looks",
-    "features.metrics": "_metrics.registry",
+    "features.metrics": "_metrics.registry _metrics.record",
     "features.motion": "_metrics.motion",
     "features.motion_comparison": "_metrics.motion_comparison",
     "features.motion_rule": "_metrics.motion_rule",

@@ -2,6 +2,8 @@
 
 The cosines of the aligned flow fields are summed, and divided by the spread that chance gives this sum. Motion that stays the
 same for many frames therefore counts once. docs/reference/methods/motion.md derives the measure, which is ours.
+
+This file is written as a plugin would be. It uses only names of vidmem.extend, and ends in the record that other code reads.
 """
 
 from __future__ import annotations
@@ -9,19 +11,24 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from functools import cache, lru_cache
 from itertools import pairwise
-from typing import NamedTuple
 
 import numpy as np
 import scipy
 from numpy.lib.stride_tricks import as_strided
 from threadpoolctl import ThreadpoolController
 
-from .background import GRID, NUMBERS, on_grid
+from .background import GRID, on_grid
+from .flow_encoder import Alignment, FlowEncoder, SegmentAligner
 from .flow_measures import affine_fields
 from .motion import check_flows
+from .motion_rule import MotionRule
+from .record import Metric
 
+NUMBERS = 2 * GRID * GRID
+"""Length of the vector of one flow field."""
 CAMERA = 0.92
 """Share of a window's energy above which an affine field explains it: the rest is noise of the estimator, or parallax."""
 DAMPING = 0.5
@@ -49,6 +56,8 @@ HALF = 0.64
 THRESHOLD = 0.5
 CEILING = 2 * HALF
 """Evidence that a threshold never exceeds. A motion that truly recurs in the corpus would else hide its own copies."""
+USUAL_CHANCE = 0.5
+"""Mean evidence of a query's next best matches among unrelated videos, at most."""
 FEWEST_NEGATIVES = 5
 """Negatives from which a threshold is raised."""
 FEWEST_MATCHING = 3
@@ -66,23 +75,6 @@ AT_ONCE = 100_000
 """Products that are summed at once. They then stay in the processor's cache."""
 BLOCK = 8
 """Fields of a segment that one row of a matrix product slides along the reference. More waste products, fewer waste sums."""
-
-
-class Alignment(NamedTuple):
-    """The segment in which two clips move most alike.
-
-    Attributes:
-        score: -1..1.
-        first, second: its first field in the query and in the reference.
-        fields: its length, in fields of the query.
-        speed: fields of the reference for one field of the query.
-    """
-
-    score: float
-    first: int
-    second: int
-    fields: int
-    speed: float
 
 
 def without_camera(flows: np.ndarray) -> np.ndarray:
@@ -322,3 +314,53 @@ def raised_threshold(motion: np.ndarray) -> dict[str, float | str]:
     margin = SMALL_SET_MARGIN if len(motion) < ENOUGH_NEGATIVES else 0.0
     least = min(np.floor(100 * (motion.max() + margin) + 1) / 100, round(score_of(CEILING), 2))
     return {"least": float(least), "raised": f"{count} of {len(motion)} real videos move like a video of another source"}
+
+
+def cofs_by_rule(first: np.ndarray, second: np.ndarray, rule: MotionRule) -> Alignment | None:
+    """COFS of flows float [P, 2, h, w] and [Q, 2, h, w], unfiltered; None if a clip is still or shorter than a window."""
+    query = Query(compensated_fields(first))
+    reference = compensated_fields(second)
+    if min(len(first), len(second)) < rule.k:
+        return None
+    return best_alignments([query], reference, rule.pairing == "aligned")[0]
+
+
+def with_lenient_filter(rule: MotionRule) -> MotionRule:
+    """COFS subtracts the camera's motion, so a window is natural only if hardly anything else is left."""
+    natural = replace(rule.filter, affine=max(rule.filter.affine or 0, CAMERA), entropy=None, jumps_are_motion=True)
+    return replace(rule, filter=natural)
+
+
+COFS = Metric(
+    name="cofs",
+    kind="motion",
+    pair=cofs_by_rule,
+    search="windows",
+    label="COFS",
+    encoder=FlowEncoder(
+        name="compensated",
+        encode=compensated_fields,
+        aligner=SegmentAligner(
+            prepare=Query,
+            align=best_alignments,
+            max_fields=REACH,
+            evidence_of=evidence_of,
+            score_of=score_of,
+            usual_chance=USUAL_CHANCE,
+        ),
+        shown=without_camera,
+        removed="camera motion",
+    ),
+    adapt_rule=with_lenient_filter,
+    companion="wofs_k",  # it finds more of the short copies
+    default_threshold=THRESHOLD,
+    max_threshold=score_of(CEILING),
+    benchmark=(0, 47, 17),
+    raise_threshold=raised_threshold,
+    glossary=(
+        "Compensated OFS",
+        "Optical flow similarity after camera motion is removed. It covers a whole segment at any speed, "
+        "and is measured relative to chance. Long and varied motion scores highest.",
+    ),
+    caveat="Real motion copies are harder to find than edited ones; docs/reference/methods/motion.md says how many cofs finds.",
+)

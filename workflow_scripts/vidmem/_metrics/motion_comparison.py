@@ -24,12 +24,12 @@ def variants_of(section: Mapping) -> dict[str, str]:
     {'ofs_k': 'field max', 'wofs_k': 'whitened max'}
     """
     rule, metrics = MotionRule(cosine=section["cosine"]), searched_metrics("motion", section["metric"])
-    return {one.name: f"{'whitened' if one.whitened else one.adapt_rule(rule).cosine} {section['pairing']}" for one in metrics}
+    return {one.name: f"{'whitened' if one.whitened else one.rule_from(rule).cosine} {section['pairing']}" for one in metrics}
 
 
 def verdict_filter(section: Mapping) -> NaturalMotionFilter:
     """The filter of the metric of the verdict, from a section `motion` of the configuration."""
-    return metric_of(section.get("metric", OFS)).adapt_rule(MotionRule(filter=NaturalMotionFilter(**section["filter"]))).filter
+    return metric_of(section.get("metric", OFS)).rule_from(MotionRule(filter=NaturalMotionFilter(**section["filter"]))).filter
 
 
 def configured_rule(section: Mapping, backgrounds: Sequence[Path | str]) -> MotionRule | None:
@@ -80,7 +80,7 @@ class MotionComparison:
         Args:
             fold: part of the background that is left out; None for the whole background.
         """
-        rule = metric.adapt_rule(self.rule)
+        rule = metric.rule_from(self.rule)
         return replace(rule, cosine="whitened", weights=self.background.weights[fold]) if metric.whitened else rule
 
     def preset(self, metric: Metric, estimator: str) -> str:

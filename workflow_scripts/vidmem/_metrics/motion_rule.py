@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 
 import numpy as np
 
+from .._compat.old_cosines import encoder_of_cosine
 from ..errors import VidmemError
 from .background import whitened_fields
-from .cofs import CAMERA, Alignment, Query, best_alignments, compensated_fields
+from .flow_encoder import FlowEncoder, SegmentAligner
 from .motion import ALL_PIXELS, COSINES, PAIRINGS, VIEWS, normalise_flows, window_scores
 from .natural_motion import NaturalMotionFilter
 
@@ -20,12 +21,12 @@ class MotionRule:
 
     Attributes:
         k: frame pairs in a window, at least 1.
-        cosine: cosine of two flow fields, see normalise_flows; or 'whitened', see whitened_fields; or 'compensated', that
-            of COFS, whose windows only find the candidates.
+        cosine: cosine of two flow fields: one of normalise_flows, 'whitened', or the name of `encoder`.
         pairing: which pairs of windows count, 'max' or 'aligned'; see best_window.
         filter: which windows are natural and therefore cannot support a verdict.
-        views: further ways in which a query clip is looked up, keys of VIEWS.
-        weights: for the cosine 'whitened', the factor of every frequency; see Background.weights.
+        views: further ways in which a query clip is searched: 'mirrored', 'cropped'.
+        weights: for the cosine 'whitened', the factor of every spatial frequency, fitted on the corpus.
+        encoder: the metric's own way to compare flows, which Metric.rule_from sets.
 
     Raises:
         VidmemError: k below 1, an unknown cosine, pairing or view, or a cosine 'whitened' without weights.
@@ -37,12 +38,14 @@ class MotionRule:
     filter: NaturalMotionFilter = field(default_factory=NaturalMotionFilter)
     views: tuple[str, ...] = ()
     weights: np.ndarray | None = field(default=None, compare=False, repr=False)
+    encoder: FlowEncoder | None = field(default=None, repr=False)
 
     def __post_init__(self) -> None:
+        object.__setattr__(self, "encoder", self.encoder or encoder_of_cosine(self.cosine))
         if self.k < 1:
             raise VidmemError("k >= 1", self.k, "MotionRule")
         for name, given, known in (
-            ("cosine", self.cosine, (*COSINES, ALL_PIXELS, "whitened", "compensated")),
+            ("cosine", self.cosine, (self.encoder.name,) if self.encoder else (*COSINES, ALL_PIXELS, "whitened")),
             ("pairing", self.pairing, PAIRINGS),
             *(("view", view, tuple(VIEWS)) for view in self.views),
         ):
@@ -65,17 +68,30 @@ class MotionRule:
         """Flows as vectors whose inner product is their cosine by this rule: float [P, 2, h, w] to float32 [P, d]."""
         if self.weights is not None:
             return whitened_fields(flows, self.weights)
-        return compensated_fields(flows) if self.aligns_segments else normalise_flows(flows, self.cosine)
+        if self.encoder is None:
+            return normalise_flows(flows, self.cosine)
+        vectors = np.asarray(self.encoder.encode(flows), np.float32)
+        where = f"flow encoder {self.encoder.name}"
+        if vectors.ndim != 2 or len(vectors) != len(flows):
+            raise VidmemError(f"one vector for each flow field, [{len(flows)}, d]", vectors.shape, where)
+        if not np.isfinite(vectors).all():
+            raise VidmemError("finite vectors", "NaN or infinity", where, "return zeros for a field without motion")
+        return vectors
+
+    @property
+    def aligner(self) -> SegmentAligner | None:
+        """What aligns whole segments; None if the best window gives the score."""
+        return self.encoder.aligner if self.encoder else None
 
     @property
     def aligns_segments(self) -> bool:
-        """Whether whole segments are aligned, at any speed and without the camera's motion."""
-        return self.cosine == "compensated"
+        """Whether whole segments are aligned, so that a match has a length and a speed."""
+        return self.aligner is not None
 
     @property
     def pools_flows(self) -> bool:
-        """Whether `fields` brings flows to the grid of the background itself."""
-        return self.aligns_segments or self.weights is not None
+        """Whether `fields` brings flows to GRID x GRID cells itself."""
+        return self.encoder is not None or self.weights is not None
 
     def seen(self, flows: np.ndarray) -> dict[str, np.ndarray]:
         """The flows of a query clip as they are looked up, by view: as they are (''), and in the views of the rule."""
@@ -83,7 +99,7 @@ class MotionRule:
 
     @property
     def features(self) -> str:
-        """Kind of the features that references are compared by, a key of vidmem._base.shards.LISTED."""
+        """Kind of the features that references are compared by: 'motion' for flows, or 'pooled'."""
         return "motion" if self.weights is None else "pooled"
 
     @property
@@ -104,15 +120,3 @@ def ofs_by_rule(first: np.ndarray, second: np.ndarray, rule: MotionRule) -> np.n
     if np.shape(first)[2:] != np.shape(second)[2:]:
         raise VidmemError("flows on one grid", (np.shape(first), np.shape(second)), "ofs_by_rule")
     return window_scores(rule.fields(first) @ rule.fields(second).T, rule.k)
-
-
-def cofs_by_rule(first: np.ndarray, second: np.ndarray, rule: MotionRule) -> Alignment | None:
-    """COFS of flows float [P, 2, h, w] and [Q, 2, h, w], unfiltered; None if a clip is still or shorter than a window."""
-    query, reference = Query(compensated_fields(first)), compensated_fields(second)
-    return best_alignments([query], reference, rule.pairing == "aligned")[0] if min(len(first), len(second)) >= rule.k else None
-
-
-def cofs_rule(rule: MotionRule) -> MotionRule:
-    """COFS subtracts the camera's motion, so a window is natural only if hardly anything else is left."""
-    natural = replace(rule.filter, affine=max(rule.filter.affine or 0, CAMERA), entropy=None, jumps_are_motion=True)
-    return replace(rule, cosine="compensated", filter=natural)

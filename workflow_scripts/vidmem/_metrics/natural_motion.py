@@ -29,6 +29,8 @@ class NaturalMotionFilter:
             at the window of one side alone.
         static_magnitude: a window is natural, for the reason 'static', if the mean magnitude of its motion is below this share
             of the frame's diagonal.
+        jumps_are_motion: whether a window with a repeated frame and a jump is exempt from `static`. Footage moves like that
+            if it is read at a higher frame rate than it has.
 
     Raises:
         VidmemError: an unknown value of `sides`.

@@ -85,7 +85,7 @@ def why_left_out(counts: Sequence[int] | np.ndarray, features: FlowFeatures, rul
 class MotionMatch:
     """The best pair of windows of two clips, and its score. The score is None if no pair of windows can support a verdict.
 
-    `view` says how the query clip was seen, '' for as it is. A match by COFS states the length and the speed of its
+    `view` says how the query clip was seen, '' for as it is. An aligned match states the length and the speed of its
     segment; see Alignment.
     """
 

@@ -11,7 +11,6 @@ import numpy as np
 import pandas as pd
 
 from .._extract.clip_features import ClipFeatures, clip_blocks, motion_features
-from .._metrics.cofs import REACH
 from .._metrics.content import FrameMatch, FrameMatches, check_descriptors
 from .._metrics.motion import pool_flows
 from .._metrics.motion_rule import MotionRule
@@ -131,13 +130,16 @@ _PIECE = 4096
 
 
 def _pieces(features: ClipFeatures, clip_id: str, rule: MotionRule) -> Iterator[tuple[int, ClipFeatures]]:
-    """First frame pair and features of each piece of a clip. Every window, and every segment of COFS, lies in one piece."""
+    """First frame pair and features of each piece of a clip. Every window, and every aligned segment, lies in one piece."""
     _, begin, end = features.spans.get(clip_id, (0, 0, 0))
     if end - begin <= _PIECE or rule.pairing == "aligned":  # which counts from the first frame pair
         yield 0, features
         return
     for first in range(0, end - begin - rule.k + 1, _PIECE):
-        yield first, features.cut([(clip_id, first, first + _PIECE + (REACH if rule.aligns_segments else rule.k - 1))])
+        yield (
+            first,
+            features.cut([(clip_id, first, first + _PIECE + (rule.aligner.max_fields if rule.aligner else rule.k - 1))]),
+        )
 
 
 def scan_shard(

@@ -171,7 +171,7 @@ def _best_view(views: dict[str, np.ndarray], rule: MotionRule, allowed: np.ndarr
 
 
 def _best_segment(query: MotionBlock, reference: MotionBlock, rule: MotionRule, sides: str | None) -> tuple[WindowMatch, str]:
-    """What _best_view gives, by COFS. `query` has one clip in all its views."""
+    """What _best_view gives, by aligned segments. `query` has one clip in all its views."""
     matches = Aligner(query, rule, sides).matches([*range(len(query.views))], reference)
     best = max(matches, key=lambda match: (match.score is not None, match.score or 0))
     return WindowMatch(best.score, best.query_pair, best.reference_pair), best.view

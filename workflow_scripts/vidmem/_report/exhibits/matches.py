@@ -13,7 +13,6 @@ from ..._datasets.clip_frames import Frames
 from ..._extract.clip_features import ClipFeatures
 from ..._extract.flow import colour_flow
 from ..._metrics.background import without_background
-from ..._metrics.cofs import without_camera
 from ..._metrics.motion import CROPPED, VIEWS
 from ..._metrics.motion_rule import MotionRule
 from ..._metrics.registry import metric_of
@@ -171,7 +170,7 @@ def motion_row(
         clip = PICTURES[pair.view](clip)
     own = real, flows[training].of(pair.training)[pair.training_frame - other :]
     return {
-        "metric": metric, "view": pair.view, "compensated": rule.aligns_segments,
+        "metric": metric, "view": pair.view, "removed": rule.encoder and rule.encoder.removed,
         "training": motion_window(*own, other, rule),
         "generated": motion_window(clip, moving, first, rule),
         **words_of(pair, about["label"]),
@@ -190,8 +189,8 @@ def motion_window(frames: np.ndarray, flows: np.ndarray, first: int, rule: Motio
     fields = [np.asarray(flows[first : first + rule.k], np.float32)]
     if rule.weights is not None:
         fields.append(without_background(fields[0], rule.weights))
-    elif rule.aligns_segments:
-        fields.append(without_camera(fields[0]))
+    elif rule.encoder and rule.encoder.shown:
+        fields.append(rule.encoder.shown(fields[0]))
     colours = zip(*([fit_frames(colour_flow(one)[None], (SIDE, SIDE), "stretch")[0] for one in kind] for kind in fields))
     return [(pictures[first + place], pictures[first + place + 1], *tiles) for place, tiles in enumerate(colours)]
 
@@ -209,7 +208,7 @@ def motion_panel(rows: Sequence[dict], k: int) -> plt.Figure:
             return empty_figure(title, "no video has a window that qualifies for a motion verdict")
         pictures = [above_each_other(*(_pair_row(row[side]) for side in ("training", "generated"))) for row in rows]
         figure = picture_grid(pictures, [_motion_words(row) for row in rows], 1, 8.0, ("training", "generated"))
-        removed = "camera motion" if rows[0].get("compensated") else "common motion"
+        removed = rows[0].get("removed") or "common motion"
         whitened = f"; beside it the flow without {removed}" if len(rows[0]["training"][0]) > 3 else ""
         figure.suptitle(f"{title}\n(hue: direction, saturation: speed{whitened})", fontsize=9.5)
         return figure

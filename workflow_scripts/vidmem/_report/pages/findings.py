@@ -8,7 +8,7 @@ from typing import Any
 import pandas as pd
 
 from ..._base.text import percent
-from ..._metrics.registry import COFS, KINDS, WOFS, metric_of
+from ..._metrics.registry import KINDS, metric_of
 from ..exhibits.calibration import CONFIGURED
 from ..exhibits.detection import steps_read
 from ..rate_tables import HELD_OUT
@@ -170,11 +170,7 @@ def calibrated(table: pd.DataFrame, shares: pd.DataFrame, metrics: Mapping[str, 
 
 def _on_transfers(rows: pd.DataFrame, metric: str) -> list[str]:
     """What a motion metric finds of real copies of motion, and what the metric beside it finds of the edited ones."""
-    harder = "Real motion copies are harder to find than edited ones"
-    if metric not in (COFS, WOFS):
-        return [f"{harder}, and {metric} has many false positives: try {COFS}."]
-    said = [f"{harder}; docs/reference/methods/motion.md says how many {metric} finds."]
-    said += [] if metric == COFS else [f"motion: {{metric: {COFS}}} finds more of them."]
+    said = [metric_of(metric).caveat]
     beside = rows[(rows["metric"] == metric_of(metric).companion) & rows["recall"].notna()]
     said += [f"{name}, not used for the verdict, has a recall of {percent(recall)} on the edited copies of {corpus}."
              for name, recall, corpus in beside[["metric", "recall", "corpus"]].to_numpy()]  # fmt: skip

@@ -16,7 +16,7 @@ from ..._base.clip_table import usable
 from ..._base.identity import video_of
 from ..._datasets.recording import Recording
 from ..._decide.review import contents_of
-from ..._metrics.registry import KINDS, WOFS, aligning_metrics, metric_of
+from ..._metrics.registry import KINDS, WOFS, metric_of
 from ..._verify.grades import DECIDED
 from ...errors import ClipError, VidmemError
 from ..exhibits.run import Run
@@ -124,7 +124,7 @@ def in_review_order(rows: Sequence[Row]) -> list[tuple[Row, str, Row]]:
 
 def shown_pairs(run: Run, pairs: Sequence[tuple[Row, str, Row]]) -> Iterator[Shown]:
     """What the viewer plays of some pairs. A match gets the key `other`: id and score of the next training clip."""
-    aligns = run.settings["motion"]["metric"] in aligning_metrics()
+    encoder = metric_of(run.settings["motion"]["metric"]).encoder
 
     @cache
     def searched(model: str, kind: str) -> pd.DataFrame:
@@ -135,7 +135,7 @@ def shown_pairs(run: Run, pairs: Sequence[tuple[Row, str, Row]]) -> Iterator[Sho
         video, flows = run.frames.recordings(name, [clip_id])[clip_id], None
         if with_flow and clip_id in (features := run.features(name, "motion", [clip_id])).spans:
             flows = np.asarray(features.of(clip_id))
-        return Side(video, start_s, speed, flows, aligns)
+        return Side(video, start_s, speed, flows, encoder if with_flow else None)
 
     starts = {row.clip_id: row.start_s for row in run.table("clips", usecols=["clip_id", "start_s"]).itertuples()}
     for row, kind, match in (pair for pair in pairs if "span" in pair[2]):

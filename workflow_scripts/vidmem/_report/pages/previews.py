@@ -6,6 +6,7 @@ import io
 import math
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
+from functools import partial
 from typing import Any, NamedTuple
 
 import cv2
@@ -17,7 +18,7 @@ from ..._base.logs import progress
 from ..._base.machine.devices import in_order
 from ..._datasets.recording import Recording
 from ..._extract.flow import colour_flow
-from ..._metrics.cofs import without_camera
+from ..._metrics.flow_encoder import FlowEncoder, encoder_key
 from ...errors import ClipError, VidmemError
 from .playable_clips import flickers, write_mp4
 
@@ -45,14 +46,14 @@ class Side(NamedTuple):
         start_s: second of its file at which the match begins; 0 for an image.
         speed: its seconds in one second of the pair; negative where it runs backwards, 0 for a single frame.
         flows: its optical flow, float [P, 2, g, g]; None where that is not shown.
-        compensated: whether the flow is shown without the camera's motion.
+        encoder: that of the motion metric, which may show only a part of the flow.
     """
 
     video: Recording
     start_s: float
     speed: float = 1.0
     flows: np.ndarray | None = None
-    compensated: bool = False
+    encoder: FlowEncoder | None = None
 
     def frame_at(self, passed_s: float) -> int:
         """Number of the frame that it shows so long after the match began."""
@@ -80,7 +81,11 @@ def previews(pairs: Iterable[Shown], count: int, address: Address, room: int, th
 
     def made(pair: Shown) -> tuple[Shown, Any]:
         try:
-            key = [(side.video.key, *side[1:]) for side in pair.sides], pair[2:], share // 10_000
+            sides = [
+                (side.video.key, side.start_s, side.speed, side.flows, partial(encoder_key, side.encoder))
+                for side in pair.sides
+            ]
+            key = sides, pair[2:], share // 10_000
             return pair, Entry(*key, "preview", are_frames=True).get(lambda: _media(pair, share))
         except (ClipError, VidmemError) as error:
             return pair, getattr(error, "reason", str(error))
@@ -135,7 +140,7 @@ def _preview(side: Side, span: range, frames: Sequence[np.ndarray], pixels: int)
     found = _encoded(np.stack([cv2.resize(frame, size, interpolation=method) for frame in frames]), video.fps)
     if side.flows is not None and len(side.flows):
         flows = side.flows.take(range(span.start - 1, span.stop + 1), 0, mode="clip").astype(np.float32)
-        flows = without_camera(flows) if side.compensated else flows
+        flows = side.encoder.shown(flows) if side.encoder and side.encoder.shown else flows
         means = (flows[:-2] + flows[1:-1] + flows[2:]) / 3  # a single field is blank at a repeated frame
         found["flow"] = _encoded(_tinted([*map(video.fitted, frames)], means, pixels // 2), video.fps)
     return found | {"first_s": video.start_s + span.start / (video.fps or 1), "frames": len(span), "fps": video.fps}

@@ -20,7 +20,7 @@ from ..._calibrate.labels import label_rows_of
 from ..._datasets.clip_frames import Frames
 from ..._datasets.samples import file_of
 from ..._decide.dismissed import Dismissed, is_dismissed
-from ..._metrics.registry import KINDS
+from ..._metrics.registry import KINDS, METRICS
 from ..exhibits.best_matches import Match, playing_frames, shown_frames
 from ..exhibits.run import Run
 from ..notes import notes_on
@@ -232,4 +232,5 @@ def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> s
     environment.filters["counted"] = lambda prompted: "prompts" if prompted else "samples"
     environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))
     environment.globals["browser_trials"] = _trials_for_viewer
+    environment.globals["registered_metrics"] = METRICS.values()
     return environment.get_template(template).render(parts) + "\n"
