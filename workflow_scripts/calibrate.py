@@ -10,8 +10,9 @@ from vidmem._datasets.clip_frames import Frames
 from vidmem._extract.clip_features import listed_features
 from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._pipeline import calibrate as step
-from vidmem._pipeline.files import section_of, start_job, stated_footage
+from vidmem._pipeline.files import stated_footage
 from vidmem._pipeline.records import Calibration, Corpus, Negatives, Queries, Settings
+from vidmem._pipeline.settings import section_of, start_job
 from vidmem._search.references import ReferenceShards
 
 

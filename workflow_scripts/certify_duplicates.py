@@ -4,7 +4,8 @@ from typing import Any
 
 from vidmem._base.store import save_json
 from vidmem._pipeline.duplicates import index_recall
-from vidmem._pipeline.files import listed_corpus, start_job
+from vidmem._pipeline.files import listed_corpus
+from vidmem._pipeline.settings import start_job
 from vidmem._search.faiss_index import open_for_search
 from vidmem._search.through_index import CertifiedIndex
 

@@ -6,7 +6,7 @@ from vidmem._base.store import save_table
 from vidmem._calibrate.negatives import seconds_of
 from vidmem._extract.clip_features import listed_clips
 from vidmem._pipeline.calibrate import excerpts_of
-from vidmem._pipeline.files import start_job
+from vidmem._pipeline.settings import start_job
 
 if "snakemake" in globals():
     snakemake: Any

@@ -8,8 +8,9 @@ from vidmem._base.logs import progress
 from vidmem._base.store import load_table
 from vidmem._datasets.recording import Recording
 from vidmem._extract.clip_features import frame_rows
-from vidmem._pipeline.files import extract_shard, start_job
+from vidmem._pipeline.files import extract_shard
 from vidmem._pipeline.records import Video
+from vidmem._pipeline.settings import start_job
 
 
 def stored_videos(clips: str, frames: str | None) -> Iterator[Video]:

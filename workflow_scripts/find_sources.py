@@ -3,7 +3,8 @@
 from typing import Any
 
 from vidmem._base.store import save_table
-from vidmem._pipeline.files import listed_corpus, start_job
+from vidmem._pipeline.files import listed_corpus
+from vidmem._pipeline.settings import start_job
 from vidmem._pipeline.sources import find_sources
 
 if "snakemake" in globals():

@@ -3,8 +3,10 @@
 from pathlib import Path
 
 from vidmem._datasets.kept_listing import KeptListing
-from vidmem._pipeline.files import extract_shard, start_job, training_videos
+from vidmem._pipeline.files import extract_shard
+from vidmem._pipeline.listed_videos import training_videos
 from vidmem._pipeline.records import Settings
+from vidmem._pipeline.settings import start_job
 
 
 def read_corpus(corpus: dict, name: str, listing: KeptListing, shard: int, frames=None, clips=None, settings=None, **features):

@@ -6,8 +6,10 @@ from vidmem._base.identity import shard_of
 from vidmem._base.logs import LOGGER
 from vidmem._datasets.samples import list_made, stray_files, with_targets
 from vidmem._extract.clip_features import listed_clips
-from vidmem._pipeline.files import extract_shard, sample_videos, start_job
+from vidmem._pipeline.files import extract_shard
+from vidmem._pipeline.listed_videos import sample_videos
 from vidmem._pipeline.records import Settings
+from vidmem._pipeline.settings import start_job
 
 
 def read_generated(corpus: str, model: str, spec: dict, shard: int, shards: int, output, settings=None) -> None:

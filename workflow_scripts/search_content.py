@@ -9,8 +9,9 @@ from vidmem._base.store import hash_text, save_table
 from vidmem._datasets.clip_frames import Frames
 from vidmem._extract.clip_features import load_queries
 from vidmem._pipeline import search as step
-from vidmem._pipeline.files import section_of, start_job, stated_footage
+from vidmem._pipeline.files import stated_footage
 from vidmem._pipeline.records import Corpus, GivenFrames, Queries, Search, Settings
+from vidmem._pipeline.settings import section_of, start_job
 from vidmem._search.references import ReferenceShards, ScanState
 from vidmem._search.through_index import CertifiedIndex
 

@@ -8,8 +8,8 @@ from vidmem._calibrate.negatives import narrowed
 from vidmem._extract.clip_features import load_queries
 from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._pipeline import search as step
-from vidmem._pipeline.files import section_of, start_job
 from vidmem._pipeline.records import Corpus, GivenFrames, Queries, Search, Settings
+from vidmem._pipeline.settings import section_of, start_job
 from vidmem._search.references import ReferenceShards, ScanState
 from vidmem._search.through_index import CertifiedIndex
 

@@ -10,8 +10,8 @@ from vidmem._calibrate.sources import Sources
 from vidmem._datasets.clip_frames import Frames
 from vidmem._extract.clip_features import load_queries
 from vidmem._pipeline.calibrate import excerpts_of, search_negatives
-from vidmem._pipeline.files import start_job
 from vidmem._pipeline.records import Corpus, Matches, Queries
+from vidmem._pipeline.settings import start_job
 from vidmem._pipeline.verify import verify
 from vidmem._search.references import ReferenceShards
 

@@ -28,7 +28,7 @@ def check_duplicates(dag):
         if not audit.models and due & {"write_verdict", "write_content", "write_thresholds"}:
             raise VidmemError("a model to audit", "none", "config key models", "without one, ask for duplicates or split")
         if "split" in due:
-            from vidmem._pipeline.duplicate_files import split_folder
+            from vidmem._pipeline.split_files import split_folder
 
             split_folder(config)
     except VidmemError as error:

@@ -15,7 +15,7 @@ from vidmem._datasets.recording import Recording
 from vidmem._datasets.source_column import column_values
 from vidmem._duplicates.examples.deletable import verdicts
 from vidmem._duplicates.examples.examples import UNTIMED, Examples
-from vidmem._pipeline.duplicate_files import audit_command
+from vidmem._pipeline.split_files import audit_command
 from vidmem._workflow.setup.duplicate_settings import settings_of_sides
 from vidmem._workflow.setup.folder_audit import completed_config
 from vidmem._workflow.setup.inventory import inventory

@@ -22,7 +22,7 @@ from vidmem._extract import indexing, plain_pictures
 from vidmem._extract.descriptors import PRESETS, describer
 from vidmem._pipeline import calibrate, search
 from vidmem._pipeline.extract import extract
-from vidmem._pipeline.files import training_videos
+from vidmem._pipeline.listed_videos import training_videos
 from vidmem._pipeline.records import Settings, Video
 from vidmem._search.refining import LazyFrames
 from vidmem._video import video

@@ -32,8 +32,9 @@ from .._datasets.samples import list_made, not_done_for_files
 from .._datasets.source_names import AUTO, CHOICES
 from .._metrics.registry import RECOMMENDED_MOTION
 from .._pipeline import steps
-from .._pipeline.files import sample_videos, settings_of, training_videos
 from .._pipeline.folder import RunFolder
+from .._pipeline.listed_videos import sample_videos, training_videos
+from .._pipeline.settings import settings_of
 from .._report.match_rows import matches_table
 from .._report.statement import save_verdict
 from .._weights.fetch import user_weights

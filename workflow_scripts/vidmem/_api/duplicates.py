@@ -18,10 +18,11 @@ from .._config.audit import Audit
 from .._datasets.source_names import AUTO
 from .._duplicates.answer import TRAINING
 from .._duplicates.kept_files import FILES
-from .._pipeline.duplicate_files import SPLIT_FILES, save_duplicates, save_split, split_folder
+from .._pipeline.duplicate_files import save_duplicates
 from .._pipeline.duplicates import pairs_of_part
 from .._pipeline.files import extract_shard, stated_footage
 from .._pipeline.records import Corpus
+from .._pipeline.split_files import SPLIT_FILES, save_split, split_folder
 from .._search.references import ReferenceShards
 from .._workflow.setup.duplicate_settings import settings_of_sides
 from .._workflow.setup.folder_audit import completed_config

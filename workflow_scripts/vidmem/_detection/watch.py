@@ -35,11 +35,11 @@ from .._models.generation.adapter import out_of_memory
 from .._models.generation.memory import check_decoder, free_memory
 from .._models.generation.output import as_frames
 from .._pipeline.calibrate import search_negatives
+from .._pipeline.decide import decide_on
 from .._pipeline.extract import extract
-from .._pipeline.files import training_videos
+from .._pipeline.listed_videos import training_videos
 from .._pipeline.records import Calibration, Corpus, Queries, Settings, Video
 from .._pipeline.search import search
-from .._pipeline.steps import decide_on
 from .._pipeline.verify import verify
 from .._search.references import OpenReferences
 from .._verify.grades import LEFT_OUT

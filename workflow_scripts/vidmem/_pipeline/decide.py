@@ -15,6 +15,7 @@ from .._decide.samples import Opinion, Searched, sample_findings
 from .._decide.table import FROM_HELD_OUT, FROM_TRAINING, counted_rows, findings_from, pairs_of_scores
 from .._metrics.registry import CONTINUATION, KINDS, OWN, REGIONS
 from .._verify.grades import HELD_OUT, SAMPLE, verification_table
+from .records import Matches
 
 FINDINGS = "findings.parquet"
 
@@ -110,3 +111,19 @@ def with_given_frames(
         values = findings.loc[rows, "sample"].map(with_target.set_index("clip_id")["value"])
         findings.loc[rows, "continuation"] = values.astype(float)
     return findings
+
+
+def decide_on(matches: Matches, sources: pd.DataFrame, kind: str, metric: str, threshold: float) -> pd.DataFrame:
+    """The finding on each query of one search by one kind, for callers without a run. `sources` is the searched clip table."""
+    is_content = kind == "content"
+    searched = Searched(
+        kind=kind,
+        metric=metric,
+        threshold=threshold,
+        samples=matches.queries.clips,
+        sources=sources,
+        matches=matches.table(kind),
+        segments=matches.segments if is_content else None,
+        verification=matches.verification if is_content and matches.verification is not None else verification_table(),
+    )
+    return counted_rows(sample_findings(searched), kind)

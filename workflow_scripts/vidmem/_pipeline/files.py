@@ -1,111 +1,34 @@
-"""Between the steps and the files of a run: settings from a configuration, videos from listings, and shards of features."""
+"""Save extracted features as the shards of a run, and open shards for a search."""
 
 from __future__ import annotations
 
-import os
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from contextlib import nullcontext
-from dataclasses import fields, replace
+from dataclasses import fields
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-import cv2
 import numpy as np
 import pandas as pd
 
 from .._base.clip_table import GUIDANCE_COLUMNS
-from .._base.logs import progress, start_logging
-from .._base.machine.devices import device_of_job
 from .._base.shards import LISTED
 from .._base.store import ArrayWriter, save_table, stacked
-from .._config.audit import FLOW_FOLLOWS, LISTED_SHARDS, Audit
-from .._config.schema import LONGEST_VIDEO_S
+from .._config.audit import LISTED_SHARDS
 from .._datasets.clip_frames import Frames
-from .._datasets.item import Item
-from .._datasets.reading import read_clips, wanted_of
 from .._datasets.recording import Recording, Recordings
-from .._datasets.samples import Targeted, read_made, wanted_of_model
 from .._extract.clip_features import open_features
-from .._extract.indexing import Describer, save_indexed
+from .._extract.indexing import save_indexed
 from .._metrics.background import GRID, NUMBERS, pooled_fields
 from .._metrics.flow_measures import FlowFeatures
 from .._metrics.registry import KINDS
 from .._search.references import ReferenceShards
 from .extract import Extracted, extract, flow_mark
-from .records import Calibration, Corpus, Flow, Queries, Search, Settings, Video
+from .records import Corpus, Queries, Settings, Video
 
 if TYPE_CHECKING:
     from .._search.through_index import CertifiedIndex
-
-
-def section_of(record: Any, keys: Mapping[str, Any]) -> Any:
-    """A section of the configuration as a Flow, a Search or a Calibration."""
-    return record(**{name: keys[name] for name in record._fields if name in keys})
-
-
-def settings_of(
-    audit: Audit, name: str, weights: Path | str = "", flow_weights: Sequence[str] = (), threads: int = 1, device: str = "cpu"
-) -> Settings:
-    """The settings of an audit for one of its sets, such as 'corpus-films'; see Describer for the other arguments."""
-    config, corpus = audit.config, audit.config["corpora"][audit.corpus_of(name)]
-    fits = [source["fit"] for source in corpus["sources"]]
-    return Settings(
-        whole=audit.corpus_of(name) in audit.whole,
-        frames=corpus["frames"],
-        size=tuple(corpus["size"]),
-        fit=max(fits, key=fits.count),
-        longest_s=float(config.get("longest_video_s", LONGEST_VIDEO_S)),
-        describe=Describer(audit.preset_of(name), weights, threads, device, config["descriptors"]["batch"]),
-        flow=section_of(Flow, config["flow"]),
-        flow_weights=Path(flow_weights[0]) if flow_weights else None,
-        search=section_of(Search, config["search"]),
-        calibration=section_of(Calibration, config["calibration"]),
-        metrics={kind: config[kind]["metric"] for kind in audit.kinds},
-        thresholds={kind: config[kind]["threshold"] for kind in audit.kinds},
-        seed=config["seed"],
-        device=device,
-        threads=threads,
-        shards=config["shards"] if name.startswith("corpus-") else config["sample_shards"],
-    )
-
-
-def start_job(job: Any) -> Settings:
-    """Start the log of a job, given the object `snakemake` of its script, and return the settings for its set."""
-    start_logging(job.log[0], job.scriptdir, job.params)
-    # Only flow gains by more. Else the threads of OpenCV would spin while the network needs the cores.
-    cv2.setNumThreads(job.threads if job.output.get("flows") else 1)
-    role = "generated" if job.wildcards.get("model") else "corpus"
-    name = (
-        job.wildcards.get("set") or f"{role}-{job.wildcards.get('model') or job.wildcards.get('corpus') or job.params.corpus}"
-    )
-    weights, device = job.input.get("weights") or "", device_of_job(job.config["device"], job.resources.get("gpu", 0))
-    settings = settings_of(Audit(job.config), name, weights, job.input.get("flow_weights", ()), job.threads, device)
-    search = section_of(Search, job.params.get("search", {}))  # a rule may keep it off the GPU
-    return replace(settings, search=search, flow_follows=settings.whole and FLOW_FOLLOWS in os.environ)
-
-
-def training_videos(corpus: dict, name: str, work: Sequence[tuple[dict, Item]], whole: bool) -> Iterator[Video]:
-    """The listed items of a corpus; see read_clips."""
-    if whole:
-        for source, item in work:
-            yield Video(partial(_row, read_clips, corpus, name, (source, item)), (item, wanted_of(corpus, source)))
-    else:
-        yield from (Video(*clip) for clip in progress(read_clips(corpus, name, work), f"read {name}", len(work), "video"))
-
-
-def sample_videos(name: str, model: dict, work: Sequence[Targeted], whole: bool) -> Iterator[Video]:
-    """The listed samples of a model; see read_made."""
-    if whole:
-        for one in work:
-            yield Video(partial(_row, read_made, name, model, one), (one[0].item, wanted_of_model(model)), is_sample=True)
-    else:
-        yield from (Video(*clip) for clip in progress(read_made(name, model, work), f"read {name}", len(work), "sample"))
-
-
-def _row(read: Callable[..., Iterator[tuple[dict, np.ndarray]]], *arguments: Any) -> dict:
-    """The row that read_clips or read_made gives for one item, which is the last of their arguments."""
-    return next(read(*arguments[:-1], arguments[-1:], with_frames=False))[0]
 
 
 def stated_footage(references: ReferenceShards) -> Recordings:

@@ -9,13 +9,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-import pandas as pd
-
 from .._calibrate.negatives import seconds_of
 from .._calibrate.thresholds import choose_in_force
-from .._decide.samples import Searched, sample_findings
-from .._decide.table import counted_rows
-from .._verify.grades import verification_table
 from .calibrate import calibrate, excerpts_of, search_held_out, search_negatives
 from .decide import decide
 from .extract import extract
@@ -52,19 +47,3 @@ def audit(training: Iterable[Video], samples: Iterable[Video], settings: Setting
     for role, clips, found in (("generated", matches.queries.clips, matches), ("corpus", real_clips, held_out)):
         run.save_scores(role, best_scores(clips, [found.table("content"), found.table("motion")], limits))
     run.save_findings(decide(run.results()))
-
-
-def decide_on(matches: Matches, sources: pd.DataFrame, kind: str, metric: str, threshold: float) -> pd.DataFrame:
-    """The finding on each query of one search by one kind, for callers without a run. `sources` is the searched clip table."""
-    is_content = kind == "content"
-    searched = Searched(
-        kind=kind,
-        metric=metric,
-        threshold=threshold,
-        samples=matches.queries.clips,
-        sources=sources,
-        matches=matches.table(kind),
-        segments=matches.segments if is_content else None,
-        verification=matches.verification if is_content and matches.verification is not None else verification_table(),
-    )
-    return counted_rows(sample_findings(searched), kind)

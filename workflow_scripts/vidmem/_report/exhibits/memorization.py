@@ -15,7 +15,7 @@ from ..._base.text import as_stated
 from ..._decide.table import scored_rows
 from ..._metrics.registry import KINDS
 from ..._pipeline.decide import FINDINGS, findings_of
-from ..._pipeline.duplicates import groups_of
+from ..._pipeline.duplicate_groups import groups_of
 from ..._search.scores import VerdictRule
 from ..clip_rows import training_clips
 from ..match_rows import matches_table

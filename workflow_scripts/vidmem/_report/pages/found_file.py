@@ -21,11 +21,12 @@ from ..._datasets.reading import wanted_of
 from ..._datasets.recording import Recording
 from ..._datasets.whole_file import FILE_SET, file_items, read_file
 from ..._metrics.registry import KINDS, metric_of
+from ..._pipeline.decide import decide_on
 from ..._pipeline.extract import extract
-from ..._pipeline.files import as_queries, settings_of
+from ..._pipeline.files import as_queries
 from ..._pipeline.records import Corpus, Matches, Video
 from ..._pipeline.search import search
-from ..._pipeline.steps import decide_on
+from ..._pipeline.settings import settings_of
 from ..._pipeline.verify import verify
 from ..._search.file_search import FileSearch, searched_set
 from ..._verify.grades import TEMPLATE, template_words

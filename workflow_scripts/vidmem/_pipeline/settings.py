@@ -1,0 +1,64 @@
+"""Make the settings of the steps from the configuration of an audit, or of one of its jobs."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import cv2
+
+from .._base.logs import start_logging
+from .._base.machine.devices import device_of_job
+from .._config.audit import FLOW_FOLLOWS, Audit
+from .._config.schema import LONGEST_VIDEO_S
+from .._extract.indexing import Describer
+from .records import Calibration, Flow, Search, Settings
+
+
+def section_of(record: Any, keys: Mapping[str, Any]) -> Any:
+    """A section of the configuration as a Flow, a Search or a Calibration."""
+    return record(**{name: keys[name] for name in record._fields if name in keys})
+
+
+def settings_of(
+    audit: Audit, name: str, weights: Path | str = "", flow_weights: Sequence[str] = (), threads: int = 1, device: str = "cpu"
+) -> Settings:
+    """The settings of an audit for one of its sets, such as 'corpus-films'; see Describer for the other arguments."""
+    config, corpus = audit.config, audit.config["corpora"][audit.corpus_of(name)]
+    fits = [source["fit"] for source in corpus["sources"]]
+    return Settings(
+        whole=audit.corpus_of(name) in audit.whole,
+        frames=corpus["frames"],
+        size=tuple(corpus["size"]),
+        fit=max(fits, key=fits.count),
+        longest_s=float(config.get("longest_video_s", LONGEST_VIDEO_S)),
+        describe=Describer(audit.preset_of(name), weights, threads, device, config["descriptors"]["batch"]),
+        flow=section_of(Flow, config["flow"]),
+        flow_weights=Path(flow_weights[0]) if flow_weights else None,
+        search=section_of(Search, config["search"]),
+        calibration=section_of(Calibration, config["calibration"]),
+        metrics={kind: config[kind]["metric"] for kind in audit.kinds},
+        thresholds={kind: config[kind]["threshold"] for kind in audit.kinds},
+        seed=config["seed"],
+        device=device,
+        threads=threads,
+        shards=config["shards"] if name.startswith("corpus-") else config["sample_shards"],
+    )
+
+
+def start_job(job: Any) -> Settings:
+    """Start the log of a job, given the object `snakemake` of its script, and return the settings for its set."""
+    start_logging(job.log[0], job.scriptdir, job.params)
+    # Only flow gains by more. Else the threads of OpenCV would spin while the network needs the cores.
+    cv2.setNumThreads(job.threads if job.output.get("flows") else 1)
+    role = "generated" if job.wildcards.get("model") else "corpus"
+    name = (
+        job.wildcards.get("set") or f"{role}-{job.wildcards.get('model') or job.wildcards.get('corpus') or job.params.corpus}"
+    )
+    weights, device = job.input.get("weights") or "", device_of_job(job.config["device"], job.resources.get("gpu", 0))
+    settings = settings_of(Audit(job.config), name, weights, job.input.get("flow_weights", ()), job.threads, device)
+    search = section_of(Search, job.params.get("search", {}))  # a rule may keep it off the GPU
+    return replace(settings, search=search, flow_follows=settings.whole and FLOW_FOLLOWS in os.environ)

@@ -1,0 +1,181 @@
+"""Fill the folders of `vidmem split` from the duplicates of a corpus, and save its tables and its answer."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+import pandas as pd
+
+from .._base.machine.system import as_typed, relative
+from .._base.store import save_csv, save_json, save_text
+from .._datasets.formats.episode_lists import save_episode_lists
+from .._datasets.item import Item, readable
+from .._datasets.segments import SEGMENTS
+from .._datasets.source_names import AUTO, SCENES, File, named_sources, setting_of
+from .._duplicates.answer import TRAINING
+from .._duplicates.examples.examples import Examples, examples_of
+from .._duplicates.set_summary import change_lines
+from .._duplicates.split.choice import HELD_OUT, LEFT_OUT, SIDES, split_answer, split_table
+from .._duplicates.split.folder import SplitFolder
+from .._duplicates.split.sides import Sides
+from .._video.files import walk_folder
+from ..errors import VidmemError
+from .duplicate_files import corpus_name, listed_items, load_duplicates, training_datasets
+from .records import Corpus
+
+SPLIT_FILES = "split-files.csv"
+BOTH = "both"
+
+
+def split_folder(config: Mapping[str, Any]) -> SplitFolder:
+    """The folder that the section `split` names. Raises VidmemError if it may not be filled, or if nothing can be split."""
+    sources = training_datasets(config)
+    if "split" not in config:
+        raise VidmemError("a folder for the split", "none", "config key split.out", "vidmem split FOLDER --out FOLDER")
+    if len(sources) != 1 or sources[0]["kind"] not in ("folder", "images", "list") or sources[0]["repository"]:
+        got = ", ".join(source["kind"] for source in sources)
+        raise VidmemError(
+            "one folder or list to split", got, f"corpus {corpus_name(config)}", "vidmem split FOLDER --out FOLDER"
+        )
+    against = [Path(one["path"]) for one in config["corpora"][corpus_name(config)]["sources"] if one not in sources]
+    return SplitFolder(Path(config["split"]["out"]), Path(sources[0]["path"]), against)
+
+
+def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.DataFrame:
+    """Fill the folder of the split from the files of save_duplicates, and save its table and its answer beside these."""
+    tables = load_duplicates(root)
+    folder = split_folder(config)
+    listed = listed_items(config)
+    asked = config["split"]
+    (source,) = training_datasets(config)
+    examples = examples_of(listed.values())[source["name"]]
+    items = tables.items[tables.items["set"] == TRAINING]
+    keys = _record_keys(items, corpus)
+    earlier = sides_of_whole_files([listed[name][1] for name in keys], folder.sides)
+    earlier |= _earlier_sides(items, keys, folder.sides)
+    setting = setting_of(config)
+    files = [File(name, item.name, item.source, item.scene) for name in items["id"] for item in [listed[name][1]]]
+    sources = {name: found.name for name, found in named_sources(files, setting, [source]).items()}
+    set_aside = {name: part.set_aside for name, part in examples.parts.items() if part.set_aside}
+    scenes = asked["scenes"] or setting == SCENES
+    table = split_table(tables, earlier, asked["held_out"], config["seed"], scenes, sources, set_aside)
+
+    placed = {side: [listed[name][1] for name in table.loc[table["side"] == side, "id"]] for side in SIDES}
+    for side, own in placed.items():
+        folder.sides |= {key: side for item in own for key in keys[item.clip_id]}
+    sides = Sides(examples, placed, dict(zip(table["id"], table["reason"])))
+    sides.fill(folder, asked["copy"])
+    episodes = save_episode_lists(folder.out, Path(source["path"]), placed)
+
+    has_segments = examples.files.is_list and any(SEGMENTS in item.read_as for item in examples.files.listed)
+    paths = {side: folder.out / side / (examples.files.subject if has_segments else "") for side in SIDES}
+    trained = {item.episode for item in placed[TRAINING] if item.episode}
+    holds_out = any(item.episode not in trained for item in placed[HELD_OUT])
+    command = audit_command(config, episodes.paths if episodes else paths, items["seconds"].notna().any(), holds_out)
+    answer = split_answer(table, command) | _changes(examples, sides, folder)
+    answer["summary"][-1:-1] = change_lines(answer)
+    if episodes:
+        answer["episodes"] = episodes.answer
+        answer["summary"][-1:-1] = episodes.lines
+    duplicates = json.loads((root / "duplicates.json").read_text(encoding="utf-8"))
+    answer = answer | {"summary": [*duplicates["summary"], *answer["summary"]], "duplicates": duplicates}
+    every_file = _file_table(examples, sides)
+    for place in (root, folder.out):
+        save_csv(place / "split.csv", table.drop(columns="id"))
+        save_csv(place / SPLIT_FILES, every_file)
+    save_json(root / "split.json", answer)
+    save_text(root / "split.txt", "\n".join(answer["summary"]) + "\n")
+    return table
+
+
+def _record_keys(items: pd.DataFrame, corpus: Corpus) -> dict[str, list[str]]:
+    """Id -> the keys under which a split records its side, the surest first.
+
+    An item keeps its side under another name. Its name alone counts only if its content is new.
+    """
+    keys = {name: [f"name {file}"] for name, file in zip(items["id"], items["file"])}
+    for name, video in corpus.footage(keys.keys()).items():
+        content = f"content {video.fingerprint} {video.part}"
+        keys[name][:0] = [f"{content} {keys[name][0]}", content]  # two examples may have equal parts
+    return keys
+
+
+def _earlier_sides(items: pd.DataFrame, keys: Mapping[str, list[str]], recorded: Mapping[str, str]) -> dict[str, str]:
+    """Id -> side, for the items that an earlier split has placed. A further file with such a content is a new duplicate."""
+    kept = dict(zip(items["id"], items["keep"]))
+    earlier = {}
+    claimed: set[str] = set()
+    for name in sorted(keys, key=lambda name: (keys[name][0] not in recorded, keys[name][-1] not in recorded, not kept[name])):
+        key = next((key for key in keys[name] if key in recorded), "")
+        if key in claimed and kept[name]:  # 22ea0ed recorded one side for equal files, such as blank controls
+            key = keys[name][-1]
+        if key in recorded and key not in claimed:
+            earlier[name] = recorded[key]
+            claimed.update([key, *keys[name][:-1]])
+    return earlier
+
+
+def sides_of_whole_files(items: list[Item], recorded: Mapping[str, str]) -> dict[str, str]:
+    """Id -> side, for the segments and episodes of the files that an earlier split has placed whole."""
+    parts = (item for item in items if SEGMENTS in item.read_as or item.end_s is not None)
+    files = {item.clip_id: item.name.rpartition(" (")[0] for item in parts}
+    return {clip_id: side for clip_id, file in files.items() if (side := recorded.get(f"name {file}"))}
+
+
+def _changes(examples: Examples, sides: Sides, folder: SplitFolder) -> dict[str, Any]:
+    """What split.json says of the filled folder."""
+    gone = [f"{name}: its source is gone, so it may leak" for name in folder.orphans]
+    lines = {
+        "not_placed": [*sides.failed, *gone],
+        "warnings": list(sides.warnings()),
+        "removed": folder.removed,
+        "links_replaced": folder.unlinked,
+        "edited": folder.edited,
+    }
+    left_out = sum(not own.sides for name, own in sides.destinations.items() if name not in examples.files.footage)
+    return {"n_other_files_left_out": left_out} | {key: [*map(readable, own)] for key, own in lines.items()}
+
+
+def _file_table(examples: Examples, sides: Sides) -> pd.DataFrame:
+    rows = []
+    for name, destination in sorted(sides.destinations.items()):
+        side = BOTH if len(destination.sides) > 1 else min(destination.sides, default=LEFT_OUT)
+        rows.append((readable(name), side, examples.example_of(name), destination.reason))
+    return pd.DataFrame(rows, columns=["file", "side", "example", "reason"])
+
+
+def _holds_in(folder: Path, setting: str) -> bool:
+    """Whether a setting of sources still finds any in a side of the split, which may lack the table with their column."""
+    dataset = {"name": TRAINING, "path": str(folder)}
+    names = [relative(entry.path, folder) for entry in walk_folder(folder)]
+    try:
+        return bool(named_sources([File(name, name, TRAINING) for name in names], setting, [dataset]))
+    except VidmemError:
+        return False
+
+
+def audit_command(config: Mapping[str, Any], paths: Mapping[str, Path], has_videos: bool, holds_out: bool) -> str:
+    """The audit that reads a split as it was read here, and so finds its features in the cache."""
+    (source,) = training_datasets(config)
+    paths = {side: path.relative_to(Path.cwd()) if path.is_relative_to(Path.cwd()) else path for side, path in paths.items()}
+    held_out = ["--held-out", str(paths[HELD_OUT])] * holds_out
+    words = ["vidmem", "audit", "--training", str(paths[TRAINING]), *held_out, "--generated", "SAMPLES"]
+    for key in sorted(
+        source.keys() & {"sequences", "frame_rate", "transparency", "levels", "caption_lines", "caption_extension"}
+    ):
+        words += [
+            f"--{key.replace('_', '-')}",
+            ",".join(map(str, value)) if isinstance(value := source[key], list) else str(value),
+        ]
+    for pattern in source.get("include", ()):
+        words += ["--include", pattern]
+    if (setting := setting_of(config)) not in (AUTO, SCENES) and (
+        paths[TRAINING].is_file() or _holds_in(paths[TRAINING], setting)
+    ):
+        words += ["--sources", setting]
+    preset = config["descriptors"]["preset"]
+    settings = [*["coverage=whole"] * (not has_videos), *[f"descriptors={{preset: {preset}}}"] * (preset[:8] != "sscd-288")]
+    return as_typed([*words, *["--config"] * bool(settings), *settings])
