@@ -12,8 +12,8 @@ from pathlib import Path
 
 import pytest
 
-from vidmem._compat.old_calls import CALLS, UNKEPT, VALUES
-from vidmem._compat.old_modules import MODULES
+from vidmem._compat.forwarding.old_calls import CALLS, UNKEPT, VALUES
+from vidmem._compat.forwarding.old_modules import MODULES
 
 RELEASES = {path.stem: json.loads(path.read_text()) for path in sorted((Path(__file__).parent / "names").glob("*.json"))}
 COLLECTED = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)

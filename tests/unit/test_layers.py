@@ -31,7 +31,7 @@ LAYERS = (
     ("__init__", "__main__"),
 )
 """Packages from the bottom up. Those of one layer do not import each other."""
-FORWARDED = ("_compat/old_answers", "_compat/old_verdict")
+FORWARDED = ("_compat/forwarding/old_answers", "_compat/forwarding/old_verdict")
 """Modules that only the import hook loads. They may use any package."""
 
 
@@ -135,11 +135,10 @@ def test_only_families_and_former_modules_are_imported_by_name(root):
     named = {name for name, path in modules_of(library).items() if "import_module" in path.read_text(encoding="utf-8")}
     assert named == {
         "_models/families/records",
-        "_models/families/saved_names",
+        "_compat/saved_names",
         "_models/loading",
-        "_compat/old_calls",
-        "_compat/old_cosines",
-        "_compat/old_names",
+        "_compat/forwarding/old_calls",
+        "_compat/forwarding/hook",
         "_compat/wrong_models",
     }
 

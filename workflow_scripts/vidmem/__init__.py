@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from ._base.telemetry import turn_off_telemetry
-from ._compat import old_names  # noqa: F401 (installs its import hook)
+from ._compat.forwarding import hook  # noqa: F401 (installs its import hook)
 from .errors import VidmemError
 
 if TYPE_CHECKING:

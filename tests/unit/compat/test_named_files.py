@@ -2,7 +2,7 @@
 
 import pytest
 
-from vidmem._compat.named_files import files_by_name
+from vidmem._compat.forwarding.named_files import files_by_name
 from vidmem.errors import VidmemError
 
 

@@ -19,8 +19,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from ..._compat.saved_names import SAVED_PACKAGE
 from ...errors import VidmemError
-from .saved_names import SAVED_PACKAGE
 
 if TYPE_CHECKING:  # digests of code follow imports; without these lines they would miss the families
     from . import latent_diffusion, lavie, ramvid, reference, videocrafter  # noqa: F401

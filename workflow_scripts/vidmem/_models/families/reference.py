@@ -31,8 +31,8 @@ from diffusers.video_processor import VideoProcessor
 from tokenizers.pre_tokenizers import ByteLevel
 from transformers import CLIPTextConfig, CLIPTextModel, CLIPTokenizer
 
+from ..._compat.saved_names import use_saved_name
 from .autoencoder import PatchAutoencoder
-from .saved_names import use_saved_name
 
 PROMPT_TOKENS = 32
 END_OF_WORD = "</w>"

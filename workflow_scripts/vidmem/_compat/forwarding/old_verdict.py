@@ -8,20 +8,20 @@ from typing import Any, NamedTuple
 
 import pandas as pd
 
-from .._base.store import stacked
-from .._calibrate.thresholds import Threshold
-from .._config.audit import CALIBRATED
-from .._decide.baseline import unseen_clips
-from .._decide.dismissed import Dismissed, dismissed_rows
-from .._decide.results import Results
-from .._decide.table import LEAK, findings_from, pairs_of_scores
-from .._metrics.registry import KINDS, REGIONS
-from .._pipeline.decide import with_given_frames
-from .._report.calibrated_thresholds import Calibrated, calibrated_thresholds
-from .._report.model_verdict import ModelResults, model_verdict, rows_of_table2
-from .._report.rate_tables import shares
-from .._report.verdict import shared_key, with_provenance
-from .._verify.grades import HELD_OUT
+from ..._base.store import stacked
+from ..._calibrate.thresholds import Threshold
+from ..._config.audit import CALIBRATED
+from ..._decide.baseline import unseen_clips
+from ..._decide.dismissed import Dismissed, dismissed_rows
+from ..._decide.results import Results
+from ..._decide.table import LEAK, findings_from, pairs_of_scores
+from ..._metrics.registry import KINDS, REGIONS
+from ..._pipeline.decide import with_given_frames
+from ..._report.calibrated_thresholds import Calibrated, calibrated_thresholds
+from ..._report.model_verdict import ModelResults, model_verdict, rows_of_table2
+from ..._report.rate_tables import shares
+from ..._report.verdict import shared_key, with_provenance
+from ..._verify.grades import HELD_OUT
 
 
 class Chance(NamedTuple):

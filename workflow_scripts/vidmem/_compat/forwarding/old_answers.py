@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from .._base.statistics import Interval
-from .._base.text import percent
-from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, AnswerRule, Floor, is_clear
+from ..._base.statistics import Interval
+from ..._base.text import percent
+from ..._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, AnswerRule, Floor, is_clear
 
 
 @dataclass(frozen=True)

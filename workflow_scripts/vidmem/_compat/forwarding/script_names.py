@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ..errors import VidmemError
+from ...errors import VidmemError
 
 
 def with_ratio(found: Any) -> Any:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from ..errors import VidmemError
+from ...errors import VidmemError
 
 
 def files_by_name(files: Mapping[str, Sequence[str]], names: Sequence[str]) -> dict[str, dict[str, list[str]]]:

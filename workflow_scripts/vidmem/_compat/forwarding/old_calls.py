@@ -15,7 +15,7 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any, NamedTuple
 
-from ..errors import ClipError
+from ...errors import ClipError
 from . import script_names
 from .script_names import with_ratio
 
