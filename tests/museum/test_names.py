@@ -38,6 +38,8 @@ def difference(text: str, today: object) -> str:
         text: the parameters of that time; for a named tuple 'tuple' stands before them.
     """
     then, now = read_signature(text.removeprefix("tuple")), signature(today)
+    renames = getattr(today.__init__ if isinstance(today, type) else today, "old_keywords", {})
+    then = Signature([one.replace(name=renames.get(name, name)) for name, one in then.parameters.items()])
     own = {name: one for name, one in then.parameters.items() if one.kind not in COLLECTED}
     placed = [name for name, one in own.items() if one.kind == Parameter.POSITIONAL_OR_KEYWORD]
     try:
@@ -88,7 +90,7 @@ def test_no_name_that_is_kept_is_in_the_list_of_the_others():
 def test_the_tables_of_the_past_name_what_was_there():
     """An entry that no release had is a slip of the pen."""
     known = {f"{module}.{name}" for names in RELEASES.values() for module, own in names.items() for name in own}
-    assert {f"vidmem.{module}" for module in MODULES} <= {module for names in RELEASES.values() for module in names}
+    assert {f"vidmem.{module}" for module in MODULES} <= known | {module for names in RELEASES.values() for module in names}
     assert {f"vidmem.{name}" for name in (*CALLS, *VALUES)} <= known
 
 

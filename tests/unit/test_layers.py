@@ -20,7 +20,7 @@ LAYERS = (
     ("_datasets", "_metrics", "_align"),
     ("_extract",),
     ("_search", "_models"),
-    ("_verify", "_calibrate"),
+    ("_verify", "_calibrate", "_compat/wrong_models"),
     ("_decide",),
     ("_duplicates",),
     ("_pipeline",),
@@ -28,11 +28,12 @@ LAYERS = (
     ("_report", "_workflow"),
     ("_api",),
     ("_cli",),
+    ("_compat/forwarding",),
     ("__init__", "__main__"),
 )
 """Packages from the bottom up. Those of one layer do not import each other."""
-FORWARDED = ("_compat/forwarding/old_answers", "_compat/forwarding/old_verdict")
-"""Modules that only the import hook loads. They may use any package."""
+APART = ("_compat/wrong_models", "_compat/forwarding")
+"""Parts of a package that have a layer of their own, because they use today's code."""
 
 
 def modules_of(library: Path) -> dict[str, Path]:
@@ -49,11 +50,11 @@ def arrows_of(library: Path) -> set[tuple[str, str]]:
                 for place in (base, *(base / alias.name for alias in node.names)):
                     name = place.relative_to(library.resolve()).as_posix()
                     found |= {(module, name)} if name in modules else set()
-    return {(one, other) for one, other in found if one not in FORWARDED}
+    return found
 
 
 def package_of(module: str) -> str:
-    return module.partition("/")[0]
+    return next((part for part in APART if module.startswith(part)), module.partition("/")[0])
 
 
 def upward(arrows: set[tuple[str, str]]) -> list[tuple[str, str]]:
@@ -136,10 +137,10 @@ def test_only_families_and_former_modules_are_imported_by_name(root):
     assert named == {
         "_models/families/records",
         "_compat/saved_names",
+        "_compat/old_cosines",
         "_models/loading",
-        "_compat/forwarding/old_calls",
+        "_compat/forwarding/former_module",
         "_compat/forwarding/hook",
-        "_compat/wrong_models",
     }
 
 

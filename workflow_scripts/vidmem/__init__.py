@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from ._base.telemetry import turn_off_telemetry
-from ._compat.forwarding import hook  # noqa: F401 (installs its import hook)
+from ._compat.forwarding.hook import former_attribute  # importing it installs the hook
 from .errors import VidmemError
 
 if TYPE_CHECKING:
@@ -45,7 +45,7 @@ def __getattr__(name: str) -> Any:
         from ._api import results
 
         return getattr(results, name)
-    raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    return former_attribute(name)
 
 
 def __dir__() -> list[str]:

@@ -5,16 +5,12 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
-from importlib import import_module
 from pathlib import Path
 from typing import Any
 
+from .._models import saved_files, tensor_names
+from .._video import resizing
 from ..errors import VidmemError
-
-# The past lies below today's packages, so it finds their modules by name. These use the standard library only.
-_resizing, _names, _files = (
-    import_module(f"..{name}", __package__) for name in ("_video.resizing", "_models.tensor_names", "_models.saved_files")
-)
 
 MARK = "loaded_whole"
 """Key in the provenance of samples whose model a release would have loaded wrongly, and that were made since."""
@@ -40,7 +36,7 @@ def fault_of(model: Mapping[str, Any]) -> str:
 
 def mark_of(model: Mapping[str, Any]) -> dict[str, bool]:
     """What the provenance of a new sample says."""
-    marks = {MARK: fault_of(model), _WEIGHTS_MARK: model.get("weights"), _resizing.SOURCE_FRAME: model.get("first_frame")}
+    marks = {MARK: fault_of(model), _WEIGHTS_MARK: model.get("weights"), resizing.SOURCE_FRAME: model.get("first_frame")}
     return {mark: True for mark, holds in marks.items() if holds}
 
 
@@ -58,13 +54,13 @@ def why_wrong(config: Mapping[str, Any], name: str, root: Path) -> str:
         return ""
     faults = {MARK: fault_of(model), _WEIGHTS_MARK: _fault_of_weights(model, root / "models" / f"{name}.json")}
     if model.get("first_frame"):
-        faults[_resizing.SOURCE_FRAME] = _fault_of_frame(model, config["corpora"][model["corpus"]])
+        faults[resizing.SOURCE_FRAME] = _fault_of_frame(model, config["corpora"][model["corpus"]])
     return "; ".join(fault for mark, fault in faults.items() if fault and any(_is_unmarked(table, mark) for table in tables))
 
 
 def _fault_of_frame(model: Mapping[str, Any], corpus: Mapping[str, Any]) -> str:
     """Releases gave a model the frames of the corpus, and the pipeline resized them."""
-    losses = (_resizing.loss_of_resizing(corpus["size"], source["fit"], model["size"]) for source in corpus["sources"])
+    losses = (resizing.loss_of_resizing(corpus["size"], source["fit"], model["size"]) for source in corpus["sources"])
     if not (loss := next(filter(None, losses), "")):
         return ""
     stored, wanted = ("{} x {}".format(*size) for size in (corpus["size"], model["size"]))
@@ -74,35 +70,39 @@ def _fault_of_frame(model: Mapping[str, Any], corpus: Mapping[str, Any]) -> str:
 def _fault_of_weights(model: Mapping[str, Any], record: Path) -> str:
     """What releases dropped of a model's files, as far as their headers tell. `record` is that of the fetch stage."""
     with suppress(VidmemError, OSError, KeyError):  # the files are gone or damaged, which a job that needs them says
-        model = _files.with_commits(model, record)
+        model = saved_files.with_commits(model, record)
         base = _folder_of(model)
-        networks = _files.pipeline_weights(base, model.get("variant"))
-        networks |= {name: _files.weight_files(_folder_of(place)) for name, place in model.get("components", {}).items()}
+        networks = saved_files.pipeline_weights(base, model.get("variant"))
+        networks |= {name: saved_files.weight_files(_folder_of(place)) for name, place in model.get("components", {}).items()}
         plain = [file for files in networks.values() for file in files if not _is_quantized(file.parent)]
-        single = _files.part_files({**place, "path": str(_folder_of(place))})[:1] if (place := model.get("weights")) else []
-        if any(_names.weight_scales(_files.read_header(file)) for file in (*plain, *single)):
+        single = (
+            saved_files.part_files({**place, "path": str(_folder_of(place))})[:1] if (place := model.get("weights")) else []
+        )
+        if any(tensor_names.weight_scales(saved_files.read_header(file)) for file in (*plain, *single)):
             return "its fp8 weights were loaded without their scales"
-        if single and _has_unused_tensors(_files.read_header(single[0]), networks):
+        if single and _has_unused_tensors(saved_files.read_header(single[0]), networks):
             return f"tensors of {single[0].name} were not loaded"
     return ""
 
 
 def _has_unused_tensors(header: Mapping[str, dict], networks: Mapping[str, list[Path]]) -> bool:
     """Whether a single file has a larger denoiser than its base, or more than the one expert that releases took from it."""
-    sizes = {name: math.prod(entry["shape"]) for name, entry in header.items() if not _names.NEVER_USED.search(name)}
-    if "transformer_2" in networks and any(_names.prefix_of(name) not in ("", *_names.DENOISER_PREFIXES) for name in sizes):
+    sizes = {name: math.prod(entry["shape"]) for name, entry in header.items() if not tensor_names.NEVER_USED.search(name)}
+    if "transformer_2" in networks and any(
+        tensor_names.prefix_of(name) not in ("", *tensor_names.DENOISER_PREFIXES) for name in sizes
+    ):
         return True
     own = sum(
         size
         for name, size in sizes.items()
-        if _names.prefix_of(name) in _names.DENOISER_PREFIXES and not name.endswith(_names.FP8_SETTINGS)
+        if tensor_names.prefix_of(name) in tensor_names.DENOISER_PREFIXES and not name.endswith(tensor_names.FP8_SETTINGS)
     )
     denoisers = [files for name, files in networks.items() if name.startswith(("unet", "transformer"))]
-    return own > max((sum(map(_files.count_parameters, files)) for files in denoisers), default=own)
+    return own > max((sum(map(saved_files.count_parameters, files)) for files in denoisers), default=own)
 
 
 def _folder_of(place: Mapping[str, Any]) -> Path:
-    return _files.find_model(place["path"], place.get("revision"), _files.hub_cache()) or Path(place["path"])
+    return saved_files.find_model(place["path"], place.get("revision"), saved_files.hub_cache()) or Path(place["path"])
 
 
 def _is_quantized(folder: Path) -> bool:

@@ -1,6 +1,7 @@
-"""Names of earlier releases that differ from today's by more than the module: by a parameter, a default, a type or the name.
+"""Names of earlier releases that differ from today's by more than a name: by their parameters, a default or a type.
 
 VALUES and CALLS have an entry for each of them. UNKEPT has the few that are not kept, with the reasons.
+Every former module loads this one, so it imports today's code only inside its functions.
 """
 
 from __future__ import annotations
@@ -9,7 +10,6 @@ import json
 import math
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial
-from importlib import import_module
 from inspect import Signature, signature
 from pathlib import Path
 from types import SimpleNamespace
@@ -64,21 +64,27 @@ def _in_order(today: Callable[..., Any], then: Signature, *args: Any, **named: A
 
 def motion_rule(k: int = 3, cosine: str = "pixel", pairing: str = "max", filter: Any = None, **_: Any) -> Any:
     """Today's rule for the keys of a section `motion`. The filter may be a NaturalMotionFilter."""
-    natural = import_module("vidmem.motion").NaturalMotionFilter
-    filtered = filter if isinstance(filter, natural) else natural(**filter or {})
-    return import_module("vidmem.features.motion_rule").MotionRule(k, cosine, pairing, filtered)
+    from ..._metrics import natural_motion
+    from ..._metrics.motion_rule import MotionRule
+
+    if not isinstance(filter, natural_motion.NaturalMotionFilter):
+        filter = CALLS["motion.NaturalMotionFilter"](natural_motion, **filter or {})
+    return MotionRule(k, cosine, pairing, filter)
 
 
 def comparison(**motion: Any) -> Any:
     """Today's comparison for the keys of a section `motion`, by OFS-k alone."""
-    metric = import_module("vidmem.features.metrics").metric_of("ofs_k")
-    return import_module("vidmem.features.motion_comparison").MotionComparison(motion_rule(**motion), (metric,), None)
+    from ..._metrics.motion_comparison import MotionComparison
+    from ..._metrics.registry import metric_of
+
+    return MotionComparison(motion_rule(**motion), (metric_of("ofs_k"),), None)
 
 
 def verdict_rule(section: Mapping[str, Any]) -> Any:
     """Today's rule of a verdict for a section `content` or `motion` of the configuration."""
-    rule = import_module("vidmem.scoring.scores").VerdictRule
-    return rule(section.get("metric", "ofs_k"), section.get("samples", "any"))
+    from ..._search.scores import VerdictRule
+
+    return VerdictRule(section.get("metric", "ofs_k"), section.get("samples", "any"))
 
 
 def verdict_rules(config: Mapping[str, Any]) -> dict[str, Any]:
@@ -88,7 +94,9 @@ def verdict_rules(config: Mapping[str, Any]) -> dict[str, Any]:
 
 def interval_rule(interval: Mapping[str, Any]) -> Any:
     """Today's rule for a section `interval` of the configuration."""
-    return import_module("vidmem.features.statistics").IntervalRule(**interval)
+    from ..._base.statistics import IntervalRule
+
+    return IntervalRule(**interval)
 
 
 SECTIONS: dict[str, Callable[[Any], Any]] = {
@@ -101,17 +109,49 @@ SECTIONS: dict[str, Callable[[Any], Any]] = {
 
 def read_csv(path: Path | str, **options: Any) -> Any:
     """Read a table that today's function takes itself, not its path."""
-    return import_module("pandas").read_csv(path, **options)
+    import pandas as pd
+
+    return pd.read_csv(path, **options)
+
+
+def audit_verdict(
+    now: Any,
+    table: Path | str,
+    fingerprints: Mapping[str, Path | str],
+    scores: Iterable[Path | str],
+    clips: Any,
+    training: Any,
+    config: dict,
+    not_done: Path | str,
+    regions: Any = None,
+) -> dict:
+    """The verdict of an audit, from the paths of its tables."""
+    from ..._base.store import load_table
+
+    return now.assemble_verdict(
+        read_csv(table),
+        {name: json.loads(Path(path).read_text(encoding="utf-8")) for name, path in fingerprints.items()},
+        list(map(load_table, scores)),
+        clips,
+        training,
+        config,
+        read_csv(not_done, keep_default_na=False),
+        regions or {},
+    )
 
 
 def layouts(has: Callable[[Any], Any] = bool) -> dict[str, Any]:
     """Records of the layouts of corpora by name: all, or those that have something."""
-    return {name: one for name, one in import_module("vidmem.corpus.layouts").LAYOUTS.items() if has(one)}
+    from ..._datasets.layouts import LAYOUTS
+
+    return {name: one for name, one in LAYOUTS.items() if has(one)}
 
 
 def detectors(has: Callable[[Any], Any] = bool) -> dict[str, Any]:
     """Records of the detectors by name: all, or those that have something."""
-    return {name: one for name, one in import_module("vidmem.generation.detector_records").DETECTORS.items() if has(one)}
+    from ..._models.generation.detector_records import DETECTORS
+
+    return {name: one for name, one in DETECTORS.items() if has(one)}
 
 
 def split_part(path: str, kind: str) -> tuple[str, str]:
@@ -148,7 +188,8 @@ def read_video(path: Path | bytes, frames: int, fps: float, start_s: float = 0.0
     Raises:
         ClipError: no frame from start_s on can be decoded.
     """
-    decode = import_module("vidmem.corpus.decode")
+    from ..._video import decode
+
     (found,) = decode.read_windows(path, [decode.Window(start_s, lambda picture, aspect: picture)], frames, fps)
     if isinstance(found, ClipError):
         raise found
@@ -157,8 +198,10 @@ def read_video(path: Path | bytes, frames: int, fps: float, start_s: float = 0.0
 
 def duration_of(path: Path | bytes) -> float | None:
     """Seconds that a video lasts; None if it does not say, or cannot be opened."""
+    from ..._video.video import open_video
+
     try:
-        with import_module("vidmem.corpus.video").open_video(path) as video:
+        with open_video(path) as video:
             return video.length
     except ClipError:
         return None
@@ -316,20 +359,7 @@ CALLS: dict[str, Callable[..., Any]] = {
     "exhibits.collection_answers.Inquiry": lambda now, inputs, config, device, threads, folder, code: now.Inquiry(
         inputs, config, device, threads, folder, code, now.evidence_plot
     ),
-    "exhibits.verdict.audit_verdict": (
-        lambda now, table, fingerprints, scores, clips, training, config, not_done, regions=None: import_module(
-            "vidmem.exhibits.verdict"
-        ).assemble_verdict(
-            read_csv(table),
-            {name: json.loads(Path(path).read_text(encoding="utf-8")) for name, path in fingerprints.items()},
-            list(map(import_module("vidmem.base.store").load_table, scores)),
-            clips,
-            training,
-            config,
-            read_csv(not_done, keep_default_na=False),
-            regions or {},
-        )
-    ),
+    "exhibits.verdict.audit_verdict": audit_verdict,
     "matching.motion_blocks": lambda features, clip_ids, motion, grid=0, pairs=2048: ...,
     "matching.motion_matches": lambda queries, found, kind, search, estimator: ...,
     "matching.nearest_motion": lambda queries, references, motion, sides, top, state=None: ...,

@@ -1,4 +1,9 @@
-"""Where the modules of earlier releases are today. All names are below `vidmem`; old_names.py forwards them."""
+"""Where the modules of earlier releases are today. All names are below `vidmem`.
+
+If you move or split a module, edit its line in MOVED. MODULES tells what had moved before, and needs no change.
+"""
+
+PREFIX = "vidmem."
 
 MOVED = {
     "_api.arguments": "_cli.arguments",
@@ -13,7 +18,7 @@ MOVED = {
     "analysis._split": "_duplicates.split.choice",
     "analysis._statement": "_report.statement",
     "analysis._text": "_base.text _report.phrases _decide.answers",
-    "analysis.answers": "_decide.answers",
+    "analysis.answers": "_decide.answers _compat.forwarding.old_answers",
     "analysis.clip_rows": "_report.clip_rows",
     "analysis.dataset_inference": "_detection.dataset_inference",
     "analysis.dismissed": "_decide.dismissed",
@@ -23,7 +28,7 @@ MOVED = {
     "analysis.sample_quality": "_report.sample_quality",
     "analysis.summary": "_report.summary",
     "analysis.training_to_fix": "_report.training_to_fix",
-    "analysis.verdict": "_report.verdict",
+    "analysis.verdict": "_report.verdict _compat.forwarding.old_verdict",
     "audit": "_config.audit",
     "base._cache": "_base.cache",
     "base._cuda": "_base.machine.cuda",
@@ -321,13 +326,11 @@ MOVED = {
     "search.sharpen": "_search.sharpen",
     "search.through_index": "_search.through_index",
 }
-"""Module of release 0.3.0 -> the modules that hold its code today, separated by spaces."""
+"""Module of release 0.3.0 -> the modules that hold its code today, separated by spaces. The first that has a name gives it."""
 
 MODULES = {
-    "analysis.answers": "_compat.forwarding.old_answers",
     "analysis.baseline": "analysis.rates",
     "analysis.gate": "analysis.results",
-    "analysis.verdict": "_compat.forwarding.old_verdict",
     "approximate": "search.through_index",
     "array_tasks": "base.slurm",
     "attention": "generation.attention",
@@ -363,7 +366,6 @@ MODULES = {
     "corpus.stated_boxes": "corpus.display",
     "corpus.video": "corpus.container",
     "corpus.video_tail": "corpus.container",
-    "corpus.webdataset": "",
     "curation": "prompts.curation prompts.captions prompts.near_duplicates",
     "denoiser_calls": "generation.denoiser_calls",
     "descriptors": "features.descriptors",
@@ -391,7 +393,6 @@ MODULES = {
     "exhibits.doubts": "analysis.sample_quality",
     "exhibits.figures": "exhibits.matches exhibits.regions exhibits.memorization exhibits.score_distributions",
     "exhibits.findings": "analysis._statement",
-    "exhibits.found_clips": "",
     "exhibits.gate": "analysis.gate",
     "exhibits.inversion_figures": "exhibits.inversion",
     "exhibits.inversion_samples": "exhibits.inversion",
@@ -442,7 +443,6 @@ MODULES = {
     "matching": "search.matches features.content features.natural_motion features.metrics search.content_search",
     "mitigated": "detection.mitigation",
     "mitigation": "detection.adjustment",
-    "models": "",
     "models.adapter": "generation.adapter",
     "models.autoencoder": "models.families.autoencoder",
     "models.convert": "models.families.checkpoints",
@@ -463,6 +463,7 @@ MODULES = {
     "motion": "features.motion features.natural_motion",
     "motion_search": "search.exact_motion features.motion features.natural_motion",
     "negatives": "prompts.negatives",
+    "old_names": "past.old_names",
     "past.flows": "past.formats",
     "past.old_calls": "past.old_names",
     "past.records": "past.formats",
@@ -506,9 +507,16 @@ MODULES = {
     "windows": "search.exact_motion",
     "workload": "planning.workload detection",
 }
-"""Former module -> modules that have its names today, in the order in which a name is looked for; all below `vidmem`.
+"""Module of a release before 0.3.0 -> the modules of either table to which its names had moved by 0.3.0.
 
-A module of the table may name another one of it. A module that is still there gets the names that left it.
+A module that is in both tables had lost only some of its names. MOVED is searched first.
 """
+
 LATER = ("analysis.", "base.", "exhibits.", "features.", "generation.", "past.", "planning.")
-"""Folders that only later releases had: the entries in CHANGED of its names are their own."""
+"""Packages that the first release did not have. A name in them never takes the call that it had in the first release."""
+
+PACKAGES = {name.rpartition(".")[0] for name in (*MOVED, *MODULES) if "." in name and not name.startswith("_")}
+"""The former packages. A private one is still there."""
+
+FORMER = {*MOVED, *MODULES, *PACKAGES}
+"""All that the import hook finds."""
