@@ -24,7 +24,7 @@ from vidmem._pipeline import calibrate, search
 from vidmem._pipeline.extract import extract
 from vidmem._pipeline.listed_videos import training_videos
 from vidmem._pipeline.records import Settings, Video
-from vidmem._search.refining import LazyFrames
+from vidmem._search.span_reader import SpanReader
 from vidmem._video import video
 from vidmem._video.reels import decoding_once
 
@@ -112,7 +112,7 @@ def test_evicted_frames_are_decoded_in_one_visit(listed, settings, decoded, tmp_
         for piece in (1, 2, 4):
             recording._frames_entry().piece(piece).save([])
         decoded.clear()
-        frames, order = LazyFrames(recording), [20, 3, 9, 47, 35, 10]
+        frames, order = SpanReader(recording), [20, 3, 9, 47, 35, 10]
         np.testing.assert_equal([frames.frame(number, range(48)) for number in order], [expected[number] for number in order])
         assert decoded["one"] <= 6 * FPS
 

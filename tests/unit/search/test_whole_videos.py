@@ -24,7 +24,7 @@ from vidmem._pipeline.records import Queries, Settings
 from vidmem._pipeline.search import search
 from vidmem._search import matches
 from vidmem._search.references import OpenReferences
-from vidmem._search.refining import Segment, joined_segments
+from vidmem._search.segments import Segment, joined_segments
 from vidmem._video.keyframes import keyframes, spacing
 
 WANTED = Wanted(16, (96, 96), 8, "crop", max_damaged=0.25)

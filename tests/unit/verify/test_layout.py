@@ -12,8 +12,10 @@ from vidmem._base.telemetry import import_onnxruntime
 from vidmem._datasets.recording import Recording
 from vidmem._extract.feature_map import load_feature_map
 from vidmem._extract.indexing import Describer
-from vidmem._verify.copies import Moment, Pair, Rival, judge_pair
+from vidmem._verify.copies import Rival, judge_pair
 from vidmem._verify.layout import Layout, LayoutMatcher, match_cells
+from vidmem._verify.moments import Moment
+from vidmem._verify.pairs import Pair
 from vidmem._weights.sscd.converted_file import with_source
 from vidmem._weights.sscd.network import build_network
 from vidmem._weights.sscd.torchscript import read_tensors

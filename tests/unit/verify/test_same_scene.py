@@ -5,22 +5,23 @@ import pandas as pd
 import pytest
 from scipy.ndimage import gaussian_filter, uniform_filter
 
-from vidmem._align import in_time
+from vidmem._align.in_time import PATH_SPEEDS
 from vidmem._extract.clip_features import ClipFeatures
 from vidmem._metrics.cofs import COFS, THRESHOLD, cofs_by_rule
 from vidmem._metrics.motion_rule import MotionRule
 from vidmem._search.exact_motion import MotionMatch
 from vidmem._search.motion_segments import above_neighbours
 from vidmem._search.references import OpenReferences
+from vidmem._verify.changes import DAMPED_LEVELS, IDLE_SHARE, MISSING_COST, OTHER_SPEED_COST, shared_change
 
 
 def slow_change(sample, source, correlations, fps=8):
     def differences(frames, lag):
         changes = frames[lag:] - frames[:-lag]
-        return changes / np.sqrt(uniform_filter(changes**2, (1, 5, 5), mode="mirror") + in_time.DAMPED_LEVELS**2)
+        return changes / np.sqrt(uniform_filter(changes**2, (1, 5, 5), mode="mirror") + DAMPED_LEVELS**2)
 
     best, own = 0.0, differences(sample, 2)
-    for speed in in_time.SPEEDS:
+    for speed in PATH_SPEEDS:
         wanted, theirs = 2 * fps / min(speed, 1), differences(source, max(1, round(2 * speed)))
         longest = min(wanted, len(sample), len(source) / speed)
         for start in np.arange(-np.ceil(len(own) * speed), len(theirs), 0.5):
@@ -34,9 +35,9 @@ def slow_change(sample, source, correlations, fps=8):
             for first in range(len(path) - 2 * half + 1) if half else ():
                 taken = np.array(terms[first : first + 2 * half])
                 halves = taken[:half], taken[half:], np.delete(taken, range(half // 2, half // 2 + half), axis=0)
-                sums = (one.sum(axis=0) + in_time.IDLE_SHARE * taken.sum(axis=0) for one in halves)
+                sums = (one.sum(axis=0) + IDLE_SHARE * taken.sum(axis=0) for one in halves)
                 weaker = min(x / np.sqrt(a * b) for x, a, b, _ in sums)
-                cost = in_time.OTHER_SPEED_COST * (speed != 1) + in_time.MISSING_COST * max(0, 1 - (len(path) + 2) / longest)
+                cost = OTHER_SPEED_COST * (speed != 1) + MISSING_COST * max(0, 1 - (len(path) + 2) / longest)
                 best = max(best, (max(0, weaker) * taken[:, 3].mean() - cost) * np.sqrt(longest / wanted))
     return best
 
@@ -46,7 +47,7 @@ def test_all_paths_at_once_compare_changes_as_one_path_after_another_does(stream
     source, other, noise = stream.normal(0, 10, (3, 30, 8, 8)).astype(np.float32)
     sample = other[:18] if taken is None else (source + 0.7 * noise)[taken]
     correlations = stream.uniform(0.7, 0.9, (len(sample), 30))
-    found = in_time.shared_change(sample, source, correlations, 1.0, 8)
+    found = shared_change(sample, source, correlations, 1.0, 8)
     assert found.score == pytest.approx(slow_change(sample, source, correlations), abs=1e-4)
     assert found.score > least if taken else found.score < 0.15
 

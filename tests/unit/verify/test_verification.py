@@ -11,7 +11,7 @@ import skimage.data
 from PIL import Image, ImageDraw, ImageFont
 
 from long_videos import EDITS, corpus_of, resized, seconds
-from vidmem._align.in_space import Image as Registrable
+from vidmem._align.images import Image as Registrable
 from vidmem._align.in_space import overlay
 from vidmem._datasets.recording import Recording
 from vidmem._extract.indexing import Describer, index_video

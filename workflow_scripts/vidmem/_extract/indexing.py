@@ -15,7 +15,7 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 
-from .._align.in_time import Thumbnail
+from .._align.thumbnails import Thumbnail
 from .._base.cache import Entry, array_hash, claim_room, get_all, load_all
 from .._base.clip_table import DEFAULTS, clip_table
 from .._base.machine.devices import in_order

@@ -23,8 +23,8 @@ from .._metrics.content import gsscd
 from .._metrics.registry import GSSCD, metric_of
 from .._search.content_search import exact_matches
 from .._search.references import OpenReferences
+from .._verify.candidates import GROUP_SEARCH_DEPTH, keyframes_of, look_up
 from .._verify.grades import HELD_OUT, LEFT_OUT
-from .._verify.templates import DEPTH, keyframes_of, look_up
 from ..errors import ClipError
 from .duplicates import shares_footage
 from .real_motion import RealMotion
@@ -93,7 +93,7 @@ def _search_excerpts(corpus: Corpus, own: pd.DataFrame, excerpts: pd.DataFrame, 
     are_duplicates = partial(shares_footage, corpus, settings)
     if not settings.whole:
         stored = references.features_of(roles.keys())
-        pairs = look_up({name: keyframes_of(stored, name) for name in sorted(stored.spans)}, references, DEPTH)
+        pairs = look_up({name: keyframes_of(stored, name) for name in sorted(stored.spans)}, references, GROUP_SEARCH_DEPTH)
         return verify(Matches(Queries({"content": stored}, corpus.footage, roles), corpus, pairs), settings, are_duplicates)
     videos, cut = videos_of(corpus, {*roles}, settings), {}
     for name, first, count in zip(own["clip_id"], own["first"], own["count"]):

@@ -18,7 +18,7 @@ from .._duplicates.pairs import NOT_COMPARED, Rows, pair_table
 from .._extract.indexing import Features, as_set
 from .._search.matches import nearest_clips
 from .._search.through_index import content_candidates, measured_recall, sampled_queries
-from .._verify.templates import Keyframes, keyframes_of
+from .._verify.candidates import Keyframes, keyframes_of
 from .records import Corpus, Settings
 from .search import videos_of
 

@@ -20,8 +20,10 @@ from .._search.content_search import search_content
 from .._search.given_frames import after_inputs, beyond_inputs, counted_from_start, given_pairs
 from .._search.matches import COLUMNS
 from .._search.motion_search import search_motion_set
+from .._search.places import Place, Seed, places_of
 from .._search.references import ScanState
-from .._search.refining import Place, Seed, Segment, coarse_segment, joined_segments, places_of, refine
+from .._search.refining import coarse_segment, refine
+from .._search.segments import Segment, joined_segments
 from .records import Corpus, Matches, Queries, Settings
 
 SEGMENT_TYPES = {one.name: str(one.type) for one in fields(Segment)}

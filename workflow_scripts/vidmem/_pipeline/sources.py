@@ -15,7 +15,7 @@ from .._base.identity import video_of
 from .._calibrate.sources import TYPES, Sources
 from .._datasets.source_names import SCENES, WHERE, File, Source, named_sources
 from .._search.references import ReferenceShards
-from .._verify.templates import keyframes_of, look_up
+from .._verify.candidates import keyframes_of, look_up
 from ..errors import VidmemError
 from .records import Corpus, Settings
 

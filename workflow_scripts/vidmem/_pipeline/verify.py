@@ -17,10 +17,21 @@ from .._base.cache import Entry
 from .._base.logs import progress
 from .._datasets.recording import Recording
 from .._metrics.registry import GSSCD
-from .._verify.copies import COMPARED_ITEMS, REACH_S, TEMPLATE_ITEMS, Finding, Moment, Pair, Rival, judge_pair
+from .._verify.candidates import (
+    GROUP_SEARCH_DEPTH,
+    MIN_TESTED_SCORE,
+    PAIR_COLUMNS,
+    RIVAL_CANDIDATES,
+    keyframes_of,
+    outside_own_video,
+    with_rivals,
+)
+from .._verify.copies import COMPARED_ITEMS, TEMPLATE_ITEMS, Finding, Rival, judge_pair
 from .._verify.grades import LEFT_OUT, OTHER_MOMENT, SAMPLE, verification_table
 from .._verify.layout import LayoutMatcher
-from .._verify.templates import CROWD, DEPTH, LOOK, PAIR, keyframes_of, outside_own_video, with_rivals, without_templates
+from .._verify.moments import REACH_S, Moment
+from .._verify.pairs import Pair
+from .._verify.templates import without_templates
 from ..errors import ClipError, VidmemError
 from .records import Matches, Settings
 
@@ -37,7 +48,7 @@ QUERIES_AT_ONCE = 32
 SAMPLE_SIDE, SOURCE_SIDE = range(2)
 
 Row = Mapping[str, Any]
-"""A pair of frames, with the keys of _verify.templates.PAIR."""
+"""A pair of frames, with the keys of _verify.templates.PAIR_COLUMNS."""
 
 
 def verify(matches: Matches, settings: Settings, are_duplicates: Callable[[str, str], bool] = lambda *_: False) -> Matches:
@@ -55,7 +66,7 @@ def verify(matches: Matches, settings: Settings, are_duplicates: Callable[[str, 
     left_out = pairs["query"].map(dict(roles)).eq(LEFT_OUT)
     pairs = pd.concat([pairs[~left_out], outside_own_video(pairs[left_out])])
     pairs = pairs.sort_values(["query", "score", "reference"], ascending=[True, False, True], kind="stable")
-    pairs, templates = without_templates(queries, pairs, references, dict.fromkeys(roles, DEPTH))
+    pairs, templates = without_templates(queries, pairs, references, dict.fromkeys(roles, GROUP_SEARCH_DEPTH))
     pairs = matches.corpus.sources.without_takes(pairs)
     ranked: dict[str, list[dict]] = {}
     for pair in pairs.to_dict("records"):
@@ -113,7 +124,7 @@ class Batch:
         self._decoded.clear()
 
     def _is_due(self, pair: Row) -> bool:
-        return pair["query"] in self._plain or pair["score"] >= LOOK
+        return pair["query"] in self._plain or pair["score"] >= MIN_TESTED_SCORE
 
     def _position(self, side: int, pair: Row) -> tuple:
         """Clip id and frame of one side of a pair. Where a sample runs backwards, the further arguments of Moment."""
@@ -199,7 +210,7 @@ class Batch:
                 return pair.overlay.shows_one_scene and pair.moving > 0, pair.overlay.shows_one_scene and pair.agrees
 
             is_take, verified = Entry(video.key, "halves").get(finding)
-            pair = dict(zip(PAIR, (name, name, *frames, np.nan)))
+            pair = dict(zip(PAIR_COLUMNS, (name, name, *frames, np.nan)))
             return [pair | {"role": OTHER_MOMENT, "verified": verified, "scene": not verified, "tested": True}] * is_take
         return []
 
@@ -217,7 +228,7 @@ class Batch:
             return Finding(False, pair["among"]) if same and pair.get("among", 0) >= TEMPLATE_ITEMS else Finding(same)
         others = {other["reference"]: other for other in reversed(self.ranked[pair["query"]])}
         others.pop(pair["reference"])
-        rivals = sorted(others.values(), key=lambda other: -other["score"])[:CROWD]
+        rivals = sorted(others.values(), key=lambda other: -other["score"])[:RIVAL_CANDIDATES]
         least, faults = max(MIN_DUPLICATE_SCORE, pair["score"] - 2 * MAX_SCORE_GAP), self._faults
         heard = (count := self._entry(pair, "rivals")).load()
 

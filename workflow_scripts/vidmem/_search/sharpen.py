@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 import cv2
 import numpy as np
 
-from .._align.in_space import Keypoints, register
+from .._align.keypoints import Keypoints, register
 from .._extract.descriptors import Describe
 from .._video.regions import Box, cut_region
 

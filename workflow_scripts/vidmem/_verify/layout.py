@@ -16,7 +16,8 @@ import cv2
 import numpy as np
 from PIL import Image
 
-from .._align.in_space import MIN_SHARED_AREA, Overlay
+from .._align.in_space import MIN_SHARED_AREA
+from .._align.overlays import Overlay
 from .._base.cache import array_hash
 
 IMAGE_SIDE = 224

@@ -8,14 +8,15 @@ from contextlib import suppress
 import cv2
 import numpy as np
 
-from .._align.in_space import EQUAL_CORRELATION, Image
+from .._align.images import Image
+from .._align.overlays import EQUAL_CORRELATION
 from .._base.identity import video_of
 from .._datasets.recording import Recordings
 from .._extract.clip_features import ClipFeatures
 from .._search.references import ReferenceShards
 from ..errors import ClipError, VidmemError
+from .candidates import PAIR_COLUMNS, keyframes_of
 from .copies import TEMPLATE_ITEMS
-from .templates import PAIR, keyframes_of
 
 SIDE, BLANK, AT_ONCE = 32, 4.0, 64
 """Pixels along a side of a thumbnail, grey levels of detail that a blank frame stays below, and clips in memory at once."""
@@ -27,7 +28,7 @@ def plain_pairs(
     """The two closest frames of plain training clips for each frame of some plain samples, the best first, templates last.
 
     Returns:
-        Sample -> pairs with the keys PAIR, of score 0, and `among`: the different training items that have the frame.
+        Sample -> pairs with the keys PAIR_COLUMNS, of score 0, and `among`: the different training items that have the frame.
     """
     own, theirs = list(_thumbnails(names, queries, footage[0])), list[tuple[str, int, np.ndarray]]()
     for number in range(len(references) if own else 0):
@@ -39,7 +40,7 @@ def plain_pairs(
         fits = np.maximum(known @ picture.ravel(), known @ picture[:, ::-1].ravel())
         among = _items([known[owners == video] for video in np.unique(owners[fits >= EQUAL_CORRELATION])])
         for place in np.argsort(-fits, kind="stable")[:2]:
-            pair = dict(zip(PAIR, (name, theirs[place][0], frame, theirs[place][1], 0.0)))
+            pair = dict(zip(PAIR_COLUMNS, (name, theirs[place][0], frame, theirs[place][1], 0.0)))
             found.setdefault(name, []).append(pair | {"among": among, "fit": float(fits[place])})
     return {name: sorted(pairs, key=lambda one: (one["among"] >= TEMPLATE_ITEMS, -one["fit"])) for name, pairs in found.items()}
 

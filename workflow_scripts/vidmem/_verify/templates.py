@@ -10,52 +10,24 @@ import pandas as pd
 
 from .._base.identity import video_of
 from .._extract.clip_features import ClipFeatures
-from .._extract.indexing import as_set
-from .._metrics.registry import GSSCD, metric_of
-from .._search.content_search import exact_matches
 from .._search.references import ReferenceShards
+from .candidates import (
+    DISTINCT_FRAME_SCORE,
+    GROUP_SEARCH_DEPTH,
+    MIN_TESTED_SCORE,
+    PAIR_COLUMNS,
+    RIVAL_CANDIDATES,
+    SAME_FRAME_SCORE,
+    Keyframes,
+    keyframes_of,
+    look_up,
+    outside_own_video,
+)
 from .copies import COMPARED_ITEMS, TEMPLATE_ITEMS
 
-PAIR = ["query", "reference", "query_frame", "reference_frame", "score"]
-CROWD, DEPTH, BLOCK = 32, 256, 16384
-"""Training clips among which rivals are sought, those that are looked up to count a group, and rows in memory at once."""
-LOOK, SHARED, OWN = 0.3, 0.9, 0.5
-"""Cosines: from LOOK on a pair is tested, from SHARED on two frames are one, and below OWN a frame is a video's own."""
 OWN_SHARE, IN_PLACE = 0.2, 4
 """Two videos are two items if each has this share of frames of its own. A template keeps its place to so many frames."""
 ROUNDS = 3
-
-Keyframes = tuple[np.ndarray, np.ndarray]
-"""Numbers of frames int [n], and their descriptors float32 [n, d]."""
-
-
-def keyframes_of(features: ClipFeatures, name: str) -> Keyframes:
-    """The described frames of a clip."""
-    vectors = features.of(name).astype(np.float32)
-    numbers = features.table_of([name])["frame"].to_numpy(int) if "box" in features.rows else np.arange(len(vectors))
-    return numbers, vectors
-
-
-def look_up(queries: Mapping[str, Keyframes], references: ReferenceShards, top: int, block: int = BLOCK) -> pd.DataFrame:
-    """The best training clips of each query by an exact scan; a table of PAIR."""
-    if not queries:
-        return pd.DataFrame(columns=PAIR)
-    return exact_matches(metric_of(GSSCD), as_set(queries, ""), [*queries], references, top, block, "")[PAIR]
-
-
-def with_rivals(queries: ClipFeatures, pairs: pd.DataFrame, references: ReferenceShards) -> pd.DataFrame:
-    """The pairs, with further ones where a search kept too few, or where duplicates may have taken the places of all rivals."""
-    best = pairs.groupby(["query", "reference"])["score"].max().groupby("query").agg(["size", "min", "max"])
-    short = best[(best["max"] >= LOOK) & (best["size"] < CROWD) & ((best["size"] < COMPARED_ITEMS) | (best["min"] >= OWN))]
-    more = look_up({name: keyframes_of(queries, name) for name in short.index}, references, CROWD)
-    known = {*zip(pairs["query"], pairs["reference"])}
-    new = np.array([pair not in known for pair in zip(more["query"], more["reference"])], bool)
-    return pd.concat([pairs, more[new]], ignore_index=True) if new.any() else pairs
-
-
-def outside_own_video(pairs: pd.DataFrame) -> pd.DataFrame:
-    """The pairs of training clips that are not of one video."""
-    return pairs[pairs["query"].map(video_of) != pairs["reference"].map(video_of)]
 
 
 def without_templates(
@@ -64,17 +36,19 @@ def without_templates(
     """The pairs of each query by its frames that show no template, and a pair for each frame that shows one.
 
     Args:
-        pairs: table with the columns PAIR, the best of each query first.
-        depth: pairs that a query needs, if more than CROWD. Such a query is a real clip, and no match of its own video.
+        pairs: table with the columns PAIR_COLUMNS, the best of each query first.
+        depth: pairs that a query needs, if more than RIVAL_CANDIDATES.
+            Such a query is a real clip, and no match of its own video.
 
     Returns:
-        Two tables like `pairs`. The second has the column `shared`: the training videos with that frame, DEPTH at most.
+        Two tables like `pairs`. The second has the column `shared`: the training videos with that frame,
+        GROUP_SEARCH_DEPTH at most.
     """
     left: dict[str, Keyframes] = {}
     found, asked = list[tuple](), pairs
     for _ in range(ROUNDS):
-        ranked = asked[asked["score"] >= LOOK].groupby("query")["reference"].unique()
-        ranked = {name: tuple(names[:CROWD]) for name, names in ranked.items() if len(names) >= TEMPLATE_ITEMS}
+        ranked = asked[asked["score"] >= MIN_TESTED_SCORE].groupby("query")["reference"].unique()
+        ranked = {name: tuple(names[:RIVAL_CANDIDATES]) for name, names in ranked.items() if len(names) >= TEMPLATE_ITEMS}
         videos, again = _Videos(references.features_of({one for names in ranked.values() for one in names})), {}
         for name, crowd in ranked.items():
             names = tuple(dict.fromkeys([*crowd[:COMPARED_ITEMS], *videos.items(crowd)]))
@@ -86,15 +60,15 @@ def without_templates(
         if not again:
             break
         left |= again
-        top = max(depth.get(name, CROWD) for name in again)
+        top = max(depth.get(name, RIVAL_CANDIDATES) for name in again)
         asked = look_up({name: own for name, own in again.items() if len(own[0])}, references, top)
         real = asked["query"].isin(depth.keys())
-        asked = pd.concat([asked[~real].groupby("query").head(CROWD), outside_own_video(asked[real])])
+        asked = pd.concat([asked[~real].groupby("query").head(RIVAL_CANDIDATES), outside_own_video(asked[real])])
         pairs = pd.concat([pairs[~pairs["query"].isin(again.keys())], *[asked] * bool(len(asked))], ignore_index=True)
-    templates = pd.DataFrame([row[:-1] for row in found], columns=PAIR)
+    templates = pd.DataFrame([row[:-1] for row in found], columns=PAIR_COLUMNS)
     keys = [f"{row[1]} {row[3]}" for row in found]
-    sharing = look_up({key: (np.zeros(1, int), row[-1][None]) for key, row in zip(keys, found)}, references, DEPTH)
-    sharing = sharing[sharing["score"] >= SHARED]
+    sharing = look_up({key: (np.zeros(1, int), row[-1][None]) for key, row in zip(keys, found)}, references, GROUP_SEARCH_DEPTH)
+    sharing = sharing[sharing["score"] >= SAME_FRAME_SCORE]
     counts = sharing["reference"].map(video_of).groupby(sharing["query"]).nunique()
     return pairs, templates.assign(shared=[max(TEMPLATE_ITEMS, int(counts.get(key, 0))) for key in keys])
 
@@ -116,12 +90,12 @@ class _Videos:
         (mine, vectors), (theirs, others) = self._of(one), self._of(other)
         similar = vectors @ others.T
         for best, side in ((similar.max(axis=1), vectors), (similar.max(axis=0), others)):
-            if ((best < OWN) & side.any(axis=1)).mean() < OWN_SHARE:
+            if ((best < DISTINCT_FRAME_SCORE) & side.any(axis=1)).mean() < OWN_SHARE:
                 return None
         # Overlapping excerpts of one film share frames, too, but each at another time.
         late = mine[:, None] - theirs
         placed = np.minimum(np.abs(late), np.abs(late - late[-1, -1])) <= IN_PLACE
-        return similar.max(axis=1) >= SHARED, ((similar >= SHARED) & placed).any(axis=1)
+        return similar.max(axis=1) >= SAME_FRAME_SCORE, ((similar >= SAME_FRAME_SCORE) & placed).any(axis=1)
 
     def items(self, names: Sequence[str]) -> list[str]:
         """The first COMPARED_ITEMS of some videos that are different items."""
@@ -149,6 +123,6 @@ class _Videos:
         similar = query[1] @ np.concatenate([self._of(name)[1] for name in names]).T
         for frame, scores in zip(query[0], similar):
             name, place = owners[int(scores.argmax())]
-            if scores.max() >= LOOK and self.templates(tuple(names))[name][place]:
+            if scores.max() >= MIN_TESTED_SCORE and self.templates(tuple(names))[name][place]:
                 numbers, vectors = self._of(name)
                 yield name, int(frame), int(numbers[place]), min(1.0, float(scores.max())), vectors[place]

@@ -9,16 +9,11 @@ from typing import NamedTuple
 import cv2
 import numpy as np
 
-from ..._align.in_space import (
-    DETAIL_SIGMAS,
-    EQUAL_CORRELATION,
-    MAX_AGREEING_DISTANCE,
-    MIN_DIFFERING_DISTANCE,
-    correlation,
-    distances,
-)
-from ..._align.in_time import LAG_S, SEGMENT_S
-from ..._verify.copies import Moment, Pair, band_pass, on_grid
+from ..._align.images import DETAIL_SIGMAS, correlation, distances
+from ..._align.overlays import EQUAL_CORRELATION, MAX_AGREEING_DISTANCE, MIN_DIFFERING_DISTANCE
+from ..._verify.changes import LAG_S, SEGMENT_S
+from ..._verify.moments import Moment, band_pass, on_grid
+from ..._verify.pairs import Pair
 
 MAX_WINDOWS = 6
 """Windows of twice SEGMENT_S that are spread over a long segment."""

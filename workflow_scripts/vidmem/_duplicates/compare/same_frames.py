@@ -14,8 +14,9 @@ from typing import NamedTuple
 import cv2
 import numpy as np
 
-from ..._align.in_space import EQUAL_CORRELATION, Image, correlation
-from ..._align.in_time import Thumbnail
+from ..._align.images import Image, correlation
+from ..._align.overlays import EQUAL_CORRELATION
+from ..._align.thumbnails import Thumbnail
 from ..._datasets.layouts import LAYOUTS
 from ..._datasets.recording import Recording
 from ...errors import ClipError

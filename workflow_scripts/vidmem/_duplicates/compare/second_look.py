@@ -7,11 +7,14 @@ from itertools import combinations
 
 import numpy as np
 
-from ..._align.in_space import EQUAL_CORRELATION, correlation
-from ..._align.in_time import LAG_S, MIN_FIT, Geometry, Thumbnail, correlate
+from ..._align.images import correlation
+from ..._align.in_time import MIN_FIT
+from ..._align.overlays import EQUAL_CORRELATION
+from ..._align.thumbnails import Geometry, Thumbnail, correlate
 from ..._extract.indexing import Features
-from ..._search.refining import Segment
-from ..._verify.copies import Moment
+from ..._search.segments import Segment
+from ..._verify.changes import LAG_S
+from ..._verify.moments import Moment
 from ..._video.regions import FRAME
 from .every_frame import OTHER_STATE
 from .same_frames import FRAME_REACH_S, SameFrame, same_frames

@@ -12,11 +12,15 @@ from typing import NamedTuple
 
 import numpy as np
 
-from ..._align.in_time import SEGMENT_S, SPEED_STEPS, SURE_CORRELATION
+from ..._align.in_time import SPEED_STEPS, SURE_CORRELATION
 from ..._extract.indexing import Features
-from ..._search.refining import Segment, joined_segments, places_of, refine
-from ..._verify.copies import REACH_S, Moment, Pair
-from ..._verify.templates import OWN
+from ..._search.places import places_of
+from ..._search.refining import refine
+from ..._search.segments import Segment, joined_segments
+from ..._verify.candidates import DISTINCT_FRAME_SCORE
+from ..._verify.changes import SEGMENT_S
+from ..._verify.moments import REACH_S, Moment
+from ..._verify.pairs import Pair
 from ...errors import ClipError
 from .every_frame import agreement
 from .same_frames import same_frames
@@ -257,7 +261,7 @@ def _own_seconds(video: Features, other: Features, spans: list[tuple[float, floa
     is_within = spans and ends.max() <= MAX_OWN_S * recording.fps and left.sum() - ends.sum() <= (1 - MIN_COVERED) * len(left)
     # A gap is a failure of alignment, unless the other video is shorter or has no such frames.
     is_longer = len(left) / recording.fps > other.recording.frames / other.recording.fps + MIN_SHARED_S
-    missing = left & (is_longer | (keyframe_scores(video, other).max(axis=1) < OWN)[nearest])
+    missing = left & (is_longer | (keyframe_scores(video, other).max(axis=1) < DISTINCT_FRAME_SCORE)[nearest])
     is_within = is_within and missing.sum() <= MIN_SHARED_S * recording.fps
     return float(ends.sum() / recording.fps) if is_within and not left.all() else math.inf
 
@@ -272,7 +276,7 @@ def _is_intro(span: Span, videos: tuple[Features, Features], moves: bool) -> boo
     lengths = np.array([one.frames / one.fps for one in recordings])
     seconds = videos[0].keyframes / recordings[0].fps
     inside = (starts[0] <= seconds) & (seconds < ends[0])
-    is_cut = keyframe_scores(videos[0], videos[0])[np.ix_(inside, ~inside)].max(initial=0) < OWN
+    is_cut = keyframe_scores(videos[0], videos[0])[np.ix_(inside, ~inside)].max(initial=0) < DISTINCT_FRAME_SCORE
     before, after = starts > LOOSE_END_S, lengths - ends > LOOSE_END_S
     is_placed = (after.all() and not before.any()) or (before.all() and not after.any())
     return bool(is_placed and (moves or is_cut) and span.end_s - span.start_s < MAX_INTRO_SHARE * lengths.max())

@@ -11,7 +11,7 @@ import cv2
 import numpy as np
 
 from ..._datasets.recording import Recording
-from ..._verify.copies import Moment
+from ..._verify.moments import Moment
 from ..._video.keyframes import BAR, CUT, SUDDEN
 from .views import View
 

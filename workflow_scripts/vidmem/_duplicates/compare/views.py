@@ -8,20 +8,11 @@ from functools import cached_property
 import cv2
 import numpy as np
 
-from ..._align.in_space import (
-    DETAIL_SIGMAS,
-    EQUAL_CORRELATION,
-    MIN_CORRELATION,
-    MIN_COVERED,
-    MIN_INLIERS,
-    Image,
-    Overlay,
-    closeness_of,
-    overlay,
-    overlay_by_boxes,
-    polish_overlay,
-)
-from ..._verify.copies import EXACT_CORRELATION, MAX_DIFFERING
+from ..._align.images import DETAIL_SIGMAS, Image
+from ..._align.in_space import closeness_of, overlay, overlay_by_boxes, polish_overlay
+from ..._align.keypoints import MIN_INLIERS
+from ..._align.overlays import EQUAL_CORRELATION, MIN_CORRELATION_WITHOUT_KEYPOINTS, MIN_SCENE_AREA, Overlay
+from ..._verify.pairs import EXACT_CORRELATION, MAX_DIFFERING
 from ..._video.keyframes import BAR, EDGE, without_bars
 from ..._video.regions import FRAME, Box
 
@@ -84,7 +75,7 @@ class View(Overlay):
     @property
     def is_blank(self) -> bool:
         """Whether both frames have too little detail to tell anything, as in a fade."""
-        return bool(self.textured.mean() < MIN_COVERED / 2 and not self.differing and not self.shows_one_scene)
+        return bool(self.textured.mean() < MIN_SCENE_AREA / 2 and not self.differing and not self.shows_one_scene)
 
     @property
     def is_equal(self) -> bool:
@@ -143,7 +134,7 @@ def closest_view(one: Image, other: Image) -> View:
     if found.correlation >= EQUAL_CORRELATION:
         return found
     found = max(found, View.of(overlay(one, other)), key=closeness_of)
-    if found.inliers < MIN_INLIERS and found.correlation < MIN_CORRELATION:
+    if found.inliers < MIN_INLIERS and found.correlation < MIN_CORRELATION_WITHOUT_KEYPOINTS:
         _, box, mirrored = max(_places_of_centre(one, other))
         found = max(found, View.of(overlay_by_boxes(one, other, CENTRE, box, mirrored)), key=closeness_of)
     return found.polished()

@@ -12,7 +12,9 @@ from typing import Any, NamedTuple
 import cv2
 import numpy as np
 
-from ..._align.in_space import MIN_INLIERS, Image, overlay
+from ..._align.images import Image
+from ..._align.in_space import overlay
+from ..._align.keypoints import MIN_INLIERS
 from ..._base.cache import Entry
 from ..._base.logs import progress
 from ..._base.machine.devices import in_order
