@@ -26,7 +26,7 @@ models:
     path: reference_models/text-to-video
     prompts: {splits: [member, heldout, image], limit: 96}  # all captions except those of unseen games
     samples: 2
-    steps: 5  # 10 steps and another solver give similar results: docs/reference/benchmarks.md
+    steps: 5  # 10 steps and another solver give similar results: benchmarks/README.md
     guidance: 1.5
     frames: 8
     fps: 15

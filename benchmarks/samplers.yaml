@@ -1,6 +1,6 @@
 # How few steps may the default audit take? The reference text-to-video model, sampled with fewer steps and another solver.
 #   snakemake --cores all --configfile benchmarks/samplers.yaml
-# docs/reference/benchmarks.md has what one run found.
+# benchmarks/README.md has what one run found.
 run: samplers
 shards: 2
 sample_shards: 1

@@ -114,7 +114,7 @@ PRESETS = {
     # Our own plan for the default audit: the rule of the official scripts with few steps, for a budget of minutes.
     "small": InversionPlan(WeightRule(25, 1e-3), AcceptanceRule(), steps=300, batch=8, sampler_steps=20),
     # Our own plan: `small`, but hopeless images are given up after a quarter of the steps. All others get the same score
-    # (docs/reference/benchmarks.md has what that misses).
+    # (benchmarks/README.md has what that misses).
     "fast": InversionPlan(
         WeightRule(25, 1e-3), AcceptanceRule(), steps=300, batch=8, sampler_steps=20, give_up_after=75, give_up_below=0.3
     ),
