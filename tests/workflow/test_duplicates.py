@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 import sys
 import zipfile
@@ -81,6 +82,24 @@ def test_the_command_groups_an_excerpt_places_an_overlap_and_splits_without_a_le
     assert (folder / "data" / sides["other.mp4"] / "other.txt").read_text() == "a caption"
     assert all((folder / "data" / side / name).is_symlink() for name, side in sides.drop(HOSTILE).items())
     assert split["audit"].startswith("vidmem audit --training data/training --held-out data/held-out")
+
+
+def documented_in(heading):
+    """The names in the first column of the tables in one section of the reference."""
+    page = (ROOT / "docs/reference/duplicates.md").read_text(encoding="utf-8")
+    section = page.split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    first_cells = re.findall(r"^\|([^|]+)\|", section, re.M)
+    return set(re.findall(r"`([^`]+)`", "".join(first_cells)))
+
+
+def test_the_reference_has_every_file_column_and_key(folder, split):
+    results = folder / "results/clips-duplicates"
+    written = {path.name for path in (*results.iterdir(), *(folder / "data").iterdir()) if path.is_file()}
+    assert written <= documented_in("Files")
+    for table in results.glob("*.csv"):
+        assert set(pd.read_csv(table).columns) == documented_in(f"`{table.name}`")
+    assert set(split["duplicates"]) == documented_in("`duplicates.json`")
+    assert {*split, "episodes"} == documented_in("`split.json`")  # only LeRobot data has episodes
 
 
 def test_shards_and_an_index_give_the_same_files(folder, split):

@@ -37,7 +37,7 @@ from .inputs import is_path, real_items
 
 @dataclass(frozen=True, eq=False, repr=False)
 class Duplicates:
-    """What the items of a set share. docs/how-to/duplicates.md explains the columns.
+    """What the items of a set share. docs/reference/duplicates.md explains the columns.
 
     Attributes:
         items: a row for each file, with its `group`, whether to `keep` it, and the `reason`. A split adds its `side`.
