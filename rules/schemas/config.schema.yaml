@@ -131,7 +131,7 @@ properties:
     $ref: "#/$defs/slug"
   split:
     expert: true
-    description: What `vidmem split` makes (docs/how-to/duplicates.md). The command sets it.
+    description: What `vidmem split` makes (docs/how-to/split.md). The command sets it.
     type: object
     additionalProperties: false
     required: [out]
@@ -164,15 +164,15 @@ $defs:
            sscd-mixup-224-half, sscd-large-288, sscd-large-32, sscd-large-256, sscd-large-320]
   threshold:
     description: >-
-      Minimum score of a copy. 'calibrated' picks the threshold whose false-positive rate on the corpus is
-      calibration.false_positive_rate.
+      Score from which a match is flagged. 'calibrated' picks the threshold whose false-positive rate on the corpus is
+      calibration.false_positive_rate. Audits of folders and `vidmem init` set 'calibrated'.
     type: [number, string]
     minimum: 0
     maximum: 1
     pattern: "^calibrated$"
     default: 0.5
   samples:
-    description: Whether any or every sample must be memorized for a prompt to count as memorized.
+    description: Whether any or every sample must reach the threshold for its prompt to count.
     enum: [any, every]
     default: any
   size:

@@ -244,7 +244,7 @@ $defs:
   floor:
     description: >-
       The held-out baseline: the rate at which the threshold flags real items that no model was trained on. A model must
-      exceed it. null if the corpus has no held-out items.
+      exceed it. Without held-out items, training items stand in; see `source`. null if there are no such items either.
     type: [object, "null"]
     additionalProperties: false
     required: [n, n_scored, share, low, high]
@@ -257,7 +257,8 @@ $defs:
       source:
         const: training
         description: >-
-          The baseline uses training items, each searched against all others, because every held-out item is a leak.
+          The baseline uses training items, each searched among the other sources, because nothing is held out or every
+          held-out item is a leak.
   kind:
     type: object
     additionalProperties: false

@@ -14,8 +14,8 @@ properties:
   missing:
     expert: true
     description: >-
-      Maximum fraction of training items not compared, or of prompts without a sample. Above it the answer is inconclusive and
-      the gate fails.
+      Maximum fraction of training items not compared, or of prompts without a sample. Above it the gate fails, and the answer
+      is inconclusive unless verified copies decide it.
     type: number
     minimum: 0
     maximum: 1
