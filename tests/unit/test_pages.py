@@ -1,4 +1,4 @@
-"""The pages of the documentation: links and configurations that hold."""
+"""The pages of the documentation: their links, paths of source files and configurations hold."""
 
 import re
 from pathlib import Path
@@ -8,6 +8,12 @@ import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = sorted([ROOT / "README.md", *(ROOT / "docs").rglob("*.md")])
+ALL_PAGES = [*PAGES, *(ROOT / name for name in ("CONTRIBUTING.md", "benchmarks/README.md", "results/README.md"))]
+SOURCE_PATH = re.compile(
+    r"(?<![\w/.>-])(?:workflow_scripts|vidmem|_[a-z]+|rules|tests|benchmarks|configs|envs|docs)"
+    r"/[\w/-]+(?:\.schema)?\.(?:py|smk|yaml|json|md|csv|txt)\b"
+)
+"""A file of the repository, from its root, from workflow_scripts/ or from the library."""
 OTHER_FILES = {"name", "executor", "default-resources", "set-resources"}
 """First keys of examples that are no configurations of an audit: a job of a CI system, and profiles of Snakemake."""
 
@@ -24,11 +30,24 @@ def blocks(language: str) -> list:
     return [pytest.param(code, id=f"{named(path)}-{number}") for number, (path, code) in enumerate(found)]
 
 
-@pytest.mark.parametrize("path", [*PAGES, *(ROOT / name for name in ("CONTRIBUTING.md", "results/README.md"))], ids=named)
+@pytest.mark.parametrize("path", ALL_PAGES, ids=named)
 def test_links_lead_somewhere(path):
     text = re.sub(r"^```.*?^```", "", path.read_text(), flags=re.M | re.S)
     places = [place.partition("#")[0] for place in re.findall(r"\]\(([^)\s]+)\)", text) if not place.startswith("http")]
     assert [place for place in places if place and not (path.parent / place).exists()] == []
+
+
+@pytest.mark.parametrize("path", ALL_PAGES, ids=named)
+def test_named_source_files_exist(path):
+    """A file that the reader chooses or writes has NAME or <name> in its path."""
+    folders = (ROOT, ROOT / "workflow_scripts", ROOT / "workflow_scripts/vidmem")
+    names = [name for name in SOURCE_PATH.findall(path.read_text()) if "NAME" not in name]
+    assert [name for name in names if not any((folder / name).is_file() for folder in folders)] == []
+
+
+def test_the_index_of_the_benchmarks_names_every_script():
+    index = (ROOT / "benchmarks/README.md").read_text()
+    assert set(re.findall(r"`(\w+\.py)`", index)) == {script.name for script in (ROOT / "benchmarks").glob("*.py")}
 
 
 @pytest.mark.parametrize("code", blocks("yaml"))
