@@ -26,8 +26,8 @@ from single_files import (
     stable_diffusion_file,
     trained,
 )
+from vidmem._compat.forwarding.old_fine_tuning import load_original
 from vidmem._compat.wrong_models import mark_of, wrong_samples
-from vidmem._models.fine_tuning import load_original
 from vidmem._models.loading import GenerationSpec, load_pipeline
 from vidmem._models.precision import networks_of
 

@@ -34,7 +34,14 @@ MERGE = "merge the adapter into the model with its trainer, and audit the merged
 
 
 def add(pipeline: DiffusionPipeline, adapters: Sequence[tuple[Path, float, str | None]]) -> None:
-    """Add adapters, each a file with its strength and its key `component`; see fine_tuning.add_adapters."""
+    """Add adapters, each a file with its strength and its key `component`.
+
+    In float32 they are merged into the weights, so that the pipeline is as fast as without them. In half precision they stay
+    beside the weights: rounding would lose most of what they change.
+
+    Raises:
+        VidmemError: a tensor of an adapter is not applied, or it is not clear which of two experts it is for.
+    """
     networks = networks_of(pipeline)
     changed = [part for name, part in networks.items() if name != "vae"]
     merges = all(main_dtype(part) == torch.float32 and not is_quantized(part) for part in changed)

@@ -21,8 +21,6 @@ from .files import File, open_content
 
 HDR = {16: "PQ", 18: "HLG"}
 """Transfer functions of high dynamic range, by their numbers in ITU-T H.273, table 3."""
-TRANSPARENT = "transparent parts: read with the colours that are stored there"
-"""What releases noted of a clip with alpha."""
 VIEWS = {1: "side by side", 2: "one above the other", 4: "as a checkerboard", 5: "side by side", 6: "in rows", 7: "in columns"}
 """How two views share a frame, by FFmpeg's numbers (libavutil/stereo3d.h). A film in other forms decodes as one view."""
 STRETCHED = (Fraction(1, 8), Fraction(8))  # a pixel of another shape is an error of the file

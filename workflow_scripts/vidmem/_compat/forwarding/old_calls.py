@@ -259,6 +259,7 @@ VALUES: dict[str, Callable[[Any], Any]] = {
     "config.ROOTED": lambda now: tuple(layouts(lambda one: one.rooted)),
     "corpus.decode.duration_of": lambda now: duration_of,
     "corpus.decode.read_video": lambda now: read_video,
+    "corpus.display.TRANSPARENT": lambda now: "transparent parts: read with the colours that are stored there",
     "detection.BASELINES": lambda now: tuple(now.baselines()),
     "detection.DETECTORS": lambda now: tuple(detectors()),
     "detection.FURTHER_PASS": lambda now: tuple(sorted(detectors(lambda one: one.further_pass))),

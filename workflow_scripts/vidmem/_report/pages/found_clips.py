@@ -5,7 +5,6 @@ from __future__ import annotations
 import io
 import json
 from collections.abc import Callable, Mapping, Sequence
-from pathlib import Path
 from typing import Any
 
 import numpy as np
@@ -14,7 +13,6 @@ import pandas as pd
 from ..._base.text import on_one_line
 from ..._datasets.clip_frames import Frames
 from ..._datasets.samples import file_of
-from ..._datasets.whole_file import file_items, read_file
 from ..._metrics.registry import KINDS
 from ..._verify.grades import TEMPLATE
 from ..._video.frames import fit_frames
@@ -182,25 +180,20 @@ def _clip_line(row: Mapping) -> str:
     return f"  {row['clip_id']}{named}: {times}, score {row['score']:.3f}{seen}{', verified' * bool(row.get('verified'))}"
 
 
-def shown_rows(found: pd.DataFrame, path: Path, corpus: Mapping, frames: Frames) -> list[dict[str, Any]]:
-    """Rows that the page plays, each with its video: the best of each set and kind, those that count first.
-
-    Args:
-        found: rows of found_rows.
-        path: the file; corpus: entry of the corpus whose rates and size it was read with.
-        frames: frames of the searched sets.
-    """
-    items = {item.clip_id: (source, item) for source, item in file_items(path, corpus)}
-    return rows_to_show(found, lambda name: (next(read_file(path, corpus, [items[name]]))[1], items[name][0]["fps"]), frames)
-
-
 def rows_to_show(
     found: pd.DataFrame,
     window_of: Callable[[str], tuple[np.ndarray, float]],
     frames: Frames,
     runs_backwards: Callable[[Mapping], bool] = lambda row: False,
 ) -> list[dict[str, Any]]:
-    """See shown_rows. `window_of` gives the frames of a window and their rate, and `runs_backwards` is asked of each row."""
+    """Rows that the page plays, each with its video: the best of each set and kind, those that count first.
+
+    Args:
+        found: rows of found_rows.
+        window_of: gives the frames of a window of the file, and their rate.
+        frames: frames of the searched sets.
+        runs_backwards: says whether the match of a row plays backwards.
+    """
     scored = found[found["score"].notna()].sort_values(["verdict", "score", "clip_id"], ascending=[False, False, True])
     chosen = scored.drop_duplicates(["role", "where", "kind"]).to_dict("records")
     for row in chosen:
