@@ -1,5 +1,8 @@
 """How close real items come to other training sources. A sample must come closer to count as memorized without being a copy.
 
+A *crowded corner* is a part of the data in which different sources look alike, such as basketball videos of the same few
+arenas. Its high scores raise the threshold only for the sources in it, and not for the rest of the data.
+
 docs/reference/methods/sources.md explains the thresholds and the test.
 """
 
@@ -20,24 +23,56 @@ from .thresholds import PAPER_THRESHOLD
 
 SAME_PLACE_SCORE = 0.75
 """GSSCD from which two sources show one place or person, and so are a corner without a third source."""
-MAX_CORNER_SHARE = 0.5
+NARROW_DOMAIN_SHARE = 0.5
 """If this share of the real sources matches another source, the whole domain is narrow, and has one threshold."""
-MAX_CORNER_RATE = 0.15
-"""Each corner lets its closest pair through. If that makes a higher false-positive rate, one threshold holds for all."""
+MAX_CORNER_FALSE_POSITIVE_RATE = 0.15
+"""The closest pair of each corner is a false positive. If that gives a rate above this, one threshold holds for all data."""
 FEW_FALSE_POSITIVES = 10
-"""Real sources that may pass their thresholds in any case: the closest pairs of five corners."""
-MAX_UNCOVERED = 0.75
-"""If more of the crowded sources pass, each is alone in its corner, and samples will mostly hit corners that are not known."""
-OUTLIER_GAP = 0.1
-"""Gap in the real scores above which the few highest are no part of their distribution."""
-MIN_DUPLICATED = 1 / 3
-"""Share of a source's files that duplicate another source, from which both are one. A recap or a stock shot is less."""
+"""A number of false positives among the real sources that still counts as few: the closest pairs of five corners."""
+MAX_FALSE_SHARE_IN_CORNERS = 0.75
+"""Largest share of the sources in corners that may be false positives, unless these are few.
+
+Above it, most pairs are alone in their corners. Samples would then mostly fall into corners that are not known.
+"""
+MIN_OUTLIER_GAP = 0.1
+"""A few real pairs that stand more than this above all other scores are outliers, and raise only their own thresholds.
+
+Otherwise one patient under two names would hide all memorized samples.
+"""
+MIN_DUPLICATED_SHARE = 1 / 3
+"""Two sources count as one if this share of the files of one duplicates the other. A recap or a stock shot stays below it."""
 MIN_CORNER_GAIN = 0.05
-"""Corners must lower the threshold of the other data by so much, to be worth these false positives."""
+"""Corners must lower the threshold of the other data by so much, to be worth their false positives."""
+
+
+class _Thresholds(NamedTuple):
+    """The thresholds that follow from one choice of the pairs that count as crowded.
+
+    Attributes:
+        crowded: these pairs, with the columns source, match and score.
+        general: the threshold that all other pairs give; NaN if there is none.
+        pairs_near: source -> the crowded pairs that raise its threshold, as score and two sources, the highest first.
+    """
+
+    crowded: pd.DataFrame
+    general: float
+    pairs_near: dict[str, list[tuple[float, str, str]]]
+
+    def of_source(self, source: str, without: str) -> float:
+        """The threshold for a match with a source, if the pairs of the source `without` are ignored."""
+        for score, first, second in self.pairs_near.get(source, ()):
+            if without not in (first, second):
+                just_above = float(np.nextafter(score, np.inf))
+                return max(self.general, just_above)
+        return self.general
+
+    def of_pairs(self, pairs: pd.DataFrame) -> pd.Series:
+        """The threshold for each real pair, as it would be if the source of its query were not in the data."""
+        return pd.Series(map(self.of_source, pairs["match"], pairs["source"]), pairs.index, float)
 
 
 class RealScores:
-    """The best scores of real items against other sources, and the thresholds that they demand.
+    """The best scores of real items against other sources, and the thresholds that follow from them.
 
     Args:
         pairs: a row for each real item that has a score, with its id `query`, its best match `reference`, and the `score`.
@@ -53,70 +88,100 @@ class RealScores:
 
     def __init__(self, pairs: pd.DataFrame, sources: Sources, tests: pd.DataFrame | None, rate: float, least: float) -> None:
         self._sources = sources
-        named = pd.DataFrame({"own": pairs["query"].map(sources.of), "match": pairs["reference"].map(sources.of)})
-        joined = _joined_by_duplicates(tests, sources)
-        self.counts = pd.Series([frozenset(pair) not in joined for pair in named.to_numpy()], pairs.index, bool)
-        self._rows = named.assign(score=pairs["score"])[self.counts]
-        matching = self._rows[self._rows["score"] >= least]
         self._rate = rate
         self._least = least
-        outliers = self._outliers(matching)
-        self._set_corners(outliers, with_neighbours=False)
-        for_all = self.general
-        crowded = matching.loc[[self._is_in_corner(*row) for row in matching.to_numpy()]]
-        self._set_corners(crowded, with_neighbours=True)
-        n_false = self._rows.loc[self._rows["score"] >= self.of_real_items(), "own"].nunique()
-        n_sources = self._rows["own"].nunique()
-        are_corners_useful = (
-            matching["own"].nunique() < MAX_CORNER_SHARE * n_sources
-            and n_false <= MAX_CORNER_RATE * n_sources
-            and n_false <= max(FEW_FALSE_POSITIVES, MAX_UNCOVERED * crowded["own"].nunique())
-            and for_all - self.general >= MIN_CORNER_GAIN
-        )
-        if not are_corners_useful:
-            self._set_corners(outliers, with_neighbours=False)
-
-    def _outliers(self, matching: pd.DataFrame) -> pd.DataFrame:
-        """The few pairs that stand far above all others, such as one patient under two names."""
-        best = np.sort(self._rows.groupby("own")["score"].max().to_numpy(float).clip(self._least))[::-1]
-        highest = best[: min(FEW_FALSE_POSITIVES, int(MAX_CORNER_RATE * len(best))) + 1]
-        above_gaps = highest[:-1][-np.diff(highest) > OUTLIER_GAP]
-        return matching[matching["score"] >= above_gaps.min(initial=np.inf)]
-
-    def _is_in_corner(self, own: str, match: str, score: float) -> bool:
-        further = (self._sources.similar_to(own) | self._sources.similar_to(match)) - {own, match}
-        return bool(further) or score >= SAME_PLACE_SCORE
-
-    def _set_corners(self, crowded: pd.DataFrame, with_neighbours: bool) -> None:
-        self.is_crowded = pd.Series(self.counts.index.isin(crowded.index), self.counts.index)
-        best = self._rows.drop(index=crowded.index).groupby("own")["score"].max().to_numpy(float)
-        self.general = max(self._least, threshold_at(best, self._rate)) if len(best) else np.nan
-        self._pairs_near = defaultdict[str, list[tuple[float, str, str]]](list)
-        for own, match, score in crowded.sort_values("score", ascending=False).to_numpy():
-            neighbours = self._sources.similar_to(own) | self._sources.similar_to(match) if with_neighbours else set()
-            for source in {own, match} | neighbours:
-                self._pairs_near[source].append((score, own, match))
+        named = pd.DataFrame({"source": pairs["query"].map(sources.of), "match": pairs["reference"].map(sources.of)})
+        joined = _joined_by_duplicates(tests, sources)
+        self.counts = pd.Series([frozenset(pair) not in joined for pair in named.to_numpy()], pairs.index, bool)
+        self._pairs = named.assign(score=pairs["score"])[self.counts]
+        self._thresholds = self._choose_thresholds()
+        self.general = self._thresholds.general
+        self.is_crowded = pd.Series(pairs.index.isin(self._thresholds.crowded.index), pairs.index)
 
     def threshold(self, source: str, without: str = "") -> float:
         """The score from which a match with a source is memorized. `without` is a source that is taken to be unseen."""
-        nearby = (score for score, *pair in self._pairs_near.get(source, ()) if without not in pair)
-        return max(self.general, float(np.nextafter(next(nearby, -np.inf), np.inf)))
+        return self._thresholds.of_source(source, without)
 
     def of_real_items(self) -> pd.Series:
         """The threshold for each pair that counts, if its own source were unseen. One that reaches it is a false positive."""
-        return pd.Series(map(self.threshold, self._rows["match"], self._rows["own"]), self._rows.index, float)
+        return self._thresholds.of_pairs(self._pairs)
+
+    def _choose_thresholds(self) -> _Thresholds:
+        """A threshold for each corner, if that is worth its false positives. Otherwise one for all data but the outliers."""
+        matching = self._pairs[self._pairs["score"] >= self._least]
+        is_in_corner = [self._is_in_corner(source, match, score) for source, match, score in matching.to_numpy()]
+        crowded = matching.loc[is_in_corner]
+        with_corners = self._thresholds_for(crowded, with_neighbours=True)
+        without_corners = self._thresholds_for(self._outliers(matching), with_neighbours=False)
+
+        is_false_positive = self._pairs["score"] >= with_corners.of_pairs(self._pairs)
+        n_false = self._pairs.loc[is_false_positive, "source"].nunique()
+        n_sources = self._pairs["source"].nunique()
+        are_corners_useful = (
+            matching["source"].nunique() < NARROW_DOMAIN_SHARE * n_sources
+            and n_false <= MAX_CORNER_FALSE_POSITIVE_RATE * n_sources
+            and n_false <= max(FEW_FALSE_POSITIVES, MAX_FALSE_SHARE_IN_CORNERS * crowded["source"].nunique())
+            and without_corners.general - with_corners.general >= MIN_CORNER_GAIN
+        )
+        return with_corners if are_corners_useful else without_corners
+
+    def _outliers(self, matching: pd.DataFrame) -> pd.DataFrame:
+        """The few pairs that stand far above all others, such as one patient under two names."""
+        best = _best_of_each_source(self._pairs).clip(self._least)
+        max_outliers = min(FEW_FALSE_POSITIVES, int(MAX_CORNER_FALSE_POSITIVE_RATE * len(best)))
+        highest = np.sort(best)[::-1][: max_outliers + 1]
+        gaps_to_next = -np.diff(highest)
+        above_gaps = highest[:-1][gaps_to_next > MIN_OUTLIER_GAP]
+        return matching[matching["score"] >= above_gaps.min(initial=np.inf)]
+
+    def _is_in_corner(self, source: str, match: str, score: float) -> bool:
+        """Whether a third source resembles one of two matching sources, or these two show the same place."""
+        third_sources = (self._sources.similar_to(source) | self._sources.similar_to(match)) - {source, match}
+        return bool(third_sources) or score >= SAME_PLACE_SCORE
+
+    def _thresholds_for(self, crowded: pd.DataFrame, with_neighbours: bool) -> _Thresholds:
+        """The thresholds if each crowded pair raises only those of its two sources, and perhaps of their neighbours."""
+        best = _best_of_each_source(self._pairs.drop(index=crowded.index))
+        general = np.nan
+        if len(best):
+            general = max(self._least, threshold_at(best, self._rate))
+        pairs_near = defaultdict(list)
+        for source, match, score in crowded.sort_values("score", ascending=False).to_numpy():
+            raised = {source, match}
+            if with_neighbours:
+                raised |= self._sources.similar_to(source) | self._sources.similar_to(match)
+            for name in raised:
+                pairs_near[name].append((score, source, match))
+        return _Thresholds(crowded, general, pairs_near)
+
+
+def _best_of_each_source(pairs: pd.DataFrame) -> np.ndarray:
+    return pairs.groupby("source")["score"].max().to_numpy(float)
 
 
 def _joined_by_duplicates(tests: pd.DataFrame | None, sources: Sources) -> set[frozenset[str]]:
-    duplicates = () if tests is None else tests[is_duplicate(tests)].itertuples()
-    found = {(row.query, sources.of(other)) for row in duplicates for other in (row.reference, *row.duplicates.split())}
-    counts = Counter((sources.of(name), other) for name, other in found)
-    sizes = Counter(sources.table["training_source"])
-    return {frozenset(pair) for pair, count in counts.items() if count >= MIN_DUPLICATED * sizes[pair[0]]}
+    """The pairs of sources that count as one, because many files of one duplicate the other."""
+    if tests is None:
+        return set()
+    duplicated = set()
+    for test in tests[is_duplicate(tests)].itertuples():
+        for duplicate in (test.reference, *test.duplicates.split()):
+            duplicated.add((test.query, sources.of(duplicate)))
+    n_duplicated = Counter((sources.of(item), other) for item, other in duplicated)
+    n_files = Counter(sources.table["training_source"])
+    return {
+        frozenset((source, other))
+        for (source, other), count in n_duplicated.items()
+        if count >= MIN_DUPLICATED_SHARE * n_files[source]
+    }
 
 
 def with_crowding(scores: pd.DataFrame, sources: Sources, tests: pd.DataFrame | None, rate: float) -> pd.DataFrame:
-    """A table of calibration scores with `crowded`: whether a negative by GSSCD must not raise the threshold for all data."""
+    """Add the column `crowded` to a table of calibration scores.
+
+    It marks the negatives by GSSCD that must not raise the threshold for all data: those in a crowded corner, and those
+    whose two sources duplicate each other.
+    """
     is_negative = (scores["metric"] == GSSCD) & (scores["normalisation"] == "raw") & scores["kind"].isin(NEGATIVES)
     rows = scores[is_negative].dropna(subset="value")
     pairs = pd.DataFrame({"query": rows.get("video", rows["clip_id"]), "reference": rows["match"], "score": rows["value"]})
@@ -141,6 +206,7 @@ class RankTest(NamedTuple):
 
     @property
     def _shape(self) -> tuple[float, float]:
+        """The parameters a and b of the beta-binomial distribution. Both are kept above zero."""
         below = self.n - self.n_above
         if self.is_held_out:
             return self.n_above + 1, max(below, 0.5)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Mapping
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
 import numpy as np
@@ -23,7 +23,7 @@ class Threshold:
     """The threshold of a metric on a corpus.
 
     Attributes:
-        value: smallest score that counts as memorised; None if the calibration had too few negatives, and nothing else is
+        value: smallest score at which a pair is flagged; None if the calibration had too few negatives, and nothing else is
             stated for this case.
         rate: false-positive rate of the calibration; None if the configuration states a number.
         n_negative: negatives that the calibration had; 0 if the configuration states a number.
@@ -76,19 +76,26 @@ def choose_in_force(
 
 
 def _in_force(stated: float | str, chosen: Mapping, otherwise: float | None) -> Threshold:
+    """The threshold of one metric. `chosen` is its entry in the result of choose_thresholds."""
     if not isinstance(stated, str):
         return Threshold(stated)
-    value = otherwise if chosen["threshold"] is None else float(chosen["threshold"])
-    if otherwise is not None and chosen.get("least", otherwise) > otherwise:
-        return Threshold(chosen["least"], chosen["rate"], chosen["n_negative"], chosen["needs"], raised=chosen["raised"])
-    if unused := chosen.get("unused", ""):
-        value = PAPER_THRESHOLD if otherwise is None else otherwise
-    return Threshold(value, chosen["rate"], chosen["n_negative"], chosen["needs"], unused)
+    calibration = Threshold(None, chosen["rate"], chosen["n_negative"], chosen["needs"])
+    if otherwise is not None and chosen.get("least", otherwise) > otherwise:  # real items score too high for the fallback
+        return replace(calibration, value=chosen["least"], raised=chosen["raised"])
+    if chosen.get("unused"):  # the calibrated threshold would miss copies
+        fallback = PAPER_THRESHOLD if otherwise is None else otherwise
+        return replace(calibration, value=fallback, unused=chosen["unused"])
+    if chosen["threshold"] is None:  # there were too few negatives
+        return replace(calibration, value=otherwise)
+    return replace(calibration, value=float(chosen["threshold"]))
 
 
 def save_in_force(path: Path | str, thresholds: Mapping[str, Mapping[str, Threshold]]) -> None:
     """Save thresholds as JSON: corpus -> metric -> threshold."""
-    save_json(path, {name: {metric: _stated(one) for metric, one in own.items()} for name, own in thresholds.items()})
+    saved = {}
+    for corpus, by_metric in thresholds.items():
+        saved[corpus] = {metric: _stated(threshold) for metric, threshold in by_metric.items()}
+    save_json(path, saved)
 
 
 def _stated(threshold: Threshold) -> dict:
@@ -98,7 +105,10 @@ def _stated(threshold: Threshold) -> dict:
 def load_in_force(path: Path | str) -> dict[str, dict[str, Threshold]]:
     """Load thresholds that save_in_force saved, or those that a calibration chose: corpus -> metric -> threshold."""
     saved = current_thresholds(path, json.loads(Path(path).read_text(encoding="utf-8")))
-    return {name: {metric: Threshold(**one) for metric, one in own.items()} for name, own in saved.items()}
+    thresholds = {}
+    for corpus, by_metric in saved.items():
+        thresholds[corpus] = {metric: Threshold(**fields) for metric, fields in by_metric.items()}
+    return thresholds
 
 
 def thresholds_of(path: Path | str, corpus: str, metrics: Iterable[str]) -> dict[str, float]:
@@ -112,8 +122,8 @@ def thresholds_of(path: Path | str, corpus: str, metrics: Iterable[str]) -> dict
     Raises:
         VidmemError: the calibration had too few negatives for one of the metrics.
     """
-    own = load_in_force(path)[corpus]
-    return {metric: own[metric].required(f"calibration of corpus {corpus}, metric {metric}") for metric in metrics}
+    in_force = load_in_force(path)[corpus]
+    return {metric: in_force[metric].required(f"calibration of corpus {corpus}, metric {metric}") for metric in metrics}
 
 
 def shown_thresholds(path: Path | str, corpus: str) -> dict[str, float]:
