@@ -11,10 +11,16 @@ from .._base.statistics import Interval, IntervalRule
 from .._base.text import on_one_line, percent
 from ..errors import VidmemError
 
-REPLAYS, NO_EVIDENCE, INCONCLUSIVE, UNDEFINED = "replays", "no evidence", "inconclusive", "not defined"
+# The four answers, as verdict.json spells them.
+REPLAYS = "replays"
+NO_EVIDENCE = "no evidence"
+INCONCLUSIVE = "inconclusive"
+UNDEFINED = "not defined"
 WORDS = {REPLAYS: "memorized", NO_EVIDENCE: NO_EVIDENCE, INCONCLUSIVE: INCONCLUSIVE, UNDEFINED: UNDEFINED}
 """Answer -> its words in a summary."""
 ANSWERS = tuple(WORDS)
+SIZE_FACTORS = tuple(1.2**step for step in range(1, 40))
+"""Factors by which `enough_clips` tries to enlarge an audit. They rise in steps of 20 % to about a thousand."""
 
 
 @dataclass(frozen=True)
@@ -38,7 +44,7 @@ class AnswerRule:
 
 
 def difference_interval(share: Interval, floor: Interval) -> Interval:
-    """Difference of two independent shares, with an interval made of theirs (Newcombe 1998, method 10).
+    """The difference of two independent rates, with an interval from their two intervals (Newcombe 1998, method 10).
 
     >>> [round(end, 3) for end in difference_interval(Interval(0.5, 0.4, 0.6), Interval(0.1, 0.05, 0.2))]
     [0.4, 0.259, 0.512]
@@ -51,11 +57,11 @@ def difference_interval(share: Interval, floor: Interval) -> Interval:
 
 @dataclass(frozen=True)
 class Floor:
-    """The share of real clips that reach the threshold by chance, for one try and for all clips of a prompt.
+    """The baseline: the rate at which real items reach the threshold, although no model has memorized them.
 
     Attributes:
-        one: share of single real clips, with its interval.
-        tries: clips of a prompt of which any counts, at least 1.
+        one: that rate for a single item, with its interval.
+        tries: the number of samples of a prompt, if one flagged sample is enough to flag the prompt; otherwise 1.
     """
 
     one: Interval
@@ -63,33 +69,38 @@ class Floor:
 
     @property
     def raised(self) -> Interval:
-        """The share of prompts that chance reaches at most: the clips of a prompt count as independent tries."""
+        """The baseline for whole prompts, if their samples were independent. It is an upper bound on the true one."""
         return Interval(*(1 - (1 - end) ** self.tries for end in self.one))
 
     def excess(self, share: Interval) -> Interval:
-        """How far a share exceeds the floor. Chance has what favours the model least, so the interval is cautious at both ends.
+        """By how much a rate exceeds the baseline, with an interval that is conservative at both ends.
 
-        The clips of a prompt resemble each other, so the true floor lies between that of one try and the raised one. The value
-        and the upper end are above that of one try, the lower end is above the raised one.
+        The samples of a prompt resemble each other, so the true baseline lies between `one` and `raised`. The value and the
+        upper end are measured from `one`, and the lower end from `raised`.
         """
         plain = difference_interval(share, self.one)
         return Interval(plain.value, difference_interval(share, self.raised).low, plain.high)
 
     def words(self) -> str:
         """The baseline in words. Programs for 653d54d call it."""
-        raised = f" for one clip, {percent(self.raised.value)} for {self.tries} independent tries" if self.tries > 1 else ""
-        return f"floor {percent(self.one.value)}{raised}"
+        single = f"floor {percent(self.one.value)}"
+        if self.tries > 1:
+            return f"{single} for one clip, {percent(self.raised.value)} for {self.tries} independent tries"
+        return single
 
 
 def is_clear(share: Interval, floor: Floor, rule: AnswerRule) -> bool:
-    """Whether a share ends in an answer: it exceeds the floor beyond doubt, or replays of the stated size would have been seen.
+    """Whether a rate of flagged samples is conclusive: it is significantly above the baseline, or it rules out the margin.
 
-    Fewer clips replay than reach the threshold. Else replays may hide among the clips that reach it by chance, so the bound
-    shrinks as the floor rises. A share far below the floor says that the floor is not that of such clips.
+    The margin is ruled out if the rate itself lies below it, or if its excess over the baseline does. Memorized samples may
+    hide among the false positives, so the allowed excess shrinks as the baseline rises. An excess that is significantly
+    negative rules nothing out: it shows that the baseline does not fit these samples.
     """
-    difference = floor.excess(share)
-    hidden = 0 <= difference.high < rule.margin * (1 - floor.one.value)
-    return difference.low > 0 or share.high < rule.margin or hidden
+    excess = floor.excess(share)
+    is_above_baseline = excess.low > 0
+    is_rate_below_margin = share.high < rule.margin
+    is_excess_below_margin = 0 <= excess.high < rule.margin * (1 - floor.one.value)
+    return is_above_baseline or is_rate_below_margin or is_excess_below_margin
 
 
 def lacking_parts(
@@ -117,21 +128,25 @@ def lacking_parts(
 def enough_clips(
     share: tuple[int, int], floor: tuple[int, int], tries: int, rule: AnswerRule, interval: IntervalRule
 ) -> tuple[int, int] | None:
-    """How many prompts and how many unseen clips would end in an answer, if their shares stayed as they are.
+    """How many prompts and real items would make an audit conclusive, if both rates stayed as they are.
 
     Args:
-        share, floor: how many of how many prompts replay, and unseen clips reach the threshold.
-        tries: clips of a prompt of which any counts.
+        share: the number of flagged prompts, and that of all prompts.
+        floor: the same two numbers for the real items of the baseline.
+        tries: see Floor.
 
     Returns:
-        The two numbers; None if a thousand times as many would not do.
+        The numbers of prompts and of real items; None if a thousand times as many would not do.
     """
-    for step in range(1, 40):
-        sizes = [round(total * 1.2**step) for _, total in (share, floor)]
-        counts = [round(found / total * size) for (found, total), size in zip((share, floor), sizes, strict=True)]
-        first, second = (interval.share(count, size) for count, size in zip(counts, sizes, strict=True))
-        if is_clear(first, Floor(second, tries), rule):
-            return sizes[0], sizes[1]
+    n_flagged_prompts, n_prompts = share
+    n_flagged_real, n_real = floor
+    for factor in SIZE_FACTORS:
+        more_prompts = round(n_prompts * factor)
+        more_real = round(n_real * factor)
+        rate = interval.share(round(n_flagged_prompts / n_prompts * more_prompts), more_prompts)
+        baseline = interval.share(round(n_flagged_real / n_real * more_real), more_real)
+        if is_clear(rate, Floor(baseline, tries), rule):
+            return more_prompts, more_real
     return None
 
 

@@ -13,22 +13,21 @@ from .._base.identity import video_of
 from .._base.store import stacked
 from .._calibrate.calibration import by_negative, is_duplicate, negatives_of
 from .._metrics.registry import GSSCD
+from .._verify.grades import LEFT_OUT
 from .results import Results
 
-COPY = 0.999
-"""GSSCD of the same picture, which SSCD rounds."""
-LEFT_OUT = "leave-one-out"
-"""Kind of the scores of training clips that were looked up among all other scenes."""
+IDENTICAL_IMAGE_SCORE = 0.999
+"""GSSCD from which two images are identical. It is below 1 because SSCD's descriptors have rounding errors."""
 
 
 class Unseen(NamedTuple):
-    """Real clips that show what chance does.
+    """The real items of the baseline. They show how often an item matches the training data without memorization.
 
     Attributes:
-        kind: 'heldout'; 'training' for training clips among all other scenes, where no held-out clip is left.
+        kind: 'heldout'; or 'training' if no held-out item is left, and training items were searched among the other sources.
         clips: their clip table.
-        scores: their scores against the training clips; see score_clips.
-        leaks: held-out clips that show the scene of a training clip: held_out, training, score.
+        scores: their scores against the training items; see score_clips.
+        leaks: the held-out items that were left out as duplicates of training items; see `leaked`.
     """
 
     kind: str
@@ -38,28 +37,38 @@ class Unseen(NamedTuple):
 
 
 def unseen_clips(run: Results, corpus: str) -> Unseen:
-    """The real clips of a corpus that the answer is read against: its held-out clips, or its training clips without any."""
-    clips, scores = run.clips(f"corpus-{corpus}"), run.scores(f"corpus-{corpus}")
-    calibration, same = run.scores(f"calibration-{corpus}"), run.settings["calibration"]["duplicate"]
-    held = clips[clips["split"] == "heldout"]
-    own, findings = scores[scores["clip_id"].isin(held["clip_id"])], run.verification(f"corpus-{corpus}")
-    if verifies := bool(run.files(f"verified/corpus-{corpus}/*.parquet")):
-        leaks = _verified_leaks(own, findings)
+    """The baseline of a corpus: its held-out items without the leaks, or its training items if that leaves none."""
+    name = f"corpus-{corpus}"
+    clips = run.clips(name)
+    scores = run.scores(name)
+    calibration = run.scores(f"calibration-{corpus}")
+    held_out = clips[clips["split"] == "heldout"]
+    held_out_scores = scores[scores["clip_id"].isin(held_out["clip_id"])]
+
+    if run.files(f"verified/{name}/*.parquet"):
+        duplicate_score = np.inf  # the verifier names the duplicates, so no score makes one
+        leaks = _verified_leaks(held_out_scores, run.verification(name))
     else:
-        leaks = leaked(own, limit_of_leaks(calibration, same))
-    left = held[~held["clip_id"].isin(leaks["held_out"])]
+        duplicate_score = run.settings["calibration"]["duplicate"]
+        leaks = leaked(held_out_scores, limit_of_leaks(calibration, duplicate_score))
+
+    remaining = held_out[~held_out["clip_id"].isin(leaks["held_out"])]
     scores = scores[~scores["clip_id"].isin(leaks["held_out"])]
-    if run.files(f"data/corpus-{corpus}/excerpts.parquet"):  # several short videos may be one negative
-        scores = by_negative(scores, run.parts(f"data/corpus-{corpus}/excerpts.parquet"))
-        left = held[held["clip_id"].isin(scores["clip_id"])]
-    if len(usable(left)):
-        return Unseen("heldout", left, scores, leaks)
-    others = left_out_scores(calibration, run.thresholds(corpus), np.inf if verifies else same)
-    return Unseen("training", clips[clips["clip_id"].isin(others["clip_id"])], others, leaks)
+    if run.files(f"data/{name}/excerpts.parquet"):  # several short videos may be one negative
+        scores = by_negative(scores, run.parts(f"data/{name}/excerpts.parquet"))
+        remaining = held_out[held_out["clip_id"].isin(scores["clip_id"])]
+    if len(usable(remaining)):
+        return Unseen("heldout", remaining, scores, leaks)
+
+    training_scores = left_out_scores(calibration, run.thresholds(corpus), duplicate_score)
+    return Unseen("training", clips[clips["clip_id"].isin(training_scores["clip_id"])], training_scores, leaks)
 
 
 def _verified_leaks(scores: pd.DataFrame, tests: pd.DataFrame) -> pd.DataFrame:
-    """What `leaked` gives, by the verifier's table. No sample is dropped for its score, so no real clip may be."""
+    """The held-out items that the verifier calls duplicates, or that are cut from a training video; a table as of `leaked`.
+
+    A high score alone makes no leak. Samples are never dropped for their scores, and the baseline must be treated alike.
+    """
     best = scores.loc[scores["metric"] == GSSCD, ["clip_id", "metric", "match", "value"]]
     duplicates = tests[is_duplicate(tests) & tests["query"].isin(best["clip_id"])].assign(metric=GSSCD)
     duplicates = duplicates.rename(columns={"query": "clip_id", "reference": "match", "score": "value"})[best.columns]
@@ -68,19 +77,21 @@ def _verified_leaks(scores: pd.DataFrame, tests: pd.DataFrame) -> pd.DataFrame:
 
 
 def limit_of_leaks(calibration: pd.DataFrame, duplicate: float) -> float:
-    """Smallest GSSCD of a held-out clip that shows the scene of a training clip, and is not alike by chance.
+    """The GSSCD from which a held-out item counts as a leak, in an audit without the verifier.
 
-    Where most training clips reach `duplicate` against other scenes, all are alike, as digits are. Then only copies count.
+    It is usually `duplicate`. But if most training items reach that score against other scenes, then all items look alike,
+    as handwritten digits do. Only identical images are then leaks.
 
     Args:
         calibration: table of calibration_scores.
     """
     values = negatives_of(calibration, GSSCD, kinds=[LEFT_OUT])
-    return duplicate if not len(values) or (values >= duplicate).mean() <= 0.5 else COPY
+    are_most_alike = len(values) > 0 and (values >= duplicate).mean() > 0.5
+    return IDENTICAL_IMAGE_SCORE if are_most_alike else duplicate
 
 
 def leaked(scores: pd.DataFrame, duplicate: float) -> pd.DataFrame:
-    """Held-out clips that show the scene of a training clip. Their matches are true, so they say nothing of chance.
+    """The held-out items that show the scene of a training item. Their matches are true, and no false positives.
 
     Args:
         scores: scores of the held-out clips.
@@ -90,22 +101,22 @@ def leaked(scores: pd.DataFrame, duplicate: float) -> pd.DataFrame:
         Table of held_out, training and score, the strongest first.
     """
     best = scores[(scores["metric"] == GSSCD) & (scores["match"] != "")]
-    own = best["clip_id"].map(video_of) == best["match"].map(video_of)
-    found = best[own | (best["value"] >= duplicate)].sort_values(["value", "clip_id"], ascending=[False, True])
+    is_of_one_video = best["clip_id"].map(video_of) == best["match"].map(video_of)
+    found = best[is_of_one_video | (best["value"] >= duplicate)].sort_values(["value", "clip_id"], ascending=[False, True])
     names = {"clip_id": "held_out", "match": "training", "value": "score"}
     return found.rename(columns=names)[list(names.values())]
 
 
 def left_out_scores(scores: pd.DataFrame, thresholds: Mapping[str, float], duplicate: float) -> pd.DataFrame:
-    """Scores of training clips against all other scenes, as those of clips that no model saw.
+    """The scores of training items against all other scenes, in the form that the scores of held-out items have.
 
     Args:
         scores: table of calibration_scores.
         thresholds: metric -> threshold in force.
         duplicate: see leaked.
     """
-    own = scores[(scores["kind"] == LEFT_OUT) & (scores["normalisation"] == "raw")]
-    alike = set(own.loc[(own["metric"] == GSSCD) & (own["value"] >= duplicate), "clip_id"])
-    own = own[~own["clip_id"].isin(alike)]
-    reached = own["value"] >= own["metric"].map(thresholds).astype(float)
-    return own.assign(verdict=reached, natural=own["value"].notna().map({True: "", False: "short"}))
+    rows = scores[(scores["kind"] == LEFT_OUT) & (scores["normalisation"] == "raw")]
+    alike = set(rows.loc[(rows["metric"] == GSSCD) & (rows["value"] >= duplicate), "clip_id"])
+    rows = rows[~rows["clip_id"].isin(alike)]
+    reached = rows["value"] >= rows["metric"].map(thresholds).astype(float)
+    return rows.assign(verdict=reached, natural=rows["value"].notna().map({True: "", False: "short"}))

@@ -17,13 +17,16 @@ def dismissed_pairs(path: Path | str | None) -> Dismissed:
         return frozenset()
     from .._calibrate.labels import KINDS, LABELS, listed_labels
 
-    rows = listed_labels(path)
-    return frozenset((kind, frozenset((first, second)))
-                     for _, first, second, label, counted in rows if not LABELS[label] for kind in KINDS[counted])  # fmt: skip
+    dismissed = set()
+    for _, first, second, label, counts_for in listed_labels(path):
+        if not LABELS[label]:
+            for kind in KINDS[counts_for]:
+                dismissed.add((kind, frozenset((first, second))))
+    return frozenset(dismissed)
 
 
 def without_dismissed(scores: pd.DataFrame, sets: tuple[str, str], kind: str, pairs: Dismissed) -> pd.DataFrame:
-    """Scores of generated clips in which no dismissed match counts as a replay. Args: see dismissed_rows."""
+    """The scores of samples, with a false verdict for each dismissed match. See dismissed_rows for the arguments."""
     return scores.assign(verdict=scores["verdict"] & ~dismissed_rows(scores, sets, kind, pairs))
 
 

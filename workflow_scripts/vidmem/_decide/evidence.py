@@ -18,15 +18,21 @@ from .._verify.grades import HELD_OUT
 from .answers import Floor
 from .table import FROM_HELD_OUT, LEAK, RARE_SCENE, counted_rows, scored_rows
 
-COPIES, FLAGGED_SAMPLES, FLAGGED_PROMPTS, SCENES = "copies", "flagged samples", "flagged prompts", "scenes"
+# What a rate can count.
 MEMORIZED = "memorized samples"
-"""What a rate counts."""
-COPY_LEVEL = 0.01
+COPIES = "copies"
+FLAGGED_SAMPLES = "flagged samples"
+FLAGGED_PROMPTS = "flagged prompts"
+SCENE_MATCHES = "scenes"
+
+VARIANCE_TOLERANCE = 1e-12
+"""A variance up to this is a rounding error of zero, and must not be divided by."""
+COPY_SIGNIFICANCE_LEVEL = 0.01
 """Where held-out items verify too, the samples must do so more often at this level of a one-sided exact test."""
 
 
 def clustered_interval(flags: pd.Series, clusters: pd.Series, rule: IntervalRule) -> Interval:
-    """Rate of at least one sample, with an interval that allows for the samples of a prompt being alike.
+    """The rate of true flags, with an interval that allows for the samples of a prompt being alike. `flags` is not empty.
 
     The interval is that of an effective number of samples, between that of the prompts and that of the samples (Korn and
     Graubard, Survey Methodology 24, 1998).
@@ -40,17 +46,35 @@ def clustered_interval(flags: pd.Series, clusters: pd.Series, rule: IntervalRule
     if n_clusters == len(flags):
         return rule.share(int(flags.sum()), len(flags))
     rate = float(flags.mean())
-    variance = ((sums["sum"] - rate * sums["size"]) ** 2).sum() / len(flags) ** 2 * n_clusters / max(1, n_clusters - 1)
-    size = float(np.clip(rate * (1 - rate) / variance, n_clusters, len(flags))) if variance > 1e-12 else n_clusters
+    residuals = sums["sum"] - rate * sums["size"]
+    variance = (residuals**2).sum() / len(flags) ** 2 * n_clusters / max(1, n_clusters - 1)
+    if variance > VARIANCE_TOLERANCE:
+        effective_size = float(np.clip(rate * (1 - rate) / variance, n_clusters, len(flags)))
+    else:
+        effective_size = n_clusters
     tail = (1 - rule.level) / 2
-    found = rate * size
     if rule.method == "exact":
-        low, high = scipy.stats.beta.ppf([tail, 1 - tail], [found, found + 1], [size - found + 1, size - found])
-        return Interval(rate, float(np.nan_to_num(low)), float(np.nan_to_num(high, nan=1.0)))
-    square = float(scipy.stats.norm.isf(tail)) ** 2
-    middle = found + square / 2
-    half = float(np.sqrt(square * (found * (1 - rate) + square / 4)))
-    return Interval(rate, max(0.0, (middle - half) / (size + square)), min(1.0, (middle + half) / (size + square)))
+        return _exact_interval(rate, effective_size, tail)
+    return _wilson_interval(rate, effective_size, tail)
+
+
+def _exact_interval(rate: float, size: float, tail: float) -> Interval:
+    """The Clopper-Pearson interval, for a sample size that need not be whole. `tail` is the probability beyond each end."""
+    count = rate * size
+    low = scipy.stats.beta.ppf(tail, count, size - count + 1)
+    high = scipy.stats.beta.ppf(1 - tail, count + 1, size - count)
+    return Interval(rate, float(np.nan_to_num(low)), float(np.nan_to_num(high, nan=1.0)))
+
+
+def _wilson_interval(rate: float, size: float, tail: float) -> Interval:
+    """Wilson's score interval, with the arguments of _exact_interval."""
+    count = rate * size
+    z_squared = float(scipy.stats.norm.isf(tail)) ** 2
+    middle = count + z_squared / 2
+    half_width = float(np.sqrt(z_squared * (count * (1 - rate) + z_squared / 4)))
+    low = (middle - half_width) / (size + z_squared)
+    high = (middle + half_width) / (size + z_squared)
+    return Interval(rate, max(0.0, low), min(1.0, high))
 
 
 @dataclass(frozen=True)
@@ -64,7 +88,9 @@ class Rate:
     @classmethod
     def of(cls, flags: pd.Series, clusters: pd.Series, rule: IntervalRule) -> Rate | None:
         """The rate of some flags; None without any. Flags of one cluster, such as a prompt, are not independent."""
-        return cls(int(flags.sum()), len(flags), clustered_interval(flags, clusters, rule)) if len(flags) else None
+        if flags.empty:
+            return None
+        return cls(int(flags.sum()), len(flags), clustered_interval(flags, clusters, rule))
 
 
 @dataclass(frozen=True)
@@ -72,9 +98,9 @@ class Comparison:
     """A rate of the model beside its baseline.
 
     Attributes:
-        counts: one of MEMORIZED, COPIES, FLAGGED_SAMPLES, FLAGGED_PROMPTS and SCENES.
+        counts: one of MEMORIZED, COPIES, FLAGGED_SAMPLES, FLAGGED_PROMPTS and SCENE_MATCHES.
         baseline: None if no real item has a score.
-        tries: samples of a prompt of which any counts; see Floor.
+        tries: the number of samples of a prompt, if one flagged sample flags the prompt; see Floor.
     """
 
     counts: str
@@ -85,7 +111,9 @@ class Comparison:
     @property
     def excess(self) -> Interval | None:
         """By how much the rate exceeds the baseline."""
-        return Floor(self.baseline.interval, self.tries).excess(self.rate.interval) if self.baseline else None
+        if self.baseline is None:
+            return None
+        return Floor(self.baseline.interval, self.tries).excess(self.rate.interval)
 
     @property
     def is_significant(self) -> bool:
@@ -96,8 +124,8 @@ class Comparison:
     def bound(self) -> float:
         """The highest memorization rate that could have gone unnoticed, 0 to 1.
 
-        Memorized samples may hide among the false positives, so the excess is scaled to the items that the baseline leaves.
-        A rate below the baseline earns no credit: samples may simply have fewer false positives than real items.
+        Memorized samples may hide among the false positives, so the excess is divided by the fraction of real items that are
+        not flagged. A rate below the baseline counts as equal to it: samples may simply have fewer false positives.
         """
         if self.baseline and self.excess and self.baseline.interval.value < 1:
             excess = self.excess.high - min(0.0, self.excess.value)
@@ -106,7 +134,7 @@ class Comparison:
 
 
 class Copies(NamedTuple):
-    """So many of so many samples are verified copies, and so many of so many held-out items."""
+    """The counts of the test for copies: `copies` of `samples` are verified, and so are `held_out_copies` of `held_out`."""
 
     copies: int
     samples: int
@@ -122,7 +150,7 @@ class Copies(NamedTuple):
     @property
     def are_significant(self) -> bool:
         """Whether there is a copy, and held-out items verify never or significantly less often."""
-        return self.copies > 0 and (not self.held_out_copies or self.p < COPY_LEVEL)
+        return self.copies > 0 and (not self.held_out_copies or self.p < COPY_SIGNIFICANCE_LEVEL)
 
     def bound(self, level: float) -> float:
         """Upper end of the one-sided exact interval of the rate of verified copies, 0 to 1."""
@@ -131,13 +159,24 @@ class Copies(NamedTuple):
         return float(scipy.stats.beta.ppf(level, self.copies + 1, self.samples - self.copies))
 
 
+def _flags_of(rows: pd.DataFrame, counts: str) -> pd.Series:
+    """Which rows of the findings count towards the rate of MEMORIZED, COPIES, SCENE_MATCHES or FLAGGED_SAMPLES."""
+    if counts == MEMORIZED:
+        return rows["memorized"]
+    if counts == COPIES:
+        return rows["verified"]
+    if counts == SCENE_MATCHES:
+        return (rows["scene"] | rows["flagged"]) & ~rows["verified"]
+    return rows["flagged"]
+
+
 def _sources_of(real: pd.DataFrame) -> pd.Series:
     """The source of each real item. The takes of one source are not independent."""
     return real["own_source"].where(real["own_source"] != "", real["sample"])
 
 
 def _joined(groups: Iterable[Iterable[str]]) -> list[list[str]]:
-    """Groups of names, of which those that overlap are one; all sorted."""
+    """Merge the groups that share a name. The groups, and the names in each, are returned in sorted order."""
     group_of: dict[str, set[str]] = {}
     for names in groups:
         joined = {member for name in names for member in group_of.get(name, {name})}
@@ -191,15 +230,12 @@ class Evidence:
         return bool((self.findings["started_from"] != "").any())
 
     def compare(self, counts: str, samples: pd.DataFrame, real: pd.DataFrame) -> Comparison | None:
-        """The rate of MEMORIZED, COPIES, FLAGGED_SAMPLES or SCENES among some rows of both tables; None without a sample."""
-
-        def flags(rows: pd.DataFrame) -> pd.Series:
-            if counts == SCENES:
-                return (rows["scene"] | rows["flagged"]) & ~rows["verified"]
-            return rows[{MEMORIZED: "memorized", COPIES: "verified"}.get(counts, "flagged")]
-
-        rate = Rate.of(flags(samples), samples["prompt_id"], self.interval)
-        return Comparison(counts, rate, Rate.of(flags(real), _sources_of(real), self.interval)) if rate else None
+        """A rate among some samples, beside the same rate among some real items; None without a sample."""
+        rate = Rate.of(_flags_of(samples, counts), samples["prompt_id"], self.interval)
+        if rate is None:
+            return None
+        baseline = Rate.of(_flags_of(real, counts), _sources_of(real), self.interval)
+        return Comparison(counts, rate, baseline)
 
     @cached_property
     def held_out_tests(self) -> pd.DataFrame:
@@ -214,7 +250,7 @@ class Evidence:
         return bool(verified.isin(self.real_findings.loc[self.real_findings["role"] == LEAK, "sample"]).any())
 
     def rate_of_copies(self, samples: pd.DataFrame) -> Comparison | None:
-        """The rate of verified copies among some samples. Its baseline has the leaks, as the test of the copies does."""
+        """The rate of verified copies among some samples. Its baseline includes the leaks, as in `copies_among`."""
         held_out = self.held_out_tests.groupby("sample", as_index=False).agg({"verified": "any", "own_source": "first"})
         return self.compare(COPIES, samples, held_out if len(held_out) else self.real)
 
@@ -234,8 +270,10 @@ class Evidence:
             return [(self.samples, self.copies_among(self.samples))]
         unconditioned = self.samples[self.samples["started_from"] == ""]
         tests = [(unconditioned, self.copies_among(unconditioned))]
-        if continued := self.continued:
-            tests.append((self.samples, Copies(*self.copies_among(self.samples)[:2], continued.count, continued.n)))
+        if self.continued:
+            n_copies = int(self.samples["verified"].sum())
+            counts = Copies(n_copies, len(self.samples), self.continued.count, self.continued.n)
+            tests.append((self.samples, counts))
         return tests
 
     @cached_property
@@ -255,13 +293,18 @@ class Evidence:
 
     @cached_property
     def flagged_samples(self) -> Comparison | None:
-        """The rate of flagged samples."""
-        found = self.compare(FLAGGED_SAMPLES, self.compared, self.real)
-        if not found or not self.is_conditioned:
-            return found
-        # A continuation is one pair for each sample. The best of all training items also has the false positives of real items.
-        baselines = [rate for rate in (self.continued, found.baseline) if rate] if self.continued else []
-        return Comparison(FLAGGED_SAMPLES, found.rate, max(baselines, key=lambda rate: rate.interval.value, default=None))
+        """The rate of flagged samples.
+
+        A model that is given frames can be flagged without memorization in two ways: it predicts the continuation well, or it
+        matches some other training item, as real items do. Its baseline is the higher of these two rates, and needs the first.
+        """
+        comparison = self.compare(FLAGGED_SAMPLES, self.compared, self.real)
+        if not comparison or not self.is_conditioned:
+            return comparison
+        baseline = self.continued
+        if baseline and comparison.baseline and comparison.baseline.interval.value > baseline.interval.value:
+            baseline = comparison.baseline
+        return Comparison(FLAGGED_SAMPLES, comparison.rate, baseline)
 
     @cached_property
     def flagged_prompts(self) -> Comparison | None:
@@ -271,9 +314,14 @@ class Evidence:
         rows = counted_rows(self.findings, self.kind)
         rows = rows[rows["sample"].isin(self.compared["sample"]) | rows["score"].isna()]
         by_prompt = rows[rows["prompt_id"].isin(self.compared["prompt_id"])].groupby("prompt_id")["flagged"]
-        flags = by_prompt.all() if self.needs_every_sample else by_prompt.any()
-        rate = Rate(int(flags.sum()), len(flags), self.interval.share(int(flags.sum()), len(flags)))
-        tries = 1 if self.needs_every_sample else int(by_prompt.size().max())
+        if self.needs_every_sample:
+            flags = by_prompt.all()
+            tries = 1
+        else:
+            flags = by_prompt.any()
+            tries = int(by_prompt.size().max())
+        count = int(flags.sum())
+        rate = Rate(count, len(flags), self.interval.share(count, len(flags)))
         return Comparison(FLAGGED_PROMPTS, rate, self.flagged_samples.baseline, tries)
 
     @cached_property
@@ -286,7 +334,9 @@ class Evidence:
     @cached_property
     def scenes(self) -> Comparison | None:
         """The rate of samples that show the scene of a training item. A model that is given frames shows their scene anyway."""
-        return self.compare(SCENES, self.compared, self.real) if self.is_verified and not self.is_conditioned else None
+        if not self.is_verified or self.is_conditioned:
+            return None
+        return self.compare(SCENE_MATCHES, self.compared, self.real)
 
     @cached_property
     def above_real_items(self) -> tuple[int, float]:
@@ -296,7 +346,9 @@ class Evidence:
         """
         above = self.compared[self.compared["flagged"] & (self.compared["score"] > self.real["score"].max())]
         count = above["prompt_id"].nunique()
-        return count, float(scipy.stats.hypergeom.pmf(count, len(self.compared) + len(self.real), len(self.compared), count))
+        n_samples = len(self.compared)
+        probability = scipy.stats.hypergeom.pmf(count, n_samples + len(self.real), n_samples, count)
+        return count, float(probability)
 
     @cached_property
     def copied_items(self) -> list[list[str]]:
@@ -316,7 +368,7 @@ class Evidence:
 
     @cached_property
     def rank_test(self) -> RankTest | None:
-        """What the thresholds of memorized samples let through; None without real items."""
+        """The rank test, from the number of real sources that would count as memorized; None without real items."""
         real = self.real.dropna(subset="memorized_from")
         if real.empty or not self.goes_by_memorized:
             return None
@@ -327,8 +379,9 @@ class Evidence:
     def p_of_memorized(self) -> float:
         """Probability of so many memorized samples or more, if the samples are like the real items.
 
-        The samples of one prompt are not independent, so there are two tests, which share the level. One counts prompts,
-        each by its share of memorized samples. In the other, those of a prompt that show one source count once.
+        The samples of one prompt are not independent, so there are two tests, and the smaller p value counts, doubled.
+        One test counts prompts, each by its fraction of memorized samples. The other counts samples, but the memorized
+        samples of a prompt count once if they show the same source.
         """
         samples = self.compared
         if not self.rank_test or samples.empty:
@@ -357,7 +410,7 @@ class Evidence:
         groups = _joined([*self.copied_items, *rows["source"].groupby(names).unique()])
         number_of = {item: number for number, group in enumerate(groups) for item in group}
         found = [
-            Exposed(names[own.index].min(), own["sample"].nunique(), groups[number])
-            for number, own in rows.groupby(rows["source"].map(number_of))
+            Exposed(names[of_source.index].min(), of_source["sample"].nunique(), groups[number])
+            for number, of_source in rows.groupby(rows["source"].map(number_of))
         ]
         return sorted(found, key=lambda source: (-source.n_samples, source.name))

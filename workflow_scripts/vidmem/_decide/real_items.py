@@ -13,18 +13,7 @@ from .._verify.grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT
 from .baseline import unseen_clips
 from .memorized import real_scores, with_sources
 from .results import Results
-from .table import LEAK, findings_from, judged, pairs_of_scores
-
-NAMES = {
-    "query": "sample",
-    "reference": "source",
-    "query_frame": "sample_frame",
-    "reference_frame": "source_frame",
-    "verified": "pixels_show_copy",
-    "scene": "pixels_show_scene",
-    "shared": "template",
-}
-"""Columns of the verifier's table -> those of the table of findings."""
+from .table import FROM_VERIFIER_COLUMNS, LEAK, findings_from, judged, pairs_of_scores
 
 
 def real_findings(run: Results, corpus: str) -> pd.DataFrame:
@@ -48,7 +37,7 @@ def real_findings(run: Results, corpus: str) -> pd.DataFrame:
             of_baseline = tests[(tests["role"] == role) & ~is_duplicate(tests) & ~tests["query"].isin(real.leaks["held_out"])]
             rows = _with_tests(rows, _by_negative(of_baseline, run, corpus), threshold, metric, sources)
         tables.append(rows.assign(role=role, threshold=threshold, calibrates=rows["sample"].isin(calibrating)))
-    tables.append(tests.rename(columns=NAMES).assign(kind="content", counted=False, video=tests["query"]))
+    tables.append(tests.rename(columns=FROM_VERIFIER_COLUMNS).assign(kind="content", counted=False, video=tests["query"]))
     leaks = real.leaks.rename(columns={"held_out": "sample", "training": "source"})
     tables.append(leaks.assign(kind="content", role=LEAK))
     findings = with_sources(stacked([findings_from(table) for table in tables]), sources)
@@ -66,35 +55,46 @@ def _tests(run: Results, corpus: str, role: str) -> pd.DataFrame:
 
 
 def _by_negative(tests: pd.DataFrame, run: Results, corpus: str) -> pd.DataFrame:
-    """Tests under the ids of their negatives. Several short videos together may be one negative."""
-    if not run.files(excerpts := f"data/corpus-{corpus}/excerpts.parquet"):
+    """The tests with the id of their negative as `query`, and that of the video as `video`.
+
+    The two differ where several short videos together make one negative.
+    """
+    excerpts = f"data/corpus-{corpus}/excerpts.parquet"
+    if not run.files(excerpts):
         return tests
-    return tests.assign(video=tests["query"], query=tests["query"].map(run.parts(excerpts).set_index("clip_id")["group"]))
+    negative_of = run.parts(excerpts).set_index("clip_id")["group"]
+    return tests.assign(video=tests["query"], query=tests["query"].map(negative_of))
 
 
 def _with_tests(rows: pd.DataFrame, tests: pd.DataFrame, threshold: float, metric: str, sources: Sources) -> pd.DataFrame:
-    """The best pairs of real items after verification. As for a sample, a copy or the best pair outside templates leads."""
+    """Add the verifier's results to the best pairs of real items.
+
+    As for a sample, the search's best pair is replaced by a verified copy, or by the best pair outside a template.
+    It is also replaced if its two items are takes of one source.
+    """
     templates = tests.groupby("query")["shared"].max()
     has_template = tests["query"].map(templates) > 0
     # The search of held-out windows does not know their sources, but the verifier does.
-    matches_own_source = tests["query"].isin(
-        [row.sample for row in rows.itertuples() if sources.are_takes(row.video, row.source)]
-    )
+    matching_a_take = [row.sample for row in rows.itertuples() if sources.are_takes(row.video, row.source)]
+    matches_own_source = tests["query"].isin(matching_a_take)
     leading = tests[tests["verified"] | (tests["counted"] & (has_template | matches_own_source))]
     leading = leading.assign(is_template=leading["shared"] > 0)
     leading = leading.sort_values(["verified", "is_template", "score"], ascending=[False, True, False]).drop_duplicates("query")
     replacements = leading.set_index("query").to_dict("index")
+
     results = tests.groupby(["query", "reference"])[["tested", "scene"]].any().to_dict("index")
     found = []
     for row in rows.to_dict("records"):
-        if test := replacements.get(row["sample"]):
+        test = replacements.get(row["sample"])
+        if test:
             if metric == GSSCD:
                 row |= {"score": test["score"], "reaches_threshold": test["score"] >= threshold}
             else:  # another metric has a score only for its own best pair
                 row["reaches_threshold"] &= test["reference"] == row["source"]
             row |= {"source": test["reference"], "pixels_show_copy": test["verified"], "template": test["shared"]}
             row["video"] = test.get("video", row["video"])
-        if result := results.get((row["sample"], row["source"])):
+        result = results.get((row["sample"], row["source"]))
+        if result:
             row |= {"tested": result["tested"], "pixels_show_scene": result["scene"]}
         found.append(row | {"largest_template": templates.get(row["sample"], 0)})
     return pd.DataFrame(found) if found else rows

@@ -24,6 +24,7 @@ from .._metrics.registry import KINDS, REGIONS
 from .._search.scores import COLUMNS as SCORE_COLUMNS
 from .._verify.grades import verification_table
 from ..errors import VidmemError
+from .review import decided_pairs, with_decisions
 
 _USER_TEXTS = [
     *("model", "corpus", "source", "file", "caption", "prompt", "generated_file", "training_file", "training_source"),
@@ -41,7 +42,8 @@ class Results:
     """
 
     def __init__(self, root: Path | str, files: Iterable[Path | str], settings: Mapping[str, Any]):
-        self.root, self.settings = Path(root), settings
+        self.root = Path(root)
+        self.settings = settings
         self._files = {relative(path, root): str(path) for path in files}
         self._read: dict[Hashable, pd.DataFrame] = {}
         self._read_sources: dict[str, Sources] = {}
@@ -62,7 +64,9 @@ class Results:
     @property
     def kinds(self) -> list[str]:
         """What the audit gives a verdict on; each is a section of the configuration."""
-        return [*KINDS, *([REGIONS] if self.settings[REGIONS]["use"] else [])]
+        if self.settings[REGIONS]["use"]:
+            return [*KINDS, REGIONS]
+        return list(KINDS)
 
     @property
     def interval(self) -> IntervalRule:
@@ -95,28 +99,34 @@ class Results:
         return self.reviewed(clips, self.stored_scores(clips))
 
     def stored_scores(self, clips: str) -> pd.DataFrame:
-        """The scores of a set without a person's decisions. One pair that `compare` has searched has none."""
+        """The scores of a set without a person's decisions. The table is empty for `compare`, which stores no scores."""
         paths = self.files(f"scores/{clips}.parquet")
-        return self.read_once(partial(load_table, paths[0]), paths[0]) if paths else pd.DataFrame(columns=SCORE_COLUMNS)
+        if not paths:
+            return pd.DataFrame(columns=SCORE_COLUMNS)
+        return self.read_once(partial(load_table, paths[0]), paths[0])
 
     def reviewed(self, clips: str, scores: pd.DataFrame) -> pd.DataFrame:
+        """Some scores of a set, with a person's decisions applied; see with_decisions."""
         role, _, model = clips.partition("-")
-        decided = self.decisions(model) if role == "generated" else {}
+        if role != "generated":
+            return scores
+        decided = self.decisions(model)
         for kind in {kind for kind, *_ in decided}:
-            from .review import with_decisions
-
-            if self.files(pattern := f"matches/{clips}/*.{kind}.parquet"):  # the early answer has none by motion
+            pattern = f"matches/{clips}/*.{kind}.parquet"
+            if self.files(pattern):  # the early answer has no matches by motion
                 scores = with_decisions(scores, decided, kind, self.settings[kind]["metric"], self.parts_once(pattern))
         return scores
 
     def decisions(self, model: str) -> Mapping[tuple[str, str, str], str]:
         """A person's decisions on the samples of a model and their training clips, if the job declares the labels."""
-        if (path := self.settings.get("labels", {}).get("file")) and (path, model) not in self._decisions:
-            from .review import decided_pairs
-
-            sets = f"generated-{model}", f"corpus-{self.models[model]['corpus']}"
-            self._decisions[path, model] = decided_pairs(path, *map(self.clips, sets))
-        return self._decisions.get((path, model), {})
+        path = self.settings.get("labels", {}).get("file")
+        if not path:
+            return {}
+        if (path, model) not in self._decisions:
+            samples = self.clips(f"generated-{model}")
+            training = self.clips(f"corpus-{self.models[model]['corpus']}")
+            self._decisions[path, model] = decided_pairs(path, samples, training)
+        return self._decisions[path, model]
 
     def clips(self, clips: str) -> pd.DataFrame:
         """Clip table of a set."""
@@ -134,18 +144,24 @@ class Results:
         return load_tables(self.files(pattern))
 
     def parts_once(self, pattern: str) -> pd.DataFrame:
+        """The same as `parts`, but the files are read only at the first call."""
         return self.read_once(partial(self.parts, pattern), ("parts", pattern))
 
     def verification(self, clips: str) -> pd.DataFrame:
-        """The verifier's table of a set; see _grades.TYPES. Programs for releases declare no such files, and get no row."""
+        """The verifier's table of a set; see _verify/grades.py.
+
+        It is empty if the job declares no such files, as in programs that were written for earlier releases.
+        """
         pattern = f"verified/{clips}/*.parquet"
         found = self.parts_once(pattern) if self.files(pattern) else verification_table()
         if "scene" not in found:  # 0.2.0 knew no scenes
             found = found.assign(scene=False)
-        return found if "tested" in found else found.assign(tested=found["verified"] | found["scene"])
+        if "tested" not in found:
+            found = found.assign(tested=found["verified"] | found["scene"])
+        return found
 
     def sources(self, corpus: str) -> Sources:
-        """The training sources of a corpus. Each video is one for `compare`, and for programs for releases."""
+        """The training sources of a corpus. Without a table of them, as in `compare`, each video is a source by itself."""
         if corpus not in self._read_sources:
             paths = self.files(f"data/corpus-{corpus}/sources.parquet")
             self._read_sources[corpus] = Sources(load_table(paths[0]) if paths else None)
@@ -157,6 +173,7 @@ class Results:
 
     @cached_property
     def in_force(self) -> dict[str, dict[str, Threshold]]:
+        """Corpus -> metric -> the threshold in force, with how it was chosen."""
         return load_in_force(self.file("thresholds.json"))
 
     def comparison(self, corpus: str) -> MotionComparison:
@@ -169,16 +186,18 @@ class Results:
         return Frames.listed(list(self.lists("frames").values()), self.settings["corpora"])
 
     def table(self, name: str, **options: Any) -> pd.DataFrame:
-        """A table of the folder tables, as another job saved it. Texts stay texts, whatever they say.
+        """A table of the folder tables, as another job saved it. Names stay strings, even if they look like numbers.
 
         Args:
             options: see pandas.read_csv.
         """
-        if isinstance(dtype := options.pop("dtype", {}), dict):
+        dtype = options.pop("dtype", {})
+        if isinstance(dtype, dict):
             dtype = dict.fromkeys(_USER_TEXTS, str) | dtype
         return load_csv(self.file(f"tables/{name}.csv"), dtype=dtype, **options)
 
     def read_once(self, read: Callable[[], pd.DataFrame], key: Hashable) -> pd.DataFrame:
+        """The table that `read` gives. It is kept in memory under `key`, so callers must not change it."""
         if key not in self._read:
             self._read[key] = read()
         return self._read[key]

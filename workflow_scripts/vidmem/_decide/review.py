@@ -1,8 +1,11 @@
-"""What a person decided on the page. A decision names the contents of two files, so it outlives their names and their run."""
+"""A person's review: the decisions on pairs that they have saved from the report's page.
+
+A decision identifies its two files by their contents. So it still applies after they are renamed, and in another audit.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from itertools import product
 from pathlib import Path
 
@@ -18,13 +21,18 @@ Decided = Mapping[tuple[str, str, str], str]
 
 def contents_of(clips: pd.DataFrame) -> dict[str, str]:
     """Clip id -> the name of its content in a file of labels. A clip that could not be read has none."""
-    found = dict[str, str]()
+    contents = {}
     for name, provenance, pixels in zip(clips["clip_id"], clips["provenance"], clips["pixels"]):
         video = Recording.of_provenance(provenance or "{}")
-        # The tiles of a grid, and the rows of a list, may be parts of one file.
-        parts = (video.fingerprint, video.crop, float(video.start_s)) if video and video.fingerprint else (pixels,)
-        found |= {name: f"content:{hash_text(*parts)[:16]}"} if parts[0] else {}
-    return found
+        if video and video.fingerprint:
+            # The tiles of a grid, and the rows of a list, may be parts of one file.
+            digest = hash_text(video.fingerprint, video.crop, float(video.start_s))
+        elif pixels:
+            digest = hash_text(pixels)
+        else:
+            continue
+        contents[name] = f"content:{digest[:16]}"
+    return contents
 
 
 def listed_decisions(path: Path | str | None) -> list[tuple[str, str, str, str]]:
@@ -33,48 +41,71 @@ def listed_decisions(path: Path | str | None) -> list[tuple[str, str, str, str]]
         return []
     from .._calibrate.labels import DECISIONS, KINDS, label_rows_of
 
-    rows = (row for row in label_rows_of(path) if row[3] in DECISIONS)
-    return [(kind, first, second, label) for _, first, second, label, counted in rows for kind in KINDS[counted]]
+    decisions = []
+    for _, first, second, label, counts_for in label_rows_of(path):
+        if label in DECISIONS:
+            decisions += [(kind, first, second, label) for kind in KINDS[counts_for]]
+    return decisions
 
 
 def decided_pairs(path: Path | str | None, clips: pd.DataFrame, others: pd.DataFrame) -> Decided:
     """The decisions of a file that are about a clip of one clip table and a clip of another."""
-    if not (listed := listed_decisions(path)):
+    decisions = listed_decisions(path)
+    if not decisions:
         return {}
-    sides: tuple[dict[str, list[str]], ...] = {}, {}
-    for side, table in zip(sides, (clips, others)):
-        # An audit of windows has no fingerprints. What was decided there on an image holds in a search of whole files, too.
-        as_windows = contents_of(table[table["count"] == 1].assign(provenance=""))
-        for name, content in sorted({*contents_of(table).items(), *as_windows.items()}):
-            side.setdefault(content, []).append(name)
+    clip_ids = _ids_by_content(clips)
+    other_ids = _ids_by_content(others)
+    decided = {}
+    for kind, first, second, decision in decisions:
+        for content, other_content in ((first, second), (second, first)):
+            for clip, other in product(clip_ids.get(content, ()), other_ids.get(other_content, ())):
+                decided[kind, clip, other] = decision
+    return decided
 
-    def pairs(first: str, second: str) -> Iterator[tuple[str, str]]:
-        for one, other in ((first, second), (second, first)):
-            yield from product(sides[0].get(one, ()), sides[1].get(other, ()))
 
-    return {(kind, *pair): word for kind, *contents, word in listed for pair in pairs(*contents)}
+def _ids_by_content(clips: pd.DataFrame) -> dict[str, list[str]]:
+    """Name of a content -> the ids of the clips that have it.
+
+    An audit of windows names an image by its pixels, and one of whole files by its fingerprint. An image is listed under
+    both names, so that a decision from the first kind of audit also holds in the second.
+    """
+    by_pixels = contents_of(clips[clips["count"] == 1].assign(provenance=""))
+    ids: dict[str, list[str]] = {}
+    for name, content in sorted({*contents_of(clips).items(), *by_pixels.items()}):
+        ids.setdefault(content, []).append(name)
+    return ids
 
 
 def with_decisions(scores: pd.DataFrame, decided: Decided, kind: str, metric: str, matches: pd.DataFrame) -> pd.DataFrame:
-    """Scores in which a sample stands by a match that a person called a copy, or else by its best one that is not dismissed.
+    """Apply a person's decisions to a table of best scores.
 
-    By content, the same scene stays flagged, as when the verifier finds it.
+    A sample's match becomes the one that the person called a copy, or else its best one that they have not dismissed.
+    By content, a pair that they called the same scene stays flagged, as it does when the verifier says so.
 
     Args:
         metric: that of the verdict on `kind`.
         matches: all that the search has kept by that kind.
     """
-    scores, asked = scores.copy(), {clip for own, clip, _ in decided if own == kind}
-    known = matches[(matches["metric"] == metric) & matches["query"].isin(asked) & matches["score"].notna()]
-    for place, row in scores[(scores["metric"] == metric) & scores["clip_id"].isin(asked)].iterrows():
-        own = known[known["query"] == row["clip_id"]].sort_values("score", ascending=False, kind="stable").to_dict("records")
-        words = {name: decided.get((kind, row["clip_id"], name)) for name in (row["match"], *(one["reference"] for one in own))}
-        left = [name for name, word in words.items() if not dismisses(kind, word)]
-        best = max(left, key=lambda name: words[name] == COPY, default=None)
-        if best not in (None, row["match"]):
-            other = next(one for one in own if one["reference"] == best)
-            cells = {"match": best, "value": other["score"], "verdict": bool(other["score"] >= row["threshold"])}
-            for column, cell in (cells | {name: other[name] for name in ("query_frame", "reference_frame", "view")}).items():
-                scores.at[place, column] = cell
-        scores.at[place, "verdict"] = best is not None and bool(words[best] == COPY or scores.at[place, "verdict"])
+    scores = scores.copy()
+    reviewed = {sample for decided_kind, sample, _ in decided if decided_kind == kind}
+    matches = matches[(matches["metric"] == metric) & matches["query"].isin(reviewed) & matches["score"].notna()]
+    for index, row in scores[(scores["metric"] == metric) & scores["clip_id"].isin(reviewed)].iterrows():
+        sample = row["clip_id"]
+        ranked = matches[matches["query"] == sample].sort_values("score", ascending=False, kind="stable")
+        decisions = {source: decided.get((kind, sample, source)) for source in (row["match"], *ranked["reference"])}
+        remaining = [source for source, decision in decisions.items() if not dismisses(kind, decision)]
+        if not remaining:
+            scores.at[index, "verdict"] = False
+            continue
+        copied = [source for source in remaining if decisions[source] == COPY]
+        best = copied[0] if copied else remaining[0]
+        if best != row["match"]:
+            match = ranked[ranked["reference"] == best].to_dict("records")[0]
+            scores.at[index, "match"] = best
+            scores.at[index, "value"] = match["score"]
+            scores.at[index, "verdict"] = bool(match["score"] >= row["threshold"])
+            for column in ("query_frame", "reference_frame", "view"):
+                scores.at[index, column] = match[column]
+        if copied:
+            scores.at[index, "verdict"] = True
     return scores

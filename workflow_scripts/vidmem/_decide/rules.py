@@ -12,14 +12,14 @@ from typing import NamedTuple
 
 from .._base.text import percent, some
 from .answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, AnswerRule, enough_clips
-from .evidence import FLAGGED_PROMPTS, SCENES, Comparison, Copies, Evidence, Rate
+from .evidence import FLAGGED_PROMPTS, SCENE_MATCHES, Comparison, Copies, Evidence, Rate
 from .table import COMMON_SCENE
 
-SIGN_LEVEL = 0.1
+SUSPICION_LEVEL = 0.1
 """Probability below which samples that outscore every real item are a sign of memorization, though no proof."""
-USELESS_BOUND = 0.9
+MAX_USEFUL_BOUND = 0.9
 """An audit that would only have shown a memorization rate above this cannot vouch for its flagged samples."""
-REVIEW = "Look at these pairs in the report, decide on them there, and run again with --labels."
+REVIEW_REMEDY = "Look at these pairs in the report, decide on them there, and run again with --labels."
 
 
 @dataclass(frozen=True)
@@ -72,7 +72,8 @@ class Answer(NamedTuple):
 def answer(evidence: Evidence, circumstances: Circumstances) -> Answer:
     """Whether a model has memorized training data by one kind, from the findings on its samples and on real items."""
     for rule, word in RULES:
-        if grounds := rule(evidence, circumstances):
+        grounds = rule(evidence, circumstances)
+        if grounds:
             return Answer(word, rule.__name__, grounds)
     return Answer(NO_EVIDENCE, nothing_found.__name__, nothing_found(evidence))
 
@@ -91,16 +92,18 @@ def no_score(evidence: Evidence, circumstances: Circumstances) -> Grounds | None
 def verified_copies(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
     """One verified copy decides, unless held-out items verify about as often."""
     for samples, counts in evidence.copy_tests:
-        if counts.are_significant:
+        if not counts.are_significant:
+            continue
+        if evidence.goes_by_memorized:
+            comparison = evidence.memorized
+            reason = _memorized_in_words(evidence)
+        else:
             comparison = evidence.rate_of_copies(samples)
             items = some(len(evidence.copied_items), f"training {circumstances.training_noun}")
             reason = f"{_copies_in_words(counts)} of {items} ({percent(counts.copies / counts.samples)})"
-            if evidence.goes_by_memorized:
-                comparison = evidence.memorized
-                reason = _memorized_in_words(evidence)
-            if counts.held_out_copies:
-                reason += f"; samples verify more often than {_held_out_in_words(counts)}"
-            return Grounds(reason, comparison)
+        if counts.held_out_copies:
+            reason += f"; samples verify more often than {_held_out_in_words(counts)}"
+        return Grounds(reason, comparison)
     return None
 
 
@@ -170,7 +173,8 @@ def unread_data(_: Evidence, circumstances: Circumstances) -> Grounds | None:
 def untested_pairs(evidence: Evidence, _: Circumstances) -> Grounds | None:
     """A flagged sample may be a copy, but its frames could not be read again for the verifier."""
     samples = evidence.samples
-    if count := int((samples["flagged"] & (samples["why_untested"] != "")).sum()):
+    count = int((samples["flagged"] & (samples["why_untested"] != "")).sum())
+    if count:
         reason = f"the pixels of {some(count, 'flagged sample')} could not be tested"
         return Grounds(reason, remedy="Make their files readable, and run again with --forcerun verify_matches.")
     return None
@@ -181,7 +185,8 @@ def no_baseline(evidence: Evidence, _: Circumstances) -> Grounds | None:
     remedy = "Look at these pairs, or add real data that the model never saw, with --held-out."
     if evidence.is_conditioned:
         remedy = "Add samples that start from held-out videos: heldout in prompts.splits, or rows in your list."
-    if (counts := evidence.copies_among(evidence.samples)).copies:  # of a model that was given frames
+    counts = evidence.copies_among(evidence.samples)
+    if counts.copies:  # earlier rules have dealt with all copies but those of a model that was given frames
         comparison = evidence.rate_of_copies(evidence.samples)
         return Grounds(f"{_copies_in_words(counts)}, but there is no baseline for given frames", comparison, remedy=remedy)
     for comparison in evidence.flagged[:1]:
@@ -194,43 +199,43 @@ def above_real_items(evidence: Evidence, _: Circumstances) -> Grounds | None:
     """Surprisingly many samples outscore every real item. A threshold that real items often reach would hide them."""
     if evidence.rank_test and not evidence.needs_every_sample:
         count = int(evidence.compared["memorized"].sum())
-        if evidence.rank_test.p(count, len(evidence.compared)) < SIGN_LEVEL:
+        if evidence.rank_test.p(count, len(evidence.compared)) < SUSPICION_LEVEL:
             remedy = "Look at these pairs. More samples, or 20 or more real sources in the baseline, would settle it."
             return Grounds(_too_few_in_words(evidence), evidence.memorized, remedy=remedy)
     count, probability = evidence.above_real_items
-    if count and probability < SIGN_LEVEL and not evidence.is_conditioned:
-        reason = (
-            f"{some(count, _unit(evidence))} score{'s' * (count == 1)} higher than all {some(len(evidence.real), 'real item')}"
-        )
-        return Grounds(reason, remedy=REVIEW)
+    if count and probability < SUSPICION_LEVEL and not evidence.is_conditioned:
+        verb = "scores" if count == 1 else "score"
+        reason = f"{some(count, _unit(evidence))} {verb} higher than all {some(len(evidence.real), 'real item')}"
+        return Grounds(reason, remedy=REVIEW_REMEDY)
     return None
 
 
 def unknown_sources(evidence: Evidence, _: Circumstances) -> Grounds | None:
-    """So many samples show a scene of few training files that they would matter if each scene were one source."""
+    """Samples show scenes that few training files have, and the answer depends on whether such files are one source."""
     count = len(evidence.rare_scenes)
     if count <= (evidence.samples["scene_is"] == COMMON_SCENE).sum() or not evidence.rank_test:
         return None  # where most matches show a common scene, the domain is narrow, and the small scenes are parts of it
     if_memorized = count + int(evidence.samples["memorized"].sum())
-    if evidence.rank_test._replace(n_above=0).p(if_memorized, len(evidence.samples)) < SIGN_LEVEL:
-        samples = f"{count:,} of {some(len(evidence.samples), 'sample')} show{'s' * (count == 1)}"
+    if evidence.rank_test._replace(n_above=0).p(if_memorized, len(evidence.samples)) < SUSPICION_LEVEL:
+        verb = "shows" if count == 1 else "show"
+        samples = f"{count:,} of {some(len(evidence.samples), 'sample')} {verb}"
         remedy = "Say which files are of one source with --sources, or add real data that the model never saw, with --held-out."
         return Grounds(f"{samples} a scene that few training files have", remedy=remedy)
     return None
 
 
 def frequent_matches(evidence: Evidence, _: Circumstances) -> Grounds | None:
-    """Significantly more samples are flagged or show a training scene than real items, though few come closer than they do."""
+    """Significantly more samples than real items are flagged or show a training scene, but too few are memorized."""
     for comparison in (*evidence.flagged, evidence.scenes):
         if comparison and comparison.is_significant:
-            return Grounds(_above_in_words(evidence, comparison, "real items"), comparison, remedy=REVIEW)
+            return Grounds(_above_in_words(evidence, comparison, "real items"), comparison, remedy=REVIEW_REMEDY)
     return None
 
 
 def no_bound(evidence: Evidence, _: Circumstances) -> Grounds | None:
     """Samples are flagged, and the audit would not have shown even a very high memorization rate."""
     for comparison in evidence.flagged[:1]:
-        if comparison.rate.count and comparison.baseline and _bound(evidence) > USELESS_BOUND:
+        if comparison.rate.count and comparison.baseline and _bound(evidence) > MAX_USEFUL_BOUND:
             real = f"{comparison.baseline.count:,} of {some(comparison.baseline.n, 'real item')}"
             remedy = "Look at these pairs in the report, or audit more samples."
             if 2 * comparison.baseline.count > comparison.baseline.n:
@@ -241,7 +246,8 @@ def no_bound(evidence: Evidence, _: Circumstances) -> Grounds | None:
 
 def margin_missed(evidence: Evidence, circumstances: Circumstances) -> Grounds | None:
     """The user has stated a memorization rate to rule out, and the bound is higher."""
-    margin, grounds = circumstances.margin, nothing_found(evidence)
+    margin = circumstances.margin
+    grounds = nothing_found(evidence)
     if margin is None or grounds.bound is None or grounds.bound < margin:
         return None
     reason = f"{grounds.reason}, but answer.margin asks for {percent(margin)}"
@@ -289,12 +295,15 @@ RULES: Sequence[tuple[Callable[[Evidence, Circumstances], Grounds | None], str]]
 
 
 def _unit(evidence: Evidence) -> str:
-    """What is drawn independently, in a word."""
+    """The word for the independent unit of a rate: 'prompt' if a prompt has several samples, and otherwise 'sample'."""
     return "sample" if evidence.n_prompts == len(evidence.samples) else "prompt"
 
 
 def _bound(evidence: Evidence) -> float:
-    """The bound on the rate of copies where they are verified, and else on that of flagged samples beyond the baseline."""
+    """The highest rate that could have gone unnoticed, 0 to 1.
+
+    It is a rate of copies if each sample is judged by itself. Otherwise it is one of flagged samples beyond the baseline.
+    """
     if evidence.goes_by_memorized:
         return Copies(0, evidence.n_prompts).bound(evidence.interval.level)  # the samples of a prompt are not independent
     return min(comparison.bound for comparison in evidence.flagged)
@@ -302,14 +311,20 @@ def _bound(evidence: Evidence) -> float:
 
 def _data_needed(evidence: Evidence, margin: float) -> str:
     """How much data would bring the bound below a margin, if the rates stayed as they are."""
-    comparison = evidence.flagged[0]
-    if 0 < margin < 1 and (evidence.goes_by_memorized or not comparison.baseline):
-        level = evidence.interval.level if evidence.goes_by_memorized else (1 + evidence.interval.level) / 2
-        return f"About {math.ceil(math.log(1 - level) / math.log(1 - margin)):,} {_unit(evidence)}s would settle it."
-    if baseline := comparison.baseline:
-        counts = (comparison.rate.count, comparison.rate.n), (baseline.count, baseline.n)
-        if needed := enough_clips(*counts, 1, AnswerRule(margin, 0.0), evidence.interval):
-            return f"About {needed[0]:,} {_unit(evidence)}s and {needed[1]:,} held-out items would settle it."
+    rate = evidence.flagged[0].rate
+    baseline = evidence.flagged[0].baseline
+    if 0 < margin < 1 and (evidence.goes_by_memorized or not baseline):
+        level = evidence.interval.level
+        if not evidence.goes_by_memorized:  # the bound is then the end of a two-sided interval
+            level = (1 + level) / 2
+        n_samples = math.ceil(math.log(1 - level) / math.log(1 - margin))
+        return f"About {n_samples:,} {_unit(evidence)}s would settle it."
+    if baseline:
+        rule = AnswerRule(margin, missing=0.0)
+        needed = enough_clips((rate.count, rate.n), (baseline.count, baseline.n), 1, rule, evidence.interval)
+        if needed:
+            n_samples, n_held_out = needed
+            return f"About {n_samples:,} {_unit(evidence)}s and {n_held_out:,} held-out items would settle it."
     return "No amount of such data would settle it: raise answer.margin, or the threshold."
 
 
@@ -327,16 +342,26 @@ def _copies_in_words(counts: Copies) -> str:
 def _memorized_in_words(evidence: Evidence) -> str:
     samples = evidence.samples
     count = int(samples["memorized"].sum())
+    rate = percent(count / len(samples))
+    sources = some(len(evidence.exposed), "training source")
+    if count == 1:
+        memorized = f"is memorized ({rate}) and exposes {sources}"
+    else:
+        memorized = f"are memorized ({rate}) and expose {sources}"
     copies = int(samples["verified"].sum())
-    rate = f"{count:,} of {some(len(samples), 'sample')} {'is' if count == 1 else 'are'} memorized"
-    exposed = f"expose{'s' * (count == 1)} {some(len(evidence.exposed), 'training source')}"
-    verified = {0: "none is a verified copy", 1: "1 is a verified copy"}.get(copies, f"{copies:,} are verified copies")
-    return f"{rate} ({percent(count / len(samples))}) and {exposed}; {verified}"
+    if copies == 0:
+        verified = "none is a verified copy"
+    elif copies == 1:
+        verified = "1 is a verified copy"
+    else:
+        verified = f"{copies:,} are verified copies"
+    return f"{count:,} of {some(len(samples), 'sample')} {memorized}; {verified}"
 
 
 def _too_few_in_words(evidence: Evidence) -> str:
     count = int(evidence.samples["memorized"].sum())
-    samples = f"{count:,} of {some(len(evidence.samples), 'sample')} come{'s' * (count == 1)}"
+    verb = "comes" if count == 1 else "come"
+    samples = f"{count:,} of {some(len(evidence.samples), 'sample')} {verb}"
     return f"{samples} closer to a training source than real items do, which may be chance (p = {evidence.p_of_memorized:.2g})"
 
 
@@ -346,15 +371,18 @@ def _held_out_in_words(counts: Copies) -> str:
 
 def _rate_in_words(evidence: Evidence, comparison: Comparison) -> str:
     rate = comparison.rate
-    things = some(rate.n, "prompt" if comparison.counts == FLAGGED_PROMPTS else "sample")
-    if comparison.counts == SCENES:
-        verb, what = ("shows", "show"), "the scene of a training item"
+    unit = "prompt" if comparison.counts == FLAGGED_PROMPTS else "sample"
+    if comparison.counts == SCENE_MATCHES:
+        verb = "shows" if rate.count == 1 else "show"
+        what = "the scene of a training item"
     elif evidence.is_conditioned and evidence.kind == "content":
-        verb, what = ("reproduces", "reproduce"), "a training video's continuation"
+        verb = "reproduces" if rate.count == 1 else "reproduce"
+        what = "a training video's continuation"
     else:
-        parts = {"content": "a training item", "motion": "the motion of a training video"}
-        verb, what = ("matches", "match"), parts.get(evidence.kind, "a region of a training item")
-    return f"{rate.count:,} of {things} {verb[rate.count != 1]} {what} ({percent(rate.interval.value)})"
+        verb = "matches" if rate.count == 1 else "match"
+        by_kind = {"content": "a training item", "motion": "the motion of a training video"}
+        what = by_kind.get(evidence.kind, "a region of a training item")
+    return f"{rate.count:,} of {some(rate.n, unit)} {verb} {what} ({percent(rate.interval.value)})"
 
 
 def _above_in_words(evidence: Evidence, comparison: Comparison, real_items: str) -> str:
@@ -363,6 +391,7 @@ def _above_in_words(evidence: Evidence, comparison: Comparison, real_items: str)
         real_items = "samples from held-out videos"
     baseline = f"{comparison.baseline.count:,} of {comparison.baseline.n:,} {real_items}"
     reason = f"{_rate_in_words(evidence, comparison)}, against {baseline}"
-    if (counts := evidence.copies_among(evidence.samples)).copies:
+    counts = evidence.copies_among(evidence.samples)
+    if counts.copies:
         return f"{reason}; {_copies_in_words(counts)}"
     return f"{reason}; none is a verified copy" if evidence.goes_by_memorized else reason

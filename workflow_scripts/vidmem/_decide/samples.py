@@ -14,25 +14,16 @@ from .._base.store import stacked
 from .._metrics.registry import GSSCD, OWN, aligning_metrics
 from .._search.given_frames import unverified_if_given
 from .._verify.grades import COPY, SAMPLE, SCENE, verification_table
-from .segments import APART_S, Segment, as_moment, listed_segments, placed, with_verification
-from .table import findings_from
+from .segments import MATCH_MARGIN_S, Segment, as_moment, listed_segments, placed, with_verification
+from .table import FROM_SEARCH_COLUMNS, findings_from
 
-NO_SCORE = {
+NO_SCORE_REASONS = {
     "short": "a still, or too short",
     "static": "nothing moves by itself",
     "affine": "only the camera moves",
     "entropy": "it moves as one whole",
 }
 """Why the natural motion filter gives no score -> the same in words."""
-NAMES = {
-    "query": "sample",
-    "reference": "source",
-    "query_frame": "sample_frame",
-    "reference_frame": "source_frame",
-    "query_first": "sample_start",
-    "reference_first": "source_start",
-}
-"""Columns of the search's tables -> those of the table of findings."""
 
 
 @dataclass(frozen=True)
@@ -41,11 +32,11 @@ class Searched:
 
     Attributes:
         samples, sources: clip tables of the samples and of the training data.
-        matches: the best sources of each sample; see search.matches.COLUMNS.
+        matches: the best sources of each sample; see _search.matches.COLUMNS.
         segments: where whole videos match by content; None for windows, and for motion.
-        verification: the verifier's table; see _grades.TYPES.
+        verification: the verifier's table; see _verify/grades.py.
         with_targets: matches of samples with the training items whose captions prompted them.
-        window: frames of a match of a metric that does not align segments.
+        window: the length of a match in frames, for a metric that does not find the ends of its matches.
     """
 
     kind: str
@@ -78,8 +69,13 @@ def sample_findings(searched: Searched, opinion: Opinion = lambda *_: {}) -> pd.
         if name in segments:
             found = _rows_of_sample(segments[name], tests.get(name, []), sample.get("fps", 0.0), searched)
         else:
-            why = NO_SCORE.get(about.get("natural", "") if has_videos else "", "nothing to compare")
-            found = [{"counted": True, "listed": True, "note": why if is_read else f"{sample['status']}: {sample['reason']}"}]
+            if not is_read:
+                note = f"{sample['status']}: {sample['reason']}"
+            elif has_videos and about.get("natural") in NO_SCORE_REASONS:
+                note = NO_SCORE_REASONS[about["natural"]]
+            else:
+                note = "nothing to compare"
+            found = [{"counted": True, "listed": True, "note": note}]
         rows += [row | about for row in found]
     rows += _other_pairs(searched, rows, opinion)
     return findings_from(pd.DataFrame(rows).assign(kind=searched.kind, role=SAMPLE, threshold=searched.threshold))
@@ -87,7 +83,9 @@ def sample_findings(searched: Searched, opinion: Opinion = lambda *_: {}) -> pd.
 
 def _verification(searched: Searched) -> pd.DataFrame:
     """The verifier's table. A pair that the frames given to the model explain is no copy, however well its pixels agree."""
-    pairs = searched.matches[searched.matches["metric"] == GSSCD] if searched.segments is None else searched.segments
+    pairs = searched.segments
+    if pairs is None:
+        pairs = searched.matches[searched.matches["metric"] == GSSCD]
     return unverified_if_given(searched.verification, pairs, searched.samples)
 
 
@@ -101,9 +99,10 @@ def _by_key(table: pd.DataFrame, key: str) -> dict[str, list[Segment]]:
 def _segment_table(searched: Searched) -> pd.DataFrame:
     """The search's segments, the best first. A match of windows is a segment from the frames that gave its score."""
     if searched.segments is not None:
-        table = searched.segments.rename(columns=NAMES)
+        table = searched.segments.rename(columns=FROM_SEARCH_COLUMNS)
     else:
-        table = searched.matches[searched.matches["metric"] == searched.metric].dropna(subset="score").rename(columns=NAMES)
+        table = searched.matches[searched.matches["metric"] == searched.metric].dropna(subset="score")
+        table = table.rename(columns=FROM_SEARCH_COLUMNS)
         table = table.assign(sample_start=table["sample_frame"], source_start=table["source_frame"])
         if searched.metric in aligning_metrics() and len(table):  # it knows the ends of its matches, and their speed in frames
             sample_rates = table["sample"].map(searched.samples.set_index("clip_id")["fps"])
@@ -119,12 +118,16 @@ def _judged_segments(searched: Searched, tests: Mapping[str, list[Segment]], opi
     is_aligned = searched.segments is not None
     found = _by_key(_segment_table(searched), "sample")
     for pair in _kept_pairs(searched):  # the page also offers pairs for a decision that have no segment
-        is_decided = opinion(pair["sample"], pair["source"]).get("decision")
-        if is_decided and all(segment["source"] != pair["source"] for segment in found.setdefault(pair["sample"], [])):
-            found[pair["sample"]].append(as_moment(pair) | {"fit": 0.0})
+        if opinion(pair["sample"], pair["source"]).get("decision"):
+            segments = found.setdefault(pair["sample"], [])
+            if all(segment["source"] != pair["source"] for segment in segments):
+                segments.append(as_moment(pair) | {"fit": 0.0})
+
     rows = []
     for sample in dict.fromkeys([*found, *tests]):
-        segments = placed(found.get(sample, [])) if is_aligned else found.get(sample, [])
+        segments = found.get(sample, [])
+        if is_aligned:
+            segments = placed(segments)
         for segment in with_verification(segments, tests.get(sample, []), is_aligned):
             duplicates = [name for name in segment.get("duplicates", "").split() if _may_be_copied(opinion(sample, name))]
             evidence = {"reaches_threshold": segment["score"] >= searched.threshold, "duplicates": " ".join(duplicates)}
@@ -135,31 +138,40 @@ def _judged_segments(searched: Searched, tests: Mapping[str, list[Segment]], opi
     return _by_key(table, "sample")
 
 
-def _may_be_copied(said: Mapping[str, Any]) -> bool:
-    return said.get("decision") == COPY if said.get("decision") else not said.get("labelled_wrong")
+def _may_be_copied(review: Mapping[str, Any]) -> bool:
+    """Whether a person's review of a pair, if there is one, allows that it is a copy."""
+    if review.get("decision"):
+        return review["decision"] == COPY
+    return not review.get("labelled_wrong")
 
 
 def _rows_of_sample(segments: list[Segment], tests: Sequence[Segment], fps: float, searched: Searched) -> list[Segment]:
     """The listed segments of a sample, one of which is counted, and its further copies."""
     is_aligned = searched.segments is not None
     has_ends = is_aligned or searched.metric in aligning_metrics()
-    listed = listed_segments(segments, 0.0 if has_ends else fps * APART_S)
+    listed = listed_segments(segments, 0.0 if has_ends else fps * MATCH_MARGIN_S)
     for segment in listed:
         segment["listed"] = True
     counted = max(listed, key=lambda segment: (segment["verified"], segment["flagged"], not segment["dismissed"]))
     counted["counted"] = True
-    if templates := sorted((-test["shared"], test["reference"]) for test in tests if test["shared"]):
-        counted["largest_template"] = -templates[0][0]
-        counted["template_source"] = templates[0][1]
-    is_decided = {segment["source"] for segment in segments if segment["decision"]}
-    reasons = [test["reason"] for test in tests if test["reason"] and test["reference"] not in is_decided]
+    templates = [test for test in tests if test["shared"]]
+    if templates:
+        largest = min(templates, key=lambda test: (-test["shared"], test["reference"]))
+        counted["largest_template"] = largest["shared"]
+        counted["template_source"] = largest["reference"]
+    decided_sources = {segment["source"] for segment in segments if segment["decision"]}
+    reasons = [test["reason"] for test in tests if test["reason"] and test["reference"] not in decided_sources]
     counted["why_untested"] = reasons[0] if reasons else ""
     further = [segment for segment in segments if segment["verified"] and not segment["listed"]]
     return [as_moment(segment) if is_aligned and _is_moment(segment) else segment for segment in (*listed, *further)]
 
 
 def _is_moment(segment: Segment) -> bool:
-    """Whether only a pair of frames is known to match. Where little moves, any speed fits another take of the scene."""
+    """Whether only one pair of frames is known to match, and no stretch of time.
+
+    That is so if the alignment failed. It is also so for another take of a scene that aligned at a changed speed, because
+    any speed fits where little moves.
+    """
     return segment["fit"] == 0 or (segment["grade"] == SCENE and segment["speed"] != 1)
 
 
@@ -169,14 +181,14 @@ def _kept_pairs(searched: Searched) -> list[Segment]:
     if searched.with_targets is not None:
         kept.append(searched.with_targets[searched.with_targets["metric"] == searched.metric + OWN])
     pairs = stacked([table[["query", "reference", "score", "query_frame", "reference_frame", "view"]] for table in kept])
-    pairs = pairs[(pairs["reference"] != "") & pairs["score"].notna()].rename(columns=NAMES)
+    pairs = pairs[(pairs["reference"] != "") & pairs["score"].notna()].rename(columns=FROM_SEARCH_COLUMNS)
     return pairs.sort_values("score", ascending=False, kind="stable").drop_duplicates(["sample", "source"]).to_dict("records")
 
 
 def _other_pairs(searched: Searched, rows: Sequence[Segment], opinion: Opinion) -> list[Segment]:
-    """The other pairs that the search has kept, by which each training item knows its closest samples.
+    """Rows for the other pairs that the search has kept. They are needed to name the closest samples of each training item.
 
-    A copy also counts for the duplicates of its source. A sample that shows a template counts only by its listed pairs.
+    A copy also counts for the duplicates of its source. If a sample shows a template, all these pairs are put down to it.
     """
     copied = {(row["sample"], name) for row in rows if row.get("verified") for name in row["duplicates"].split()}
     known = {(row["sample"], row.get("source")) for row in rows} - copied
@@ -190,5 +202,5 @@ def _other_pairs(searched: Searched, rows: Sequence[Segment], opinion: Opinion) 
                 "pixels_show_copy": names in copied,
                 "template": templates.get(pair["sample"], 0),
             }
-            found.append(pair | evidence | {**opinion(*names)})
+            found.append(pair | evidence | dict(opinion(pair["sample"], pair["source"])))
     return found

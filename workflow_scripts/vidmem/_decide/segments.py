@@ -7,11 +7,14 @@ from typing import Any
 
 Segment = dict[str, Any]
 """A row of the table of findings while it is built. `fit` says how well the frames of whole videos align; 0 for not at all."""
-APART_S = 1.0
-"""A match whose ends are not known stands for so many seconds on either side of it."""
-RIVAL = 0.8
-"""A further such match needs this share of the best score. Each part of a sample is one more try for a false positive."""
-PLACE = ("sample_start", "source_start", "frames", "speed", "view", "fit")
+MATCH_MARGIN_S = 1.0
+"""A match whose ends are not known is taken to cover so many seconds on either side, in which no other one is listed."""
+MIN_FURTHER_MATCH_RATIO = 0.8
+"""A further match whose ends are not known is listed only if it has this fraction of the sample's best score.
+
+The threshold alone would not do, because each part of a sample is one more chance of a false positive.
+"""
+POSITION_COLUMNS = ("sample_start", "source_start", "frames", "speed", "view", "fit")
 """Columns that say where a segment lies in both videos."""
 
 
@@ -21,13 +24,16 @@ def holds(segment: Mapping[str, Any], frame: int) -> bool:
 
 
 def placed(segments: Sequence[Segment]) -> list[Segment]:
-    """Give a segment that was not aligned the place of an aligned one of the same source that holds its frame."""
+    """Fill in the positions of the segments that could not be aligned.
+
+    Such a segment takes the position of an aligned one that has the same source, and that holds its best frame.
+    """
     aligned = [segment for segment in segments if segment.get("fit")]
     found = []
     for segment in segments:
         holders = [other for other in aligned if other["source"] == segment["source"] and holds(other, segment["sample_frame"])]
         if holders and not segment.get("fit", 1):
-            segment = segment | {column: holders[0][column] for column in PLACE}
+            segment = segment | {column: holders[0][column] for column in POSITION_COLUMNS}
         found.append(segment)
     return found
 
@@ -35,7 +41,8 @@ def placed(segments: Sequence[Segment]) -> list[Segment]:
 def with_verification(segments: Sequence[Segment], tests: Sequence[Mapping[str, Any]], is_aligned: bool) -> list[Segment]:
     """The segments of a sample with what the verifier found.
 
-    A pair of the verifier that lies in no segment becomes one: the search may have ranked only templates, or nothing.
+    The verifier may find a pair that lies in no segment, because the search has kept only matches of a template, or none.
+    That pair becomes a segment of one frame.
 
     Args:
         tests: the sample's rows of the verifier's table.
@@ -47,7 +54,10 @@ def with_verification(segments: Sequence[Segment], tests: Sequence[Mapping[str, 
         within = [test for test in templates if holds(segment, test["query_frame"])]
         size = max((test["shared"] for test in within), default=0)
         marked.append(segment | {"template": size, "tested": any(test["tested"] for test in within)})
-    for test in (test for test in tests if not test["shared"]):
+
+    for test in tests:
+        if test["shared"]:
+            continue
         of_source = [segment for segment in marked if segment["source"] == test["reference"]]
         if is_aligned or templates:
             of_source = [segment for segment in of_source if holds(segment, test["query_frame"])]
@@ -74,7 +84,11 @@ def _single_frame(test: Mapping[str, Any]) -> Segment:
 
 
 def _add_test(segment: Segment, test: Mapping[str, Any], is_preferred: bool) -> None:
-    """`is_preferred` marks the best pair outside the templates of a sample, which stands for it in place of a template."""
+    """Add the result of one of the verifier's tests to a segment, in place.
+
+    Args:
+        is_preferred: whether this is the sample's best pair outside its templates. It then ranks above them.
+    """
     segment["template"] = 0
     results = {
         "tested": test["tested"],
@@ -106,23 +120,39 @@ def listed_segments(segments: Sequence[Segment], margin: float) -> list[Segment]
 
 
 def _distinct(segments: Sequence[Segment], margin: float) -> Iterator[Segment]:
-    """The first segment, and those that are copies or reach the threshold, and lie mostly outside the earlier ones."""
-    taken: set[int] = set()
+    """Choose among ranked segments those that show different parts of the sample.
+
+    The first is always chosen. A further one must be a match by itself, and lie mostly outside the chosen ones.
+    Of the segments that show a template, only the first is chosen, wherever it lies.
+    """
+    covered: set[int] = set()
     is_template_listed = False
     for segment in segments:
-        start, length = segment["sample_start"], segment["frames"]
-        frames = set(range(start, start + length))
-        is_template = segment["template"] and not segment["decision"]
-        is_strong = segment["score"] >= RIVAL * segments[0]["score"] if margin else length > 1
-        counts = (segment["verified"] and segment["pixels_show_copy"]) or (segment["reaches_threshold"] and is_strong)
-        if is_template and taken:  # one row names the template, whatever part of the sample shows it
+        is_template = bool(segment["template"]) and not segment["decision"]
+        if is_template and covered:
             if not is_template_listed:
                 yield segment
             is_template_listed = True
-        elif not taken or (counts and 2 * len(frames & taken) < len(frames)):
-            is_template_listed |= bool(is_template)
-            taken |= set(range(start - round(margin), start + length + round(margin)))
+            continue
+        start = segment["sample_start"]
+        end = start + segment["frames"]
+        frames = set(range(start, end))
+        is_mostly_new = 2 * len(frames & covered) < len(frames)
+        if not covered or (is_mostly_new and _is_further_match(segment, segments[0]["score"], has_ends=not margin)):
+            is_template_listed |= is_template
+            covered.update(range(start - round(margin), end + round(margin)))
             yield segment
+
+
+def _is_further_match(segment: Segment, best_score: float, has_ends: bool) -> bool:
+    """Whether a segment is strong enough to be listed beside the best one of its sample."""
+    if segment["verified"] and segment["pixels_show_copy"]:
+        return True
+    if not segment["reaches_threshold"]:
+        return False
+    if has_ends:
+        return segment["frames"] > 1
+    return segment["score"] >= MIN_FURTHER_MATCH_RATIO * best_score
 
 
 def as_moment(segment: Segment) -> Segment:

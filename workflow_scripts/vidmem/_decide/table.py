@@ -14,14 +14,18 @@ import pandas as pd
 
 from .._verify.grades import COPY, FLAGGED, LOOK, SCENE, TEMPLATE, UNRELATED, VERIFIED, WORTH_A_LOOK
 
-FROM_TRAINING, FROM_HELD_OUT = "training", "held-out"
-"""Values of `started_from`. The first also stands for an input of unknown origin."""
+FROM_TRAINING = "training"
+"""Value of `started_from` if the model was given frames of a training item, or frames of unknown origin."""
+FROM_HELD_OUT = "held-out"
+"""Value of `started_from` if the model was given frames of a held-out item."""
 LEAK = "leak"
 """Role of a held-out item that duplicates a training item. The other roles are those of the verifier's table."""
-RARE_SCENE, COMMON_SCENE = "rare", "common"
-"""Values of `scene_is`: few training files show the scene, and may be takes of one source; or many show it."""
+RARE_SCENE = "rare"
+"""Value of `scene_is` if few training files show the scene. They may be takes of one source."""
+COMMON_SCENE = "common"
+"""Value of `scene_is` if many training files show the scene. The model was meant to learn it."""
 
-PAIR: dict[str, Any] = {
+PAIR_COLUMNS: dict[str, Any] = {
     "kind": "",
     "sample": "",  # a clip id; for a baseline, that of a real item
     "prompt_id": "",
@@ -46,7 +50,7 @@ PAIR: dict[str, Any] = {
     "note": "",  # why there is no score, or what limits the pair
 }
 """Columns that say which pair a row is, each with the value that it has if nothing is known."""
-EVIDENCE: dict[str, Any] = {
+EVIDENCE_COLUMNS: dict[str, Any] = {
     "reaches_threshold": False,
     "memorized_from": np.nan,  # the score that real items do not reach; NaN where only a copy is memorized
     "tested": False,  # whether the verifier has compared the pixels
@@ -58,7 +62,7 @@ EVIDENCE: dict[str, Any] = {
     "labelled_wrong": False,  # whether a file of labels gives the pair a 0
 }
 """Columns from which `judged` derives the finding."""
-OF_SAMPLE: dict[str, Any] = {
+SAMPLE_COLUMNS: dict[str, Any] = {
     "largest_template": 0,  # in any part of the sample
     "template_source": "",
     "scene_is": "",  # for a close match that is not memorized
@@ -68,21 +72,39 @@ OF_SAMPLE: dict[str, Any] = {
     "calibrates": False,  # whether a real item helped to choose the calibrated thresholds
 }
 """Evidence about a whole sample, which its counted row carries."""
+FROM_SEARCH_COLUMNS = {
+    "query": "sample",
+    "reference": "source",
+    "query_frame": "sample_frame",
+    "reference_frame": "source_frame",
+    "query_first": "sample_start",
+    "reference_first": "source_start",
+}
+"""Columns of the search's tables -> those of the table of findings."""
+FROM_VERIFIER_COLUMNS = FROM_SEARCH_COLUMNS | {
+    "verified": "pixels_show_copy",
+    "scene": "pixels_show_scene",
+    "shared": "template",
+}
+"""Columns of the verifier's table -> those of the table of findings."""
 
 
 def findings_from(rows: Iterable[Mapping[str, Any]] | pd.DataFrame) -> pd.DataFrame:
-    """The table of findings for rows that have some of the columns of PAIR, EVIDENCE and OF_SAMPLE."""
-    defaults = PAIR | EVIDENCE | OF_SAMPLE
+    """Make a table of findings from incomplete rows. Missing values get their defaults, and every pair is judged."""
+    defaults = PAIR_COLUMNS | EVIDENCE_COLUMNS | SAMPLE_COLUMNS
     given = rows.reset_index(drop=True) if isinstance(rows, pd.DataFrame) else pd.DataFrame(list(rows))
     columns = {}
     for name, default in defaults.items():
         values = given[name] if name in given else pd.Series(default, given.index)
-        columns[name] = values.where(values.notna(), default).astype("str" if isinstance(default, str) else type(default))
+        dtype = "str" if isinstance(default, str) else type(default)
+        columns[name] = values.where(values.notna(), default).astype(dtype)
     return judged(pd.DataFrame(columns))
 
 
 def judged(table: pd.DataFrame) -> pd.DataFrame:
-    """Derive what is said of each pair from its evidence. A person's decision overrules the verifier, and that the score.
+    """Derive what is said of each pair from its evidence.
+
+    A person's decision overrules the verifier, and the verifier overrules the score.
 
     Returns:
         The table with these columns:
@@ -92,7 +114,7 @@ def judged(table: pd.DataFrame) -> pd.DataFrame:
         `flagged`, for a copy, and for any other pair that reaches the threshold outside a template;
         `memorized`, for a copy by content, and for a flagged pair that reaches `memorized_from`;
         `finding`, which is 'copy', 'same scene' or 'unrelated' by content, and '' for the other kinds;
-        `grade`, the finer steps that releases wrote.
+        `grade`, which is the first that applies of 'verified', 'template', 'same scene', 'flagged' and 'worth a look', or ''.
     """
     is_content = table["kind"] == "content"
     decision = table["decision"]
@@ -100,14 +122,17 @@ def judged(table: pd.DataFrame) -> pd.DataFrame:
     is_decided_copy = decision == COPY
     # Two videos of one scene whose motion differs are no match by motion.
     dismissed = (decision == UNRELATED) | ((decision == SCENE) & ~is_content) | (is_undecided & table["labelled_wrong"])
+
     goes_by_pixels = is_undecided & ~dismissed
     verified = is_content & (is_decided_copy | (goes_by_pixels & table["pixels_show_copy"]))
     is_template = goes_by_pixels & ~verified & (table["template"] > 0)
     scene = is_content & ~verified & ((decision == SCENE) | (goes_by_pixels & table["pixels_show_scene"]))
     flagged = verified | is_decided_copy | (table["reaches_threshold"] & ~dismissed & ~is_template)
+    memorized = verified | (flagged & (table["score"] >= table["memorized_from"]))
+
     is_close = is_content & ~dismissed & (table["score"] >= WORTH_A_LOOK)
     grade = np.select([verified, is_template, scene, flagged, is_close], [VERIFIED, TEMPLATE, SCENE, FLAGGED, LOOK], "")
-    # A model may redraw a scene too loosely for the pixels to agree. The score then tells.
+    # A model may redraw a scene too loosely for the pixels to agree. So a flagged pair counts as the same scene, too.
     finding = np.select([verified, is_template, scene | flagged], [COPY, UNRELATED, SCENE], UNRELATED)
     has_finding = is_content & (table["source"] != "")
     return table.assign(
@@ -115,19 +140,19 @@ def judged(table: pd.DataFrame) -> pd.DataFrame:
         verified=verified,
         scene=scene,
         flagged=flagged,
-        memorized=verified | (flagged & (table["score"] >= table["memorized_from"])),
+        memorized=memorized,
         grade=pd.Series(grade, table.index, "str"),
         finding=pd.Series(finding, table.index, "str").where(has_finding, ""),
     )
 
 
 def counted_rows(findings: pd.DataFrame, kind: str) -> pd.DataFrame:
-    """The one row of each sample by a kind, also of the samples without a score."""
+    """The row that stands for each sample in one kind of memorization. Samples without a score are included."""
     return findings[findings["counted"] & (findings["kind"] == kind)]
 
 
 def scored_rows(findings: pd.DataFrame, kind: str) -> pd.DataFrame:
-    """The counted rows that have a score. Only these samples could have matched, so rates are of them."""
+    """The counted rows that have a score. Only these samples could have matched, so they are the denominator of a rate."""
     rows = counted_rows(findings, kind)
     return rows[rows["score"].notna()]
 

@@ -13,7 +13,7 @@ from .._calibrate.sources import Sources
 from .._datasets.samples import file_of
 from .._datasets.source_names import ways_in_words
 from .._decide.answers import REPLAYS
-from .._decide.evidence import FLAGGED_SAMPLES, SCENES, Comparison, Evidence, Rate
+from .._decide.evidence import FLAGGED_SAMPLES, SCENE_MATCHES, Comparison, Evidence, Rate
 from .._decide.rules import Answer
 from .._decide.table import COMMON_SCENE, LEAK, counted_rows, judged
 from .._verify.grades import COPY, LOOK, OTHER_MOMENT, SCENE, UNRELATED
@@ -124,7 +124,7 @@ def _copies_and_scenes(evidence: Evidence, answer: str) -> dict[str, Any]:
     of_baseline = tests[tests["role"].isin(counted_rows(rows, evidence.kind)["role"])]
     real = of_baseline.groupby("sample", as_index=False)[["verified", "scene"]].any()
     copies = evidence.rate_of_copies(evidence.samples)
-    scenes = evidence.compare(SCENES, evidence.samples, evidence.real)
+    scenes = evidence.compare(SCENE_MATCHES, evidence.samples, evidence.real)
     checked = {
         "neighbours": real.loc[real["verified"] | real["scene"], "verified"],
         "moments": tests.loc[tests["role"] == OTHER_MOMENT, "verified"],
