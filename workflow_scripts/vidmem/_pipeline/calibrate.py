@@ -1,10 +1,16 @@
-"""Step 4: search and verify real videos as if they were samples. Their scores give the thresholds and the baseline."""
+"""Step 4: search and verify real videos as if they were samples. Their scores give the thresholds and the baseline.
+
+*Negatives* are real videos that should not match: held-out videos, and training videos among the other sources.
+*Controls* are edited copies of training videos, which should match. A video's *level* is its score against some unrelated
+real videos, the *background*. It is used to normalize scores; see background_level.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
+from typing import NamedTuple
 
 import numpy as np
 import pandas as pd
@@ -16,7 +22,7 @@ from .._calibrate import calibration
 from .._calibrate.calibration import References, background_level, calibration_scores, choose_thresholds
 from .._calibrate.control_plan import STAGED
 from .._calibrate.control_sets import apart
-from .._calibrate.negatives import MATCHES_PER_EXCERPT, choose_excerpts, excerpt_of, items_of, narrowed
+from .._calibrate.negatives import MATCHES_PER_EXCERPT, choose_excerpts, excerpt_of, items_of, narrowed, seconds_of
 from .._calibrate.ranks import with_crowding
 from .._extract.clip_features import ClipFeatures
 from .._metrics.content import gsscd
@@ -36,16 +42,43 @@ CONTROLS_AT_ONCE = 16
 """Controls whose frames are in memory at once, 3 MB each."""
 
 
+class _MetricMatches(NamedTuple):
+    """What one metric has found for the negatives and the controls, as score_table takes it."""
+
+    of_negatives: pd.DataFrame
+    of_controls: pd.DataFrame
+    levels: pd.Series
+    preset: str
+
+
 def calibrate(corpus: Corpus, negatives: Negatives, controls: Queries, settings: Settings) -> Baseline:
     """Score the negatives and the controls, which are edited copies of training videos, and choose the thresholds."""
     rate = settings.calibration.false_positive_rate
     motion = RealMotion(corpus, settings)
-    scores = _score_calibration(corpus, negatives, controls, settings, motion)
+    for kind, features in controls.features.items():
+        corpus.references[kind].check_preset(features)
+    if settings.whole:
+        scores = _score_whole_videos(corpus, negatives, controls, settings, motion)
+    else:
+        scores = _score_windows(corpus, negatives, controls, settings)
     scores = with_crowding(scores, corpus.sources, negatives.verification, rate)
     thresholds = choose_thresholds(scores, rate) | motion.thresholds(negatives.verification)
     for metric, choice in thresholds.items():
         LOGGER.info("%s: %s negatives of %s, threshold %s", metric, choice["n_negative"], choice["needs"], choice["threshold"])
     return Baseline(scores, thresholds)
+
+
+def search_real_videos(corpus: Corpus, samples: Queries, settings: Settings) -> tuple[Negatives, Matches]:
+    """Search and verify excerpts of real videos that are as long as the samples.
+
+    Returns:
+        The negatives for `calibrate`, and the matches of the held-out videos, which are the baseline of the rates.
+    """
+    clips = corpus.clips("clip_id", "prompt_id", "split", "status", "provenance")
+    excerpts = excerpts_of(clips, [seconds_of(samples.clips)], settings)
+    matches = search_negatives(corpus, excerpts, settings)
+    held_out = search_held_out(matches, excerpts, settings)
+    return Negatives(excerpts, matches.content, matches.verification), held_out
 
 
 def search_held_out(negatives: Matches, excerpts: pd.DataFrame, settings: Settings) -> Matches:
@@ -59,7 +92,8 @@ def search_held_out(negatives: Matches, excerpts: pd.DataFrame, settings: Settin
 
 def excerpts_of(clips: pd.DataFrame, sample_seconds: Sequence[np.ndarray], settings: Settings) -> pd.DataFrame:
     """The negatives of a corpus; see choose_excerpts. A window is its own excerpt, and needs only clip_id and kind."""
-    count, seed = settings.calibration.negatives, settings.seed
+    count = settings.calibration.negatives
+    seed = settings.seed
     if settings.whole:
         return choose_excerpts(clips, sample_seconds, count, settings.calibration.background, seed)
     training = list(usable(clips, REFERENCE_SPLITS)["clip_id"])
@@ -74,39 +108,57 @@ def search_negatives(corpus: Corpus, excerpts: pd.DataFrame, settings: Settings,
     The matches of whole videos have the further column `level`; see background_level.
 
     Args:
-        part: number of the part of the excerpts that is taken, and number of parts.
+        part: (i, n) to search only every n-th excerpt, from the i-th on. So n jobs can share the work.
     """
-    own = excerpts.iloc[part[0] :: part[1]]
+    number, n_parts = part
+    of_part = excerpts.iloc[number::n_parts]
     found = []
-    for names, references in corpus.sources.searches(list(own["clip_id"]), corpus.references["content"]):
+    for names, references in corpus.sources.searches(list(of_part["clip_id"]), corpus.references["content"]):
         others = replace(corpus, references={**corpus.references, "content": references})
-        found.append(_search_excerpts(others, own[own["clip_id"].isin(names)], excerpts, settings))
+        group = of_part[of_part["clip_id"].isin(names)]
+        if settings.whole:
+            matches = _search_excerpts(others, group, _background(excerpts), settings)
+        else:
+            matches = _search_windows(others, group)
+        are_duplicates = partial(shares_footage, others, settings)
+        found.append(verify(matches, settings, are_duplicates))
     roles = {name: role for matches in found for name, role in matches.queries.roles.items()}
-    tables = {name: stacked([matches.table(name) for matches in found]) for name in ("content", "verification")}
-    return Matches(Queries({}, roles=roles), corpus, **tables)
+    content = stacked([matches.table("content") for matches in found])
+    verification = stacked([matches.table("verification") for matches in found])
+    return Matches(Queries({}, roles=roles), corpus, content=content, verification=verification)
 
 
-def _search_excerpts(corpus: Corpus, own: pd.DataFrame, excerpts: pd.DataFrame, settings: Settings) -> Matches:
-    """Search and verify `own`, which are some rows of `excerpts`."""
+def _roles_of(excerpts: pd.DataFrame) -> dict[str, str]:
+    """Clip id -> LEFT_OUT for a training video, and HELD_OUT for any other, including those of the background."""
+    return {name: LEFT_OUT if kind == LEFT_OUT else HELD_OUT for name, kind in zip(excerpts["clip_id"], excerpts["kind"])}
+
+
+def _search_windows(corpus: Corpus, excerpts: pd.DataFrame) -> Matches:
+    """Search real windows by their stored descriptors."""
     references = corpus.references["content"]
-    roles = {name: LEFT_OUT if kind == LEFT_OUT else HELD_OUT for name, kind in zip(own["clip_id"], own["kind"])}
-    are_duplicates = partial(shares_footage, corpus, settings)
-    if not settings.whole:
-        stored = references.features_of(roles.keys())
-        pairs = look_up({name: keyframes_of(stored, name) for name in sorted(stored.spans)}, references, GROUP_SEARCH_DEPTH)
-        return verify(Matches(Queries({"content": stored}, corpus.footage, roles), corpus, pairs), settings, are_duplicates)
-    videos, cut = videos_of(corpus, {*roles}, settings), {}
-    for name, first, count in zip(own["clip_id"], own["first"], own["count"]):
+    roles = _roles_of(excerpts)
+    stored = references.features_of(roles.keys())
+    keyframes = {name: keyframes_of(stored, name) for name in sorted(stored.spans)}
+    pairs = look_up(keyframes, references, GROUP_SEARCH_DEPTH)
+    return Matches(Queries({"content": stored}, corpus.footage, roles), corpus, content=pairs)
+
+
+def _search_excerpts(corpus: Corpus, excerpts: pd.DataFrame, background: list[str], settings: Settings) -> Matches:
+    """Cut excerpts from whole real videos, search them, and add their levels."""
+    roles = _roles_of(excerpts)
+    videos = videos_of(corpus, set(roles), settings)
+    cut = {}
+    for name, first, count in zip(excerpts["clip_id"], excerpts["first"], excerpts["count"]):
         try:
             cut[name] = excerpt_of(videos[name], int(first), count, settings.describe)
         except ClipError as error:
             LOGGER.warning("%s is no negative: %s", name, error.reason)
     queries = Queries.of(cut, settings, roles)
-    matches = search(queries, corpus, replace(settings, search=settings.search._replace(top_k=MATCHES_PER_EXCERPT)))
+    matches = search(queries, corpus, settings.with_top_k(MATCHES_PER_EXCERPT))
     settings.describe.unload()
-    content, level = matches.table("content"), _content_level(queries.features["content"], corpus, excerpts, settings)
-    matches = replace(matches, content=content.assign(level=content["query"].map(level).astype(float)))
-    return verify(matches, settings, are_duplicates)
+    levels = _content_levels(queries.features["content"], corpus, background, settings)
+    content = matches.table("content")
+    return replace(matches, content=content.assign(level=content["query"].map(levels).astype(float)))
 
 
 def held_out_matches(negatives: Matches, settings: Settings) -> pd.DataFrame:
@@ -116,64 +168,138 @@ def held_out_matches(negatives: Matches, settings: Settings) -> pd.DataFrame:
     return content[is_held_out & (content["rank"] <= settings.search.top_k)].drop(columns="level")
 
 
-def _score_calibration(
+def _references_of(corpus: Corpus) -> References:
+    stored = corpus.references
+    return References(stored["content"], stored["motion"], stored.get("regions"), corpus.regions_with_regions)
+
+
+def _score_windows(corpus: Corpus, negatives: Negatives, controls: Queries, settings: Settings) -> pd.DataFrame:
+    """Scores of the negatives and of the controls by every metric, for a corpus of windows; see calibration_scores."""
+    assert corpus.comparison is not None
+    features = controls.features
+    return calibration_scores(
+        clips=corpus.clips("clip_id", "set", "source", "split", "status"),
+        corpus=_references_of(corpus),
+        controls=calibration.Footage(features["content"], features["motion"], features.get("regions")),
+        calibration=settings.calibration._asdict(),
+        block=settings.search.block,
+        comparison=corpus.comparison,
+        seed=settings.seed,
+        findings=negatives.verification,
+        sources=corpus.sources,
+    )
+
+
+def _score_whole_videos(
     corpus: Corpus, negatives: Negatives, controls: Queries, settings: Settings, motion: RealMotion
 ) -> pd.DataFrame:
-    """Scores of the negatives and of the controls by every metric; see calibration_scores.
+    """The table of _score_windows for a corpus of whole videos.
 
     Windows tell scenes apart by VSSCD, which needs frames at equal times. Keyframes are not, so whole videos go by GSSCD.
-    Their further column `dense` has the GSSCD of all frames of a control and its origin, and `video` says which
-    video of a negative gave its score.
+    The table has two more columns. `video` says which video of a negative gave its score, and _dense_scores gives `dense`.
     """
-    comparison, section = corpus.comparison, settings.calibration
-    assert comparison is not None
-    stored = corpus.references
-    references = References(stored["content"], stored["motion"], stored.get("regions"), corpus.regions_with_regions)
-    for kind, features in controls.features.items():
-        stored[kind].check_preset(features)
-    if not settings.whole:
-        made = calibration.Footage(controls.features["content"], controls.features["motion"], controls.features.get("regions"))
-        how = section._asdict(), settings.search.block, comparison, settings.seed, negatives.verification, corpus.sources
-        return calibration_scores(corpus.clips("clip_id", "set", "source", "split", "status"), references, made, *how)
-    excerpts, real = negatives.excerpts, negatives.content
+    excerpts = negatives.excerpts
     assert excerpts is not None
-    assert real is not None
-    (origins, copies), background = apart(controls.features["content"]), _background(excerpts)
-    plan, known = usable(copies.clips), references.features_of({*excerpts["clip_id"], *origins.spans})
-    moving = {}  # first, so that the network for the controls reuses its memory
-    asked = (narrowed(known.flows, excerpts), list(excerpts["clip_id"])), (controls.features["motion"], sorted(plan["clip_id"]))
+    assert negatives.content is not None
+    assert corpus.comparison is not None
+    origins, copies = apart(controls.features["content"])
+    plan = usable(copies.clips)
+    real = _references_of(corpus).features_of({*excerpts["clip_id"], *origins.spans})
+
+    # Motion comes first, so that the network that embeds the controls can reuse its memory.
+    by_motion = _search_by_motion(corpus, excerpts, real.flows, controls, sorted(plan["clip_id"]), settings, motion)
+
+    control_matches = _search_controls(copies, controls, corpus, settings)
+    control_levels = _content_levels(copies, corpus, _background(excerpts), settings)
+    negative_levels = negatives.content.groupby("query")["level"].first().dropna()
+    levels = pd.concat([negative_levels, control_levels])
+    by_content = {GSSCD: _MetricMatches(negatives.content, control_matches, levels, copies.provenance)}
+
+    training = usable(real.descriptors.clips, REFERENCE_SPLITS)["clip_id"]
+    copied = [name for name in training if name in origins.spans]
+    table = calibration.score_table(
+        searched=by_content | by_motion,
+        excerpts=excerpts,
+        scenes=items_of(excerpts, negatives.verification),
+        plan=plan,
+        targets=_correct_matches(copied, plan, control_matches, settings.calibration.duplicate),
+        findings=negatives.verification,
+        beta=settings.calibration.beta,
+    )
+    datasets = real.descriptors.clips.set_index("clip_id")["source"]
+    table = table.assign(source=table["target"].map(datasets), cluster=table["target"].map(corpus.sources.of))
+    return table[[*calibration.COLUMNS, "video"]].assign(dense=_dense_scores(table, copies, origins))
+
+
+def _search_by_motion(
+    corpus: Corpus,
+    excerpts: pd.DataFrame,
+    real_flows: ClipFeatures,
+    controls: Queries,
+    control_ids: list[str],
+    settings: Settings,
+    motion: RealMotion,
+) -> dict[str, _MetricMatches]:
+    """Motion metric -> what it finds for the excerpts and the controls. `real_flows` has the whole videos of the excerpts."""
+    comparison = corpus.comparison
+    assert comparison is not None
+    training = corpus.references["motion"]
+    excerpt_flows = narrowed(real_flows, excerpts)
+    control_flows = controls.features["motion"]
+    top = settings.calibration.top
+    found = {}
     for metric in comparison.metrics:
-        real_motion = motion.matches_of(metric, excerpts)
-        copied_motion = calibration.nearest_motion(metric, *asked[1], references.flows, comparison, MATCHES_PER_EXCERPT)
-        among = OpenReferences(known.flows, background)
-        levels = [calibration.nearest_motion(metric, *queries, among, comparison, MATCHES_PER_EXCERPT) for queries in asked]
-        level = pd.concat([background_level(table, section.top) for table in levels])
-        moving[metric.name] = real_motion, copied_motion, level, comparison.preset(metric, references.flows.provenance)
+        nearest = partial(calibration.nearest_motion, metric, comparison=comparison, top=MATCHES_PER_EXCERPT)
+        of_negatives = motion.matches_of(metric, excerpts)
+        of_controls = nearest(control_flows, control_ids, training)
+        background = OpenReferences(real_flows, _background(excerpts))
+        negative_levels = background_level(nearest(excerpt_flows, list(excerpts["clip_id"]), background), top)
+        control_levels = background_level(nearest(control_flows, control_ids, background), top)
+        levels = pd.concat([negative_levels, control_levels])
+        found[metric.name] = _MetricMatches(of_negatives, of_controls, levels, comparison.preset(metric, training.provenance))
+    return found
+
+
+def _search_controls(copies: ClipFeatures, controls: Queries, corpus: Corpus, settings: Settings) -> pd.DataFrame:
+    """The matches of the edited copies by content. Without any, one empty search gives the table its columns."""
     edited = list(copies.clips.loc[~copies.clips["control"].isin(STAGED), "clip_id"])
-    batches = (copies.only(edited[first : first + CONTROLS_AT_ONCE]) for first in range(0, len(edited) or 1, CONTROLS_AT_ONCE))
-    found = stacked([search(Queries({"content": own}, controls.footage), corpus, settings).table("content") for own in batches])
-    # A control is found in every video that shows its scene as well as its own video does.
-    close = found[found["score"] >= section.duplicate].groupby("query")["reference"].agg(set)
-    targets = {name: {name} for name in usable(known.descriptors.clips, REFERENCE_SPLITS)["clip_id"] if name in origins.spans}
-    for control, shown in zip(plan["clip_id"], plan["picture"]):
-        if shown in targets and shown in close.get(control, ()):
-            targets[shown] |= close[control]
-    level = _content_level(copies, corpus, excerpts, settings)
-    searched = {GSSCD: (real, found, pd.concat([real.groupby("query")["level"].first().dropna(), level]), copies.provenance)}
-    scenes = items_of(excerpts, negatives.verification)
-    table = calibration.score_table(searched | moving, excerpts, scenes, plan, targets, negatives.verification, section.beta)
-    sources = known.descriptors.clips.set_index("clip_id")["source"]
-    table = table.assign(source=table["target"].map(sources), cluster=table["target"].map(corpus.sources.of))
-    dense = table[(table["kind"] == "positive") & (table["metric"] == GSSCD)]
-    scores = [gsscd(copies.of(name), origins.of(target)).score for name, target in zip(dense["clip_id"], dense["target"])]
-    return table[[*calibration.COLUMNS, "video"]].assign(dense=pd.Series(scores, dense.index, float))
+    tables = []
+    for first in range(0, max(len(edited), 1), CONTROLS_AT_ONCE):
+        batch = copies.only(edited[first : first + CONTROLS_AT_ONCE])
+        tables.append(search(Queries({"content": batch}, controls.footage), corpus, settings).table("content"))
+    return stacked(tables)
+
+
+def _correct_matches(
+    origins: Sequence[str], plan: pd.DataFrame, control_matches: pd.DataFrame, duplicate_score: float
+) -> dict[str, set[str]]:
+    """Training video -> the videos that count as a correct match for the controls that were made from it.
+
+    The video itself always counts. If a control reaches `duplicate_score` with it, so do all others that reach this score.
+    """
+    close = control_matches[control_matches["score"] >= duplicate_score].groupby("query")["reference"].agg(set)
+    correct = {origin: {origin} for origin in origins}
+    for control, origin in zip(plan["clip_id"], plan["picture"]):
+        if origin in correct and origin in close.get(control, ()):
+            correct[origin] |= close[control]
+    return correct
+
+
+def _dense_scores(table: pd.DataFrame, copies: ClipFeatures, origins: ClipFeatures) -> pd.Series:
+    """The GSSCD of each control with its origin over all frames, and not only keyframes, by the index of a table of scores."""
+    positives = table[(table["kind"] == "positive") & (table["metric"] == GSSCD)]
+    pairs = zip(positives["clip_id"], positives["target"])
+    scores = [gsscd(copies.of(control), origins.of(origin)).score for control, origin in pairs]
+    return pd.Series(scores, positives.index, float)
 
 
 def _background(excerpts: pd.DataFrame) -> list[str]:
     return list(excerpts.loc[excerpts["kind"] == "background", "clip_id"])
 
 
-def _content_level(queries: ClipFeatures, corpus: Corpus, excerpts: pd.DataFrame, settings: Settings) -> pd.Series:
-    top, block, names = settings.calibration.top, settings.search.block, _background(excerpts)
-    among = OpenReferences(corpus.references["content"].features_of({*names}), names)
-    return background_level(exact_matches(metric_of(GSSCD), queries, sorted(queries.spans), among, top, block, ""), top)
+def _content_levels(queries: ClipFeatures, corpus: Corpus, background: list[str], settings: Settings) -> pd.Series:
+    """Query -> its level by GSSCD against the videos of the background."""
+    top = settings.calibration.top
+    references = OpenReferences(corpus.references["content"].features_of(set(background)), background)
+    matches = exact_matches(metric_of(GSSCD), queries, sorted(queries.spans), references, top, settings.search.block, preset="")
+    return background_level(matches, top)

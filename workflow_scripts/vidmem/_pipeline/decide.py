@@ -1,4 +1,4 @@
-"""Step 5: decide on every sample of a run, and on the real items of its baseline. See table.py for the result."""
+"""Step 5: decide on every sample of a run, and on the real items of its baseline. _decide/table.py describes the result."""
 
 from __future__ import annotations
 
@@ -22,46 +22,71 @@ FINDINGS = "findings.parquet"
 
 def decide(run: Results) -> pd.DataFrame:
     """The table of findings of a whole run. Its column `set` names the samples of a model, or the real items of a corpus."""
-    sets = [*(f"generated-{model}" for model in run.models), *(f"corpus-{corpus}" for corpus in run.corpora)]
-    return stacked([_decided_once(run, name).assign(set=name) for name in sets])
+    real = {corpus: real_findings(run, corpus) for corpus in run.corpora}
+    tables = []
+    for model, about in run.models.items():
+        findings = _model_findings(run, model, real[about["corpus"]])
+        tables.append(findings.assign(set=f"generated-{model}"))
+    for corpus, findings in real.items():
+        tables.append(findings.assign(set=f"corpus-{corpus}"))
+    return stacked(tables)
 
 
 def findings_of(run: Results, name: str) -> pd.DataFrame:
-    """The findings on one set of a run. A job that comes before `decide`, such as the early answer, decides by itself."""
+    """The findings on one set of a run, from the table that `decide` has made.
+
+    A job that comes before `decide`, such as the early answer, has no such table. It decides on the set at the first call.
+    """
     if not run.files(FINDINGS):
-        return _decided_once(run, name)
+        return run.read_once(lambda: _decide_set(run, name), ("findings", name))
     table = run.read_once(lambda: load_table(run.file(FINDINGS)), FINDINGS)
     return table[table["set"] == name].drop(columns="set").reset_index(drop=True)
 
 
-def _decided_once(run: Results, name: str) -> pd.DataFrame:
-    return run.read_once(lambda: _decide_set(run, name), ("findings", name))
-
-
 def _decide_set(run: Results, name: str) -> pd.DataFrame:
-    role, _, model = name.partition("-")
-    if role == "corpus":
-        return real_findings(run, model)
+    if name.startswith("corpus-"):
+        return real_findings(run, name.removeprefix("corpus-"))
+    model = name.removeprefix("generated-")
+    corpus = run.models[model]["corpus"]
+    real = findings_of(run, f"corpus-{corpus}") if _has_sources(run, corpus) else None
+    return _model_findings(run, model, real)
+
+
+def _has_sources(run: Results, corpus: str) -> bool:
+    """Whether the training sources of a corpus are known. `compare` knows none, and has no real items either."""
+    return bool(run.files(f"data/corpus-{corpus}/sources.parquet"))
+
+
+def _model_findings(run: Results, model: str, real: pd.DataFrame | None) -> pd.DataFrame:
+    """The findings on the samples of a model, given those on the real items of its corpus."""
+    name = f"generated-{model}"
+    corpus = run.models[model]["corpus"]
     scores = run.stored_scores(name)
+
+    # Judge each pair by its score, by the verifier's test and by a person's review.
     kinds = [kind for kind in KINDS if run.files(f"matches/{name}/*.{kind}.parquet")]
     tables = [sample_findings(_searched(run, model, kind, scores), _opinion(run, model, kind)) for kind in kinds]
     if REGIONS in run.kinds:
         of_regions = scores[scores["metric"] == run.settings[REGIONS]["metric"]]
         tables.append(findings_from(pairs_of_scores(of_regions, REGIONS).assign(role=SAMPLE)))
-    corpus = run.models[model]["corpus"]
-    training = run.clips(f"corpus-{corpus}")
+
+    real_clips = run.clips(f"corpus-{corpus}")
+    held_out = real_clips.loc[real_clips["split"] == "heldout", "clip_id"]
     metrics = {kind: run.settings[kind]["metric"] for kind in run.kinds}
-    findings = with_given_frames(stacked(tables), scores, training.loc[training["split"] == "heldout", "clip_id"], metrics)
-    if not run.files(f"data/corpus-{corpus}/sources.parquet"):  # `compare` has no real items
+    findings = with_given_frames(stacked(tables), scores, held_out, metrics)
+    if real is None or not _has_sources(run, corpus):
         return findings
+
+    # A sample that is no copy is still memorized if it comes closer to a training source than real items do.
     sources = run.sources(corpus)
-    real = _decided_once(run, f"corpus-{corpus}")
     is_held_out = bool((counted_rows(real, "content")["role"] == HELD_OUT).any())
     return ranked_samples(with_sources(findings, sources), real_scores(run, corpus, real), sources, is_held_out)
 
 
 def _searched(run: Results, model: str, kind: str, scores: pd.DataFrame) -> Searched:
-    name, corpus, metric = f"generated-{model}", run.models[model]["corpus"], run.settings[kind]["metric"]
+    name = f"generated-{model}"
+    corpus = run.models[model]["corpus"]
+    metric = run.settings[kind]["metric"]
     has_segments = kind == "content" and run.files(f"segments/{name}/*.parquet")
     return Searched(
         kind=kind,
@@ -106,7 +131,8 @@ def with_given_frames(
     started_from = inputs.isin(held_out).map({True: FROM_HELD_OUT, False: FROM_TRAINING})
     findings = findings.assign(started_from=findings["sample"].map(started_from).fillna("").astype("str"))
     for kind, metric in metrics.items():
-        with_target = scores[scores["metric"] == (CONTINUATION if kind == "content" else metric + OWN)]
+        target_metric = CONTINUATION if kind == "content" else metric + OWN
+        with_target = scores[scores["metric"] == target_metric]
         rows = (findings["kind"] == kind) & (findings["started_from"] == FROM_HELD_OUT)
         values = findings.loc[rows, "sample"].map(with_target.set_index("clip_id")["value"])
         findings.loc[rows, "continuation"] = values.astype(float)

@@ -20,10 +20,9 @@ from .._weights.pinned import weights_in
 from .duplicates import judge_of
 from .records import Corpus, Settings
 
-NAMES = Tables("duplicates.csv", "pairs.csv", "captions.csv")
-NUMBERS = ("seconds", "score", "start_s", "end_s", "other_start_s", "other_end_s")
-OTHERS = {"keep": bool, "leak": bool, "repeats": int, "items": int}
-"""Columns of those files that are neither text nor NUMBERS."""
+TABLE_FILES = Tables("duplicates.csv", "pairs.csv", "captions.csv")
+NUMBER_COLUMNS = ("seconds", "score", "start_s", "end_s", "other_start_s", "other_end_s", "repeats", "items")
+BOOLEAN_COLUMNS = ("keep", "leak")
 
 
 def corpus_name(config: Mapping[str, Any]) -> str:
@@ -39,7 +38,7 @@ def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found
     sets = examples_of(listed.values())
     judge = judge_of(corpus, Settings(size=tuple(config["corpora"][corpus_name(config)]["size"])))
     tables = duplicate_tables(clips, found, judge, decided, parts_of(listed.values(), sets))
-    for name, table in zip(NAMES, tables):
+    for name, table in zip(TABLE_FILES, tables):
         save_csv(root / name, table)
     cleaned = [sets[source["name"]] for source in training_datasets(config) if source["name"] in sets]
     answer = answer_of(tables, search)
@@ -58,11 +57,14 @@ def load_duplicates(root: Path) -> Tables:
 
     def load(name: str) -> pd.DataFrame:
         table = load_csv(root / name, dtype=str)
-        for column in table.columns.intersection([*NUMBERS, *OTHERS]):
-            table[column] = table[column] == "True" if OTHERS.get(column) is bool else pd.to_numeric(table[column])
+        for column in table.columns:
+            if column in NUMBER_COLUMNS:
+                table[column] = pd.to_numeric(table[column])
+            elif column in BOOLEAN_COLUMNS:
+                table[column] = table[column] == "True"
         return table
 
-    return Tables(*map(load, NAMES))
+    return Tables(*map(load, TABLE_FILES))
 
 
 def listed_items(config: Mapping[str, Any]) -> dict[str, tuple[dict, Item]]:

@@ -28,26 +28,36 @@ def groups_of(run: Results, clips: pd.DataFrame) -> pd.DataFrame:
 
     A clip without a duplicate has the group '' and the size 1. `clips` has the columns corpus and clip_id.
     """
-    found = dict[tuple[str, str], tuple[str, int]]()
-    for name, own in clips.groupby("corpus")["clip_id"]:
-        if (real := f"corpus-{name}") in run.lists("frames"):  # programs for releases do not declare them
-            references = ReferenceShards.listed(run.lists("content")[real], "content")
-            corpus = Corpus({"content": references}, partial(run.frames.recordings, real))
-            settings = Settings(size=tuple(run.settings["corpora"][name]["size"]))
-            pairs = _pairs_around(corpus, own, settings)
-            paired = run.clips(real)[run.clips(real)["clip_id"].isin({*pairs["query"], *pairs["other"]})]
-            if len(paired):
-                paired, footage = _with_image_files(paired, run.settings["corpora"][name], corpus.footage)
-                decided = decided_pairs(run.settings.get("labels", {}).get("file"), paired, paired)
-                judge = judge_of(Corpus(corpus.references, footage), settings)
-                tables = duplicate_tables(paired, pairs, judge, decided)
-                found |= {(name, one): group for one, group in _groups_with_sizes(tables).items()}
-    rows = [found.get(key, ("", 1)) for key in zip(clips["corpus"], clips["clip_id"])]
+    groups = {corpus: _groups_in_corpus(run, corpus, names) for corpus, names in clips.groupby("corpus")["clip_id"]}
+    rows = [groups[corpus].get(name, ("", 1)) for corpus, name in zip(clips["corpus"], clips["clip_id"])]
     return pd.DataFrame(rows, clips.index, ["group", "size"])
 
 
+def _groups_in_corpus(run: Results, corpus_name: str, names: Iterable[str]) -> dict[str, tuple[str, int]]:
+    """Clip id -> its group and the group's size, for those of some items that have a duplicate."""
+    set_name = f"corpus-{corpus_name}"
+    if set_name not in run.lists("frames"):  # programs that were written for earlier releases do not declare the frames
+        return {}
+    section = run.settings["corpora"][corpus_name]
+    settings = Settings(size=tuple(section["size"]))
+    references = ReferenceShards.listed(run.lists("content")[set_name], "content")
+    corpus = Corpus({"content": references}, partial(run.frames.recordings, set_name))
+    pairs = _pairs_around(corpus, names, settings)
+    clips = run.clips(set_name)
+    paired = clips[clips["clip_id"].isin({*pairs["query"], *pairs["other"]})]
+    if paired.empty:
+        return {}
+    paired, footage = _with_image_files(paired, section, corpus.footage)
+    decided = decided_pairs(run.settings.get("labels", {}).get("file"), paired, paired)
+    judge = judge_of(Corpus(corpus.references, footage), settings)
+    return _groups_with_sizes(duplicate_tables(paired, pairs, judge, decided))
+
+
 def _groups_with_sizes(tables: Tables) -> dict[str, tuple[str, int]]:
-    """Clip id -> its group, and the number of its duplicates with itself. A model sees those that stay in doubt, too."""
+    """Clip id -> its group, and the number of its duplicates, itself included.
+
+    Duplicates that `vidmem duplicates` keeps because it is in doubt are counted, too: the model was trained on them.
+    """
     duplicates = tables.pairs[tables.pairs["relation"] == DUPLICATE]
     links = both_ways(zip(duplicates["id"], duplicates["other_id"]))
     groups = dict(zip(tables.items["id"], tables.items["group"]))
@@ -59,21 +69,27 @@ def _with_image_files(clips: pd.DataFrame, section: dict, footage: Recordings) -
 
     Sharpness and a person's decisions belong to the files. `section` is the configuration of their corpus.
     """
-    about, files = dict(zip(clips["clip_id"], map(json.loads, clips["provenance"]))), dict[str, Recording]()
+    about = dict(zip(clips["clip_id"], map(json.loads, clips["provenance"])))
+    files = dict[str, Recording]()
     stored = {name for name in clips.loc[clips["fps"] == 0, "clip_id"] if "recording" not in about[name]}
-    with suppress(VidmemError, ClipError):  # the crops stand in for files that are gone
-        for source, item in (one for one in (each_item(section["sources"]) if stored else ()) if one[1].clip_id in stored):
-            files[item.clip_id] = Recording.of_item(item, wanted_of(section, source))
-            about[item.clip_id]["recording"] = files[item.clip_id].stated()
+    if stored:
+        with suppress(VidmemError, ClipError):  # the crops stand in for files that are gone
+            for source, item in each_item(section["sources"]):
+                if item.clip_id in stored:
+                    files[item.clip_id] = Recording.of_item(item, wanted_of(section, source))
+                    about[item.clip_id]["recording"] = files[item.clip_id].stated()
     clips = clips.assign(provenance=[json.dumps(about[name]) for name in clips["clip_id"]])
     return clips, lambda names: {name: files.get(name, video) for name, video in footage(names).items()}
 
 
 def _pairs_around(corpus: Corpus, names: Iterable[str], settings: Settings) -> pd.DataFrame:
     """The related_pairs of some items and of all their duplicates. They hold the groups of these items."""
-    tables, seen, due = [related_pairs(corpus, [], settings)], set[str](), {*names}
+    tables = [related_pairs(corpus, [], settings)]
+    seen = set[str]()
+    due = {*names}
     while due:
-        tables.append(found := related_pairs(corpus, sorted(due), settings))
+        found = related_pairs(corpus, sorted(due), settings)
+        tables.append(found)
         seen |= due
         due = {*found.loc[found["relation"] == DUPLICATE, "other"]} - seen
     return pd.concat(tables, ignore_index=True)

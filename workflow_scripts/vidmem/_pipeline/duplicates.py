@@ -22,19 +22,25 @@ from .._verify.candidates import Keyframes, keyframes_of
 from .records import Corpus, Settings
 from .search import videos_of
 
-DEPTH = 128
-"""Nearest neighbours of an item that are looked up."""
-MAX_FAILURES, SECONDS_PER_FAILURE = 2, 10.0
-"""Neighbours that may share no footage before the search of an item ends; a video gets one more for so many seconds."""
+DUPLICATE_SEARCH_DEPTH = 128
+"""Nearest neighbours that the search keeps for an item. The far ones show what an unrelated item scores; see worth_a_test."""
+MAX_FAILED_TESTS = 2
+"""An item's neighbours are tested from the nearest on, until so many of them have shared no footage with it."""
+SECONDS_PER_FAILED_TEST = 10.0
+"""A video is allowed one more failed test for every so many seconds of its length."""
 MAX_TESTED_DUPLICATES = 4
-"""Duplicates of an item after which one file stands for all that are known to equal it. Else a large group is quadratic."""
-MAX_SCENES = 16
+"""Once an item has so many duplicates, a neighbour is skipped if it is known to equal one of them.
+
+Otherwise the number of tests would grow with the square of a group's size.
+"""
+MAX_SCENE_NEIGHBOURS = 16
 """Neighbours of an item that are listed as its scene."""
-MAX_NEAR = 4
+MAX_NEAR_DUPLICATES = 4
 """Near duplicates of an item after which further ones count as failures. An idle camera has any number of them."""
-ROUNDS = 3
+MAX_SEARCHES_PER_VIDEO = 3
 """Searches of a video: as it is, without an intro, and without an outro."""
-QUERIES_AT_ONCE = 1024
+ITEMS_PER_DUPLICATE_SCAN = 1024
+"""Items whose duplicates one scan of the corpus finds. Their descriptors are in memory together."""
 
 
 def related_pairs(corpus: Corpus, names: Sequence[str], settings: Settings) -> pd.DataFrame:
@@ -42,19 +48,24 @@ def related_pairs(corpus: Corpus, names: Sequence[str], settings: Settings) -> p
 
     Not every pair of a group is tested, only enough of them to connect it.
     """
-    rows, search = list[dict[str, Any]](), _Search(corpus, settings)
-    for first in range(0, len(names), QUERIES_AT_ONCE):
-        stored = corpus.references["content"].features_of({*names[first : first + QUERIES_AT_ONCE]})
+    rows: Rows = []
+    search = _Search(corpus, settings)
+    for first in range(0, len(names), ITEMS_PER_DUPLICATE_SCAN):
+        stored = corpus.references["content"].features_of(set(names[first : first + ITEMS_PER_DUPLICATE_SCAN]))
         queries = {name: keyframes_of(stored, name) for name in sorted(stored.spans)}
-        for _ in range(ROUNDS):
-            neighbours = {name: own for name, own in _neighbours(queries, corpus, settings).items() if own}
-            again = {}
+        for _ in range(MAX_SEARCHES_PER_VIDEO):
+            neighbours = {name: nearest for name, nearest in _neighbours(queries, corpus, settings).items() if nearest}
             search.read(neighbours)
-            for name in progress(neighbours, "compare similar items", unit="item") if neighbours else ():
-                rows += (found := search.among(name, neighbours[name]))
-                if (left := search.without_intro(name, queries[name], found)) is not None:
-                    again[name] = left
-            queries = again
+            if not neighbours:
+                break
+            to_search_again = {}
+            for name in progress(neighbours, "compare similar items", unit="item"):
+                found = search.among(name, neighbours[name])
+                rows += found
+                remaining = search.without_intro(name, queries[name], found)
+                if remaining is not None:
+                    to_search_again[name] = remaining
+            queries = to_search_again
     return pair_table(rows)
 
 
@@ -71,7 +82,8 @@ def judge_of(corpus: Corpus, settings: Settings) -> PairJudge:
 def pairs_of_part(corpus: Corpus, settings: Settings, part: tuple[int, int] = (0, 1)) -> pd.DataFrame:
     """The related_pairs of a part of the items of a corpus. `part` has its number, and the number of parts."""
     names = usable(corpus.clips("clip_id", "split", "status"))["clip_id"].to_numpy()
-    return related_pairs(corpus, np.array_split(names, part[1])[part[0]].tolist(), settings)
+    number, n_parts = part
+    return related_pairs(corpus, np.array_split(names, n_parts)[number].tolist(), settings)
 
 
 def index_recall(corpus: Corpus, settings: Settings, queries: int, level: float) -> dict[str, Any]:
@@ -80,10 +92,16 @@ def index_recall(corpus: Corpus, settings: Settings, queries: int, level: float)
     names = {name for _, name in sampled_queries([("", name) for name in clips], queries, settings.seed)}
     stored = corpus.references["content"].features_of(names)
     asked = {name: keyframes_of(stored, name) for name in sorted(stored.spans)}
-    ways = Corpus(corpus.references), corpus
-    exact, found = ([own[0].score if own else 0.0 for own in _neighbours(asked, way, settings, -1.0).values()] for way in ways)
-    recall = measured_recall(np.array(exact), np.array(found), settings.calibration.duplicate, level)
+    without_index = _nearest_scores(asked, Corpus(corpus.references), settings)
+    with_index = _nearest_scores(asked, corpus, settings)
+    recall = measured_recall(without_index, with_index, settings.calibration.duplicate, level)
     return vars(recall) | {"text": recall.text()}
+
+
+def _nearest_scores(queries: Mapping[str, Keyframes], corpus: Corpus, settings: Settings) -> np.ndarray:
+    """The score of each query with its nearest neighbour, however low; 0 if it has none."""
+    neighbours = _neighbours(queries, corpus, settings, least=-1.0)
+    return np.array([nearest[0].score if nearest else 0.0 for nearest in neighbours.values()])
 
 
 def _neighbours(
@@ -91,11 +109,14 @@ def _neighbours(
 ) -> dict[str, Neighbours]:
     if not queries:
         return {}
-    asked = as_set(queries, ""), [*queries], corpus.references["content"]
-    if index := corpus.indexes.get("content"):
-        found = content_candidates(index.index, *asked, settings.search._asdict(), DEPTH)
+    features = as_set(queries, "")
+    names = list(queries)
+    references = corpus.references["content"]
+    index = corpus.indexes.get("content")
+    if index:
+        found = content_candidates(index.index, features, names, references, settings.search._asdict(), DUPLICATE_SEARCH_DEPTH)
     else:
-        found = nearest_clips(*asked, DEPTH, settings.search.block)
+        found = nearest_clips(features, names, references, DUPLICATE_SEARCH_DEPTH, settings.search.block)
     neighbours = {}
     for (name, (numbers, _)), others, scores in zip(queries.items(), found.names, found.scores):
         is_other = np.array([video_of(other) != video_of(name) for other in others.tolist()], bool)
@@ -104,19 +125,22 @@ def _neighbours(
 
 
 class _Search:
-    """Tests items against their neighbours, and remembers which of them are equal in time and in view."""
+    """Tests items against their neighbours. It remembers which items are equal: the same footage throughout, uncropped."""
 
     def __init__(self, corpus: Corpus, settings: Settings) -> None:
-        self._corpus, self._settings = corpus, settings
+        self._corpus = corpus
+        self._settings = settings
         self._judge = PairJudge(lambda name: self._videos[name])
-        self._videos, self._equal = dict[str, Features](), dict[str, set[str]]()
+        self._videos: dict[str, Features] = {}
+        self._equal: dict[str, set[str]] = {}
 
     def read(self, neighbours: Mapping[str, Neighbours]) -> None:
         """Open the features of some items and of their neighbours."""
-        names = {*neighbours, *(other.name for own in neighbours.values() for other in own)}
+        names = {*neighbours, *(other.name for nearest in neighbours.values() for other in nearest)}
         self._videos = videos_of(self._corpus, names, self._settings)
 
     def _join(self, *names: str) -> None:
+        """Note that two items are equal, and so are all items that equal either."""
         small, large = sorted((self._equal.setdefault(name, {name}) for name in names), key=len)
         if small is not large:
             large |= small
@@ -124,36 +148,52 @@ class _Search:
 
     def among(self, name: str, neighbours: Neighbours) -> Rows:
         """Rows of PAIR_TYPES for an item. The search ends at an intro, which would outscore all other neighbours."""
+        video = self._videos[name].recording
+        allowed_failures: float = MAX_FAILED_TESTS
+        if video.fps:
+            allowed_failures += video.frames / video.fps // SECONDS_PER_FAILED_TEST
         rows: Rows = []
         scenes: Rows = []
         duplicates = [name]
-        failures = near = 0
-        video = self._videos[name].recording
-        allowed = MAX_FAILURES + (video.frames / video.fps // SECONDS_PER_FAILURE if video.fps else 0)
+        n_failures = 0
+        n_near = 0
         for other, score, is_scene, may_share in neighbours:
             if len(duplicates) > MAX_TESTED_DUPLICATES and not self._equal.get(other, set()).isdisjoint(duplicates):
                 continue
-            tested = self._judge.rows(name, other) if may_share and failures + max(0, near - MAX_NEAR) < allowed else []
+            tested: Rows = []
+            if may_share and n_failures < allowed_failures:
+                tested = self._judge.rows(name, other)
             relation = tested[0]["relation"] if tested else ""
             if relation in ("", SCENE):
-                failures += 1
+                n_failures += 1
                 scenes += rows_of(name, other, score, Shared(SCENE if is_scene else relation))
                 continue
+
             rows += [row | {"score": min(1.0, score)} for row in tested]
             if relation == INTRO:
                 return rows
-            failures += relation == NOT_COMPARED
-            near += relation == NEAR
-            if tested[0]["own_s"] < np.inf:
+            if relation == NOT_COMPARED:
+                n_failures += 1
+            if relation == NEAR:
+                n_near += 1
+                if n_near > MAX_NEAR_DUPLICATES:
+                    n_failures += 1
+            pair = tested[0]
+            if pair["own_s"] < np.inf:
                 duplicates.append(other)
-            if tested[0]["own_s"] == tested[0]["other_own_s"] == 0 and tested[0]["has_one_view"]:
+            if pair["own_s"] == 0 and pair["other_own_s"] == 0 and pair["has_one_view"]:
                 self._join(name, other)
-        return rows + scenes[:MAX_SCENES]
+        return rows + scenes[:MAX_SCENE_NEIGHBOURS]
 
     def without_intro(self, name: str, keyframes: Keyframes, rows: Sequence[dict[str, Any]]) -> Keyframes | None:
         """The keyframes of a video outside the intro that some rows name; None if they name none, or if none is left."""
-        kept = np.ones(len(keyframes[0]), bool)
-        for row in (row for row in rows if row["relation"] == INTRO):
-            seconds = (video := self._videos[name].recording).start_s + keyframes[0] / video.fps
-            kept &= (seconds < row["start_s"]) | (seconds >= row["end_s"])
-        return (keyframes[0][kept], keyframes[1][kept]) if kept.any() and not kept.all() else None
+        frame_numbers, descriptors = keyframes
+        video = self._videos[name].recording
+        kept = np.ones(len(frame_numbers), bool)
+        for row in rows:
+            if row["relation"] == INTRO:
+                seconds = video.start_s + frame_numbers / video.fps
+                kept &= (seconds < row["start_s"]) | (seconds >= row["end_s"])
+        if kept.all() or not kept.any():
+            return None
+        return frame_numbers[kept], descriptors[kept]

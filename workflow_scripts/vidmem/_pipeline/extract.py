@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import astuple, replace
 from functools import cache, partial
 from itertools import groupby
-from typing import Any, cast
+from typing import Any
 
 import numpy as np
 
@@ -24,8 +24,8 @@ from .._video.borders import without_borders
 from ..errors import ClipError
 from .records import Settings, Video
 
-PAIRS_AT_ONCE = 32
-"""Frame pairs of a whole video in memory at once."""
+FRAME_PAIRS_AT_ONCE = 32
+"""Flow is estimated for so many frame pairs at once, so that a whole video need not fit into memory."""
 
 Extracted = Iterator[tuple[dict[str, Any], Features | None]]
 """Each video's row of the clip table, and its features; None where the row says why there are none."""
@@ -40,60 +40,109 @@ def extract(videos: Iterable[Video], settings: Settings, kinds: Collection[str] 
     Raises:
         VidmemError: our own code fails on several files. A file that cannot be read only gets a status.
     """
-    estimator = cache(partial(load_estimator, settings.flow.estimator, settings.flow_weights, settings.device))
-    ahead = settings.flow_follows and settings.flow.estimator == "dis"
+    wants_content = "content" in kinds
+    wants_flow = "motion" in kinds
+    uses_raft = settings.flow.estimator != "dis"
+    threads = 1 if wants_flow and uses_raft else settings.threads  # RAFT starts its own threads
     companion: Callable[[], Companion] = partial(Companion, settings.shards)
-    if "motion" in kinds or ahead:
-        companion = partial(_FlowEstimator, settings, estimator, flow_mark(settings), "motion" in kinds)
-    threads = settings.threads if settings.flow.estimator == "dis" or "motion" not in kinds else 1  # RAFT has its own
+    if wants_flow or (settings.flow_follows and not uses_raft):
+        estimator = cache(partial(load_estimator, settings.flow.estimator, settings.flow_weights, settings.device))
+        companion = partial(_FlowEstimator, settings, estimator, flow_mark(settings), is_due=wants_flow)
 
-    def with_flow(found: tuple[dict[str, Any], Features | None]) -> tuple[dict[str, Any], Features | None]:
-        return found[0], found[1] and companion().added_to(found[1])
+    def with_flow(extracted: tuple[dict[str, Any], Features | None]) -> tuple[dict[str, Any], Features | None]:
+        row, features = extracted
+        if features is None:
+            return row, None
+        return row, companion().added_to(features)
 
-    for (form, is_sample), group in groupby(videos, lambda one: (type(one.source), one.is_sample)):
-        if form is tuple:
-            listed = [(row, *source) for row, source, _ in cast(Any, group)]
-            found = indexed_rows(listed, settings.describe, is_sample, settings.longest_s, companion, threads)
-            yield from progress(found, "read samples" if is_sample else "read real videos", len(listed), "video")
+    for (form, is_sample), group in groupby(videos, lambda video: (type(video.source), video.is_sample)):
+        if form is tuple:  # listed files, whose flow is estimated while they are decoded
+            yield from _of_files(group, settings, is_sample, companion, threads)
+            continue
+        if form is Recording:
+            found = _of_recordings(group, settings, embed=wants_content)
         else:
-            found = (_of_recordings if form is Recording else _of_windows)(group, settings, "content" in kinds)
-            yield from in_order(with_flow, found, threads) if "motion" in kinds else found
+            found = _of_windows(group, settings, embed=wants_content)
+        if wants_flow:
+            found = in_order(with_flow, found, threads)
+        yield from found
+
+
+def _of_files(
+    videos: Iterable[Any], settings: Settings, is_sample: bool, companion: Callable[[], Companion], threads: int
+) -> Extracted:
+    """The features of listed files, which are read whole."""
+    listed = [(row, item, wanted) for row, (item, wanted), _ in videos]
+    found = indexed_rows(listed, settings.describe, is_sample, settings.longest_s, companion, threads)
+    task = "read samples" if is_sample else "read real videos"
+    yield from progress(found, task, len(listed), "video")
 
 
 def _of_recordings(videos: Iterable[Any], settings: Settings, embed: bool) -> Extracted:
-    """Samples whose length is known; or, without `embed`, any videos that lack only their flow."""
+    """The features of recordings, whose length is known.
+
+    With `embed` they are embedded as samples. Without it they get empty features, to which the caller adds the flow.
+    """
     for row, recording, _ in videos:
         try:
-            video = index_video(recording, settings.describe, True) if embed else Features(recording, np.zeros(0), np.zeros(0))
+            if embed:
+                video = index_video(recording, settings.describe, sample=True)
+            else:
+                video = Features(recording, np.zeros(0), np.zeros(0))
             yield row | {"count": video.recording.frames}, video
         except ClipError as error:
             yield row | {"status": error.status, "reason": error.reason}, None
 
 
 def _of_windows(videos: Iterable[Any], settings: Settings, embed: bool) -> Extracted:
-    """Every frame is a keyframe. A batch of the network takes several windows, because one image would leave a GPU idle."""
-    for batch in _batches(videos, settings.describe.batch * embed):
-        descriptors = settings.describe([frame for one in batch for frame in one.source] if embed else [])
+    """The features of windows, in which every frame is a keyframe.
+
+    A batch of the network takes several windows, because a single image would leave a GPU idle.
+    """
+    min_frames = settings.describe.batch if embed else 0
+    for batch in _batches(videos, min_frames):
+        to_embed = [frame for video in batch for frame in video.source] if embed else []
+        descriptors = settings.describe(to_embed)
         for row, frames, _ in batch:
             recording = Recording.of_frames(frames, row["fps"], frames.shape[1:3])
-            yield row, Features(recording, np.arange(len(frames)), descriptors[: len(frames)]) if len(frames) else None
+            if len(frames):
+                yield row, Features(recording, np.arange(len(frames)), descriptors[: len(frames)])
+            else:
+                yield row, None
             descriptors = descriptors[len(frames) :]
 
 
-def _batches(videos: Iterable[Any], frames: int) -> Iterator[list]:
+def _batches(videos: Iterable[Any], min_frames: int) -> Iterator[list]:
     batch = []
     for video in videos:
         batch.append(video)
-        if sum(len(one.source) for one in batch) >= frames:
+        if sum(len(window.source) for window in batch) >= min_frames:
             yield batch
             batch = []
     yield batch
 
 
 def flow_mark(settings: Settings) -> str:
-    """What flows state in computed_by."""
-    flow, weights = settings.flow, f" {hash_file(settings.flow_weights)[:16]}" if settings.flow_weights else ""
-    return f"{estimator_mark(flow.estimator)} side {flow.side} grid {flow.grid}{f' pooled {GRID}' * settings.whole}{weights}"
+    """How flow is computed, as a text. Stored flows carry it in their column computed_by, and the cache in its keys."""
+    flow = settings.flow
+    mark = f"{estimator_mark(flow.estimator)} side {flow.side} grid {flow.grid}"
+    if settings.whole:
+        mark += f" pooled {GRID}"
+    if settings.flow_weights:
+        mark += f" {hash_file(settings.flow_weights)[:16]}"
+    return mark
+
+
+def _measure_flow(frames: np.ndarray, estimator: Estimator, settings: Settings) -> tuple[np.ndarray, np.ndarray]:
+    """The flows between some frames, uint8 [T, H, W, 3], and their measures; see Features.
+
+    The flows of whole videos are measured on the full grid, and then pooled.
+    """
+    flows = clip_flows(frames, estimator, settings.flow.side, settings.flow.grid)
+    measures = flow_features(flows, size=frames.shape[1:3], picture=without_borders(frames))
+    if settings.whole:
+        flows = on_grid(flows.astype(np.float32)).astype(np.float16)
+    return flows, np.column_stack(astuple(measures))
 
 
 class _FlowEstimator(Companion):
@@ -107,34 +156,41 @@ class _FlowEstimator(Companion):
 
     def __init__(self, settings: Settings, estimator: Callable[[], Estimator], mark: str, is_due: bool) -> None:
         super().__init__(settings.shards)
-        self._settings, self._estimator, self._is_due = settings, estimator, is_due
-        self._key = mark, "cpu" if settings.flow.estimator == "dis" else settings.device
-        self._frames, self._parts = list[np.ndarray](), list[tuple]()
+        self._settings = settings
+        self._estimator = estimator
+        self._is_due = is_due
+        device = "cpu" if settings.flow.estimator == "dis" else settings.device
+        self._cache_key = (mark, device)
+        self._frames: list[np.ndarray] = []
+        self._parts: list[tuple[np.ndarray, np.ndarray]] = []
 
     def has_room(self, size: int) -> bool:
         """See Companion."""
         has_room = super().has_room(size)
-        self._is_due |= not has_room
+        if not has_room:
+            self._is_due = True
         return has_room
 
     def observe(self, recording: Recording, frame: np.ndarray) -> None:
         """Take the next frame."""
         if self._is_due and self._settings.frames > 1:
             self._frames.append(recording.fitted(frame))
-        if len(self._frames) > PAIRS_AT_ONCE:
+        if len(self._frames) > FRAME_PAIRS_AT_ONCE:
             self._parts.append(self._measure(np.stack(self._frames)))
             del self._frames[:-1]
 
     def added_to(self, video: Features) -> Features:
         """Features with their flow. An image has none, and neither has a video whose file is gone."""
         recording = video.recording
+        has_motion = recording.frames > 1 and (recording.held is not None or self._settings.frames > 1)
+        if not self._is_due or not has_motion:
+            return video
         try:
-            if self._is_due and recording.frames > 1 and (recording.held is not None or self._settings.frames > 1):
-                flows, measures = Entry(recording.key, self._key).get(lambda: self._compute(recording))
-                video = replace(video, flows=flows, flow_measures=measures)
+            flows, measures = Entry(recording.key, self._cache_key).get(lambda: self._compute(recording))
         except ClipError as error:
             LOGGER.warning("%s could not be read again: %s", recording.file, error)
-        return video
+            return video
+        return replace(video, flows=flows, flow_measures=measures)
 
     def _compute(self, recording: Recording) -> tuple[np.ndarray, ...]:
         if recording.held is not None:
@@ -142,13 +198,13 @@ class _FlowEstimator(Companion):
         if not self._frames:
             for _, frame, _ in recording.pictures(range(recording.frames)):
                 self.observe(recording, frame)
-        parts = self._parts + ([self._measure(np.stack(self._frames))] if self._frames[1:] else [])
+        parts = list(self._parts)
+        if len(self._frames) > 1:
+            parts.append(self._measure(np.stack(self._frames)))
         if sum(len(flows) for flows, _ in parts) < recording.frames - 1:
             raise ClipError("undecodable", "it has fewer frames now")
-        return tuple(map(np.concatenate, zip(*parts)))
+        flows, measures = zip(*parts)
+        return np.concatenate(flows), np.concatenate(measures)
 
     def _measure(self, frames: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-        """Flows and their measures; see Features. Those of whole videos are measured on the full grid, and kept pooled."""
-        flows = clip_flows(frames, self._estimator(), self._settings.flow.side, self._settings.flow.grid)
-        measures = np.column_stack(astuple(flow_features(flows, size=frames.shape[1:3], picture=without_borders(frames))))
-        return on_grid(flows.astype(np.float32)).astype(np.float16) if self._settings.whole else flows, measures
+        return _measure_flow(frames, self._estimator(), self._settings)

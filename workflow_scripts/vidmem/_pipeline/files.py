@@ -37,7 +37,8 @@ def stated_footage(references: ReferenceShards) -> Recordings:
     def footage(names: Collection[str]) -> dict[str, Recording]:
         found: dict[str, Recording | None] = {}
         for number in sorted({references.number_of(name) for name in names}):
-            clips = (clips := references.shard(number).clips)[clips["clip_id"].isin({*names})]
+            clips = references.shard(number).clips
+            clips = clips[clips["clip_id"].isin(set(names))]
             found |= dict(zip(clips["clip_id"], map(Recording.of_provenance, clips["provenance"])))
         return {name: recording for name, recording in found.items() if recording}
 
@@ -64,23 +65,31 @@ def save_shard(found: Extracted, settings: Settings, paths: Mapping[str, Any], s
         paths: groups of LISTED_SHARDS, and 'guidance' -> their files. Other groups are not saved.
         size: height and width of the frames, if they are saved.
     """
-    found = _saving_frames(found, paths["frames"], size) if "frames" in paths else found
-    found = _saving_flows(found, settings, paths) if "flows" in paths else found
+    if "frames" in paths:
+        found = _saving_frames(found, paths["frames"], size)
+    if "flows" in paths:
+        found = _saving_flows(found, settings, paths)
     has_keyframes = settings.whole and "clips" in paths and "frames" not in paths
     computed_by = settings.describe.computed_by if "rows" in paths else ""
-    save_indexed(found, computed_by, paths.get("clips"), paths.get("descriptors"), paths.get("rows"), not has_keyframes)
-    if "guidance" in paths:  # that of samples from elsewhere is not known
+    save_indexed(
+        found, computed_by, paths.get("clips"), paths.get("descriptors"), paths.get("rows"), every_frame=not has_keyframes
+    )
+    if "guidance" in paths:  # the table is empty, because the guidance of samples that were made elsewhere is not known
         save_table(paths["guidance"], pd.DataFrame(columns=GUIDANCE_COLUMNS).astype({"value": "float32"}))
 
 
 def as_queries(found: Extracted, settings: Settings, folder: Path, size: Sequence[int] | None) -> Queries:
     """Save a set as one shard in a folder of its name, and open it. Its frames are saved, too, if their `size` is given."""
-    groups = LISTED_SHARDS["content"] | LISTED_SHARDS["motion"] | (LISTED_SHARDS["frames"] if size else {})
+    groups = LISTED_SHARDS["content"] | LISTED_SHARDS["motion"]
+    if size:
+        groups |= LISTED_SHARDS["frames"]
     paths = {group: str(folder / f"0.{ending}") for group, ending in groups.items()}
     save_shard(found, settings, paths, size or ())
     files = {kind: [paths[group] for group in LISTED[kind]] for kind in KINDS}
     features = {kind: open_features(clips, array, rows) for kind, (clips, array, rows) in files.items()}
-    return Queries(features, partial(Frames([paths["clips"]], [paths["frames"]] if size else []).recordings, folder.name))
+    frame_files = [paths["frames"]] if size else []
+    frames = Frames([paths["clips"]], frame_files)
+    return Queries(features, partial(frames.recordings, folder.name))
 
 
 def _saving_frames(found: Extracted, path: str, size: Sequence[int]) -> Extracted:
@@ -92,11 +101,17 @@ def _saving_frames(found: Extracted, path: str, size: Sequence[int]) -> Extracte
 
 
 def _saving_flows(found: Extracted, settings: Settings, paths: Mapping[str, Any]) -> Extracted:
-    """The flows appear last: a shard with flows but without pooled fields is taken for one of the first release."""
-    grid, measures = GRID if settings.whole else settings.flow.grid, [one.name for one in fields(FlowFeatures)]
+    """Pass the videos on, and save their flows, pooled fields and measures on the way.
+
+    The file of flows is completed last. A shard with flows but without pooled fields would pass for one of the first release.
+    """
+    grid = GRID if settings.whole else settings.flow.grid
+    measures = [one.name for one in fields(FlowFeatures)]
     tables = [pd.DataFrame(columns=["clip_id", "pair", *measures])]
     with ArrayWriter(paths["flows"], (2, grid, grid), "float16") as flows:
-        with nullcontext() if settings.whole else ArrayWriter(paths["pooled"], (NUMBERS,), "float16") as pooled:
+        # The flows of whole videos are pooled already.
+        pooled_writer = nullcontext() if settings.whole else ArrayWriter(paths["pooled"], (NUMBERS,), "float16")
+        with pooled_writer as pooled:
             for row, video in found:
                 if video and video.flows is not None:
                     flows.append(video.flows)
@@ -106,4 +121,5 @@ def _saving_flows(found: Extracted, settings: Settings, paths: Mapping[str, Any]
                     tables.append(table.assign(clip_id=row["clip_id"], pair=table.index))
                 yield row, video
         types = {"clip_id": "str", "pair": "int32"} | dict.fromkeys(measures, "float64")
-        save_table(paths["pairs"], stacked(tables).astype(types)[[*types]].assign(computed_by=flow_mark(settings)))
+        pairs = stacked(tables).astype(types)[list(types)]
+        save_table(paths["pairs"], pairs.assign(computed_by=flow_mark(settings)))

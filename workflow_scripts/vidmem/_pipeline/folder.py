@@ -25,7 +25,8 @@ from .._search.references import ReferenceShards
 from .decide import FINDINGS
 from .extract import Extracted
 from .files import as_queries
-from .records import Baseline, Corpus, GivenFrames, Matches, Queries, Settings, Video
+from .records import Baseline, Corpus, GivenFrames, Matches, Negatives, Queries, Settings, Video
+from .score import best_scores, limits_of
 from .sources import find_sources
 
 
@@ -33,69 +34,100 @@ class RunFolder:
     """Keeps features on disk, so that memory does not grow with them, and saves what the steps have found."""
 
     def __init__(self, audit: Audit, settings: Settings) -> None:
-        self._audit, self._settings, self.root = audit, settings, Path(audit.root)
-        (self._corpus,), (model,) = audit.audited, audit.models
-        self._sets = {"generated": f"generated-{model}"} | {role: f"{role}-{self._corpus}" for role in ("corpus", "controls")}
+        self.root = Path(audit.root)
+        self._audit = audit
+        self._settings = settings
+        (self._corpus,) = audit.audited
+        (model,) = audit.models
+        self._sets = {
+            "generated": f"generated-{model}",
+            "corpus": f"corpus-{self._corpus}",
+            "controls": f"controls-{self._corpus}",
+        }
 
-    def _list(self, role: str, kind: str) -> str:
+    def _shard_list(self, role: str, kind: str) -> str:
         return self._audit.lists(kind, [self._sets[role]])[0]
 
     def as_queries(self, role: str, found: Extracted) -> Queries:
         """Save the features of the set 'generated', 'controls' or 'corpus', and open them."""
-        size = None if (name := self._sets[role]) in self._audit.unstored else self._audit.frame_size(name)
+        name = self._sets[role]
+        size = None if name in self._audit.unstored else self._audit.frame_size(name)
         queries = as_queries(found, self._settings, self.root / "data" / name, size)
-        if role == "controls" and queries.clips.empty:  # a table takes its further columns from its rows
+        if role == "controls" and queries.clips.empty:  # without a row, the table lacks the columns that controls have
             clips = clip_table([], CONTROL_COLUMNS)
-            queries = replace(queries, features={kind: replace(own, clips=clips) for kind, own in queries.features.items()})
+            by_kind = {kind: replace(features, clips=clips) for kind, features in queries.features.items()}
+            queries = replace(queries, features=by_kind)
         for kind in ("frames", *KINDS):
-            save_shards(self._list(role, kind), self._audit.listed_shards(name, kind))
+            save_shards(self._shard_list(role, kind), self._audit.listed_shards(name, kind))
         if role == "generated":
-            frame_lists = [self._list("generated", "frames"), self._list("corpus", "frames")]
-            queries = replace(
-                queries, given=GivenFrames(frame_lists, {self._corpus: self._audit.config["corpora"][self._corpus]})
-            )
+            frame_lists = [self._shard_list("generated", "frames"), self._shard_list("corpus", "frames")]
+            corpora = {self._corpus: self._audit.config["corpora"][self._corpus]}
+            queries = replace(queries, given=GivenFrames(frame_lists, corpora))
         return queries
 
     def as_corpus(self, found: Extracted) -> Corpus:
         """Save the features of the corpus and the background of its motion, and open them."""
-        footage, motion = self.as_queries("corpus", found).footage, self._audit.config["motion"]
-        lists = {"content": "content", "motion": "motion", "pooled": "motion"}
-        references = {kind: ReferenceShards.listed(self._list("corpus", listed), kind) for kind, listed in lists.items()}
-        how = motion["metric"], motion["background"], self._settings.seed
+        footage = self.as_queries("corpus", found).footage
+        references = {
+            "content": ReferenceShards.listed(self._shard_list("corpus", "content"), "content"),
+            "motion": ReferenceShards.listed(self._shard_list("corpus", "motion"), "motion"),
+            "pooled": ReferenceShards.listed(self._shard_list("corpus", "motion"), "pooled"),
+        }
+        motion = self._audit.config["motion"]
+        seed = self._settings.seed
+        background = background_of(references["pooled"], self._corpus, motion["metric"], motion["background"], seed)
         path = self.root / f"background/{self._corpus}.parquet"
-        save_background(path, background_of(references["pooled"], self._corpus, *how))
+        save_background(path, background)
         return Corpus(references, footage, MotionComparison.of(motion, path))
 
     def with_sources(self, corpus: Corpus) -> Corpus:
         """Find and save the training sources of the corpus."""
         config = self._audit.config
         sources = find_sources(corpus, setting_of(config), config["corpora"][self._corpus]["sources"], self._settings)
-        self._save({f"data/{self._sets['corpus']}/sources": sources.table})
+        self._save(f"data/{self._sets['corpus']}/sources", sources.table)
         return replace(corpus, sources=sources)
 
     def controls(self) -> Iterator[Video]:
-        """The controls of the corpus."""
-        config, frames, flows = self._audit.config, self._list("corpus", "frames"), self._list("corpus", "motion")
+        """The controls of the corpus: edited copies of training videos, which the metrics should find."""
+        config = self._audit.config
         whole = {"grid": config["flow"]["grid"], "k": config["motion"]["k"]} if self._settings.whole else {}
-        about = config["corpora"][self._corpus], self._corpus, config["controls"], 0, config["seed"], (0, 1), whole
-        return (Video(*control) for control in controls_of(frames, flows, *about))
+        controls = controls_of(
+            frames=self._shard_list("corpus", "frames"),
+            flows=self._shard_list("corpus", "motion"),
+            corpus=config["corpora"][self._corpus],
+            name=self._corpus,
+            controls=config["controls"],
+            copied_parts=0,
+            seed=config["seed"],
+            part=(0, 1),
+            whole=whole,
+        )
+        return (Video(row, frames) for row, frames in controls)
 
     def save_matches(self, matches: Matches, thresholds: Mapping[str, Threshold]) -> None:
         """Save the matches of the samples, and the thresholds in force."""
         self._save_set("generated", matches)
         save_in_force(self.root / "thresholds.json", {self._corpus: thresholds})
 
-    def save_baseline(self, excerpts: pd.DataFrame, negatives: Matches, held_out: Matches, baseline: Baseline) -> None:
+    def save_baseline(self, negatives: Negatives, held_out: Matches, baseline: Baseline) -> None:
         """Save what the real videos of the corpus score."""
+        name = self._sets["corpus"]
         self._save_set("corpus", held_out)
-        real = self._sets["corpus"]
-        self._save({f"scores/calibration-{self._corpus}": baseline.scores, f"verified/{real}/0": negatives.verification})
+        self._save(f"scores/calibration-{self._corpus}", baseline.scores)
+        self._save(f"verified/{name}/0", negatives.verification)
         if self._settings.whole:
-            self._save({f"data/{real}/excerpts": excerpts, f"negatives/{self._corpus}/0": negatives.content})
+            self._save(f"data/{name}/excerpts", negatives.excerpts)
+            self._save(f"negatives/{self._corpus}/0", negatives.content)
 
-    def save_scores(self, role: str, scores: pd.DataFrame) -> None:
-        """Save the best scores of the set 'generated' or 'corpus'."""
-        self._save({f"scores/{self._sets[role]}": scores})
+    def save_scores(self, samples: Matches, held_out: Matches, thresholds: Mapping[str, Threshold]) -> None:
+        """Save the best score of each sample and of each held-out video, by every metric."""
+        limits = limits_of(thresholds, self._settings.metrics.values())
+        self._save_best_scores("generated", samples.queries.clips, samples, limits)
+        self._save_best_scores("corpus", held_out.corpus.clips("clip_id", "prompt_id"), held_out, limits)
+
+    def _save_best_scores(self, role: str, clips: pd.DataFrame, matches: Matches, limits: dict[str, float]) -> None:
+        scores = best_scores(clips, [matches.table("content"), matches.table("motion")], limits)
+        self._save(f"scores/{self._sets[role]}", scores)
 
     def save_findings(self, findings: pd.DataFrame) -> None:
         """Save the table of findings, which all answers are read from."""
@@ -103,14 +135,15 @@ class RunFolder:
 
     def _save_set(self, role: str, matches: Matches) -> None:
         name = self._sets[role]
-        self._save({f"matches/{name}/0.{kind}": matches.table(kind) for kind in KINDS})
-        self._save({f"segments/{name}/0": matches.segments, f"verified/{name}/0": matches.verification})
+        for kind in KINDS:
+            self._save(f"matches/{name}/0.{kind}", matches.table(kind))
+        self._save(f"segments/{name}/0", matches.segments)
+        self._save(f"verified/{name}/0", matches.verification)
 
-    def _save(self, tables: Mapping[str, pd.DataFrame | None]) -> None:
-        for name, table in tables.items():
-            if table is not None:
-                save_table(self.root / f"{name}.parquet", table)
+    def _save(self, name: str, table: pd.DataFrame | None) -> None:
+        if table is not None:
+            save_table(self.root / f"{name}.parquet", table)
 
     def results(self) -> Results:
-        """All that is saved so far, as the analysis reads it."""
+        """All that is saved so far, as `decide` and the report read it."""
         return Results(self.root, sorted(self.root.rglob("*")), self._audit.config)

@@ -2,11 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
-from typing import Any
-
-import numpy as np
 
 from .._base.logs import progress
 from .._datasets.item import Item
@@ -19,20 +16,29 @@ def training_videos(corpus: dict, name: str, work: Sequence[tuple[dict, Item]], 
     """The listed items of a corpus; see read_clips."""
     if whole:
         for source, item in work:
-            yield Video(partial(_row, read_clips, corpus, name, (source, item)), (item, wanted_of(corpus, source)))
+            read_row = partial(_training_row, corpus, name, source, item)
+            yield Video(read_row, (item, wanted_of(corpus, source)))
     else:
-        yield from (Video(*clip) for clip in progress(read_clips(corpus, name, work), f"read {name}", len(work), "video"))
+        for row, frames in progress(read_clips(corpus, name, work), f"read {name}", len(work), "video"):
+            yield Video(row, frames)
 
 
 def sample_videos(name: str, model: dict, work: Sequence[Targeted], whole: bool) -> Iterator[Video]:
     """The listed samples of a model; see read_made."""
     if whole:
-        for one in work:
-            yield Video(partial(_row, read_made, name, model, one), (one[0].item, wanted_of_model(model)), is_sample=True)
+        for sample in work:
+            read_row = partial(_sample_row, name, model, sample)
+            yield Video(read_row, (sample[0].item, wanted_of_model(model)), is_sample=True)
     else:
-        yield from (Video(*clip) for clip in progress(read_made(name, model, work), f"read {name}", len(work), "sample"))
+        for row, frames in progress(read_made(name, model, work), f"read {name}", len(work), "sample"):
+            yield Video(row, frames)
 
 
-def _row(read: Callable[..., Iterator[tuple[dict, np.ndarray]]], *arguments: Any) -> dict:
-    """The row that read_clips or read_made gives for one item, which is the last of their arguments."""
-    return next(read(*arguments[:-1], arguments[-1:], with_frames=False))[0]
+def _training_row(corpus: dict, name: str, source: dict, item: Item) -> dict:
+    row, _ = next(read_clips(corpus, name, [(source, item)], with_frames=False))
+    return row
+
+
+def _sample_row(name: str, model: dict, sample: Targeted) -> dict:
+    row, _ = next(read_made(name, model, [sample], with_frames=False))
+    return row

@@ -12,7 +12,11 @@ from .records import Corpus, Settings
 
 
 class RealMotion:
-    """Searches excerpts of real videos by motion. Those of a fixed length are searched once, for threshold and baseline."""
+    """Searches excerpts of real videos by motion.
+
+    The threshold comes from excerpts of a fixed length, and the baseline from excerpts that are as long as the samples.
+    The fixed ones are searched once, and the baseline reuses their matches where it can.
+    """
 
     def __init__(self, corpus: Corpus, settings: Settings) -> None:
         assert corpus.comparison is not None
@@ -27,7 +31,8 @@ class RealMotion:
             self._fixed_matches = {metric.name: self._search(metric, self._fixed) for metric in metrics}
 
     def _search(self, metric: Metric, excerpts: pd.DataFrame) -> pd.DataFrame:
-        references, sources = self._corpus.references["motion"], self._corpus.sources
+        references = self._corpus.references["motion"]
+        sources = self._corpus.sources
         names = list(excerpts["clip_id"])
         flows = narrowed(references.features_of(names), excerpts)
         tables = [
@@ -37,7 +42,7 @@ class RealMotion:
         return stacked(tables)
 
     def matches_of(self, metric: Metric, excerpts: pd.DataFrame) -> pd.DataFrame:
-        """The matches of the baseline, whose excerpts are as long as the samples. A fixed one serves if it is long enough."""
+        """The matches of the baseline's excerpts. Those of a video's fixed excerpt are reused if that is long enough."""
         if metric.name not in self._fixed_matches:
             return self._search(metric, excerpts)
         known = self._fixed_matches[metric.name]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -70,7 +70,7 @@ class Settings:
         metrics, thresholds: kind of memorization -> its metric; and its threshold, or 'calibrated'.
         device: 'cpu' or 'cuda', for flow and for an exact scan.
         threads: videos that are worked on at once.
-        shards: jobs that read one set, and share the room for its frames in the cache.
+        shards: the number of jobs that read one set. They share the cache's space for its frames.
         flow_follows: whether a later job will ask for the flow of the videos that are read.
     """
 
@@ -92,6 +92,10 @@ class Settings:
     shards: int = 1
     flow_follows: bool = False
 
+    def with_top_k(self, top_k: int) -> Settings:
+        """The same settings for a search that keeps so many matches of each query."""
+        return replace(self, search=self.search._replace(top_k=top_k))
+
 
 class Video(NamedTuple):
     """A video before its features are extracted.
@@ -99,7 +103,7 @@ class Video(NamedTuple):
     Attributes:
         row: its row of the clip table. For a listed file, a function that reads the row.
         source: a listed file that is read whole, a recording, or the frames of a window, uint8 [T, H, W, 3].
-        is_sample: whether a listed file is looked up; see index_video.
+        is_sample: whether a listed file is a sample, and not a real video; see index_video.
     """
 
     row: dict[str, Any] | Callable[[], dict[str, Any]]
@@ -124,7 +128,7 @@ class GivenFrames:
 
 @dataclass(frozen=True)
 class Queries:
-    """Videos that are looked up: samples, controls, or real videos.
+    """Videos whose nearest neighbours are searched: samples, controls, or real videos.
 
     Attributes:
         features: by kind: 'content', 'motion' or 'regions'. A search covers the kinds that are there.
@@ -140,7 +144,7 @@ class Queries:
 
     @classmethod
     def of(cls, videos: Mapping[str, Features], settings: Settings, roles: Mapping[str, str] | None = None) -> Queries:
-        """Videos in memory, to be looked up by content."""
+        """Queries for a search by content, from videos whose features are in memory."""
         descriptors = as_set(videos, settings.describe.computed_by)
         return cls({"content": descriptors}, lambda names: {name: videos[name].recording for name in names}, roles or {})
 
@@ -152,7 +156,7 @@ class Queries:
 
 @dataclass(frozen=True)
 class Corpus:
-    """Videos among which others are looked up, one shard in memory at a time.
+    """The real videos among which the nearest neighbours are searched, one shard in memory at a time.
 
     Attributes:
         references: their features by kind: 'content', 'motion', 'pooled' or 'regions'.
@@ -184,7 +188,7 @@ class Matches:
     """The closest videos of a corpus for some queries.
 
     Attributes:
-        content, motion, regions: tables of search.matches.COLUMNS; None for a kind that was not searched.
+        content, motion, regions: tables of _search.matches.COLUMNS; None for a kind that was not searched.
         segments: where whole videos match by content, a row for each Segment; None for windows.
         verification: what the verifier says of the best pairs, a table of _verify.grades.TYPES; None before that step.
     """
@@ -199,7 +203,8 @@ class Matches:
 
     def table(self, name: str) -> pd.DataFrame:
         """One of its tables, which a step must have made."""
-        if (table := getattr(self, name)) is None:
+        table = getattr(self, name)
+        if table is None:
             raise LookupError(f"no step has made the table {name}")
         return table
 
@@ -211,7 +216,7 @@ class Negatives:
     Attributes:
         excerpts: the parts of whole videos that were looked up; see choose_excerpts. None for windows.
         content: their matches by content. None for windows, which the calibration searches by every metric itself.
-        verification: the verifier's table; None if likeness has to stand for duplication.
+        verification: the verifier's table; None if there is none, and a high score alone marks a duplicate.
     """
 
     excerpts: pd.DataFrame | None

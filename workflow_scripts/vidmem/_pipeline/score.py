@@ -25,10 +25,14 @@ def limits_of(thresholds: Mapping[str, Threshold], metrics: Iterable[str]) -> di
     Raises:
         VidmemError: the calibration had too few negatives for one of the metrics.
     """
-    limits = {OFS: math.nan if OFS not in thresholds or (value := thresholds[OFS].value) is None else value}
-    limits |= {metric: thresholds[metric].required(f"calibration of metric {metric}") for metric in metrics}
+    ofs_threshold = thresholds[OFS].value if OFS in thresholds else None
+    limits = {OFS: math.nan if ofs_threshold is None else ofs_threshold}
+    for metric in metrics:
+        limits[metric] = thresholds[metric].required(f"calibration of metric {metric}")
     limits |= {metric + UNFILTERED: limit for metric, limit in limits.items()}
-    return limits | ({GSSCD + OWN: limits[GSSCD]} if GSSCD in limits else {})
+    if GSSCD in limits:
+        limits[GSSCD + OWN] = limits[GSSCD]
+    return limits
 
 
 def best_scores(clips: pd.DataFrame, matches: Iterable[pd.DataFrame], limits: dict[str, float]) -> pd.DataFrame:
@@ -50,12 +54,14 @@ def with_target_scores(
     Args:
         features: those of the samples, and those of the corpus.
     """
-    if not (targets := set(clips["target"]) - {""}):
+    targets = set(clips["target"]) - {""}
+    if not targets:
         return scores
     of_samples, of_corpus = features
     given = given_pairs(content_matches)
-    samples = of_samples("content", None), after_inputs(of_samples("motion", None), given)
-    paired = own_scores(clips, samples, (of_corpus("content", targets), of_corpus("motion", targets)), comparison, limits)
+    samples = (of_samples("content", None), after_inputs(of_samples("motion", None), given))
+    sources = (of_corpus("content", targets), of_corpus("motion", targets))
+    paired = own_scores(clips, samples, sources, comparison, limits)
     by_content = paired["metric"].isin([GSSCD + OWN, SCENES + OWN])
     paired["query_frame"] = counted_from_start(paired["query_frame"], paired["clip_id"].mask(by_content), given)
     if (scores["metric"] == GSSCD + OWN).any():  # the search of whole videos has refined these pairs already

@@ -29,11 +29,18 @@ from .records import Corpus, Matches, Queries, Settings
 SEGMENT_TYPES = {one.name: str(one.type) for one in fields(Segment)}
 NO_MATCHES = pd.DataFrame(columns=COLUMNS)
 MIN_CANDIDATES = 5
-"""Training videos that are refined for a short sample."""
-DUPLICATE_SCORE = 0.95
-"""Score of keyframes from which a match of a real video is not refined. Look-alikes mostly score less."""
+"""The number of training videos whose matches with a sample are refined, however short the sample is."""
 SECONDS_PER_CANDIDATE = 2.0
-"""Seconds of a sample for which one more is refined, up to ten minutes."""
+"""A sample gets one more such candidate for every so many seconds of its length."""
+MAX_SECONDS_FOR_CANDIDATES = 600
+"""The length from which a sample gets no more candidates."""
+LIKELY_DUPLICATE_SCORE = 0.95
+"""GSSCD from which a real video's match is taken for its duplicate, and is not refined. Look-alikes mostly score less."""
+SCORE_TOLERANCE = 1e-4
+"""A refined score that is at most this far below the score of the keyframes counts as equal to it."""
+
+Pair = tuple[str, str]
+"""The ids of a sample and of a training video."""
 
 
 def search(
@@ -44,120 +51,198 @@ def search(
     Args:
         state_of: gives the saved progress of a scan by its number, so that a killed job goes on.
     """
-    matches, features = Matches(queries, corpus), queries.features
-    if "content" in features and settings.whole:
-        content, segments = _search_whole(queries, corpus, settings, state_of(0))
-        matches = replace(matches, content=content, segments=segments)
-    elif "content" in features:
-        metric = metric_of(settings.metrics["content"])
-        found = _scan(queries, corpus, settings, searched_metrics(metric.kind, metric.name), state_of(0))
-        matches = replace(matches, content=found)
-    if matches.content is not None:
-        matches = _beyond_given_frames(matches)
-    if "motion" in features and corpus.comparison:
+    matches = Matches(queries, corpus)
+    if "content" in queries.features:
+        if settings.whole:
+            content, segments = _search_whole(queries, corpus, settings, state_of(0))
+        else:
+            metric = metric_of(settings.metrics["content"])
+            content = _scan(queries, corpus, settings, searched_metrics(metric.kind, metric.name), state_of(0))
+            segments = None
+        matches = _beyond_given_frames(replace(matches, content=content, segments=segments))
+
+    if "motion" in queries.features and corpus.comparison:
+        # The matches by content say where the frames end that a model was given. Only the motion after them is searched.
         by_content = queries.given.content if matches.content is None else matches.content
         given = {} if by_content is None else given_pairs(by_content)
-        how = corpus.references, settings.search._asdict(), state_of, corpus.indexes.get("motion")
-        motion = search_motion_set(corpus.comparison, after_inputs(features["motion"], given), *how)
+        flows = after_inputs(queries.features["motion"], given)
+        index = corpus.indexes.get("motion")
+        motion = search_motion_set(corpus.comparison, flows, corpus.references, settings.search._asdict(), state_of, index)
         motion["query_frame"] = counted_from_start(motion["query_frame"], motion["query"], given)
         matches = replace(matches, motion=motion)
     return matches
 
 
 def _beyond_given_frames(matches: Matches) -> Matches:
-    """The matches with no score above what a sample reaches beyond the frames that it was given."""
-    tables = {name: table for name in ("content", "segments") if (table := getattr(matches, name)) is not None}
-    queries = matches.queries
-    capped = beyond_inputs([*tables.values()], queries.clips, queries.given.frame_lists, queries.given.corpora)
-    return replace(matches, **dict(zip(tables, capped)))
+    """Cap each score by content at what the sample reaches without the frames that the model was given."""
+    clips = matches.queries.clips
+    given = matches.queries.given
+    if matches.segments is None:
+        (content,) = beyond_inputs([matches.content], clips, given.frame_lists, given.corpora)
+        return replace(matches, content=content)
+    content, segments = beyond_inputs([matches.content, matches.segments], clips, given.frame_lists, given.corpora)
+    return replace(matches, content=content, segments=segments)
 
 
 def _scan(queries: Queries, corpus: Corpus, settings: Settings, metrics: Sequence, state: ScanState | None) -> pd.DataFrame:
     """Matches by keyframes alone."""
-    how = settings.search._asdict(), corpus.indexes.get("content"), state, settings.device if settings.search.gpu else "cpu"
-    return search_content(metrics, queries.features["content"], corpus.references["content"], *how)
+    return search_content(
+        metrics,
+        queries.features["content"],
+        corpus.references["content"],
+        search=settings.search._asdict(),
+        index=corpus.indexes.get("content"),
+        state=state,
+        device=settings.device if settings.search.gpu else "cpu",
+    )
 
 
 def _search_whole(
     queries: Queries, corpus: Corpus, settings: Settings, state: ScanState | None
 ) -> tuple[pd.DataFrame, pd.DataFrame]:
-    """Matches and segments. The video whose caption prompted a sample gives a further match, of the metric gsscd_own.
+    """The tables of matches and of segments for whole videos: compare keyframes, then refine the best candidates.
 
-    A real video is no match of its source. Only its best score outside its duplicates counts, so nothing else is refined.
+    A sample's *target* is the video whose caption prompted it. It is always refined, and gives a match of the metric gsscd_own.
+
+    The queries may be real videos of the corpus itself. They are not matched with their own source. Only their best score
+    outside their duplicates is used, so nothing else is refined.
     """
-    samples, top_k = _with_keyframes(queries, settings), settings.search.top_k
-    counts = {name: _count_candidates(sample.recording) for name, sample in samples.items()}
-    deeper = replace(settings, search=settings.search._replace(top_k=max([top_k, *counts.values()])))
-    keyframes = Queries({"content": as_set(samples, settings.describe.computed_by)})
-    coarse = refinable = _scan(keyframes, corpus, deeper, [metric_of(GSSCD)], state) if samples else NO_MATCHES
-    if queries.roles:
+    top_k = settings.search.top_k
+    are_real = bool(queries.roles)
+    samples = _with_keyframes(queries, settings)
+    n_candidates = {name: _count_candidates(sample.recording) for name, sample in samples.items()}
+
+    coarse = NO_MATCHES
+    if samples:
+        keyframes = Queries({"content": as_set(samples, settings.describe.computed_by)})
+        depth = max(top_k, *n_candidates.values())
+        coarse = _scan(keyframes, corpus, settings.with_top_k(depth), [metric_of(GSSCD)], state)
+    refinable = coarse
+    if are_real:
         coarse = corpus.sources.without_takes(coarse[coarse["query"] != coarse["reference"]])
-        refinable = coarse[coarse["score"] < DUPLICATE_SCORE]
+        refinable = coarse[coarse["score"] < LIKELY_DUPLICATE_SCORE]
     ranked = refinable.groupby("query")["reference"].agg(list)
-    candidates = {name: ranked.get(name, [])[: counts[name]] for name in samples}
-    targets = {name: one for name, one in zip(queries.clips["clip_id"], queries.clips.get("target", ())) if name in samples}
-    sources = videos_of(corpus, {*(name for names in candidates.values() for name in names), *targets.values()}, settings)
+    candidates = {name: ranked.get(name, [])[: n_candidates[name]] for name in samples}
+
+    prompted = zip(queries.clips["clip_id"], queries.clips.get("target", ()))
+    targets = {name: target for name, target in prompted if name in samples}
+    sources = videos_of(corpus, set(chain(targets.values(), *candidates.values())), settings)
     targets = {name: target for name, target in targets.items() if target in sources}
-    refined = _refined(samples, sources, candidates, targets, settings, only_leading=bool(queries.roles))
-    # Further rows are there only because another sample of the shard is longer.
-    seeds = {
-        (row.query, row.reference): Seed(row.score, row.query_frame, row.reference_frame)
-        for row, is_top in zip(coarse.itertuples(), coarse.groupby("query").cumcount() < top_k)
-        if is_top or row.reference in candidates[row.query]
-    }
+
+    refined = _refined(samples, sources, candidates, targets, settings, only_leading=are_real)
+    seeds = _seeds_of_scan(coarse, candidates, top_k)
     for name, target in targets.items():
-        score, row, column = gsscd(samples[name].descriptors, sources[target].descriptors)
-        seeds[name, target] = Seed(score, int(samples[name].keyframes[row]), int(sources[target].keyframes[column]))
-    found: list[Segment] = []
-    for pair, seed in seeds.items():
-        found += (own := refined.get(pair, []))
-        found += [] if any(one.score >= seed.score - 1e-4 for one in own) else [coarse_segment(*pair, seed)]
-    segments = pd.DataFrame(map(asdict, found), columns=[*SEGMENT_TYPES]).astype(SEGMENT_TYPES)
-    segments = segments.sort_values(["query", "score", "reference", "query_first"], ascending=[True, False, True, True])
+        seeds[name, target] = _closest_keyframes(samples[name], sources[target])
+    segments = _segment_table(seeds, refined)
+    return _match_table(segments, targets, corpus, settings), segments
+
+
+def _seeds_of_scan(coarse: pd.DataFrame, candidates: Mapping[str, Sequence[str]], top_k: int) -> dict[Pair, Seed]:
+    """The closest keyframes of each sample with its `top_k` best matches, and with its candidates.
+
+    The scan has further rows only because another sample of the shard is longer. They must not change this sample's result.
+    """
+    seeds = {}
+    for row, rank in zip(coarse.itertuples(), coarse.groupby("query").cumcount()):
+        if rank < top_k or row.reference in candidates[row.query]:
+            seeds[row.query, row.reference] = Seed(row.score, row.query_frame, row.reference_frame)
+    return seeds
+
+
+def _closest_keyframes(sample: Features, source: Features) -> Seed:
+    score, row, column = gsscd(sample.descriptors, source.descriptors)
+    return Seed(score, int(sample.keyframes[row]), int(source.keyframes[column]))
+
+
+def _segment_table(seeds: Mapping[Pair, Seed], refined: Mapping[Pair, list[Segment]]) -> pd.DataFrame:
+    """The segments of each sample, the best first. Two keyframes are a segment, too, if no refined one scores as high."""
+    segments: list[Segment] = []
+    for (sample, source), seed in seeds.items():
+        of_pair = refined.get((sample, source), [])
+        segments += of_pair
+        if not any(segment.score >= seed.score - SCORE_TOLERANCE for segment in of_pair):
+            segments.append(coarse_segment(sample, source, seed))
+    table = pd.DataFrame(map(asdict, segments), columns=list(SEGMENT_TYPES)).astype(SEGMENT_TYPES)
+    table = table.sort_values(["query", "score", "reference", "query_first"], ascending=[True, False, True, True])
+    return table.reset_index(drop=True)
+
+
+def _match_table(segments: pd.DataFrame, targets: Mapping[str, str], corpus: Corpus, settings: Settings) -> pd.DataFrame:
+    """The best training videos of each sample, and its target. Each pair has the score of its best segment."""
     best = segments.drop_duplicates(["query", "reference"])
     best = best.assign(rank=best.groupby("query").cumcount() + 1, metric=GSSCD)
     of_targets = best[best["reference"] == best["query"].map(targets)].assign(rank=1, metric=GSSCD + OWN)
-    about = dict.fromkeys(("natural", "view", "query_box", "reference_box"), "") | {"preset": settings.describe.computed_by}
-    about["search"] = f"keyframes, refined; {index.words if (index := corpus.indexes.get('content')) else 'exact'}"
-    matches = pd.concat([best[best["rank"] <= top_k], of_targets], ignore_index=True).assign(**about)[COLUMNS]
-    return matches, segments.reset_index(drop=True)
+    matches = pd.concat([best[best["rank"] <= settings.search.top_k], of_targets], ignore_index=True)
+    index = corpus.indexes.get("content")
+    method = index.words if index else "exact"
+    matches = matches.assign(preset=settings.describe.computed_by, search=f"keyframes, refined; {method}")
+    return matches.assign(natural="", view="", query_box="", reference_box="")[COLUMNS]
 
 
 def _refined(
-    samples: Mapping[str, Features], sources: Mapping[str, Features], candidates: Mapping[str, Sequence[str]],
-    targets: Mapping[str, str], settings: Settings, only_leading: bool,
-) -> dict[tuple[str, str], list[Segment]]:  # fmt: skip
-    """Segments of each sample and each of its candidates, one training video after another."""
-    places, found = list[Place](), defaultdict[tuple[str, str], list[Segment]](list)
+    samples: Mapping[str, Features],
+    sources: Mapping[str, Features],
+    candidates: Mapping[str, Sequence[str]],
+    targets: Mapping[str, str],
+    settings: Settings,
+    only_leading: bool,
+) -> dict[Pair, list[Segment]]:
+    """The segments that each sample shares with each of its candidates, and with its target.
+
+    Args:
+        only_leading: whether to refine only the places that are the best for some frame of a sample; see Place.
+    """
+    places: list[Place] = []
     for name, sample in samples.items():
-        among = {one: sources[one] for one in [*candidates[name], targets.get(name)] if one}
-        places += places_of(name, sample, among, targets.get(name, "")) if among else []
+        target = targets.get(name, "")
+        among = {source: sources[source] for source in (*candidates[name], target) if source}
+        if among:
+            places += places_of(name, sample, among, target)
 
-    def visit(due: Iterable[Place]) -> None:
-        at = defaultdict[str, list[Place]](list)
-        for place in due:
-            at[place.reference].append(place)
-        each = in_order(lambda name: refine(at[name], samples, sources[name], settings.describe), sorted(at), settings.threads)
-        for segment in chain.from_iterable(progress(each, "refine", len(at), "video") if at else ()):
-            found[segment.query, segment.reference].append(segment)
+    if only_leading:
+        segments = _refine_places([place for place in places if place.leading], samples, sources, settings)
+        # If the best match of a real video turns out to be its duplicate, its score has to come from a further match.
+        duplicated = {segment.query for segment in segments if segment.score >= LIKELY_DUPLICATE_SCORE}
+        further = [place._replace(leading=True) for place in places if not place.leading and place.query in duplicated]
+        segments += _refine_places(further, samples, sources, settings)
+    else:
+        segments = _refine_places(places, samples, sources, settings)
 
-    visit(place for place in places if place.leading or not only_leading)
-    if only_leading:  # a real video whose best match turns out to be its duplicate counts by a further one
-        twins = {query for (query, _), own in found.items() if any(one.score >= DUPLICATE_SCORE for one in own)}
-        visit(place._replace(leading=True) for place in places if not place.leading and place.query in twins)
+    by_pair = defaultdict(list)
+    for segment in segments:
+        by_pair[segment.query, segment.reference].append(segment)
     return {
-        (query, name): joined_segments(segments, samples[query].recording.fps, sources[name].recording.fps)
-        for (query, name), segments in found.items()
+        (sample, source): joined_segments(of_pair, samples[sample].recording.fps, sources[source].recording.fps)
+        for (sample, source), of_pair in by_pair.items()
     }
 
 
+def _refine_places(
+    places: Sequence[Place], samples: Mapping[str, Features], sources: Mapping[str, Features], settings: Settings
+) -> list[Segment]:
+    """The segments at some places. All places in one training video are refined together."""
+    if not places:
+        return []
+    by_source = defaultdict(list)
+    for place in places:
+        by_source[place.reference].append(place)
+
+    def refine_source(name: str) -> Iterable[Segment]:
+        return refine(by_source[name], samples, sources[name], settings.describe)
+
+    refined = in_order(refine_source, sorted(by_source), settings.threads)
+    return list(chain.from_iterable(progress(refined, "refine", len(by_source), "video")))
+
+
 def _count_candidates(sample: Recording) -> int:
-    return MIN_CANDIDATES + int(min(sample.frames / (sample.fps or 1), 600) / SECONDS_PER_CANDIDATE)
+    seconds = sample.frames / (sample.fps or 1)
+    return MIN_CANDIDATES + int(min(seconds, MAX_SECONDS_FOR_CANDIDATES) / SECONDS_PER_CANDIDATE)
 
 
 def videos_of(corpus: Corpus, names: set[str], settings: Settings) -> dict[str, Features]:
-    """The stored features of those of some clip ids that a corpus has, shard by shard. Their descriptors stay mapped."""
-    references, videos = corpus.references["content"], dict[str, Features]()
+    """The stored features of some videos of a corpus, with memory-mapped descriptors. Unknown ids are skipped."""
+    references = corpus.references["content"]
+    videos = dict[str, Features]()
     for number in sorted({references.number_of(name) for name in names}):
         shard = references.shard(number)
         for name, recording in corpus.footage(names & shard.spans.keys()).items():
@@ -167,7 +252,8 @@ def videos_of(corpus: Corpus, names: set[str], settings: Settings) -> dict[str, 
 
 def _with_keyframes(queries: Queries, settings: Settings) -> dict[str, Features]:
     """The usable queries. Keyframes are chosen here for those that were embedded frame by frame, such as controls."""
-    descriptors, found = queries.features["content"], {}
+    descriptors = queries.features["content"]
+    found = {}
     for name, recording in queries.footage(list(usable(queries.clips)["clip_id"])).items():
         if "box" in descriptors.rows:
             found[name] = stored_video(descriptors, name, recording)

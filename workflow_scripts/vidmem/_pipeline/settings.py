@@ -27,7 +27,8 @@ def settings_of(
     audit: Audit, name: str, weights: Path | str = "", flow_weights: Sequence[str] = (), threads: int = 1, device: str = "cpu"
 ) -> Settings:
     """The settings of an audit for one of its sets, such as 'corpus-films'; see Describer for the other arguments."""
-    config, corpus = audit.config, audit.config["corpora"][audit.corpus_of(name)]
+    config = audit.config
+    corpus = audit.config["corpora"][audit.corpus_of(name)]
     fits = [source["fit"] for source in corpus["sources"]]
     return Settings(
         whole=audit.corpus_of(name) in audit.whole,
@@ -49,16 +50,24 @@ def settings_of(
     )
 
 
+def _set_of_job(job: Any) -> str:
+    """The name of the set of videos that a job works on, such as 'corpus-films'."""
+    if job.wildcards.get("set"):
+        return job.wildcards.get("set")
+    if job.wildcards.get("model"):
+        return f"generated-{job.wildcards.get('model')}"
+    corpus = job.wildcards.get("corpus") or job.params.corpus
+    return f"corpus-{corpus}"
+
+
 def start_job(job: Any) -> Settings:
     """Start the log of a job, given the object `snakemake` of its script, and return the settings for its set."""
     start_logging(job.log[0], job.scriptdir, job.params)
-    # Only flow gains by more. Else the threads of OpenCV would spin while the network needs the cores.
+    # Only optical flow gains from OpenCV's threads. In other jobs they would spin while the network needs the cores.
     cv2.setNumThreads(job.threads if job.output.get("flows") else 1)
-    role = "generated" if job.wildcards.get("model") else "corpus"
-    name = (
-        job.wildcards.get("set") or f"{role}-{job.wildcards.get('model') or job.wildcards.get('corpus') or job.params.corpus}"
-    )
-    weights, device = job.input.get("weights") or "", device_of_job(job.config["device"], job.resources.get("gpu", 0))
+    name = _set_of_job(job)
+    weights = job.input.get("weights") or ""
+    device = device_of_job(job.config["device"], job.resources.get("gpu", 0))
     settings = settings_of(Audit(job.config), name, weights, job.input.get("flow_weights", ()), job.threads, device)
     search = section_of(Search, job.params.get("search", {}))  # a rule may keep it off the GPU
     return replace(settings, search=search, flow_follows=settings.whole and FLOW_FOLLOWS in os.environ)

@@ -19,14 +19,14 @@ from .._verify.candidates import keyframes_of, look_up
 from ..errors import VidmemError
 from .records import Corpus, Settings
 
-NEIGHBOUR_SCORE = 0.4
+MIN_NEIGHBOUR_SCORE = 0.4
 """GSSCD of keyframes from which two training items are neighbours. Refinement lifts many such pairs over 0.5."""
-MAX_NEIGHBOURS = 64
-"""Neighbours that are kept for an item. Chains of them join a larger scene."""
-MAX_KEYFRAMES = 16
+MAX_KEPT_NEIGHBOURS = 64
+"""Neighbours that are kept for an item. A scene with more files is still found, because chains of neighbours join it."""
+MAX_SEARCHED_KEYFRAMES = 16
 """Keyframes of an item that are looked up, spread over its length. All keyframes of the others are searched."""
-ITEMS_AT_ONCE = 1000
-"""Items that one scan looks up."""
+ITEMS_PER_NEIGHBOUR_SCAN = 1000
+"""Items whose neighbours one scan of the corpus finds. Their descriptors are in memory together."""
 
 
 def find_sources(corpus: Corpus, setting: str, datasets: Sequence[Mapping[str, Any]], settings: Settings) -> Sources:
@@ -40,7 +40,10 @@ def find_sources(corpus: Corpus, setting: str, datasets: Sequence[Mapping[str, A
     files = files_of(usable(corpus.clips("clip_id", "source", "split", "status", "provenance")))
     table = _table(files, named_sources(files, setting, datasets))
     training = [file.clip_id for file in files if not file.is_held_out]
-    searched = training if setting == SCENES else choose_negatives(training, settings.calibration.negatives, settings.seed)
+    if setting == SCENES:
+        searched = training
+    else:
+        searched = choose_negatives(training, settings.calibration.negatives, settings.seed)
     neighbours: dict[str, str] = {}
     for names, references in Sources(table).searches(searched, corpus.references["content"]):
         neighbours |= _neighbours(names, references)
@@ -61,34 +64,43 @@ def files_of(clips: pd.DataFrame) -> list[File]:
 
 
 def _table(files: Sequence[File], named: Mapping[str, Source]) -> pd.DataFrame:
-    """A table of TYPES without neighbours. A file that is its own source lends it its name, or its id if that is taken."""
+    """The table of sources, still without neighbours.
+
+    A file of no known source is a source by itself. That source has the name of the file, or its id if the file is held out
+    or if another training file has the same name.
+    """
     uses = Counter({video_of(file.clip_id): file.name for file in files if not file.is_held_out}.values())
     rows = []
     for file in files:
         is_unique = uses[file.name] == 1 and not file.is_held_out
-        source = named.get(file.clip_id) or Source(file.name if is_unique else video_of(file.clip_id), "")
+        name = file.name if is_unique else video_of(file.clip_id)
+        source = named.get(file.clip_id) or Source(name, "")
         rows.append((file.clip_id, not file.is_held_out, source.name, source.found_by, ""))
     return pd.DataFrame(rows, columns=[*TYPES]).astype(TYPES)
 
 
 def _neighbours(names: Sequence[str], references: ReferenceShards) -> dict[str, str]:
     found: dict[str, str] = {}
-    for first in range(0, len(names), ITEMS_AT_ONCE):
-        stored = references.features_of(names[first : first + ITEMS_AT_ONCE])
+    for first in range(0, len(names), ITEMS_PER_NEIGHBOUR_SCAN):
+        stored = references.features_of(names[first : first + ITEMS_PER_NEIGHBOUR_SCAN])
         queries = {}
         for name in sorted(stored.spans):
             numbers, vectors = keyframes_of(stored, name)
-            chosen = np.linspace(0, len(numbers) - 1, min(len(numbers), MAX_KEYFRAMES)).round().astype(int)
+            chosen = np.linspace(0, len(numbers) - 1, min(len(numbers), MAX_SEARCHED_KEYFRAMES)).round().astype(int)
             queries[name] = numbers[chosen], vectors[chosen]
-        pairs = look_up(queries, references, MAX_NEIGHBOURS)
-        pairs = pairs[(pairs["score"] >= NEIGHBOUR_SCORE) & (pairs["query"] != pairs["reference"])]
+        pairs = look_up(queries, references, MAX_KEPT_NEIGHBOURS)
+        pairs = pairs[(pairs["score"] >= MIN_NEIGHBOUR_SCORE) & (pairs["query"] != pairs["reference"])]
         found |= pairs.groupby("query")["reference"].agg(" ".join).to_dict()
     return found
 
 
 def _by_scenes(by_files: Sources) -> dict[str, Source]:
-    """Each scene as a source that is named after its first file. Held-out items are of none: they test the assumption."""
-    scenes, sizes = by_files.scenes, by_files.scene_sizes
+    """Training item -> its scene as a source, which is named after the scene's first file.
+
+    Held-out items get no source. So they are compared with every scene, and test the assumption that a scene is one source.
+    """
+    scenes = by_files.scenes
+    sizes = by_files.scene_sizes
     if not by_files.can_be_scenes:
         got = f"one scene in {sizes.max()} of {len(sizes)} files, such as {by_files.of(sizes.idxmax())!r}"
         hint = (

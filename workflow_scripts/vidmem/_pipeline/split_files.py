@@ -27,7 +27,10 @@ from .duplicate_files import corpus_name, listed_items, load_duplicates, trainin
 from .records import Corpus
 
 SPLIT_FILES = "split-files.csv"
-BOTH = "both"
+BOTH_SIDES = "both"
+"""The `side` in that table of a file that the training side and the held-out side both get."""
+READING_KEYS = ("caption_extension", "caption_lines", "frame_rate", "levels", "sequences", "transparency")
+"""Keys of a dataset that say how its files are read. The audit of a split must be given the same."""
 
 
 def split_folder(config: Mapping[str, Any]) -> SplitFolder:
@@ -49,23 +52,25 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
     tables = load_duplicates(root)
     folder = split_folder(config)
     listed = listed_items(config)
+    item_of = {name: item for name, (_, item) in listed.items()}
     asked = config["split"]
     (source,) = training_datasets(config)
     examples = examples_of(listed.values())[source["name"]]
     items = tables.items[tables.items["set"] == TRAINING]
     keys = _record_keys(items, corpus)
-    earlier = sides_of_whole_files([listed[name][1] for name in keys], folder.sides)
+    training = [item_of[name] for name in items["id"]]
+    earlier = sides_of_whole_files(training, folder.sides)
     earlier |= _earlier_sides(items, keys, folder.sides)
     setting = setting_of(config)
-    files = [File(name, item.name, item.source, item.scene) for name in items["id"] for item in [listed[name][1]]]
+    files = [File(item.clip_id, item.name, item.source, item.scene) for item in training]
     sources = {name: found.name for name, found in named_sources(files, setting, [source]).items()}
     set_aside = {name: part.set_aside for name, part in examples.parts.items() if part.set_aside}
     scenes = asked["scenes"] or setting == SCENES
     table = split_table(tables, earlier, asked["held_out"], config["seed"], scenes, sources, set_aside)
 
-    placed = {side: [listed[name][1] for name in table.loc[table["side"] == side, "id"]] for side in SIDES}
-    for side, own in placed.items():
-        folder.sides |= {key: side for item in own for key in keys[item.clip_id]}
+    placed = {side: [item_of[name] for name in table.loc[table["side"] == side, "id"]] for side in SIDES}
+    for side, of_side in placed.items():
+        folder.sides |= {key: side for item in of_side for key in keys[item.clip_id]}
     sides = Sides(examples, placed, dict(zip(table["id"], table["reason"])))
     sides.fill(folder, asked["copy"])
     episodes = save_episode_lists(folder.out, Path(source["path"]), placed)
@@ -74,14 +79,18 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
     paths = {side: folder.out / side / (examples.files.subject if has_segments else "") for side in SIDES}
     trained = {item.episode for item in placed[TRAINING] if item.episode}
     holds_out = any(item.episode not in trained for item in placed[HELD_OUT])
-    command = audit_command(config, episodes.paths if episodes else paths, items["seconds"].notna().any(), holds_out)
+    has_videos = items["seconds"].notna().any()
+    command = audit_command(config, episodes.paths if episodes else paths, has_videos, holds_out)
     answer = split_answer(table, command) | _changes(examples, sides, folder)
-    answer["summary"][-1:-1] = change_lines(answer)
+    *lines, last_line = answer["summary"]
+    lines += change_lines(answer)
     if episodes:
         answer["episodes"] = episodes.answer
-        answer["summary"][-1:-1] = episodes.lines
+        lines += episodes.lines
     duplicates = json.loads((root / "duplicates.json").read_text(encoding="utf-8"))
-    answer = answer | {"summary": [*duplicates["summary"], *answer["summary"]], "duplicates": duplicates}
+    answer["summary"] = [*duplicates["summary"], *lines, last_line]
+    answer["duplicates"] = duplicates
+
     every_file = _file_table(examples, sides)
     for place in (root, folder.out):
         save_csv(place / "split.csv", table.drop(columns="id"))
@@ -92,23 +101,33 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
 
 
 def _record_keys(items: pd.DataFrame, corpus: Corpus) -> dict[str, list[str]]:
-    """Id -> the keys under which a split records its side, the surest first.
+    """Id -> the keys under which a split records the item's side: content and name, content alone, and name alone.
 
-    An item keeps its side under another name. Its name alone counts only if its content is new.
+    They are tried in this order. So a renamed item keeps its side, and its name decides only if its content is new.
     """
     keys = {name: [f"name {file}"] for name, file in zip(items["id"], items["file"])}
     for name, video in corpus.footage(keys.keys()).items():
-        content = f"content {video.fingerprint} {video.part}"
-        keys[name][:0] = [f"{content} {keys[name][0]}", content]  # two examples may have equal parts
+        (by_name,) = keys[name]
+        by_content = f"content {video.fingerprint} {video.part}"
+        keys[name] = [f"{by_content} {by_name}", by_content, by_name]  # two examples may have files of equal content
     return keys
 
 
 def _earlier_sides(items: pd.DataFrame, keys: Mapping[str, list[str]], recorded: Mapping[str, str]) -> dict[str, str]:
-    """Id -> side, for the items that an earlier split has placed. A further file with such a content is a new duplicate."""
+    """Id -> side, for the items that an earlier split has placed.
+
+    Each recorded key gives its side to one item. Any further file with the same content is a new duplicate.
+    """
     kept = dict(zip(items["id"], items["keep"]))
     earlier = {}
     claimed: set[str] = set()
-    for name in sorted(keys, key=lambda name: (keys[name][0] not in recorded, keys[name][-1] not in recorded, not kept[name])):
+
+    def strength_of_claim(name: str) -> tuple[bool, bool, bool]:
+        is_unchanged = keys[name][0] in recorded
+        has_known_name = keys[name][-1] in recorded
+        return is_unchanged, has_known_name, bool(kept[name])
+
+    for name in sorted(keys, key=strength_of_claim, reverse=True):
         key = next((key for key in keys[name] if key in recorded), "")
         if key in claimed and kept[name]:  # 22ea0ed recorded one side for equal files, such as blank controls
             key = keys[name][-1]
@@ -120,9 +139,14 @@ def _earlier_sides(items: pd.DataFrame, keys: Mapping[str, list[str]], recorded:
 
 def sides_of_whole_files(items: list[Item], recorded: Mapping[str, str]) -> dict[str, str]:
     """Id -> side, for the segments and episodes of the files that an earlier split has placed whole."""
-    parts = (item for item in items if SEGMENTS in item.read_as or item.end_s is not None)
-    files = {item.clip_id: item.name.rpartition(" (")[0] for item in parts}
-    return {clip_id: side for clip_id, file in files.items() if (side := recorded.get(f"name {file}"))}
+    sides = {}
+    for item in items:
+        if SEGMENTS in item.read_as or item.end_s is not None:
+            file = item.name.rpartition(" (")[0]
+            side = recorded.get(f"name {file}")
+            if side:
+                sides[item.clip_id] = side
+    return sides
 
 
 def _changes(examples: Examples, sides: Sides, folder: SplitFolder) -> dict[str, Any]:
@@ -135,20 +159,20 @@ def _changes(examples: Examples, sides: Sides, folder: SplitFolder) -> dict[str,
         "links_replaced": folder.unlinked,
         "edited": folder.edited,
     }
-    left_out = sum(not own.sides for name, own in sides.destinations.items() if name not in examples.files.footage)
-    return {"n_other_files_left_out": left_out} | {key: [*map(readable, own)] for key, own in lines.items()}
+    left_out = sum(not place.sides for name, place in sides.destinations.items() if name not in examples.files.footage)
+    return {"n_other_files_left_out": left_out} | {key: [*map(readable, texts)] for key, texts in lines.items()}
 
 
 def _file_table(examples: Examples, sides: Sides) -> pd.DataFrame:
     rows = []
     for name, destination in sorted(sides.destinations.items()):
-        side = BOTH if len(destination.sides) > 1 else min(destination.sides, default=LEFT_OUT)
+        side = BOTH_SIDES if len(destination.sides) > 1 else min(destination.sides, default=LEFT_OUT)
         rows.append((readable(name), side, examples.example_of(name), destination.reason))
     return pd.DataFrame(rows, columns=["file", "side", "example", "reason"])
 
 
 def _holds_in(folder: Path, setting: str) -> bool:
-    """Whether a setting of sources still finds any in a side of the split, which may lack the table with their column."""
+    """Whether a value of --sources also works for one side of the split. The side may lack the table that it refers to."""
     dataset = {"name": TRAINING, "path": str(folder)}
     names = [relative(entry.path, folder) for entry in walk_folder(folder)]
     try:
@@ -160,22 +184,31 @@ def _holds_in(folder: Path, setting: str) -> bool:
 def audit_command(config: Mapping[str, Any], paths: Mapping[str, Path], has_videos: bool, holds_out: bool) -> str:
     """The audit that reads a split as it was read here, and so finds its features in the cache."""
     (source,) = training_datasets(config)
-    paths = {side: path.relative_to(Path.cwd()) if path.is_relative_to(Path.cwd()) else path for side, path in paths.items()}
-    held_out = ["--held-out", str(paths[HELD_OUT])] * holds_out
-    words = ["vidmem", "audit", "--training", str(paths[TRAINING]), *held_out, "--generated", "SAMPLES"]
-    for key in sorted(
-        source.keys() & {"sequences", "frame_rate", "transparency", "levels", "caption_lines", "caption_extension"}
-    ):
-        words += [
-            f"--{key.replace('_', '-')}",
-            ",".join(map(str, value)) if isinstance(value := source[key], list) else str(value),
-        ]
+    training = _from_working_folder(paths[TRAINING])
+    words = ["vidmem", "audit", "--training", str(training)]
+    if holds_out:
+        words += ["--held-out", str(_from_working_folder(paths[HELD_OUT]))]
+    words += ["--generated", "SAMPLES"]
+    for key in READING_KEYS:
+        if key in source:
+            values = source[key] if isinstance(source[key], list) else [source[key]]
+            words += [f"--{key.replace('_', '-')}", ",".join(map(str, values))]
     for pattern in source.get("include", ()):
         words += ["--include", pattern]
-    if (setting := setting_of(config)) not in (AUTO, SCENES) and (
-        paths[TRAINING].is_file() or _holds_in(paths[TRAINING], setting)
-    ):
+    setting = setting_of(config)
+    if setting not in (AUTO, SCENES) and (training.is_file() or _holds_in(training, setting)):
         words += ["--sources", setting]
+
+    overrides = []
+    if not has_videos:
+        overrides.append("coverage=whole")
     preset = config["descriptors"]["preset"]
-    settings = [*["coverage=whole"] * (not has_videos), *[f"descriptors={{preset: {preset}}}"] * (preset[:8] != "sscd-288")]
-    return as_typed([*words, *["--config"] * bool(settings), *settings])
+    if not preset.startswith("sscd-288"):
+        overrides.append(f"descriptors={{preset: {preset}}}")
+    if overrides:
+        words += ["--config", *overrides]
+    return as_typed(words)
+
+
+def _from_working_folder(path: Path) -> Path:
+    return path.relative_to(Path.cwd()) if path.is_relative_to(Path.cwd()) else path

@@ -1,49 +1,57 @@
 """An audit in five steps: extract, search, verify, calibrate, decide.
 
-The first four are functions on the records of records.py, each in the module of its name. `decide` reads what they have saved,
-and makes the one table of findings from which every answer is read. `audit` runs them in one process, for `scan`.
-The rules run the same functions shard by shard. `compare`, `find` and `watch` run those that they need.
+Each step is a function in the module of its name. The first four take and return the records of records.py. `decide` reads
+what they have saved, and makes the table of findings. _decide/rules.py then turns that table into the answer on a model.
+
+`audit` runs the steps in one process, for `scan`. The workflow's rules run the same functions shard by shard.
+`compare`, `find` and `watch` run those that they need.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 
-from .._calibrate.negatives import seconds_of
 from .._calibrate.thresholds import choose_in_force
-from .calibrate import calibrate, excerpts_of, search_held_out, search_negatives
+from .calibrate import calibrate, search_real_videos
 from .decide import decide
 from .extract import extract
 from .folder import RunFolder
-from .records import Matches, Negatives, Settings, Video
-from .score import best_scores, limits_of
+from .records import Matches, Settings, Video
 from .search import search
 from .verify import verify
 
 
-def match(training: Iterable[Video], samples: Iterable[Video], settings: Settings, run: RunFolder) -> Matches:
-    """Find where samples resemble training videos, and which of these pairs are copies. `run` holds the features."""
+def audit(training: Iterable[Video], samples: Iterable[Video], settings: Settings, run: RunFolder) -> None:
+    """Decide for every sample whether it is memorized. `run` holds the features, and saves the results."""
+    # 1. Extract the descriptors and the optical flow of every video.
     corpus = run.as_corpus(extract(training, settings))
     queries = run.as_queries("generated", extract(samples, settings))
-    return verify(search(queries, corpus, settings), settings)
 
+    # 2. Search the training videos that are closest to each sample, by content and by motion.
+    matches = search(queries, corpus, settings)
 
-def audit(training: Iterable[Video], samples: Iterable[Video], settings: Settings, run: RunFolder) -> None:
-    """Match samples, measure what real videos score, and decide on every sample. `run` saves the results."""
-    matches = match(training, samples, settings, run)
-    corpus = run.with_sources(matches.corpus)
+    # 3. Verify by their pixels which of these pairs are copies.
+    matches = verify(matches, settings)
 
-    real_clips = corpus.clips("clip_id", "prompt_id", "split", "status", "provenance")
-    excerpts = excerpts_of(real_clips, [seconds_of(matches.queries.clips)], settings)
-    negatives = search_negatives(corpus, excerpts, settings)
-    held_out = search_held_out(negatives, excerpts, settings)
+    # 4. Calibrate the thresholds on real videos, which should not match, and on edited copies, which should.
+    corpus = run.with_sources(corpus)
+    negatives, held_out = search_real_videos(corpus, queries, settings)
     controls = run.as_queries("controls", extract(run.controls(), settings))
-    baseline = calibrate(corpus, Negatives(excerpts, negatives.content, negatives.verification), controls, settings)
-    run.save_baseline(excerpts, negatives, held_out, baseline)
-
+    baseline = calibrate(corpus, negatives, controls, settings)
     thresholds = choose_in_force(settings.thresholds, baseline.thresholds, settings.calibration.otherwise)
+
+    run.save_baseline(negatives, held_out, baseline)
     run.save_matches(matches, thresholds)
-    limits = limits_of(thresholds, settings.metrics.values())
-    for role, clips, found in (("generated", matches.queries.clips, matches), ("corpus", real_clips, held_out)):
-        run.save_scores(role, best_scores(clips, [found.table("content"), found.table("motion")], limits))
-    run.save_findings(decide(run.results()))
+    run.save_scores(matches, held_out, thresholds)
+
+    # 5. Decide which samples are memorized, from all that was saved.
+    findings = decide(run.results())
+    run.save_findings(findings)
+
+
+def match(training: Iterable[Video], samples: Iterable[Video], settings: Settings, run: RunFolder) -> Matches:
+    """The first three steps alone. They serve `compare`, which has no real videos to calibrate on."""
+    corpus = run.as_corpus(extract(training, settings))
+    queries = run.as_queries("generated", extract(samples, settings))
+    matches = search(queries, corpus, settings)
+    return verify(matches, settings)
