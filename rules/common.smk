@@ -22,12 +22,13 @@ if str(SCRIPTS) not in sys.path:
 if str(SCRIPTS) not in os.environ.get("PYTHONPATH", "").split(os.pathsep):
     os.environ.update(PYTHONPATH=os.pathsep.join(filter(None, [str(SCRIPTS), os.environ.get("PYTHONPATH")])))
 
-from vidmem._config.audit import LISTED_SHARDS, MODEL_RULES, PLAYED, RECIPES, Audit, generation_keys, inversion_keys, probe_keys
+from vidmem._config.audit import LISTED_SHARDS, MODEL_RULES, PLAYED, Audit, generation_keys, inversion_keys, probe_keys
 from vidmem._config.typed_settings import type_settings
 from vidmem._base.machine.allocation import keep_freed_memory
 from vidmem._base.code_digest import PLANNED, digest_files, digest_script
 from vidmem._config.paths import Origin, keep_typed, resolve_paths
 from vidmem._base.machine.devices import visible_gpus
+from vidmem._workflow.plugin_recipes import recipes_with_plugins
 from vidmem._workflow.slurm import own_command
 from vidmem._config.strict_yaml import read_strictly
 from vidmem._config.schema import why_not_whole, complete_config, conversion_of, load_schema, preset_notices
@@ -81,7 +82,10 @@ if workflow.is_main_process:  # the process of a job reads a configuration that 
     from vidmem._models.families.records import family_pipelines
     from vidmem._workflow.registries import registered_names
 
-    names, families = registered_names(), family_pipelines()
+    try:
+        names, families = registered_names(), family_pipelines()
+    except VidmemError as error:
+        raise WorkflowError(f"A plugin is broken.\n{error}") from None
     user_files = sorted(Path(HOME, "profiles").glob("*/*.yaml"))
 try:
     for file in user_files:
@@ -120,6 +124,7 @@ try:
     find_conversions(completed, [origin.content for origin in given], conversion_of)
     config.clear()
     config.update(completed)
+    RECIPES = recipes_with_plugins(config)
 except VidmemError as error:
     raise WorkflowError(f"The configuration does not hold.\n{error}") from None
 

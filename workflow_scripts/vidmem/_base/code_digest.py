@@ -17,6 +17,8 @@ from collections.abc import Iterable
 from functools import cache
 from pathlib import Path
 
+from .plugins import digest_all_plugins
+
 DIGITS = 12  # hexadecimal digits of a digest
 RELATIVE = re.compile(r"^[ \t]*from (\.+)([\w.]*) import (\([^)]*\)|.+)", re.M)
 """A relative import: its dots, its module and what it names. Every start of the workflow reads all modules for theirs, and to
@@ -41,7 +43,7 @@ def workflow_folder() -> Path:
 
 
 def digest_script(scripts: Path, name: str, *modules: str) -> str:
-    """Digest of a script of the workflow and of all library modules that it imports, directly or not.
+    """Digest of a script of the workflow, of all library modules that it imports, directly or not, and of the plugins.
 
     Args:
         scripts: folder of the scripts; see library_of.
@@ -54,6 +56,7 @@ def digest_script(scripts: Path, name: str, *modules: str) -> str:
     digest, library = hashlib.sha256((scripts / f"{name}.py").read_bytes()), library_of(scripts)
     for module in sorted({*script_modules(scripts, name), *imported_modules(library, modules)}):
         digest.update(_source(f"{library}/{module}.py"))
+    digest.update(digest_all_plugins().encode())
     return digest.hexdigest()[:DIGITS]
 
 

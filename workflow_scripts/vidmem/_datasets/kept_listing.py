@@ -18,6 +18,7 @@ from pathlib import Path
 from .._base.code_digest import digest_packages
 from .._base.identity import hash_text
 from .._base.machine.faults import suppress_file_faults
+from .._base.plugins import LAYOUT_GROUP, digest_plugin
 from .._video.files import walk_folder
 from .formats.episode_lists import folder_of
 from .formats.published_layouts import LISTS, list_parts
@@ -54,6 +55,7 @@ class KeptListing:
     def _states(self) -> Iterator[str]:
         """Names, sizes and times of all files that the listing depends on, and the code that reads them."""
         yield digest_packages(*READERS)
+        yield from (digest_plugin(LAYOUT_GROUP, source["kind"]) for source in self.sources)
         for source in (source for source in self.sources if not source.get("repository")):  # the others have a pin
             path, layout = Path(source["path"]), LAYOUTS[source["kind"]]
             parts = list_parts(source, LISTS) if layout.columns else [entry.path for entry in walk_folder(folder_of(path))]

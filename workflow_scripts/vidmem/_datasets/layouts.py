@@ -15,6 +15,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from .._base.lists.list_cells import Faults, count_columns, each_made, find_columns, not_negative, real_number, whole_number
 from .._base.machine.installed import install_command
+from .._base.plugins import LAYOUT_GROUP
+from .._base.registry import Registry
 from .._compat.part_ids import PartIds
 from .._video.headers import ANIMATED, is_animated
 from ..errors import VidmemError
@@ -185,7 +187,13 @@ def resolve_path(name: str, folder: Path) -> Path:
 
 
 class Columns(NamedTuple):
-    """Columns that a published list must have, and columns that it may have; as listed_rows expects them."""
+    """Columns that a published list must have, and columns that it may have.
+
+    Attributes:
+        required: columns that must be there. 'URL|url' is a column with several names; a row has its cell under the first.
+        optional: columns that may be absent, written likewise. An absent cell reads as ''.
+        caption: the column of captions, whose text stays as published.
+    """
 
     required: tuple[str, ...]
     optional: tuple[str, ...] = ()
@@ -214,7 +222,7 @@ class Layout:
     Attributes:
         name: value of key `kind` of a source.
         lister: takes a source of the configuration and yields its items. If `columns` are given, it takes the rows of the list
-            as a second argument.
+            as a second argument: pairs of where the row stands, and its cells by column.
         columns: columns of the list; None if the lister itself finds the items.
         hashed: whether the list may state hashes of files. The key `recover` of a source needs them.
         rooted: whether the files lie below a folder of their own, the key `root` of a source.
@@ -239,18 +247,17 @@ class Layout:
         return self.lister(source, *([_others().published.listed_rows(source, *self.columns)] if self.columns else []))
 
 
-LAYOUTS: dict[str, Layout] = {}
+LAYOUTS = Registry(Layout, "layout", LAYOUT_GROUP)
 """Every known layout by its name."""
 
 
 def register_layout(layout: Layout) -> Layout:
-    """Make a layout known under its name.
+    """Add a layout to this process, and return it.
 
     Raises:
         VidmemError: another layout has the name.
     """
-    if LAYOUTS.setdefault(layout.name, layout) is not layout:
-        raise VidmemError("a layout of a new name", f"{layout.name}, which is there", "register_layout")
+    LAYOUTS.add(layout, "register_layout", may_repeat=True)
     return layout
 
 

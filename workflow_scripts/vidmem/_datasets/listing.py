@@ -12,6 +12,7 @@ from itertools import islice
 from pathlib import Path
 
 from .._base.file_faults import file_fault
+from .._base.plugins import LAYOUT_GROUP, digest_plugin
 from .._video.files import walk_folder
 from ..errors import VidmemError
 from .item import Item, Place, file_state, shard_of_clip
@@ -83,6 +84,7 @@ def digest_shards(
     files: dict = {}
     pinned = [source for source in sources if source.get("repository")]
     common = [*pinned, *(folder_state(source["recover"]) for source in sources if source.get("recover"))]
+    common += filter(None, (digest_plugin(LAYOUT_GROUP, source["kind"]) for source in sources))
     for digest in digests if common else []:
         digest.update(f"{common}\n".encode("utf-8", "surrogateescape"))
     for shard, _, listed in keep(placed_items([source for source in sources if source not in pinned], shards)):

@@ -16,6 +16,7 @@ from .._base.clip_table import clip_row
 from .._base.logs import LOGGER
 from .._base.machine.faults import raise_if_machine_fault, with_patience
 from .._base.machine.installed import full_install
+from .._base.plugins import LAYOUT_GROUP, digest_plugin
 from .._base.store import hash_file, hash_frames, hash_text
 from .._video.decode import Fit, Footage, Window, is_picture, read_image, read_windows
 from .._video.files import check_file
@@ -310,7 +311,7 @@ def content_key(kind: str, place: Place, look: Look) -> str:
             return hash_text(whole, ascii((place.part, Path(place.file).suffix.lower())))
         return array_hash(np.frombuffer(content, np.uint8) if isinstance(content, bytes) else content)
 
-    return content_hash(files, f"{kind} {place.part} {look}", compute)
+    return content_hash(files, f"{kind} {digest_plugin(LAYOUT_GROUP, kind)} {place.part} {look}", compute)
 
 
 def record_footage(kind: str, name: str, frames: int, stride: int) -> tuple[np.ndarray, float]:

@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from .._base.plugins import METRIC_GROUP
+from .._base.registry import Registry
 from ..errors import VidmemError
 from .cofs import COFS
 from .content import best_aligned, gsscd, gsscd_of_pairs, gsscd_stacked, vsscd_match, vsscd_stacked
@@ -25,19 +27,17 @@ SCENES = "vsscd"
 CONTINUATION = "continuation"
 """Metric of the row that has a sample's score against the true continuation of its input, and its first new frame."""
 
-METRICS: dict[str, Metric] = {}
+METRICS = Registry(Metric, "metric", METRIC_GROUP)
 """Every metric by its name."""
 
 
 def register_metric(metric: Metric) -> None:
-    """Add a metric. From then on the configuration may name it.
+    """Add a metric to this process. From then on, vidmem.scan takes its name.
 
     Raises:
         VidmemError: the name is taken.
     """
-    if metric.name in METRICS:
-        raise VidmemError("a metric of a new name", f"{metric.name}, which is there", "register_metric")
-    METRICS[metric.name] = metric
+    METRICS.add(metric, "register_metric")
 
 
 def metric_of(name: str) -> Metric:
@@ -47,7 +47,8 @@ def metric_of(name: str) -> Metric:
         VidmemError: no metric has this name.
     """
     if name not in METRICS:
-        raise VidmemError(f"a metric of {', '.join(METRICS)}", name, "metric")
+        hint = "a plugin must be installed in the environment of every job"
+        raise VidmemError(f"a metric of {', '.join(METRICS)}", name, "metric", hint)
     return METRICS[name]
 
 

@@ -25,6 +25,7 @@ from pathlib import Path
 from typing import IO, NoReturn
 
 from .._base.machine.devices import visible_gpus
+from .._base.plugins import installed_plugins
 
 LIBRARIES = (
     "snakemake.logging", "snakemake.iocontainers", "pandas", "pyarrow.dataset", "pyarrow.parquet", "scipy.stats",
@@ -246,6 +247,7 @@ if __name__ == "__main__":
     from .._base.cache import library_hash  # not above: the process that schedules jobs does without NumPy
 
     library_hash()  # every job would hash the library again
+    installed_plugins()  # and read the entry points of all packages
     if len(os.listdir("/proc/self/task")) == 1:
         serve(socket.socket(fileno=int(sys.argv[1])))
     end_process(0)

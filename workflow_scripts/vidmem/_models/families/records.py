@@ -19,6 +19,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from ..._base.plugins import FAMILY_GROUP
+from ..._base.registry import Registry
 from ..._compat.saved_names import SAVED_PACKAGE
 from ...errors import VidmemError
 
@@ -53,14 +55,14 @@ class ModelFamily:
 
     Attributes:
         name: `layout` of a checkpoint in the configuration.
-        pipeline: class name of the pipeline, which is ours or of diffusers.
-        module: full name of the module with the converter. It also has the pipeline class if the class is ours.
+        pipeline: class name of the pipeline, which is in `module` or in diffusers.
+        module: full name of the module with the converter. It also has the pipeline class unless diffusers has it.
         converter: name of a function (weights, network, choice, base, file) -> pipeline. Empty for a family without official
             checkpoints.
         variants: published models by name. The configuration takes the first if it names none.
         based: whether a conversion also needs a saved Stable Diffusion.
-        times: training times of which the official sampler takes some, see official_grid.py; 0 for another grid.
-        latent_axes: class name of a denoiser of ours -> axes of its latents, such as bcthw.
+        times: training times of which the official sampler takes some; 0 for another grid.
+        latent_axes: class name of a denoiser in `module` -> axes of its latents, such as bcthw.
         call: keys of a model in the configuration (steps, guidance, ...) as the official script has them. They are used unless
             the configuration states them.
         saved_as: former full name of a module -> its name today. The index of a folder that was saved before a module moved has
@@ -96,19 +98,17 @@ class ModelFamily:
         return {self.module: self.module, **self.saved_as}
 
 
-FAMILIES: dict[str, ModelFamily] = {}
+FAMILIES = Registry(ModelFamily, "model family", FAMILY_GROUP)
 """Families by name. register_family adds one."""
 
 
 def register_family(family: ModelFamily) -> None:
-    """Add a family.
+    """Add a model family to this process.
 
     Raises:
         VidmemError: there is a family of this name.
     """
-    if family.name in FAMILIES:
-        raise VidmemError("a model family of a new name", f"{family.name}, which is there", "register_family")
-    FAMILIES[family.name] = family
+    FAMILIES.add(family, "register_family")
 
 
 def official_families() -> dict[str, ModelFamily]:

@@ -1,6 +1,6 @@
 """Detectors of memorised prompts, one record each. All other code that deals with detectors reads these records.
 
-A new detector needs a record in RECORDS. If it records a quantity of its own, it also needs a file with its reader.
+A new detector needs a record below. If it records a quantity of its own, it also needs a file with its reader.
 
 The rules read the records in every job. So this module imports the standard library only, and the code of a reader is imported
 when the reader is built.
@@ -12,7 +12,8 @@ from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from ...errors import VidmemError
+from ..._base.plugins import DETECTOR_GROUP
+from ..._base.registry import Registry
 
 if TYPE_CHECKING:
     import pandas as pd
@@ -38,7 +39,8 @@ class DetectorRecord:
         lacking: reason in the tables if one of the quantities was not recorded.
         reader: builds, for the scheduler of a pipeline, the reader of one more quantity of a guidance pass. An audit records it
             if `detection.baselines` names the detector, or if the detector guards. None if the detector only needs quantities
-            that are always recorded.
+            that are always recorded: content, motion, conditional, unconditional and latent.
+            A reader takes a GuidancePass, and returns a tensor float [N, frames] or [N, 1], or None if it has no value.
         step: denoising step, from 1 on, at which a probe reads the quantity.
         guards: whether the guard can use the detector. The score is then the quantity itself, which costs no further pass.
         attention: whether the reader needs the cross-attention. A generation then records the quantity at every step.
@@ -126,19 +128,17 @@ STILL = "a sample of one frame has no motion"
 FIRST_STEP = "asked for at the first step of one generation only (detection.baselines)"
 SECOND_STEP = "read at the second step of one generation only, if the noising of the scheduler is known"
 
-DETECTORS: dict[str, DetectorRecord] = {}
+DETECTORS = Registry(DetectorRecord, "detector", DETECTOR_GROUP)
 """Every detector by its name, in the order of the tables. register_detector adds one."""
 
 
 def register_detector(record: DetectorRecord) -> None:
-    """Add a detector.
+    """Add a detector to this process.
 
     Raises:
         VidmemError: there is a detector of this name.
     """
-    if record.name in DETECTORS:
-        raise VidmemError("a detector of a new name", f"{record.name}, which is there", "register_detector")
-    DETECTORS[record.name] = record
+    DETECTORS.add(record, "register_detector")
 
 
 for _record in (

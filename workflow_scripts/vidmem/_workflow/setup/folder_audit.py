@@ -170,7 +170,7 @@ def audit_of(sides: Mapping[str, _Keys]) -> _Keys:
 def completed_config(settings: _Keys) -> Config:
     """The checked and completed configuration of a scan, which has one shard. Errors: see complete_config.
 
-    A scan lets nobody choose a metric, a detector, a model family or a layout, so their names are not looked up.
+    Names of records are not looked up: a scan checks its metrics itself, and lets nobody choose the other kinds.
     """
     return complete_config(settings | {"shards": 1}, load_schema(workflow_folder() / "rules/schemas/config.schema.yaml"))
 
