@@ -24,13 +24,13 @@ from .._base.machine.faults import naming_machine_faults
 from .._base.store import save_csv, save_table
 from .._calibrate.thresholds import choose_in_force
 from .._config.audit import Audit
-from .._config.schema import over_preset
+from .._config.schema import over_preset, why_not_whole
 from .._datasets.layouts import is_still
 from .._datasets.listing import list_corpus
 from .._datasets.places import parse_part
 from .._datasets.samples import list_made, not_done_for_files
 from .._datasets.source_names import AUTO, CHOICES
-from .._metrics.registry import RECOMMENDED_MOTION
+from .._metrics.registry import RECOMMENDED_MOTION, metrics_of
 from .._pipeline import steps
 from .._pipeline.folder import RunFolder
 from .._pipeline.listed_videos import sample_videos, training_videos
@@ -99,7 +99,8 @@ def scan(
     training: Any, generated: Any, held_out: Any = None, *, content_threshold: float | None = None,
     motion_threshold: float | None = None, fps: float | None = None, descriptors: str | None = None, progress: bool = True,
     cache: Path | str | bool | None = None, device: str = "auto", labels: Path | str | None = None,
-    weights: Path | str | None = None, sources: str = AUTO, **reading: Any,
+    weights: Path | str | None = None, sources: str = AUTO, content_metric: str | None = None,
+    motion_metric: str | None = None, **reading: Any,
 ) -> Result:  # fmt: skip
     """Audit samples against training data, as `vidmem audit --training --generated` does, without figures.
 
@@ -116,13 +117,16 @@ def scan(
         labels: file with the decisions that a report page saved. The answer follows them.
         sources: which training files are of one recording, person or episode: 'auto' for common names, 'files', 'folders',
             'scenes', the name of a column, or a regular expression. See docs/reference/methods/sources.md.
+        content_metric, motion_metric: names of other metrics than those of `vidmem audit`, such as your own; see vidmem.extend.
+            Only gsscd searches whole videos. With another content metric, the first 16 frames that are read stand for a video.
         progress: whether the inventory of the folders and progress bars are shown.
         reading: keys that say how folders are read, such as ``grid="1x3"`` or ``exclude=["*.7z"]``.
 
     Raises:
-        VidmemError: an argument has no image or video, a key is unknown, or 'cuda' finds no GPU.
+        VidmemError: an argument has no image or video, a key or a metric is unknown, or 'cuda' finds no GPU.
     """
     on_gpu = has_gpu(device)
+    metrics = _metric_settings({"content": content_metric, "motion": motion_metric})
     owner = tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True)  # Windows keeps mapped files
     descriptors = descriptors or ("sscd-288-gpu" if on_gpu else None)
     given = {"training": training, "generated": generated} | ({} if held_out is None else {"held-out": held_out})
@@ -130,7 +134,9 @@ def scan(
     for name, value in given.items():
         keys_of = many_items if name == "generated" else real_items
         sides[name] = keys_of(value, Path(owner.name, name)) | reading
-    audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold)
+    audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold, metrics=metrics)
+    if unmet := why_not_whole(audit.config):
+        print(f"The {unmet}.", file=sys.stderr)
     audit.config["labels"] |= labels_setting(labels)
     added, notices = settle(audit.config)
     add_keys(audit.config, added)
@@ -144,6 +150,15 @@ def scan(
         save_verdict(folder.results(), folder.root / "verdict.json", folder.root / "statement.md")
         save_csv(folder.root / "tables/matches.csv", matches_table(folder.results()))
     return replace(load_results(audit.root), owner=owner)
+
+
+def _metric_settings(chosen: Mapping[str, str | None]) -> dict[str, Any]:
+    """Keys of the configuration for the metric of each kind. Raises VidmemError for a name that is no metric of its kind."""
+    for kind, name in chosen.items():
+        known = [metric.name for metric in metrics_of(kind)]
+        if name is not None and name not in known:
+            raise VidmemError(f"one of {', '.join(known)}", name, f"the argument {kind}_metric", "vidmem.extend adds a metric")
+    return {kind: {"metric": name} for kind, name in chosen.items() if name}
 
 
 def labels_setting(path: Path | str | None) -> dict[str, str]:
@@ -208,10 +223,16 @@ def in_this_process(
 
 
 def _audit(
-    folder: Path, sides: Mapping[str, dict[str, Any]], fps: float | None, preset: str | None, *thresholds: float | None
+    folder: Path,
+    sides: Mapping[str, dict[str, Any]],
+    fps: float | None,
+    preset: str | None,
+    *thresholds: float | None,
+    metrics: dict[str, Any] | None = None,
 ) -> Audit:
     """The audit that the command would configure, with one shard and with its results in a folder."""
     settings = audit_of({name: keys | ({"frame_rate": fps} if fps is not None else {}) for name, keys in sides.items()})
+    settings = over_preset(settings, metrics or {})
     given = zip(("content", "motion"), thresholds)
     stated: dict[str, Any] = {kind: {"threshold": float(value)} for kind, value in given if value is not None}
     stated |= {"descriptors": {"preset": preset}} if preset else {}
