@@ -27,7 +27,7 @@ LAYERS = (
     ("_detection",),
     ("_report", "_workflow"),
     ("_api",),
-    ("_cli",),
+    ("_cli", "extend", "metrics"),
     ("_compat/forwarding",),
     ("__init__", "__main__"),
 )
@@ -135,6 +135,7 @@ def test_only_families_and_former_modules_are_imported_by_name(root):
     library = root / "workflow_scripts/vidmem"
     named = {name for name, path in modules_of(library).items() if "import_module" in path.read_text(encoding="utf-8")}
     assert named == {
+        "_base/lazy_names",
         "_models/families/records",
         "_compat/saved_names",
         "_compat/old_cosines",

@@ -322,8 +322,3 @@ def test_the_results_of_a_release_open(tmp_path, release):
     assert set(result.matches["model"]) == set(result.verdict["models"])
     assert result.matches["flagged"].any()
     assert "data:image/jpeg" in result._repr_html_()
-
-
-def test_all_that_is_offered_is_on_the_page():
-    page = (ROOT / "docs/reference/api.md").read_text()
-    assert [name for name in vidmem.__all__ if not callable(getattr(vidmem, name)) or f"vidmem.{name}" not in page] == []

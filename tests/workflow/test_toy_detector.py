@@ -7,9 +7,9 @@ import pytest
 from sklearn.metrics import roc_auc_score
 
 from vidmem._config.schema import complete_config, load_schema
-from vidmem._models.generation.detector_records import DETECTORS, DetectorRecord, register_detector
 from vidmem._report.exhibits.detection import make
 from vidmem._workflow.registries import registered_names
+from vidmem.extend import DetectorRecord, register_detector, unregister
 from workflow_helpers import run_of, smoke_config
 
 TOY = DetectorRecord(
@@ -28,7 +28,7 @@ def tables(smoke, root, tmp_path_factory):
     try:
         make(run_of(folder, config, made))
     finally:
-        del DETECTORS[TOY.name]
+        unregister(TOY)
     return folder, *(pd.read_csv(place / "tables/table3_content_detection.csv") for place in (made, folder))
 
 

@@ -10,11 +10,10 @@ import pytest
 
 from vidmem._config.schema import complete_config, load_schema
 from vidmem._extract.clip_features import listed_features, reference_clips
-from vidmem._metrics import registry as metrics
-from vidmem._metrics.content import FrameMatch
 from vidmem._report.exhibits.validation import make
 from vidmem._workflow.registries import registered_names
 from vidmem.errors import VidmemError
+from vidmem.extend import FrameMatch, Metric, register_metric, unregister
 from workflow_helpers import run_of, smoke_config
 
 SET, THRESHOLD = "generated-tiny-text", 0.4
@@ -24,6 +23,9 @@ def toy(first, second):
     """Cosine of the mean descriptors of two clips."""
     one, other = (np.asarray(side, np.float64).mean(0) for side in (first, second))
     return FrameMatch(float(one @ other / np.linalg.norm(one) / np.linalg.norm(other)), 0, 0)
+
+
+TOY = Metric("toy", "content", toy, "pairs", "TOY")
 
 
 def slow_toy(first, second):
@@ -45,9 +47,9 @@ class Named(SimpleNamespace):
 @pytest.fixture(scope="module")
 def registered():
     """The toy metric in the registry."""
-    metrics.register_metric(metrics.Metric("toy", "content", toy, "pairs", "TOY"))
+    register_metric(TOY)
     yield
-    del metrics.METRICS["toy"]
+    unregister(TOY)
 
 
 @pytest.fixture(scope="module")
@@ -108,11 +110,13 @@ def both_kinds(audit):
     return Named(**lists, background=audit / "background/tiny.parquet", corpus_regions=[], controls_regions=[])
 
 
-def test_the_configuration_knows_the_metric_once_it_is_registered(root, config, monkeypatch):
+def test_the_configuration_knows_the_metric_once_it_is_registered(root, config):
     assert config["content"]["metric"] == "toy"
-    monkeypatch.delitem(metrics.METRICS, "toy")
+    unregister(TOY)
+    names = registered_names()
+    register_metric(TOY)
     with pytest.raises(VidmemError, match="content.metric"):
-        complete_config(config, load_schema(root / "rules/schemas/config.schema.yaml", registered_names()))
+        complete_config(config, load_schema(root / "rules/schemas/config.schema.yaml", names))
 
 
 def test_the_search_finds_the_best_of_all_pairs(audit, matches):

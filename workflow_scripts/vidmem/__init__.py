@@ -1,12 +1,16 @@
 """vidmem audits a video or image diffusion model for memorization of its training data.
 
-The library computes on arrays and tables; the workflow around it chooses the paths. The library never imports snakemake.
+The public API is the `__all__` of this module, and of vidmem.errors, vidmem.extend and vidmem.metrics. Start with `scan`.
+Packages whose names begin with an underscore are private, and may change in any release.
 """
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from . import extend as extend
+from . import metrics as metrics
+from ._base.lazy_names import lazy_names
 from ._base.telemetry import turn_off_telemetry
 from ._compat.forwarding.hook import former_attribute  # importing it installs the hook
 from .errors import VidmemError
@@ -19,37 +23,38 @@ if TYPE_CHECKING:
     from ._api.calls import compare, scan
     from ._api.duplicates import Duplicates, duplicates, split
     from ._api.results import Comparison, Result, load_results
-    from ._detection.guard import Detector, Guard
-    from ._detection.watch import Watch
+    from ._base.machine.faults import MachineError
+    from ._detection.adjustment import AdjustmentPlan
+    from ._detection.detectors import Detector, load_detector
+    from ._detection.guard import Guard, GuardedOutput
+    from ._detection.watch import Look, Watch
 
 __version__ = "0.4.0"
 __all__ = [
-    "Comparison", "Duplicates", "Result", "VidmemError", "compare", "duplicates", "guard", "load_pipeline", "load_results",
-    "scan", "split", "watch",
-]  # fmt: skip
+    "AdjustmentPlan",
+    "Comparison",
+    "Detector",
+    "Duplicates",
+    "Guard",
+    "GuardedOutput",
+    "Look",
+    "MachineError",
+    "Result",
+    "VidmemError",
+    "Watch",
+    "compare",
+    "duplicates",
+    "guard",
+    "load_detector",
+    "load_pipeline",
+    "load_results",
+    "scan",
+    "split",
+    "watch",
+]
+__getattr__, __dir__ = lazy_names(__name__, otherwise=former_attribute)
 
 turn_off_telemetry()
-
-
-def __getattr__(name: str) -> Any:
-    """Names that need NumPy and pandas are imported when they are first used: every job of the workflow imports this module."""
-    if name in ("compare", "scan"):
-        from ._api import calls
-
-        return getattr(calls, name)
-    if name in ("Duplicates", "duplicates", "split"):
-        from ._api import duplicates
-
-        return getattr(duplicates, name)
-    if name in ("Comparison", "Result", "load_results"):
-        from ._api import results
-
-        return getattr(results, name)
-    return former_attribute(name)
-
-
-def __dir__() -> list[str]:
-    return sorted({*globals(), *__all__})
 
 
 def _require(call: str) -> None:
@@ -83,7 +88,7 @@ def guard(
         action: 'flag', 'stop', 'mitigate' or 'check'.
 
     Returns:
-        The guarded pipeline; see vidmem._detection.guard.Guard.
+        The guarded pipeline; see vidmem.Guard.
     """
     _require("guard")
     from ._detection.guard import guard  # torch is imported only where it is used
@@ -98,7 +103,7 @@ def watch(pipeline: diffusers.DiffusionPipeline, corpus: Path | str, every: int 
         pipeline: pipeline of diffusers with the networks that are trained.
         corpus: folder or list of the training clips.
         every: steps between evaluations; None for as many as 2 % of the training's time allow.
-        settings: see vidmem._detection.watch.Watch.
+        settings: see vidmem.Watch.
     """
     _require("watch")
     from ._detection.watch import Watch

@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from pathlib import Path
 
+__all__ = ["STATUSES", "USABLE", "ClipError", "VidmemError"]
+
 STATUSES = ("ok", "recovered", "undecodable", "missing", "gone", "mismatch", "failed", "skipped", "not_defined")
+"""Values of the column `status` in a table of clips."""
 USABLE = ("ok", "recovered")
 """Statuses of clips whose frames can be used. A 'recovered' clip was found at another place, by its hash."""
 

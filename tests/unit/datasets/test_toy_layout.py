@@ -15,13 +15,22 @@ from vidmem._base.store import load_array, load_table, load_tables
 from vidmem._config.schema import complete_config, load_schema
 from vidmem._datasets.clip_frames import Frames
 from vidmem._datasets.formats.hub_datasets import wanted_files
-from vidmem._datasets.formats.published_layouts import hashes_in, place_item, root_of
-from vidmem._datasets.item import make_item
 from vidmem._datasets.kept_listing import KeptListing
-from vidmem._datasets.layouts import LAYOUTS, Columns, Container, Layout, register_layout
 from vidmem._datasets.listing import digest_shards
 from vidmem._workflow.registries import registered_names
 from vidmem.errors import VidmemError
+from vidmem.extend import (
+    Columns,
+    Container,
+    Layout,
+    hashes_in,
+    make_item,
+    place_inside,
+    place_item,
+    register_layout,
+    root_of,
+    unregister,
+)
 
 SHARDS = 3
 COMMON = {"split": "member", "fps": 10.0, "fit": "crop"}
@@ -30,7 +39,7 @@ COMMON = {"split": "member", "fps": 10.0, "fit": "crop"}
 def toy_items(source, rows):
     """A list of reels: <root>/reels/<reel>.mp4."""
     for _, row in rows:
-        places = [f"{root_of(source)}/reels/{row['reel']}.mp4"]
+        places = [place_inside(root_of(source), "reels", f"{row['reel']}.mp4")]
         yield place_item(source, row["reel"], places, caption=row["words"], expect=hashes_in(row))
 
 
@@ -46,10 +55,13 @@ def read_tape(path, part):
 
 @pytest.fixture(autouse=True)
 def toys():
-    register_layout(Layout("toy", toy_items, Columns(("reel",), ("words|text", "sha256", "md5")), hashed=True, rooted=True))
-    register_layout(Layout("tape", tape_items, container=Container(".tape", read_tape, lambda part: True)))
+    toy = register_layout(
+        Layout("toy", toy_items, Columns(("reel",), ("words|text", "sha256", "md5")), hashed=True, rooted=True)
+    )
+    tape = register_layout(Layout("tape", tape_items, container=Container(".tape", read_tape, lambda part: True)))
     yield
-    del LAYOUTS["toy"], LAYOUTS["tape"]
+    unregister(toy)
+    unregister(tape)
 
 
 @pytest.fixture

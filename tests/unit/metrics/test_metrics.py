@@ -1,14 +1,17 @@
 """The records of the metrics, and the rules that travel with them."""
 
 from dataclasses import replace
+from functools import partial
 
 import numpy as np
 import pytest
 import yaml
 
+from vidmem._base.cache import Cache, Entry, using
 from vidmem._base.statistics import IntervalRule, auc_interval, share_interval
 from vidmem._config.schema import complete_config, load_schema
 from vidmem._metrics.content import FrameMatch, gsscd, gsscd_of_pairs
+from vidmem._metrics.flow_encoder import FlowEncoder, encoder_key
 from vidmem._metrics.motion import best_window, ofs_k
 from vidmem._metrics.motion_comparison import variants_of
 from vidmem._metrics.motion_rule import MotionRule
@@ -56,6 +59,25 @@ def test_the_record_of_cofs_decides_and_not_its_name(root, registry, name):
     assert complete_config(config | {"motion": both}, schema)["motion"]["filter"]["sides"] == "both"
     with pytest.raises(VidmemError, match=f"either, query or reference with motion.metric: {name}"):
         complete_config(config | {"motion": both | {"metric": name}}, schema)
+
+
+def test_the_released_cosine_compensated_is_that_of_cofs():
+    assert MotionRule(cosine="compensated").encoder is metric_of("cofs").encoder
+
+
+@pytest.mark.parametrize(("vectors", "message"), [(np.zeros(3), "one vector for each"), (np.full((3, 4), np.nan), "finite")])
+def test_an_encoder_that_gives_no_vectors_is_named(vectors, message):
+    rule = record(kind="motion", encoder=FlowEncoder("mine", lambda flows: vectors)).rule_from(MotionRule())
+    with pytest.raises(VidmemError, match=f"(?s){message}.*flow encoder mine"):
+        rule.fields(np.zeros((3, 2, 4, 4)))
+
+
+def test_the_cache_keeps_nothing_that_code_outside_the_library_aligned(tmp_path):
+    ours = metric_of("cofs").encoder
+    edited = replace(ours, aligner=replace(ours.aligner, align=lambda *given: []))
+    with using(Cache(tmp_path)):
+        assert Entry(partial(encoder_key, ours)).key is not None
+        assert Entry(partial(encoder_key, edited)).key is None
 
 
 def test_records_that_cannot_be(registry):

@@ -29,7 +29,7 @@ class Detector:
 
     Attributes:
         model: name of the model in the audit.
-        quantity: name of a detector that guards; see generation.detector_records.
+        quantity: name of a detector that guards; see vidmem.extend.DetectorRecord.
         negatives: scores of prompts for which no clip was planted, each the mean of `draws` generations, float [n].
         auc: AUC of planted videos against these prompts in the audit, as a hint at the quality; NaN without planted videos.
         made_for: settings of the audit's calls: frames and elements (values of a frame) of the latents, times of the probed

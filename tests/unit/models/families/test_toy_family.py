@@ -14,9 +14,7 @@ from diffusers.video_processor import VideoProcessor
 from official_layouts import save_official
 from vidmem._config.schema import complete_config, load_schema
 from vidmem._models.conversion import convert_checkpoint
-from vidmem._models.families.checkpoints import Renaming, filled, renamed
-from vidmem._models.families.records import FAMILIES, ModelFamily, Variant, family_pipelines, register_family
-from vidmem._models.families.reference import VideoOutput
+from vidmem._models.families.records import family_pipelines
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.generation.latent_axes import latent_axes_of
 from vidmem._models.loading import GenerationSpec
@@ -24,6 +22,7 @@ from vidmem._models.signatures import call_of
 from vidmem._workflow.preflight.model_needs import memory_needs
 from vidmem._workflow.registries import registered_names
 from vidmem.errors import VidmemError
+from vidmem.extend import ModelFamily, Renaming, Variant, VideoOutput, filled, register_family, renamed, unregister
 
 
 class ToyUNet(ModelMixin, ConfigMixin):
@@ -70,7 +69,7 @@ def toy():
     family = ModelFamily("toy", "ToyPipeline", __name__, "toy_from_official", variants, latent_axes={"ToyUNet": "btchw"})
     register_family(family)
     yield family
-    del FAMILIES["toy"]
+    unregister(family)
 
 
 def official(folder, kernel=3):

@@ -1,0 +1,42 @@
+"""The metrics as functions on arrays: similarity by content and by motion, and the statistics of their scores."""
+
+from typing import TYPE_CHECKING
+
+from ._base.lazy_names import lazy_names
+
+if TYPE_CHECKING:
+    from ._base.statistics import (
+        Interval,
+        RatePoint,
+        auc,
+        auc_interval,
+        negatives_needed,
+        precision_recall,
+        share_interval,
+        threshold_at,
+        tpr_at_fpr,
+    )
+    from ._metrics.content import FrameMatch, gsscd, sscd, vsscd
+    from ._metrics.motion import WindowMatch, best_window, normalise_flows, ofs_k, ofs_windows
+
+__all__ = [
+    "FrameMatch",
+    "Interval",
+    "RatePoint",
+    "WindowMatch",
+    "auc",
+    "auc_interval",
+    "best_window",
+    "gsscd",
+    "negatives_needed",
+    "normalise_flows",
+    "ofs_k",
+    "ofs_windows",
+    "precision_recall",
+    "share_interval",
+    "sscd",
+    "threshold_at",
+    "tpr_at_fpr",
+    "vsscd",
+]
+__getattr__, __dir__ = lazy_names(__name__)
