@@ -40,7 +40,7 @@ def show_run():
         threading.Thread(target=estimate_times, args=(times, *counts), daemon=True).start()
     has_videos = any(corpus["frames"] > 1 for corpus in config["corpora"].values())
     words = functools.partial(activity, has_videos=has_videos) if os.environ.get(BRIEF) else None
-    display = RunDisplay(before, times, stages, screen_on(before.stream), words=words)
+    display = RunDisplay(before, times, stages, screen_on(before.stream), activity_of=words)
     if set(workflow.dag_settings.targets) in ({"preflight"}, {"gate"}):
         display.held = []  # the page says why it fails
     logger.removeHandler(before)
