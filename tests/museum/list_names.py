@@ -1,11 +1,14 @@
-"""List the public names of the library at a commit, so that a test can hold every later state to them.
+"""List the declared API of the library at a commit, so that a test can hold every later state to them.
 
     python tests/museum/list_names.py COMMIT
 
 writes names/<commit>.json beside this file: module -> name -> its parameters. They are '(a, b=1)' for a function, a class or a
 method (Class.method), 'tuple(a, b)' for a named tuple, and '' for any other name. A default of '...' is no literal.
 
-The old code is read, never run.
+The declared API is the `__all__` of vidmem and of its public modules. The old code is read, never run.
+
+The files of the releases up to 0.3.0 have every name without an underscore, because those had promised as much. So a file that
+is there is never written again.
 """
 
 from __future__ import annotations
@@ -38,20 +41,15 @@ class Library:
         self.places = {module: dict(places(module, tree)) for module, tree in trees.items()}
 
     def names(self) -> dict[str, dict[str, str]]:
-        """Module -> public name -> its parameters. A module does not own what it imports, but a package does.
-
-        A module or package with a leading underscore is private.
-        """
-        return {
-            module.removesuffix(".__init__"): {
-                full: text
-                for name, node in defined.items()
-                if not name.startswith("_") and (not isinstance(node, str) or module.endswith("__init__"))
-                for full, text in self.described(name, *self.find(module, name))
-            }
-            for module, defined in sorted(self.places.items())
-            if not any(part.startswith("_") and not part.endswith("__") for part in module.split("."))
-        }
+        """Public module -> name in its `__all__` -> its parameters. A leading underscore makes a package private."""
+        found = {}
+        for module, defined in sorted(self.places.items()):
+            public = module.removesuffix(".__init__")
+            if "._" not in public and "__all__" in defined:
+                found[public] = {}
+                for name in ast.literal_eval(defined["__all__"]):
+                    found[public].update(self.described(name, *self.find(module, name)))
+        return found
 
     def described(self, name: str, module: str, node: ast.AST | None) -> Iterator[tuple[str, str]]:
         if isinstance(node, ast.FunctionDef):
@@ -118,10 +116,12 @@ class Library:
         return module, node
 
 
-def places(module: str, tree: ast.Module) -> Iterator[tuple[str, ast.AST | str]]:
+def places(module: str, tree: ast.Module | ast.If) -> Iterator[tuple[str, ast.AST | str]]:
     """Names of a module, each with its definition, the value of a constant, or the full name of what is imported."""
     for node in tree.body:
-        if isinstance(node, ast.FunctionDef | ast.ClassDef):
+        if isinstance(node, ast.If) and ast.unparse(node.test) == "TYPE_CHECKING":  # names that are imported on first use
+            yield from places(module, node)
+        elif isinstance(node, ast.FunctionDef | ast.ClassDef):
             yield node.name, node
         elif isinstance(node, ast.ImportFrom) and node.level:
             base = ".".join([*module.split(".")[: -node.level], *filter(None, [node.module])])
@@ -136,6 +136,7 @@ def places(module: str, tree: ast.Module) -> Iterator[tuple[str, ast.AST | str]]
 if __name__ == "__main__":
     commit = sys.argv[1]
     file = HERE / f"names/{commit}.json"
-    file.parent.mkdir(exist_ok=True)
+    if file.exists():
+        sys.exit(f"{file} is already recorded, and what a release has promised does not change.")
     rows = [f"{json.dumps(module)}: {json.dumps(names)}" for module, names in Library(read_library(commit)).names().items()]
     file.write_text("{\n" + ",\n".join(rows) + "\n}\n", encoding="utf-8")

@@ -12,8 +12,9 @@ from pathlib import Path
 
 import pytest
 
-from vidmem._compat.forwarding.old_calls import CALLS, UNKEPT, VALUES
-from vidmem._compat.forwarding.old_modules import MODULES
+from museum.list_names import Library
+from vidmem._compat.forwarding.old_calls import CALLS, CHANGED, UNKEPT, VALUES
+from vidmem._compat.forwarding.old_modules import MODULES, MOVED
 
 RELEASES = {path.stem: json.loads(path.read_text()) for path in sorted((Path(__file__).parent / "names").glob("*.json"))}
 COLLECTED = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
@@ -76,6 +77,16 @@ FOUND = {
     *(f"vidmem.{module}.{name}" for module in ("lists", "base.list_files") for name in ("read_header", "read_list")),
 }
 """Calls whose open default is now found in the file: it is the former one wherever the file has it."""
+NAMESAKES = {
+    ("COLUMNS", "calibration"),
+    ("COLUMNS", "samples"),
+    ("COLUMNS", "validation"),
+    ("Row", "published_layouts"),
+    ("WORDS", "validation"),
+    ("copies_found", "findings"),
+    ("percent", "table_files"),
+}
+"""Names that several modules behind a former one have with different values, each with the module whose value is right."""
 
 
 @pytest.mark.parametrize("release", RELEASES)
@@ -92,6 +103,36 @@ def test_the_tables_of_the_past_name_what_was_there():
     known = {f"{module}.{name}" for names in RELEASES.values() for module, own in names.items() for name in own}
     assert {f"vidmem.{module}" for module in MODULES} <= known | {module for names in RELEASES.values() for module in names}
     assert {f"vidmem.{name}" for name in (*CALLS, *VALUES)} <= known
+
+
+def holders(former: str, name: str) -> list:
+    """Today's modules behind a former one that have a name, in the order in which they are searched."""
+    homes = [import_module(f"vidmem.{home}") for home in MOVED.get(former, "").split()]
+    further = [home for other in MODULES.get(former, "").split() for home in holders(other, name)]
+    return [home for home in homes if hasattr(home, name)] + further
+
+
+def test_no_released_name_is_hidden_by_a_namesake():
+    """A new name or import in one of today's modules could hide the value that a later one holds."""
+    ambiguous = set()
+    for module, name in {(module, name) for names in RELEASES.values() for module, own in names.items() for name in own}:
+        former = module.removeprefix("vidmem.")
+        found = holders(former, name)
+        if name not in CHANGED.get(former, ()) and len({id(getattr(home, name)) for home in found}) > 1:
+            ambiguous.add((name, Path(found[0].__file__).stem))
+    assert ambiguous - NAMESAKES == set()
+
+
+def test_only_the_declared_api_of_a_new_release_is_recorded():
+    sources = {
+        "vidmem.__init__": "if TYPE_CHECKING:\n    from ._a.b import scan\n__all__ = ['scan']\ndef helper(): ...",
+        "vidmem.errors": "__all__ = ['Error']\nOTHER = 1\nclass Error:\n    def hint(self): ...",
+        "vidmem._a.b": "__all__ = ['scan']\nFPS = 8\ndef scan(folder, fps=FPS): ...",
+    }
+    assert Library({module: ast.parse(text) for module, text in sources.items()}).names() == {
+        "vidmem": {"scan": "(folder, fps=8)"},
+        "vidmem.errors": {"Error": "", "Error.hint": "(self)"},
+    }
 
 
 @pytest.mark.parametrize(
