@@ -6,7 +6,6 @@ A package is marked private once, by its own name. Only the code for compatibili
 import ast
 import re
 from collections.abc import Iterator
-from functools import cache
 from pathlib import Path
 
 import pytest
@@ -31,19 +30,23 @@ def defined_names(nodes: list[ast.AST]) -> set[str]:
     return names
 
 
-def shared_names(nodes: list[ast.AST], defined_elsewhere: set[str]) -> Iterator[str]:
-    """Parameters, fields, aliases, and the names that a module takes from the library's other modules."""
+def declared_names(nodes: list[ast.AST]) -> Iterator[str]:
+    """Parameters, fields and the aliases of imports."""
     for node in nodes:
-        match node:
-            case ast.arg(arg=name) | ast.alias(asname=str(name)):
-                yield name
-            case ast.ClassDef(body=body):
-                yield from (ast.unparse(part.target) for part in body if isinstance(part, ast.AnnAssign))
-            case ast.Attribute(attr=name) | ast.alias(name=name) if name in defined_elsewhere:
-                yield name
+        if isinstance(node, ast.arg):
+            yield node.arg
+        elif isinstance(node, ast.alias) and node.asname:
+            yield node.asname
+        elif isinstance(node, ast.ClassDef):
+            yield from (ast.unparse(part.target) for part in node.body if isinstance(part, ast.AnnAssign))
 
 
-@cache
+def used_names(nodes: list[ast.AST]) -> set[str]:
+    """Attributes and imported names."""
+    attributes = {node.attr for node in nodes if isinstance(node, ast.Attribute)}
+    return attributes | {node.name for node in nodes if isinstance(node, ast.alias)}
+
+
 def nodes_of(path: Path) -> list[ast.AST]:
     return list(ast.walk(ast.parse(path.read_text(encoding="utf-8"))))
 
@@ -52,15 +55,22 @@ def modules_in(folder: Path) -> list[Path]:
     return [path for path in folder.rglob("*.py") if "_compat" not in path.parts]
 
 
+def wrong_underscores(paths: list[Path]) -> set[tuple[Path, str]]:
+    """Modules with the private names that they declare, or take from another of these modules."""
+    declared = set()
+    borrowed = set()
+    defined = set()
+    for path in paths:
+        nodes = nodes_of(path)
+        own = defined_names(nodes)
+        defined |= own - OF_OTHER_LIBRARIES
+        declared |= {(path, name) for name in declared_names(nodes) if is_private(name)}
+        borrowed |= {(path, name) for name in used_names(nodes) - own if is_private(name)}
+    return declared | {(path, name) for path, name in borrowed if name in defined}
+
+
 def test_parameters_fields_and_shared_names_are_plain(root):
-    library = modules_in(root / "workflow_scripts/vidmem")
-    private = {name for path in library for name in defined_names(nodes_of(path)) if is_private(name)} - OF_OTHER_LIBRARIES
-    found = set()
-    for path in modules_in(root / "workflow_scripts") + modules_in(root / "benchmarks"):
-        names = shared_names(nodes_of(path), private - defined_names(nodes_of(path)))
-        found |= {f"{path.relative_to(root)}: {name}" for name in names if is_private(name)}
-    nodes_of.cache_clear()
-    assert found == set()
+    assert wrong_underscores(modules_in(root / "workflow_scripts") + modules_in(root / "benchmarks")) == set()
 
 
 def test_rules_and_tests_import_only_plain_names(root):
@@ -69,6 +79,10 @@ def test_rules_and_tests_import_only_plain_names(root):
         for names in re.findall(r"from vidmem\.[\w.]+ import (\([^)]*\)|[\w, ]+)", path.read_text(encoding="utf-8")):
             found += [f"{path.name}: {name}" for name in re.findall(r"(?<!as )\b_[a-zA-Z]\w*", names)]
     assert found == []
+
+
+def test_rules_pass_only_plain_keywords(root):
+    assert [path.name for path in root.glob("rules/*.smk") if re.search(r"[( ]_\w+=", path.read_text(encoding="utf-8"))] == []
 
 
 def test_modules_inside_a_package_are_plain(root):
@@ -80,5 +94,7 @@ def test_modules_inside_a_package_are_plain(root):
     ["def f(_x): ...", "class A:\n    _x: int", "from .a import _x", "import a as _x", "a._x()"],
     ids=["parameter", "field", "import", "alias", "attribute"],
 )
-def test_an_underscore_is_found(source):
-    assert list(shared_names(list(ast.walk(ast.parse(source))), {"_x"})) == ["_x"]
+def test_an_underscore_is_found(source, tmp_path):
+    (tmp_path / "a.py").write_text("def _x(): ...")
+    (tmp_path / "b.py").write_text(source)
+    assert wrong_underscores(modules_in(tmp_path)) == {(tmp_path / "b.py", "_x")}
