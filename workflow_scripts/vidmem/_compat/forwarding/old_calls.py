@@ -24,10 +24,26 @@ class _Recast(type):
     """Type of a class that makes objects of today's class from the arguments that it used to take."""
 
     def __call__(cls, *args: Any, **named: Any) -> Any:
-        return vars(cls)["make"](*args, **named)
+        if "make" in vars(cls):
+            return vars(cls)["make"](*args, **named)
+        return super().__call__(*args, **named)  # a program's subclass; see _constructor
 
     def __instancecheck__(cls, instance: object) -> bool:
-        return isinstance(instance, cls.__mro__[1])
+        return isinstance(instance, cls.__mro__[1]) if "make" in vars(cls) else super().__instancecheck__(instance)
+
+
+def _constructor(today: type, make: Callable[..., Any]) -> dict[str, Callable[..., Any]]:
+    """The constructor that a program's subclass inherits. It copies the object that `make` makes of the old arguments."""
+
+    def new(cls: Any, *args: Any, **named: Any) -> Any:
+        return tuple.__new__(cls, make(*args, **named))
+
+    def init(self: Any, *args: Any, **named: Any) -> None:
+        made = make(*args, **named)
+        for name in getattr(today, "__slots__", None) or vars(made):
+            object.__setattr__(self, name, getattr(made, name))
+
+    return {"__new__": new} if issubclass(today, tuple) else {"__init__": init}
 
 
 def old_name(former: str, name: str, now: Any) -> Any:
@@ -45,7 +61,7 @@ def old_name(former: str, name: str, now: Any) -> Any:
     then = then.replace(parameters=[one for one in then.parameters.values() if one.name != "now"])
     about = {"__module__": f"vidmem.{former}", "__qualname__": name, "__doc__": today.__doc__, "__signature__": then}
     if isinstance(today, type):
-        return _Recast(name, (today,), {"__slots__": (), "make": make, **about})
+        return _Recast(name, (today,), {"__slots__": (), "make": make, **_constructor(today, make), **about})
 
     def function(*args: Any, **named: Any) -> Any:
         return make(*args, **named)

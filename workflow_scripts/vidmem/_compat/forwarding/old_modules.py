@@ -161,10 +161,10 @@ MOVED = {
     "features.descriptors": "_extract.descriptors",
     "features.flow": "_extract.flow",
     "features.looks": "_metrics.looks",
-    "features.metrics": "_metrics.registry _metrics.record",
+    "features.metrics": "_metrics.registry _metrics.record _compat.forwarding.old_motion_rule",
     "features.motion": "_metrics.motion",
-    "features.motion_comparison": "_metrics.motion_comparison",
-    "features.motion_rule": "_metrics.motion_rule",
+    "features.motion_comparison": "_metrics.motion_comparison _compat.forwarding.old_motion_rule",
+    "features.motion_rule": "_metrics.motion_rule _compat.forwarding.old_motion_rule",
     "features.natural_motion": "_metrics.natural_motion _video.borders _metrics.flow_measures",
     "features.onnx_network": "_extract.onnx_network",
     "features.plain_pictures": "_extract.plain_pictures",
@@ -405,7 +405,7 @@ MODULES = {
     "exhibits.statement": "analysis._statement",
     "exhibits.summary": "analysis.summary",
     "exhibits.table_files": "analysis._text",
-    "exhibits.tables": "exhibits.memorization exhibits.validation exhibits.labels exhibits.detection"
+    "exhibits.tables": "exhibits.validation exhibits.memorization exhibits.labels exhibits.detection"
     " exhibits.corpus exhibits.prompts",
     "exhibits.training_to_fix": "analysis.training_to_fix",
     "exhibits.verdict": "analysis.verdict",
@@ -498,7 +498,7 @@ MODULES = {
     "statistics": "features.statistics",
     "store": "base.store",
     "synthetic": "planning.synthetic",
-    "tables": "exhibits.memorization exhibits.validation exhibits.labels exhibits.detection exhibits.corpus exhibits.prompts"
+    "tables": "exhibits.validation exhibits.memorization exhibits.labels exhibits.detection exhibits.corpus exhibits.prompts"
     " exhibits.table_files features.statistics",
     "thresholds": "audit scoring.thresholds",
     "upkeep": "base.stale_files base.code_digest",
