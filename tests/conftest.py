@@ -31,6 +31,10 @@ FORKS.set_forkserver_preload([*LIBRARIES, *script_forks.LIBRARIES, *script_forks
 keep_freed_memory(os.environ)  # for the processes of pytest-xdist and of forked_snakemake, which start after this one
 
 
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption("--record-recipes", action="store_true", help="record the outputs of the stages whose recipe is new")
+
+
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Put the file first that makes the smoke audit. No other process then waits for it."""
     items.sort(key=lambda item: item.path.name != "test_failing_figures.py")

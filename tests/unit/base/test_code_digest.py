@@ -1,36 +1,10 @@
-"""Stages that take hours, and the stages that feed them, carry a recipe: their code may not change without a decision.
-
-If this test fails: does the change alter what the stage makes? Then change its recipe in vidmem/_config/audit.py.
-Either way write the new digest into tests/golden/recipes.json.
-"""
+"""A stage without a recipe runs again when its script changes, or a module that the script imports."""
 
 import ast
-import json
 import re
 
-import pytest
-
-from vidmem._base.code_digest import digest_modules, digest_script, imported_modules, relative_imports, script_modules
-from vidmem._config.audit import RECIPES
+from vidmem._base.code_digest import digest_script, imported_modules, relative_imports, script_modules
 from vidmem._models.families.records import family_modules
-
-BESIDE = {
-    "errors",
-    "_config/schema",
-    "_config/audit",
-    "_base/logs",
-    "_base/checksums",
-    "_base/stale_files",
-    "_base/code_digest",
-    "_base/cache",
-    "_base/cache_files",
-    "_base/machine/installed",
-    "_base/machine/library_versions",
-    "_base/machine/faults",
-}
-"""Modules behind every script that decide how a job reports, writes and runs again, and no number in its results."""
-PAST = "_compat/"
-"""The room whose modules only read what earlier releases wrote."""
 
 
 def rules_of(root):
@@ -41,31 +15,18 @@ def rules_of(root):
     )
 
 
-def modules_of(root, rule):
-    rule = dict(map(reversed, re.findall(r"use rule (\w+) as (\w+)", (root / "rules/videos.smk").read_text()))).get(rule, rule)
-    modules = script_modules(root / "workflow_scripts", re.search(r"workflow_scripts/(\w+)\.py", rules_of(root)[rule])[1])
-    return [module for module in modules if module not in BESIDE and not module.startswith(PAST)]
-
-
-@pytest.mark.parametrize("rule", RECIPES)
-def test_a_recipe_fits_its_modules(root, rule):
-    golden = json.loads((root / "tests/golden/recipes.json").read_text())
-    found = {"recipe": RECIPES[rule], "digest": digest_modules(root / "workflow_scripts/vidmem", modules_of(root, rule))}
-    assert found == golden[rule], f"{rule}: decide on the recipe, then record {found}"
-
-
 def test_the_modules_behind_a_stage_are_found_by_its_imports(root):
-    generation = modules_of(root, "generate_clips")
+    generation = script_modules(root / "workflow_scripts", "generate_clips")
     assert {"_base/identity", "_base/seeding", "_models/generation/guidance", "_models/families/lavie"} <= set(generation)
     assert not [module for module in generation if module.startswith(("_report", "_calibrate", "_search"))]
-    assert "_models/inversion/engine" in modules_of(root, "invert_images")
+    assert "_models/inversion/engine" in script_modules(root / "workflow_scripts", "invert_images")
 
 
 def test_the_modules_of_all_families_are_behind_what_loads_a_model(root):
     """A record names its module as text; a digest that missed it would let a stage keep what other code made."""
     named = {name.replace("vidmem.", "_").replace(".", "/") for name in family_modules()}
     for rule in ("generate_clips", "invert_images", "probe_guidance", "convert_model"):
-        assert named <= set(modules_of(root, rule))
+        assert named <= set(script_modules(root / "workflow_scripts", rule))
 
 
 def test_the_digest_of_a_script_follows_its_modules(tmp_path):

@@ -1,0 +1,39 @@
+recipe: 2
+outputs:
+  detection/tiny-text.json:
+    draws: '1'
+    format: '2'
+    made_for.elements:
+      float64: [3072.0, 3072.0]
+    made_for.frames: '6'
+    made_for.guidance_scale:
+      float64: [2.0, 2.0]
+    made_for.negative_prompt: '""'
+    made_for.time:
+      float64: [999.0, 999.0]
+    made_for.times:
+      float64 2: [789.621, 999.0, 499.0]
+    model: '"tiny-text"'
+    quantities.content.auc:
+      float64: [0.809524, 0.809524]
+    quantities.content.negatives:
+      float64 7: [31.8039, 83.2664, 34.0815, -25.7344, 14.3804]
+    quantities.motion.auc:
+      float64: [0.428571, 0.428571]
+    quantities.motion.negatives:
+      float64 7: [12.4374, 24.5695, 9.62275, -23.0783, 2.02346]
+    quantities.motion_stability.auc:
+      float64: [0.333333, 0.333333]
+    quantities.motion_stability.negatives:
+      float64 7: [0.105143, -0.296704, -0.0685625, -0.118391, -0.0711201]
+    quantities.stability.auc:
+      float64: [0.857143, 0.857143]
+    quantities.stability.negatives:
+      float64 7: [0.60334, 1.02739, 0.596338, -1.2406, -0.144102]
+    step: '1'
+  detection/tiny-text.one_step.parquet:
+    prompt: 9 values, sha256 1a0327c83918
+    prompt_id: 9 values, sha256 ed153b03ee1f
+    target: 9 values, sha256 a68c97f08409
+    value:
+      float64 9: [5.23811, 11.1967, 8.02683, -6.64898, 4.98482]

@@ -1,0 +1,22 @@
+recipe: c86612c92424
+outputs:
+  inversion/stills/membership.parquet:
+    copies: '[4, 1, 0]'
+    image_id: '["videos-0-3534f413", "videos-1-2e36f501", "videos-3-d1b15f32"]'
+    loss:
+      float64 3: [2.25967, -2.23453, -2.3597, -2.18105]
+    model: '["stills", "stills", "stills"]'
+    secmi:
+      float64 3: [6.98956e-06, -7.4411e-06, -7.17435e-06, -6.30243e-06]
+    split: '["member", "member", "heldout"]'
+  inversion/stills/chance.parquet:
+    found: '[0, 0, 0, 6]'
+    high:
+      float64 4: [0.507449, 0.0741001, 0.0741001, 0.137976, 1.0]
+    low:
+      float64 4: [0.304833, 0.0, 0.0, 0.0, 0.609666]
+    model: '["stills", "stills", "stills", "stills"]'
+    n: '[48, 48, 24, 6]'
+    probe: 4 values, sha256 368f141f5854
+    share:
+      float64 4: [0.5, 0.0, 0.0, 0.0, 1.0]

@@ -1,0 +1,26 @@
+recipe: 1
+outputs:
+  data/generated-supplied/0.clips.parquet:
+    caption: '["a red ball"]'
+    clip_id: '["f-a-red-ball-9bc68b58-903025cd-s0"]'
+    copies: '[0]'
+    count: '[6]'
+    first: '[0]'
+    fps:
+      float64 1: [4.0, 4.0]
+    information:
+      float64 1: [5.11413, 5.11413]
+    prompt_id: '["f-a-red-ball-9bc68b58-903025cd"]'
+    provenance: 1 values, sha256 4caeae6c7bef
+    reason: '[""]'
+    seed: '[-1]'
+    set: '["generated-supplied"]'
+    source: '["supplied"]'
+    split: '[""]'
+    status: '["ok"]'
+    target: '[""]'
+  data/generated-supplied/0.descriptors.npy:
+    values:
+      float16 6x512: [0.0441938, 0.057026, -0.0113061, 0.00208729, -0.0238824]
+  data/generated-supplied/0.descriptors.parquet: {box: '["", "", "", "", "", ""]', clip_id: '6 values, sha256 e8dbb4b6c607', computed_by: '6
+      values, sha256 423d40fa9b6c', frame: '[0, 1, 2, 3, 4, 5]'}

@@ -1,0 +1,127 @@
+"""A costly stage gives the output that was recorded for its recipe.
+
+Stored results stay valid as long as the recipe of their stage stays (RECIPES). A change of the code that alters the output
+must therefore change the recipe. A refactoring needs nothing. The inputs are tiny: a change that only affects other settings,
+models or file formats passes here, and still needs a new recipe.
+"""
+
+from pathlib import Path
+from typing import NamedTuple
+
+import pytest
+import yaml
+
+from fingerprints import distance, file_fingerprints
+from recipe_runs import run_whole, run_windows
+from vidmem._config.audit import RECIPES
+
+RECORD = "pytest -n 0 tests/workflow/test_recipes.py --record-recipes"
+
+# Tolerances, relative to the root mean square of an array or a column.
+COPIED = 1e-4
+"""For numbers that are copied or counted. They are recorded with six digits."""
+COMPUTED = 5e-3
+"""For floats that CPUs add in different orders. Rounding them to float16 or to grey levels enlarges the difference."""
+DECODED = 2e-2
+"""For lossy video, whose conversion to RGB differs by about a grey level between CPUs and versions of FFmpeg."""
+OPTIMIZED = 2e-2
+"""For optical flow and gradient descent, in which each iteration amplifies the rounding of the last."""
+
+
+class Stage(NamedTuple):
+    """The fixture that runs a stage, the tolerance of its numbers, and patterns of its files in the folder of the run."""
+
+    run: str
+    tolerance: float
+    files: list[str]
+
+
+STAGES = {
+    "read_corpus": Stage("audit", DECODED, ["data/corpus-tiny/0.frames.npy", "data/corpus-tiny/0.clips.parquet"]),
+    "list_shards": Stage("audit", COPIED, ["data/corpus-tiny/shards-content.json", "data/corpus-tiny/shards-motion.json"]),
+    "list_prompts": Stage("audit", COPIED, ["prompts/tiny-text.parquet", "prompts/tiny-unconditional.parquet"]),
+    "list_negatives": Stage("audit", COPIED, ["prompts/tiny-text.negatives.parquet"]),
+    "cluster_corpus": Stage("audit", COPIED, ["prompts/signals-tiny.parquet"]),
+    "generate_clips": Stage("audit", COMPUTED, [f"data/generated-*/0.{kind}.*" for kind in ("frames", "clips", "guidance")]),
+    "probe_guidance": Stage("audit", COMPUTED, ["data/generated-tiny-text/0.probe.parquet"]),
+    "fit_detectors": Stage("audit", COMPUTED, ["detection/tiny-text.*"]),
+    "mitigate_clips": Stage(
+        "audit", OPTIMIZED, [f"data/mitigated-less/0.{kind}.*" for kind in ("frames", "clips", "guidance", "adjusted")]
+    ),
+    "read_generated": Stage("windows", COMPUTED, ["data/generated-supplied/0.*"]),
+    "read_features": Stage("windows", OPTIMIZED, ["data/corpus-streamed/0.*"]),
+    "describe_frames": Stage("windows", COMPUTED, ["data/corpus-tiny/0.descriptors.*"]),
+    "compute_flow": Stage("windows", OPTIMIZED, ["data/corpus-tiny/0.flows.*", "data/corpus-tiny/0.pooled.npy"]),
+    "measure_flow": Stage("windows", OPTIMIZED, ["data/corpus-tiny/0.measured.*"]),
+    "train_index": Stage("windows", OPTIMIZED, ["index/tiny/*.trained"]),
+    "fill_index": Stage("windows", OPTIMIZED, ["index/tiny/*.part"]),
+    "merge_index": Stage("windows", OPTIMIZED, ["index/tiny/*.faiss", "index/tiny/*.json"]),
+    "convert_model": Stage("windows", COPIED, ["converted/*/unet/*.safetensors"]),
+    "invert_images": Stage("windows", OPTIMIZED, ["inversion/stills/0.*"]),
+    "probe_model": Stage("windows", OPTIMIZED, ["inversion/stills/membership.parquet", "inversion/stills/chance.parquet"]),
+    "train_autoencoder": Stage("windows", COMPUTED, ["train/autoencoder/*"]),
+    "train_model": Stage("windows", OPTIMIZED, ["trained/*/unet/*.safetensors"]),
+    "read_videos": Stage("whole", COMPUTED, ["data/corpus-tiny/0.clips.parquet", "data/corpus-tiny/0.descriptors.*"]),
+    "read_samples": Stage("whole", COMPUTED, ["data/generated-*/0.clips.parquet", "data/generated-*/0.descriptors.*"]),
+    "flow_videos": Stage("whole", OPTIMIZED, ["data/*/0.flows.*"]),
+}
+
+
+@pytest.fixture(scope="module")
+def audit(smoke) -> Path:
+    return smoke[0] / "results/smoke"
+
+
+@pytest.fixture(scope="module")
+def windows(project) -> Path:
+    return run_windows(project())
+
+
+@pytest.fixture(scope="module")
+def whole(project) -> Path:
+    return run_whole(project())
+
+
+def outputs_of(stage: Stage, results: Path) -> dict[str, dict]:
+    """Fingerprints of the files of a stage, by file and part."""
+    outputs = {}
+    for pattern in stage.files:
+        paths = sorted(results.glob(pattern))
+        assert paths, f"Expected files {pattern} in {results}"
+        for path in paths:
+            outputs[path.relative_to(results).as_posix()] = file_fingerprints(path)
+    return outputs
+
+
+def differences(found: dict[str, dict], recorded: dict[str, dict], tolerance: float) -> list[str]:
+    lines = []
+    for file in sorted(found | recorded):
+        now = found.get(file, {})
+        before = recorded.get(file, {})
+        for part in sorted(now | before):
+            if distance(now.get(part), before.get(part)) > tolerance:
+                lines.append(f"  {file}, {part}: expected {before.get(part)}, got {now.get(part)}")
+    return lines
+
+
+@pytest.mark.parametrize("rule", RECIPES)
+def test_a_stage_gives_the_output_of_its_recipe(rule, root, request):
+    assert rule in STAGES, f"Name the files of {rule} in STAGES, and record them by: {RECORD}"
+    stage = STAGES[rule]
+    found = outputs_of(stage, request.getfixturevalue(stage.run))
+    name = f"tests/golden/recipes/{rule}.yaml"
+    path = root / name
+    recorded = yaml.safe_load(path.read_text()) if path.exists() else {}
+
+    # Only a new recipe is recorded, so that recording cannot hide a changed output.
+    if recorded.get("recipe") != RECIPES[rule]:
+        assert request.config.getoption("--record-recipes"), f"The recipe of {rule} is new. Record its output by: {RECORD}"
+        recorded = {"recipe": RECIPES[rule], "outputs": found}
+        path.write_text(yaml.safe_dump(recorded, sort_keys=False, default_flow_style=None, width=128))
+
+    if changed := differences(found, recorded["outputs"], stage.tolerance):
+        advice = [
+            f"If you intend that, change the recipe in vidmem/_config/audit.py and record again by: {RECORD}",
+            f"If only its input changed (an earlier stage, the test's data or a library), delete {name} and record again.",
+        ]
+        pytest.fail("\n".join([f"The output of {rule} has changed:", *changed, *advice]), pytrace=False)
