@@ -1,13 +1,11 @@
-"""Requests, and errors that must name something."""
+"""Errors that must name something."""
 
 from __future__ import annotations
 
 import pytest
 
-from vidmem._models.generation.adapter import Request
 from vidmem.errors import VidmemError
 
-REQUESTS = [Request(f"p{number}", text, 0) for number, text in enumerate(["a red ball", "two cats", "a wall"])]
 IMAGE, VIDEO = "StableDiffusionPipeline", "TextToVideoSDPipeline"
 
 

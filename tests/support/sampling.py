@@ -6,6 +6,8 @@ from collections.abc import Sequence
 
 from vidmem._models.generation.adapter import PipelineAdapter, Request, Sample
 
+REQUESTS = [Request(f"p{number}", text, 0) for number, text in enumerate(["a red ball", "two cats", "a wall"])]
+
 
 def samples_of(adapter: PipelineAdapter, requests: Sequence[Request]) -> list[Sample]:
     """Samples of all batches, one after another."""

@@ -14,10 +14,8 @@ import pandas as pd
 import yaml
 
 from forked_snakemake import start_snakemake
-from vidmem._config.audit import PLAYED
 from vidmem._config.paths import Origin, resolve_paths
-from vidmem._report.exhibits.catalogue import FIGURES, TABLES
-from vidmem._report.exhibits.run import Run
+from vidmem._report.exhibits.catalogue import TABLES
 
 ROOT = Path(__file__).resolve().parents[2]
 SMOKE = ("--configfile", "tests/config/smoke.yaml")
@@ -31,16 +29,6 @@ def exhibits(folder: Path, run: str) -> dict[str, bytes]:
     root = folder / "results" / run
     files = [path for kind in ("tables", "figures", "clips") for path in sorted((root / kind).iterdir())]
     return {path.relative_to(root).as_posix(): path.read_bytes() for path in files}
-
-
-def run_of(root: Path, settings: dict, made: Path) -> Run:
-    """All files of a run as its exhibits see them. What they make goes to another folder."""
-    names = [f"tables/{name}.csv" for name in TABLES] + [f"figures/{name}.png" for name in FIGURES]
-    names += [f"clips/{model}{end}" for model in settings.get("models", ())
-              for end in (".csv", *(f"-{rank + 1}.mp4" for rank in range(PLAYED)))]  # fmt: skip
-    run = Run(root, sorted(path for path in root.rglob("*") if path.is_file()), [], settings)
-    run.outputs = {name: str(made / name) for name in names}
-    return run
 
 
 def config_in(folder: Path, name: str) -> dict:

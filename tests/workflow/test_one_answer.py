@@ -9,6 +9,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from exhibit_runs import run_of
 from vidmem._base.store import load_table, save_csv, save_table
 from vidmem._config.schema import complete_config
 from vidmem._decide.table import judged
@@ -17,7 +18,7 @@ from vidmem._report.gate import compare_verdicts
 from vidmem._report.match_rows import matches_table
 from vidmem._report.pages import report, report_page
 from vidmem._report.statement import save_verdict
-from workflow_helpers import run_of, smoke_config
+from workflow_helpers import smoke_config
 
 MODEL, LABEL = "tiny-text", "Tiny text-to-video"
 

@@ -6,11 +6,12 @@ import pandas as pd
 import pytest
 from sklearn.metrics import roc_auc_score
 
+from exhibit_runs import run_of
 from vidmem._config.schema import complete_config, load_schema
 from vidmem._report.exhibits.detection import make
 from vidmem._workflow.registries import registered_names
 from vidmem.extend import DetectorRecord, register_detector, unregister
-from workflow_helpers import run_of, smoke_config
+from workflow_helpers import smoke_config
 
 TOY = DetectorRecord(
     "branch_gap", "gap between the branches", ("conditional", "unconditional"),

@@ -8,13 +8,14 @@ import numpy as np
 import pandas as pd
 import pytest
 
+from exhibit_runs import run_of
 from vidmem._config.schema import complete_config, load_schema
 from vidmem._extract.clip_features import listed_features, reference_clips
 from vidmem._report.exhibits.validation import make
 from vidmem._workflow.registries import registered_names
 from vidmem.errors import VidmemError
 from vidmem.extend import FrameMatch, Metric, register_metric, unregister
-from workflow_helpers import run_of, smoke_config
+from workflow_helpers import smoke_config
 
 SET, THRESHOLD = "generated-tiny-text", 0.4
 

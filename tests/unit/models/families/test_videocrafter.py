@@ -13,8 +13,7 @@ from torch.nn import functional
 from official_layouts import TINY_VIDEOCRAFTER, VERSIONS, VIDEOCRAFTER, random_weights, tiny_official, videocrafter_unet_names
 from official_networks import convolved_image, decoded, layered, mapped
 from own_checkpoints import VIDEOCRAFTER_NETWORK, save_base, save_tiny
-from refusals import REQUESTS
-from sampling import samples_of
+from sampling import REQUESTS, samples_of
 from videocrafter_reference import reference
 from vidmem._models.families.checkpoints import filled, renamed
 from vidmem._models.families.records import FAMILIES

@@ -12,8 +12,8 @@ import pytest
 import torch
 
 from checkpoints import SHAPES, save_checked
-from refusals import IMAGE, REQUESTS, VIDEO, refused
-from sampling import generate, samples_of
+from refusals import IMAGE, VIDEO, refused
+from sampling import REQUESTS, generate, samples_of
 from vidmem._models import loading
 from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter, Request
 from vidmem._models.generation.output import as_frames

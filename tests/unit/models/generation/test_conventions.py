@@ -10,8 +10,8 @@ import diffusers
 import pytest
 import torch
 
-from refusals import REQUESTS, refused
-from sampling import generate
+from refusals import refused
+from sampling import REQUESTS, generate
 from unencoded_pipelines import unencoded_adapter
 from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter
 from vidmem._models.generation.guidance import by_frame, first_step_reducer, guidance_magnitudes, known_path, own_path

@@ -3,11 +3,11 @@
 import numpy as np
 import pandas as pd
 
+from exhibit_runs import run_of
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.shards import save_shards
 from vidmem._base.store import save_array, save_table
 from vidmem._report.exhibits.corpus import make
-from workflow_helpers import run_of
 
 MOTION = {"k": 3, "filter": {"static": 0.1, "affine": 0.5, "entropy": 1.0}}
 
