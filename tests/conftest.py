@@ -24,6 +24,8 @@ from vidmem._base.machine.allocation import keep_freed_memory
 from vidmem._workflow import script_forks
 from workflow_helpers import SMOKE
 
+pytest_plugins = ["library_fixtures"]
+
 ROOT = Path(__file__).resolve().parents[1]
 os.environ["VIDMEM_CACHE"] = "off"  # else a test could pass on what another one has computed
 
