@@ -29,8 +29,9 @@ sys.path[:0] = [str(ROOT / "workflow_scripts"), str(ROOT / "benchmarks")]
 from scale import Peak, anonymous_memory
 
 from vidmem._base.clip_table import clip_row, clip_table
+from vidmem._base.identity import shard_of
 from vidmem._base.shards import save_shards
-from vidmem._base.store import save_array, save_csv, save_table, shard_of
+from vidmem._base.store import save_array, save_csv, save_table
 from vidmem._calibrate.thresholds import choose_in_force, save_in_force
 from vidmem._config.schema import complete_config, load_schema
 from vidmem._metrics.background import fit_background, save_background

@@ -10,8 +10,9 @@ from vidmem._base.machine.devices import claim_device, torch_device
 def mitigate_clips(inputs, params, machine: dict, name: str, shard: int, device, threads: int, output) -> None:
     import torch
 
+    from vidmem._base.identity import hash_text
     from vidmem._base.logs import progress
-    from vidmem._base.store import hash_text, load_table, save_table
+    from vidmem._base.store import load_table, save_table
     from vidmem._detection.adjustment import (
         AdjustmentPlan,
         adjust_embeddings,

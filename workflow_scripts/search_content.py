@@ -4,8 +4,9 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
+from vidmem._base.identity import hash_text
 from vidmem._base.logs import LOGGER
-from vidmem._base.store import hash_text, save_table
+from vidmem._base.store import save_table
 from vidmem._datasets.clip_frames import Frames
 from vidmem._extract.clip_features import load_queries
 from vidmem._pipeline import search as step

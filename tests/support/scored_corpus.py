@@ -4,7 +4,8 @@ import numpy as np
 import pandas as pd
 
 from vidmem._base.clip_table import clip_row, clip_table
-from vidmem._base.store import load_tables, save_array, save_table, shard_of
+from vidmem._base.identity import shard_of
+from vidmem._base.store import load_tables, save_array, save_table
 from vidmem._calibrate.calibration import Footage, References, calibration_scores
 from vidmem._extract.clip_features import load_features
 from vidmem._metrics.background import fit_background

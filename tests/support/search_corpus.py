@@ -6,7 +6,8 @@ import numpy as np
 import pandas as pd
 
 from vidmem._base.clip_table import clip_row, clip_table
-from vidmem._base.store import save_array, save_table, shard_of
+from vidmem._base.identity import shard_of
+from vidmem._base.store import save_array, save_table
 from vidmem._extract.descriptors import normalise
 from vidmem._metrics.motion_rule import MotionRule
 from vidmem._metrics.natural_motion import NaturalMotionFilter

@@ -10,7 +10,8 @@ import threading
 import pytest
 
 from refusals import refused
-from vidmem._weights.fetch import WEIGHTS, Weights, fetch_weights
+from vidmem._weights.fetch import WEIGHTS, fetch_weights
+from vidmem._weights.pinned import Weights
 
 COMMIT = "a" * 40
 # The retries of huggingface_hub wait for half a minute in all.

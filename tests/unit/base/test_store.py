@@ -10,6 +10,7 @@ import pandas as pd
 import pytest
 
 from vidmem._base.checksums import recipe_of
+from vidmem._base.identity import shard_of, slug
 from vidmem._base.lists.list_files import read_list
 from vidmem._base.seeding import seed_of, torch_stream
 from vidmem._base.shards import load_shards, save_shards
@@ -25,8 +26,6 @@ from vidmem._base.store import (
     save_csv,
     save_json,
     save_table,
-    shard_of,
-    slug,
     write_as,
     write_atomic,
     writing,

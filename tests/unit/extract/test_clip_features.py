@@ -10,8 +10,9 @@ import pytest
 
 from search_corpus import flows, save_corpus
 from vidmem._base.clip_table import query_clips
+from vidmem._base.identity import shard_of
 from vidmem._base.shards import save_shards
-from vidmem._base.store import save_table, shard_of
+from vidmem._base.store import save_table
 from vidmem._extract.clip_features import load_chosen, load_features, load_queries, mean_magnitudes
 from vidmem.errors import VidmemError
 

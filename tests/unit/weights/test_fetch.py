@@ -8,7 +8,8 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from refusals import refused
-from vidmem._weights.fetch import WEIGHTS, Weights, fetch_weights
+from vidmem._weights.fetch import WEIGHTS, fetch_weights
+from vidmem._weights.pinned import Weights
 from vidmem.errors import VidmemError
 
 CONTENT = bytes(range(256)) * 9000

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 
-from .store import hash_text
+from .identity import hash_text
 
 if TYPE_CHECKING:
     import torch

@@ -24,11 +24,7 @@ import numpy as np
 from .._compat.formats import format_of, read_columns, with_former_columns, with_former_keys
 from ..errors import VidmemError
 from .checksums import TABLE_KEYS, CheckedFile, append_checksums, check_table, damaged, sign_table
-from .file_locks import NO_LOCKS as NO_LOCKS
 from .file_locks import lock_file, released_path
-from .identity import hash_text as hash_text
-from .identity import shard_of as shard_of
-from .identity import slug as slug
 from .lists.list_cells import guard_text, unguarded_text
 from .machine.faults import raise_if_machine_fault
 from .machine.system import WINDOWS

@@ -10,9 +10,7 @@ from .._base.clip_table import REFERENCE_SPLITS
 from .._base.seeding import random_stream
 from .._video.regions import FRAME, Box, cut_region
 from ..errors import VidmemError
-from .controls import COVERED, INSETS, PARTS, REGION_CONTROLS
-from .controls import MUST_FIRE as MUST_FIRE
-from .controls import RESTYLED as RESTYLED
+from .controls import COVERED, INSETS, PARTS, REGION_CONTROLS, RESTYLED
 
 
 def plan_part_copies(clips: pd.DataFrame, count: int, seed: int) -> pd.DataFrame:

@@ -30,9 +30,8 @@ from .._decide.answers import REPLAYS, AnswerRule, difference_interval, lacking_
 from .._decide.evidence import Copies
 from .._metrics.registry import KINDS, REGIONS
 from ..errors import VidmemError
-from .notes import review_notes
-from .phrases import lost_seconds
-from .summary import Model, things
+from .notes import Model, review_notes
+from .phrases import lost_seconds, things
 
 LIMITS = {
     "memorized_rate": ("content", "memorized"),

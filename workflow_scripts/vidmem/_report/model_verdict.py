@@ -11,8 +11,8 @@ from typing import Any
 import pandas as pd
 
 from .._base.clip_table import REFERENCE_SPLITS, is_usable, usable
+from .._base.identity import hash_text
 from .._base.statistics import Interval, IntervalRule
-from .._base.store import hash_text
 from .._calibrate.sources import Sources
 from .._calibrate.thresholds import Threshold
 from .._config.audit import CALIBRATED, is_prompted

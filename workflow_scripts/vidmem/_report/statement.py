@@ -18,9 +18,10 @@ from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
 from .._decide.results import Results
 from .._metrics.registry import KINDS
 from .calibrated_thresholds import copies_found
-from .phrases import match_sentence
+from .notes import Model
+from .phrases import match_sentence, things
 from .rate_tables import shares
-from .summary import SHOWN, Model, answer_text, at_least, notes_of, strongest_match, things
+from .summary import SHOWN, answer_text, at_least, notes_of, strongest_match
 from .verdict import check_verdict, verdict_of
 
 SAYS = {

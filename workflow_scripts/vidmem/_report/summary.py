@@ -9,17 +9,11 @@ from itertools import chain, zip_longest
 from typing import Any
 
 from .._base.statistics import Interval
-from .._base.text import on_one_line, percent, some
-from .._base.text import sentence as sentence
+from .._base.text import on_one_line, percent, sentence, some
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS, difference_interval
 from .._metrics.registry import KINDS, REGIONS
-from .notes import DETAIL, notes_on, rare_scenes_in_words
-from .notes import FEW as FEW
-from .notes import Model as Model
-from .notes import calibrated_words as calibrated_words
-from .phrases import ends as ends
-from .phrases import match_sentence
-from .phrases import things as things
+from .notes import DETAIL, Model, notes_on, rare_scenes_in_words
+from .phrases import ends, match_sentence
 
 SHOWN = {"content": "content", "motion": "motion", REGIONS: "regions"}
 """Kind of a verdict -> what people see of it."""

@@ -12,7 +12,8 @@ import yaml
 
 from .. import __version__
 from .._base.code_digest import code_commit
-from .._base.store import hash_text, stacked
+from .._base.identity import hash_text
+from .._base.store import stacked
 from .._compat.formats import KNOWN
 from .._config.audit import CALIBRATED
 from .._decide.results import Results
@@ -29,7 +30,6 @@ from .notes import notes_on
 from .rate_tables import shares
 from .sample_quality import doubts_of, shared_matches
 from .summary import comparison_of, summary_lines
-from .verdict_keys import WORST as WORST
 from .verdict_keys import reviewed_key
 
 

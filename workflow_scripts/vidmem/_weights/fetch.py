@@ -35,7 +35,6 @@ from .pinned import (
     place_in,
     weights_hash,
 )
-from .pinned import Weights as Weights
 
 
 def cached_weights(name: str, expected: str) -> Path | None:

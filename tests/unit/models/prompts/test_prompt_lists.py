@@ -4,7 +4,7 @@ import pandas as pd
 import pytest
 
 from hostile_prompts import HOSTILE, write
-from vidmem._base.store import hash_text, slug
+from vidmem._base.identity import hash_text, slug
 from vidmem._models.prompts import prompt_lists
 from vidmem._models.prompts.prompt_lists import COLUMNS, load_prompt_list
 from vidmem.errors import VidmemError

@@ -17,9 +17,10 @@ from pathlib import Path
 import numpy as np
 import torch
 
+from ..._base.identity import hash_text
 from ..._base.logs import LOGGER
 from ..._base.seeding import seed_of
-from ..._base.store import hash_frames, hash_text, write_atomic
+from ..._base.store import hash_frames, write_atomic
 from ..._compat.parameters import without_added
 from ...errors import VidmemError
 from ..loading import frozen

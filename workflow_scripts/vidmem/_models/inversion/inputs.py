@@ -9,9 +9,9 @@ import pandas as pd
 import torch
 
 from ..._base.clip_table import usable
+from ..._base.identity import shard_of
 from ..._base.logs import LOGGER
 from ..._base.machine.devices import Device, check_precision, torch_device
-from ..._base.store import shard_of
 from ..._datasets.clip_frames import Frames
 from ..._extract.descriptors import PRESETS, describe_frames, load_encoder
 from ...errors import VidmemError

@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pandas as pd
 
+from ..._base.identity import hash_text, slug
 from ..._base.lists.caption_text import checked_text
 from ..._base.seeding import random_stream
-from ..._base.store import hash_text, slug
 from ..._config.strict_yaml import read_strictly
 from ...errors import VidmemError
 from .audit_prompts import COLUMNS

@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 
 import pandas as pd
 
+from ..._base.identity import hash_text, slug
 from ..._base.lists.caption_text import checked_text
 from ..._base.lists.list_cells import (
     caption_text,
@@ -31,7 +32,6 @@ from ..._base.lists.list_cells import (
 )
 from ..._base.lists.list_files import open_list, own_reader
 from ..._base.logs import LOGGER
-from ..._base.store import hash_text, slug
 from ...errors import VidmemError
 from .sample_prompts import read_sample_prompts
 

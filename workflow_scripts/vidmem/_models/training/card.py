@@ -7,7 +7,7 @@ import platform
 import pandas as pd
 
 from ... import __version__
-from ..._base.store import hash_text
+from ..._base.identity import hash_text
 from .training_set import TrainingSet
 
 _DEFAULT = """the default corpus:

@@ -21,9 +21,10 @@ from torch.nn import functional
 from torch.nn.attention import SDPBackend, sdpa_kernel
 from torch.overrides import TorchFunctionMode
 
+from ..._base.identity import hash_text
 from ..._base.logs import LOGGER, Progress
 from ..._base.seeding import torch_stream
-from ..._base.store import hash_text, write_atomic
+from ..._base.store import write_atomic
 from ...errors import VidmemError
 from .training_set import TrainingSet
 

@@ -7,7 +7,7 @@ import json
 import pandas as pd
 
 from ... import __version__
-from ..._base.store import hash_text
+from ..._base.identity import hash_text
 from ..._base.text import on_one_line
 from .table_files import to_markdown
 

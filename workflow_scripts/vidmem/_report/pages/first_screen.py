@@ -9,8 +9,8 @@ from typing import Any
 from ..._base.text import short_name
 from ..._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
 from ..._metrics.registry import KINDS
-from ..notes import rare_scenes_in_words
-from ..summary import Model, answer_text
+from ..notes import Model, rare_scenes_in_words
+from ..summary import answer_text
 from ..training_to_fix import KEEP_ONE, MERGE
 
 STEP = r"(|.*(?:steps?|checkpoint|ckpt|epoch|iter|iteration)[-_ =]?)(\d+)(\D*)"

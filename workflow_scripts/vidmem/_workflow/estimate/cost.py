@@ -11,6 +11,7 @@ from typing import Any
 
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.machine.devices import visible_gpus
+from ..._config.audit import MODEL_RULES
 from ..._config.schema import BACKGROUND_GRID, Config, hub_repository, is_whole, model_places, named_models
 from ..._datasets.formats.hub_datasets import located
 from ..._extract.descriptors import DIMENSION, PRESETS
@@ -21,7 +22,7 @@ from ..._weights.fetch import cached_weights
 from ..._weights.of_run import RunWeights, weights_of_run
 from ..._weights.pinned import DEFAULT, META, WEIGHTS, is_hash_of_wheel
 from ...errors import VidmemError
-from .rates import MODEL_RULES, Rate, evaluation_rate, find_rate, known_rate, rates_by_class
+from .rates import Rate, evaluation_rate, find_rate, known_rate, rates_by_class
 from .whole_videos import VideoAmount, footage_of
 from .workload import (
     Span,

@@ -20,7 +20,6 @@ import yaml
 
 from ..._base.code_digest import workflow_folder
 from ..._base.machine.system import relative
-from ..._config.audit import MODEL_RULES as MODEL_RULES
 from ..._config.schema import Config, is_whole
 from ...errors import VidmemError
 from .workload import Span, frames_made, passes, probe_calls
