@@ -27,7 +27,7 @@ from vidmem._config.typed_settings import type_settings
 from vidmem._base.machine.allocation import keep_freed_memory
 from vidmem._base.code_digest import PLANNED, digest_files, digest_script
 from vidmem._config.paths import Origin, keep_typed, resolve_paths
-from vidmem._base.machine.devices import visible_gpus
+from vidmem._base.machine.gpu_driver import visible_gpus
 from vidmem._workflow.plugin_recipes import recipes_with_plugins
 from vidmem._workflow.slurm import own_command
 from vidmem._config.strict_yaml import read_strictly

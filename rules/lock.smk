@@ -7,7 +7,7 @@ other workflows only, which may use this one as a module.
 import contextlib
 import functools
 
-from vidmem._base.file_locks import hold_locks
+from vidmem._base.machine.file_locks import hold_locks
 
 PLACES = (
     audit.root,

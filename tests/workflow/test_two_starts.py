@@ -2,7 +2,7 @@
 
 import pytest
 
-from vidmem._base.file_locks import hold_locks
+from vidmem._base.machine.file_locks import hold_locks
 from workflow_helpers import SMOKE, changed
 
 STATUS = "results/smoke/tables/corpus_status.csv"

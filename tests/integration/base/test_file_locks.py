@@ -11,13 +11,13 @@ import threading
 import pytest
 
 from refusals import refused
-from vidmem._base import file_locks
-from vidmem._base.file_locks import hold_locks
+from vidmem._base.machine import file_locks
+from vidmem._base.machine.file_locks import hold_locks
 
 HOLD = """
 import sys, time
 from pathlib import Path
-from vidmem._base.file_locks import hold_locks
+from vidmem._base.machine.file_locks import hold_locks
 with hold_locks({Path(sys.argv[1]): ""}):
     print("held", flush=True)
     time.sleep(60)

@@ -19,8 +19,9 @@ from tqdm import tqdm
 
 from .._base.cache import chosen_cache, using
 from .._base.logs import BAR
-from .._base.machine.devices import Device, torch_device, visible_gpus
+from .._base.machine.devices import Device, torch_device
 from .._base.machine.faults import naming_machine_faults
+from .._base.machine.gpu_driver import visible_gpus
 from .._base.store import save_csv, save_table
 from .._calibrate.thresholds import choose_in_force
 from .._config.audit import Audit

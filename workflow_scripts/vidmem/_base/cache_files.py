@@ -18,7 +18,7 @@ from typing import BinaryIO
 from platformdirs import user_cache_path
 
 from ..errors import VidmemError
-from .file_locks import lock_file
+from .machine.file_locks import lock_file
 
 DEFAULT_LIMIT_GB = 5.0
 """Size of the cache unless it is set."""

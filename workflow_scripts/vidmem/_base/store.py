@@ -24,9 +24,9 @@ import numpy as np
 from .._compat.formats import format_of, read_columns, with_former_columns, with_former_keys
 from ..errors import VidmemError
 from .checksums import TABLE_KEYS, CheckedFile, append_checksums, check_table, damaged, sign_table
-from .file_locks import lock_file, released_path
 from .lists.list_cells import guard_text, unguarded_text
 from .machine.faults import raise_if_machine_fault
+from .machine.file_locks import lock_file, released_path
 from .machine.system import WINDOWS
 
 if TYPE_CHECKING:  # pandas takes longer to import than some jobs to run

@@ -19,7 +19,7 @@ from av.video.reformatter import VideoReformatter
 
 from .._base.cache import PIECES_TOGETHER, Entry, array_hash, load_all, save_all
 from .._base.identity import hash_text
-from .._base.machine.devices import while_awaited
+from .._base.machine.threads import while_awaited
 from .._video.container import main_stream, open_container
 from .._video.decode import converted_frame, is_picture, read_image
 from .._video.display import pixel_aspect, upright

@@ -18,8 +18,8 @@ import pandas as pd
 from .._align.thumbnails import Thumbnail
 from .._base.cache import Entry, array_hash, claim_room, get_all, load_all
 from .._base.clip_table import DEFAULTS, clip_table
-from .._base.machine.devices import in_order
 from .._base.machine.faults import raise_if_machine_fault
+from .._base.machine.threads import in_order
 from .._base.store import ArrayWriter, save_table
 from .._config.schema import LONGEST_VIDEO_S
 from .._datasets.item import Item

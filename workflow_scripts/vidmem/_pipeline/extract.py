@@ -12,7 +12,7 @@ import numpy as np
 
 from .._base.cache import Entry
 from .._base.logs import LOGGER, progress
-from .._base.machine.devices import in_order
+from .._base.machine.threads import in_order
 from .._base.store import hash_file
 from .._datasets.recording import Recording
 from .._extract.flow import Estimator, clip_flows, estimator_mark, load_estimator

@@ -11,7 +11,7 @@ import pandas as pd
 
 from .._base.clip_table import usable
 from .._base.logs import progress
-from .._base.machine.devices import in_order
+from .._base.machine.threads import in_order
 from .._datasets.recording import Recording
 from .._extract.indexing import Features, as_set, index_video, stored_video
 from .._metrics.content import gsscd

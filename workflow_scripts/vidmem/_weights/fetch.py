@@ -19,7 +19,7 @@ from pathlib import Path
 
 from platformdirs import user_cache_path
 
-from .._base.file_locks import waiting_for
+from .._base.machine.file_locks import waiting_for
 from .._base.store import write_atomic
 from ..errors import VidmemError
 from .pinned import (

@@ -24,7 +24,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import IO, NoReturn
 
-from .._base.machine.devices import visible_gpus
+from .._base.machine.gpu_driver import visible_gpus
 from .._base.plugins import installed_plugins
 
 LIBRARIES = (

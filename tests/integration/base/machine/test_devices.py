@@ -8,9 +8,10 @@ import time
 
 import pytest
 
-from vidmem._base.machine import devices
+from vidmem._base.machine import gpu_driver
 from vidmem._base.machine.cuda import CHECKED
-from vidmem._base.machine.devices import claim_device, visible_gpus
+from vidmem._base.machine.devices import claim_device
+from vidmem._base.machine.gpu_driver import visible_gpus
 from vidmem._workflow.preflight.machine_needs import gpu_memory
 from vidmem.errors import VidmemError
 
@@ -116,7 +117,7 @@ def driver(tmp_path, monkeypatch):
         monkeypatch.setenv(name, "")  # so that what the test sets is gone after it
         monkeypatch.delenv(name)
     monkeypatch.setenv("VIDMEM_LOCKS", str(tmp_path / "locks"))
-    monkeypatch.setattr(devices, "DEVICES", tmp_path)
+    monkeypatch.setattr(gpu_driver, "DEVICES", tmp_path)
     program = tmp_path / "nvidia-smi"
     program.write_text(f'#!/bin/sh\nexec /bin/cat "{tmp_path}/$1"\n')
     program.chmod(0o755)

@@ -14,8 +14,8 @@ import pytest
 import torch
 
 from vidmem._base.machine import faults
-from vidmem._base.machine.devices import in_order
 from vidmem._base.machine.faults import MachineError, fault_of, suppress_file_faults, with_patience
+from vidmem._base.machine.threads import in_order
 from vidmem.errors import ClipError, VidmemError
 
 pytestmark = pytest.mark.usefixtures("no_pauses")

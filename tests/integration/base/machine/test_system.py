@@ -12,9 +12,9 @@ from types import SimpleNamespace
 import pytest
 
 from refusals import refused
-from vidmem._base import file_locks, store
+from vidmem._base import store
 from vidmem._base.logs import allow_open_files
-from vidmem._base.machine import installed, system
+from vidmem._base.machine import file_locks, installed, system
 from vidmem._base.machine.devices import claim_device
 from vidmem._duplicates.split.folder import make_link
 

@@ -12,7 +12,7 @@ import torch
 from checkpoints import SHAPES
 from published_pipelines import CLASSES, GREY_LEVELS, STEPS, UNPROMPTED, apart, requests_for
 from sampling import generate
-from vidmem._base.machine.devices import FLOAT32_ALONE
+from vidmem._base.machine.number_formats import FLOAT32_ALONE
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.generation.limits import why_alone
 from vidmem.errors import VidmemError

@@ -91,7 +91,7 @@ def test_cut_weights_of_the_hub_are_removed_before_they_are_fetched_again(audit,
 
 
 def test_number_formats_that_a_job_would_refuse_are_missing(audit, monkeypatch):
-    """The rules of the job itself, before it: vidmem._base.machine.devices.check_precision."""
+    """The rules of the job itself, before it: vidmem._base.machine.number_formats.check_precision."""
 
     def rows(device="auto", **keys):
         needs = audit("Models", net=keys, device=device)

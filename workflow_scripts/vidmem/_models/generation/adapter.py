@@ -14,8 +14,8 @@ import torch
 from PIL import Image
 
 from ..._base.logs import LOGGER
-from ..._base.machine.devices import check_precision
 from ..._base.machine.faults import PAUSES_S, is_out_of_memory, raise_if_machine_fault
+from ..._base.machine.number_formats import check_precision
 from ..._base.seeding import seed_of, torch_stream
 from ..._video.frames import fit_frames
 from ..._video.resizing import has_aspect_of

@@ -11,7 +11,8 @@ import torch
 from ..._base.clip_table import usable
 from ..._base.identity import shard_of
 from ..._base.logs import LOGGER
-from ..._base.machine.devices import Device, check_precision, torch_device
+from ..._base.machine.devices import Device, torch_device
+from ..._base.machine.number_formats import check_precision
 from ..._datasets.clip_frames import Frames
 from ..._extract.descriptors import PRESETS, describe_frames, load_encoder
 from ...errors import VidmemError

@@ -17,7 +17,7 @@ from ..._align.in_space import overlay
 from ..._align.keypoints import MIN_INLIERS
 from ..._base.cache import Entry
 from ..._base.logs import progress
-from ..._base.machine.devices import in_order
+from ..._base.machine.threads import in_order
 from ..._datasets.recording import Recording
 from ..._extract.flow import colour_flow
 from ..._metrics.flow_encoder import FlowEncoder, encoder_key

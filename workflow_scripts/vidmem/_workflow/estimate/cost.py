@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from ..._base.clip_table import REFERENCE_SPLITS
-from ..._base.machine.devices import visible_gpus
+from ..._base.machine.gpu_driver import visible_gpus
 from ..._config.audit import MODEL_RULES
 from ..._config.schema import BACKGROUND_GRID, Config, hub_repository, is_whole, model_places, named_models
 from ..._datasets.formats.hub_datasets import located

@@ -17,7 +17,7 @@ from packaging.utils import canonicalize_name
 from packaging.version import InvalidVersion, Version
 
 from ..._base.code_digest import imported_packages
-from ..._base.machine.devices import ask_driver
+from ..._base.machine.gpu_driver import ask_driver
 from ..._base.machine.installed import FOR_MODELS, full_install, install_command
 from ..._config.schema import Config, model_places, named_models
 from ..._extract.descriptors import PRESETS

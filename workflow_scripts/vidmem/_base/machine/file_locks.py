@@ -17,8 +17,8 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import BinaryIO
 
-from ..errors import VidmemError
-from .machine.system import WINDOWS
+from ...errors import VidmemError
+from .system import WINDOWS
 
 NO_LOCKS = {errno.ENOLCK, errno.ENOTSUP, errno.ENOSYS}
 BEAT_S = 5.0

@@ -1,0 +1,36 @@
+"""Find the GPUs of this machine by their device files and by nvidia-smi, without importing torch."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+from pathlib import Path
+
+DEVICES = Path("/dev")
+WSL = "/usr/lib/wsl/lib"
+"""Where Windows puts nvidia-smi. Its Linux has one device file, /dev/dxg, for all GPUs."""
+
+
+def visible_gpus() -> list[str]:
+    """Numbers of the GPUs that this process may use, found without importing torch.
+
+    For tests, VIDMEM_PRETEND_GPUS=4 pretends that there are four; the computation then stays on the CPU. Slurm also divides
+    pretended GPUs among its jobs.
+    """
+    pretended, visible = os.environ.get("VIDMEM_PRETEND_GPUS"), os.environ.get("CUDA_VISIBLE_DEVICES")
+    if pretended and "SLURM_JOB_ID" not in os.environ:
+        return [str(number) for number in range(int(pretended))]
+    if visible is not None:
+        return [part.strip() for part in visible.split(",") if part.strip() and part.strip() != "-1"]
+    # CUDA numbers the GPUs that it can see from 0: in a container with only /dev/nvidia3, this GPU has the number 0.
+    return [str(number) for number in range(len(list(DEVICES.glob("nvidia[0-9]*")) or ask_driver("index")))]
+
+
+def ask_driver(quantity: str) -> list[str]:
+    """What nvidia-smi says of each GPU: a number, such as its 'index' or its 'memory.total' in MiB, or [N/A]."""
+    if (program := shutil.which("nvidia-smi") or shutil.which("nvidia-smi", path=WSL)) is None:
+        return []
+    command = [program, f"--query-gpu={quantity}", "--format=csv,noheader,nounits"]
+    told = subprocess.run(command, capture_output=True, text=True).stdout.splitlines()
+    return [line for line in told if line.isdigit() or line.startswith("[")]  # the others are complaints
