@@ -29,7 +29,8 @@ sys.path.insert(0, str(LIBRARY.parent))
 
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.code_digest import digest_modules
-from vidmem._base.store import hash_file, load_array, save_csv, save_table
+from vidmem._base.hashes import hash_file
+from vidmem._base.store import load_array, save_csv, save_table
 from vidmem._extract.clip_features import ClipFeatures
 from vidmem._search.exact import TopK, search_exact, stream_blocks
 from vidmem._search.faiss_index import (

@@ -12,7 +12,7 @@ import time
 
 from snakemake.persistence import NO_PARAMS_CHANGE, ParamsChange
 
-from vidmem._base.stale_files import LONG_AGO_S
+from vidmem._base.file_dates import LONG_AGO_S
 from vidmem._compat.conversions import read_object
 from vidmem._compat.parameters import earlier_parameters
 
@@ -76,7 +76,7 @@ def _outlives_source(records, job):
 
 def holds(records, job):
     """Whether the files of a job are what it would make now, whatever its parameters are called in the records."""
-    from vidmem._base.stale_files import digest_parameters, stated_recipes
+    from vidmem._base.job_recipes import digest_parameters, stated_recipes
 
     if job.rule.name in TELLING:
         return TELLING[job.rule.name](job)
@@ -170,7 +170,7 @@ def date_copied_results(records):
     """Give files whose date a copy has lost one date. Otherwise it would depend on the order of the copy what is made again."""
     if not are_copied(records):
         return
-    from vidmem._base.stale_files import whole_files
+    from vidmem._base.file_dates import whole_files
 
     states = [(path, path.stat()) for path in whole_files([Path(audit.root), Path("results/weights")])]
     oldest = min(state.st_mtime_ns for _, state in states if state.st_mtime > LONG_AGO_S)
@@ -187,26 +187,26 @@ def check_results(dag):
     could name a file that is gone, and Snakemake sees the list only. The recipes of the planned jobs are written to a file,
     because the process of a job on a cluster cannot compute all of them.
     """
-    from vidmem._base import stale_files
+    from vidmem._base import job_recipes, file_dates
     from vidmem._base.store import save_json
 
     now, due = time.time(), set(dag.needrun_jobs())
     kept = [job for job in dag.jobs if job not in due and not _outlives_source(workflow.persistence, job)]
-    expected = {path: (job.rule.name, map(stale_files.digest_parameters, wordings(job))) for job in kept for path in job.output}
+    expected = {path: (job.rule.name, map(job_recipes.digest_parameters, wordings(job))) for job in kept for path in job.output}
     try:
-        stale_files.check_recipes(expected, called_as("all"))
+        job_recipes.check_recipes(expected, called_as("all"))
     except VidmemError as error:
         raise WorkflowError(f"The results of an earlier run do not hold.\n{error}") from None
     record_finished(kept)
-    for path in stale_files.redate([Path(audit.root), Path("results/weights")], now):
+    for path in file_dates.redate([Path(audit.root), Path("results/weights")], now):
         print(f"Its date lay in the future, is now: {path}", file=sys.stderr)
-    stale_files.outdate(path for job in due for path in job.output)
+    file_dates.outdate(path for job in due for path in job.output)
     for job in due:
         if job.rule.name == "list_shards":
             Path(job.output[0]).unlink(missing_ok=True)
     if workflow.executor_plugin.common_settings.non_local_exec:
-        planned = {str(job.log[0]): stale_files.digest_parameters(job.params) for job in due if job.log}
-        save_json(Path(audit.root) / "logs" / stale_files.PLAN, planned)
+        planned = {str(job.log[0]): job_recipes.digest_parameters(job.params) for job in due if job.log}
+        save_json(Path(audit.root) / "logs" / job_recipes.PLAN, planned)
 
 
 def record_finished(kept):

@@ -81,7 +81,7 @@ def _same_weights(dag, known):
 
 def _listed_between(job, known):
     """From when until when prompts were made from what the clip table of a job lists now; seconds since 1970."""
-    from vidmem._base.stale_files import digest_parameters
+    from vidmem._base.job_recipes import digest_parameters
 
     table = str(job.output.clips)
     if (noted := known.get(table)) and noted["content"] == digest_parameters(job.params):
@@ -92,7 +92,7 @@ def _listed_between(job, known):
 
 def _same_captions(dag, known):
     """Force the shards that are read again. Yield the edges from their lists to the jobs that only took their captions."""
-    from vidmem._base.stale_files import digest_parameters
+    from vidmem._base.job_recipes import digest_parameters
 
     for job in jobs_to_reread(dag) if RerunTrigger.PARAMS in workflow.dag_settings.rerun_triggers else ():
         dag.forcefiles.update(job.output)

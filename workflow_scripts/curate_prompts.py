@@ -3,9 +3,10 @@
 import json
 from pathlib import Path
 
-from vidmem._base.code_digest import code_commit
+from vidmem._base.code_location import code_commit
+from vidmem._base.hashes import hash_file
 from vidmem._base.logs import start_logging
-from vidmem._base.store import hash_file, load_table, save_table, save_text
+from vidmem._base.store import load_table, save_table, save_text
 from vidmem._models.prompts.curation import curate
 from vidmem._models.prompts.prompt_lists import load_named_lists
 from vidmem._report.exhibits.prompt_card import prompt_card

@@ -4,8 +4,9 @@ from pathlib import Path
 
 import pandas as pd
 
+from vidmem._base.hashes import hash_file
 from vidmem._base.logs import start_logging
-from vidmem._base.store import hash_file, save_csv, save_text
+from vidmem._base.store import save_csv, save_text
 from vidmem._metrics.registry import KINDS
 from vidmem._report.exhibits.run import Run
 from vidmem._report.exhibits.sample_names import found_with_names, sample_names

@@ -10,8 +10,9 @@ from vidmem._base.machine.devices import claim_for_generation, torch_device
 def generate_clips(inputs, params, models: dict, corpora: dict, model: str, shard: int, device, threads: int, output) -> None:
     import torch
 
+    from vidmem._base.hashes import hash_frames
     from vidmem._base.identity import hash_text
-    from vidmem._base.store import hash_frames, load_table
+    from vidmem._base.store import load_table
     from vidmem._compat.wrong_models import mark_of
     from vidmem._datasets.clip_frames import Frames
     from vidmem._models.generation.adapter import adapter_of

@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from vidmem._base.code_digest import workflow_folder
+from vidmem._base.code_location import workflow_folder
 from vidmem._base.logs import save_status, start_logging
 from vidmem._base.store import save_json, save_text
 from vidmem._models.saved_files import hub_cache

@@ -2,9 +2,10 @@
 
 from pathlib import Path
 
+from vidmem._base.hashes import hash_file
 from vidmem._base.identity import hash_text
 from vidmem._base.logs import LOGGER
-from vidmem._base.store import hash_file, load_tables, save_table
+from vidmem._base.store import load_tables, save_table
 from vidmem._calibrate.negatives import narrowed
 from vidmem._extract.clip_features import load_queries
 from vidmem._metrics.motion_comparison import MotionComparison

@@ -23,7 +23,7 @@ def digest_shard(wildcards):
 
     Only the main process computes the digests: when it compares finished results, or starts a job. A new audit is planned first.
     """
-    from vidmem._base.stale_files import LaterText
+    from vidmem._base.job_recipes import LaterText
 
     def find():
         with _listing:  # jobs start in threads

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from vidmem._base.store import hash_file
+from vidmem._base.hashes import hash_file
 
 INDEX, SAMPLER = "model_index.json", "scheduler/scheduler_config.json"
 SETTINGS = {

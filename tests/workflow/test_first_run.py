@@ -11,7 +11,7 @@ import skimage.data
 from PIL import Image
 
 from file_server import serving, write_wheel
-from vidmem._base.store import hash_file
+from vidmem._base.hashes import hash_file
 from vidmem._cli import command
 from vidmem._weights.pinned import DEFAULT, META, WEIGHTS, weights_hash
 

@@ -8,7 +8,7 @@ import pandas as pd
 import pytest
 import yaml
 
-from vidmem._base.store import hash_file
+from vidmem._base.hashes import hash_file
 from vidmem._models.families.records import FAMILIES
 from vidmem._workflow.estimate.cost import parse_job_stats
 from workflow_helpers import ROOT, config_in

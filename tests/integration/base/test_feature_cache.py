@@ -15,7 +15,7 @@ from filelock import FileLock
 from refusals import refused
 from vidmem._base import cache
 from vidmem._base.cache import Cache, Entry, chosen_cache, content_hash, get_all, load_all, using
-from vidmem._base.store import hash_file
+from vidmem._base.hashes import hash_file
 
 
 def value_of(number, size=2000):

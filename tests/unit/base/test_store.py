@@ -10,11 +10,12 @@ import pandas as pd
 import pytest
 
 from vidmem._base.checksums import recipe_of
+from vidmem._base.file_dates import outdate, redate
 from vidmem._base.identity import shard_of, slug
+from vidmem._base.job_recipes import PLAN, PLANNED, check_recipes, digest_parameters, job_recipe
 from vidmem._base.lists.list_files import read_list
 from vidmem._base.seeding import seed_of, torch_stream
 from vidmem._base.shards import load_shards, save_shards
-from vidmem._base.stale_files import PLAN, PLANNED, check_recipes, digest_parameters, job_recipe, outdate, redate
 from vidmem._base.store import (
     ArrayWriter,
     CheckedArray,

@@ -42,8 +42,9 @@ from .cache_files import (
     stated_limit_gb,
     with_journal,
 )
+from .hashes import hash_file
 from .machine.library_versions import library_versions
-from .store import NO_ROOM, hash_file
+from .store import NO_ROOM
 
 ROOM_FOR_FRAMES = 0.4
 """Share of the cache that the frames of one set of videos may fill. A training set and its samples then both fit."""

@@ -1,4 +1,4 @@
-"""Digests of code and of users' files: a stage runs again when its digest changes. Also the commit behind a result.
+"""Digests of code and of users' files: a stage runs again when its digest changes.
 
 This module uses the standard library only, because the workflow computes the digests while it plans.
 """
@@ -11,12 +11,12 @@ import itertools
 import os
 import posixpath
 import re
-import subprocess
 import sys
 from collections.abc import Iterable
 from functools import cache
 from pathlib import Path
 
+from .code_location import library_of
 from .plugins import digest_all_plugins
 
 DIGITS = 12  # hexadecimal digits of a digest
@@ -27,19 +27,6 @@ ABSOLUTE = re.compile(r"^[ \t]*from vidmem\.([\w.]+) import (\([^)]*\)|.+)", re.
 """An import of a script from the library: its module and what it names."""
 PLANNED = "as planned"
 """Stands for a digest in the process of a job on a cluster: only the main process computes digests."""
-
-
-def library_of(scripts: Path) -> Path:
-    """Folder of the package vidmem: among the scripts in a checkout, around the workflow in an installed package."""
-    own = scripts / "vidmem"
-    return own if own.is_dir() else scripts.resolve().parents[1]
-
-
-def workflow_folder() -> Path:
-    """Folder of the Snakefile: in an installed package beside the library, in a checkout two folders above it."""
-    library = Path(__file__).resolve().parents[1]
-    packaged = library / "workflow"
-    return packaged if packaged.is_dir() else library.parents[1]
 
 
 def digest_script(scripts: Path, name: str, *modules: str) -> str:
@@ -158,12 +145,3 @@ def _absolute_imports(path: Path) -> tuple[str, ...]:
         *(str(node.module) for node in listed),
         *(f"{node.module}.{alias.name}" for node in listed for alias in node.names),
     )
-
-
-def code_commit(folder: Path) -> str | None:
-    """Commit that a folder is checked out at, with '-dirty' if tracked files differ from it; None outside a git checkout."""
-    command = ["git", "-C", str(folder), "describe", "--always", "--abbrev=40", "--exclude=*", "--dirty"]
-    try:
-        return subprocess.run(command, capture_output=True, text=True, check=True).stdout.strip() or None
-    except (OSError, subprocess.CalledProcessError):
-        return None

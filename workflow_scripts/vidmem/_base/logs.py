@@ -15,7 +15,7 @@ from typing import TypeVar
 from ..errors import VidmemError
 from .cache import activate, chosen_cache
 from .cache_files import NOTICE
-from .code_digest import library_of
+from .code_location import library_of
 from .machine.faults import MachineError, as_machine_error
 from .store import write_as
 
@@ -57,7 +57,7 @@ def start_logging(path: Path | str | None, checkout: Path | str, parameters: Map
     """
     if path is None:
         return
-    from .stale_files import job_recipe
+    from .job_recipes import job_recipe
 
     library, expected = Path(__file__).resolve().parents[1], library_of(Path(checkout)).resolve()
     if Path(checkout).is_dir() and library != expected:  # scripts of a git source are in no folder

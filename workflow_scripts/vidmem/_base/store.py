@@ -1,4 +1,4 @@
-"""Files of the workflow: atomic writes, arrays and tables with checksums, hashes, safe names.
+"""Save and load the files of the workflow: arrays, tables, JSON and text.
 
 Every writer writes a temporary file in the same folder, calls fsync and renames the file. So a killed job never leaves a
 partial file under the final name. Arrays and tables carry checksums, and their readers check them.
@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import errno
 import gc
-import hashlib
 import io
 import json
 import os
@@ -24,13 +23,14 @@ import numpy as np
 from .._compat.formats import format_of, read_columns, with_former_columns, with_former_keys
 from ..errors import VidmemError
 from .checksums import TABLE_KEYS, CheckedFile, append_checksums, check_table, damaged, sign_table
-from .lists.list_cells import guard_text, unguarded_text
+from .formula_text import guard_text, unguarded_text
 from .machine.faults import raise_if_machine_fault
 from .machine.file_locks import lock_file, released_path
 from .machine.system import WINDOWS
 
 if TYPE_CHECKING:  # pandas takes longer to import than some jobs to run
     import pandas as pd
+
 
 NO_ROOM = {errno.ENOSPC, errno.EDQUOT, errno.EFBIG}
 NOT_ALLOWED = {errno.EROFS, errno.EACCES, errno.EPERM}
@@ -317,26 +317,3 @@ def save_json(path: Path | str, value: Any) -> None:
 def save_text(path: Path | str, text: str) -> None:
     """Save text in UTF-8."""
     write_atomic(path, lambda file: file.write(text.encode()))
-
-
-def hash_file(path: Path | str) -> str:
-    """SHA-256 of a file, as hexadecimal digits."""
-    with open(path, "rb") as file:
-        return hashlib.file_digest(file, "sha256").hexdigest()
-
-
-def hash_frames(frames: np.ndarray) -> str:
-    """First sixteen hexadecimal digits of the SHA-256 of a clip's shape and pixels; '' for a clip without frames."""
-    if not len(frames):
-        return ""
-    digest = hashlib.sha256(str(frames.shape).encode())
-    digest.update(np.ascontiguousarray(frames).tobytes())
-    return digest.hexdigest()[:16]
-
-
-def check_hash(path: Path, expected: str) -> str:
-    """Check that the SHA-256 of a file begins with the expected hexadecimal digits, and return all its digits."""
-    found = hash_file(path)
-    if not found.startswith(expected):
-        raise VidmemError(f"SHA-256 {expected}", found, str(path), "another version, or a damaged download: delete it")
-    return found

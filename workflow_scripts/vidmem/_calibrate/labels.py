@@ -9,7 +9,7 @@ from pathlib import Path
 import pandas as pd
 
 from .._base.clip_table import usable
-from .._base.lists.list_cells import each_made
+from .._base.lists.list_faults import each_made
 from .._base.lists.list_files import read_list
 from .._extract.clip_features import ClipFeatures, same_provenance
 from .._metrics.motion_comparison import MotionComparison

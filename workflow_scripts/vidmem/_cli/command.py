@@ -18,7 +18,7 @@ from typing import Any
 
 from platformdirs import user_cache_dir
 
-from .._base.code_digest import workflow_folder
+from .._base.code_location import workflow_folder
 from .._base.machine.faults import MachineError
 from .._base.machine.system import WINDOWS, as_typed, relative
 from .._config.first_look import BRIEF

@@ -13,7 +13,9 @@ from pathlib import Path, PurePath
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from .._base.lists.list_cells import Faults, count_columns, each_made, find_columns, not_negative, real_number, whole_number
+from .._base.lists.list_cells import not_negative, real_number, whole_number
+from .._base.lists.list_columns import count_columns, find_columns
+from .._base.lists.list_faults import Faults, each_made
 from .._base.machine.installed import install_command
 from .._base.plugins import LAYOUT_GROUP
 from .._base.registry import Registry

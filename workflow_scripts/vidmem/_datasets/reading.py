@@ -13,12 +13,12 @@ import numpy as np
 
 from .._base.cache import Entry, array_hash, content_hash
 from .._base.clip_table import clip_row
+from .._base.hashes import hash_file, hash_frames
 from .._base.identity import hash_text
 from .._base.logs import LOGGER
 from .._base.machine.faults import raise_if_machine_fault, with_patience
 from .._base.machine.installed import full_install
 from .._base.plugins import LAYOUT_GROUP, digest_plugin
-from .._base.store import hash_file, hash_frames
 from .._video.decode import Fit, Footage, Window, is_picture, read_image, read_windows
 from .._video.files import check_file
 from .._video.frames import crop_fraction, fit_frames

@@ -20,7 +20,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from .._base.identity import hash_text, slug
 from .._base.lists.caption_text import checked_text
-from .._base.lists.list_cells import LEFT_OUT, Faults, each_made, not_negative, whole_number
+from .._base.lists.list_cells import LEFT_OUT, not_negative, whole_number
+from .._base.lists.list_faults import Faults, each_made
 from ..errors import VidmemError
 from .folders.folder import SIDE_FILES
 from .folders.guesses import Guesses, spread

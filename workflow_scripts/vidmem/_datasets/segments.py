@@ -14,7 +14,8 @@ from pathlib import Path
 from typing import NamedTuple
 
 from .._base.lists.caption_text import checked_text, no_caption
-from .._base.lists.list_cells import find_columns, real_number
+from .._base.lists.list_cells import real_number
+from .._base.lists.list_columns import find_columns
 from .._base.machine.faults import suppress_file_faults
 from .._compat.part_ids import PartIds
 from .._video.files import state_of

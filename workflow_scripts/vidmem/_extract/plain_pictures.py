@@ -16,9 +16,10 @@ import pandas as pd
 import PIL
 from PIL import Image, ImageDraw, ImageFont
 
+from .._base.hashes import hash_file, hash_frames
 from .._base.identity import hash_text
 from .._base.seeding import random_stream
-from .._base.store import hash_file, hash_frames, load_table, save_table
+from .._base.store import load_table, save_table
 from ..errors import VidmemError
 
 SIDE = 256

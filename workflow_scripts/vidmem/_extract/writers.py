@@ -17,8 +17,9 @@ import numpy as np
 import pandas as pd
 
 from .._base.clip_table import clip_table
+from .._base.hashes import hash_file
 from .._base.logs import progress
-from .._base.store import ArrayWriter, hash_file, save_table
+from .._base.store import ArrayWriter, save_table
 from .._metrics.background import NUMBERS, pooled_fields
 from .._metrics.flow_measures import flow_features
 from .._video.borders import without_borders

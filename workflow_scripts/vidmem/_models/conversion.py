@@ -7,7 +7,8 @@ import tempfile
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from .._base.store import hash_file, save_json
+from .._base.hashes import hash_file
+from .._base.store import save_json
 from ..errors import VidmemError
 from .families.checkpoints import read_checkpoint
 from .families.records import official_family

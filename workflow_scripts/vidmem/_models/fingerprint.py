@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
-from .._base.store import hash_file
+from .._base.hashes import hash_file
 from ..errors import VidmemError
 from .saved_files import components_of, model_files, part_files
 

@@ -6,7 +6,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from .._base.store import hash_file, save_json, save_text
+from .._base.hashes import hash_file
+from .._base.store import save_json, save_text
 from .._compat.conversions import RECORD, SETTINGS, present_files, read_object
 from ..errors import VidmemError
 from .fingerprint import base_fingerprint, model_fingerprint

@@ -11,9 +11,9 @@ from typing import Any
 import numpy as np
 
 from .._base.cache import Entry
+from .._base.hashes import hash_file
 from .._base.logs import LOGGER, progress
 from .._base.machine.threads import in_order
-from .._base.store import hash_file
 from .._datasets.recording import Recording
 from .._extract.flow import Estimator, clip_flows, estimator_mark, load_estimator
 from .._extract.indexing import Companion, Features, index_video, indexed_rows

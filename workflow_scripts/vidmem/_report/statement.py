@@ -11,7 +11,7 @@ from typing import Any
 import pandas as pd
 
 from .._base.clip_table import REFERENCE_SPLITS
-from .._base.code_digest import workflow_folder
+from .._base.code_location import workflow_folder
 from .._base.store import save_json, save_text
 from .._base.text import on_one_line, percent
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS

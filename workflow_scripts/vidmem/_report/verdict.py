@@ -11,7 +11,7 @@ import pandas as pd
 import yaml
 
 from .. import __version__
-from .._base.code_digest import code_commit
+from .._base.code_location import code_commit
 from .._base.identity import hash_text
 from .._base.store import stacked
 from .._compat.formats import KNOWN

@@ -8,8 +8,9 @@ import zipfile
 import zlib
 from pathlib import Path
 
+from .._base.hashes import check_hash
 from .._base.machine.faults import raise_if_machine_fault
-from .._base.store import check_hash, write_atomic
+from .._base.store import write_atomic
 from ..errors import VidmemError
 from .download import check_answers, download
 from .package_index import find_wheel

@@ -122,7 +122,7 @@ def _may_be_matroska(name: str) -> bool:
 
 def has_other_pixels(suspects: Mapping[str, tuple[str, bool]], files: Iterable[tuple[Item, Wanted]]) -> bool:
     """Whether one of the suspects has other pixels now. Unless its reason says so, its header must show 16 bits or alpha."""
-    from .._base.store import hash_frames
+    from .._base.hashes import hash_frames
     from .._datasets.reading import read_items
 
     for item, wanted in files:

@@ -27,7 +27,7 @@ from official_layouts import (
     videocrafter_unet_names,
 )
 from own_checkpoints import LAVIE_NETWORK, RAMVID_NETWORK, SAVERS, SIZES, VIDEOCRAFTER_NETWORK, save_base, save_tiny
-from vidmem._base.store import hash_file
+from vidmem._base.hashes import hash_file
 from vidmem._models.conversion import convert_checkpoint
 from vidmem._models.families.checkpoints import AS_THEY_ARE, Renaming, filled, read_checkpoint, renamed
 from vidmem._models.families.lavie import RENAMINGS, LaVieUNet

@@ -6,7 +6,8 @@ import random
 
 import pytest
 
-from vidmem._base.lists.list_cells import EMPTY, guard_text, unguarded_text
+from vidmem._base.formula_text import guard_text, unguarded_text
+from vidmem._base.lists.list_cells import EMPTY
 from vidmem._base.lists.list_files import read_list
 
 LETTERS = "ab Zé🎉'\"=+-@,;|\t\n[]{}.0123`#\\"

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from preflight_cases import CALL, COMMIT, write_pipeline, write_weights
-from vidmem._base.store import hash_file
+from vidmem._base.hashes import hash_file
 from vidmem._models.saved_files import lacking_component, lost_files
 from vidmem._workflow.preflight import model_needs
 from vidmem._workflow.preflight.page import lacking, verdict_line

@@ -15,8 +15,9 @@ from typing import NamedTuple
 
 from ...errors import VidmemError
 from ..file_faults import file_fault
+from ..formula_text import unguarded_text
 from .caption_text import MARKS
-from .list_cells import Faults, unguarded_text
+from .list_faults import Faults
 
 CELL = 2**24
 """Most characters of a cell. The csv module's own limit of 131,072 is too low for long captions."""

@@ -1,28 +1,23 @@
-"""Cells of lists: their text, their numbers and the names of their columns, as pandas, spreadsheets and people write them.
+"""Read the text or the number in a cell of a list, as pandas, spreadsheets and people write it.
 
-A list is read to its end, so that one message tells all that is wrong with it. Standard library only.
+This module uses the standard library only.
 """
 
 from __future__ import annotations
 
 import ast
 import contextlib
-import difflib
 import json
 import math
 import re
 import unicodedata
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import date, time
 from decimal import Decimal, InvalidOperation
-from pathlib import Path
-from typing import Any, TypeVar
+from typing import TypeVar
 
 from ...errors import VidmemError
 
 Number = TypeVar("Number", int, float)
-Row = TypeVar("Row")
-Made = TypeVar("Made")
 EMPTY = frozenset({"", "na", "n/a", "#n/a", "nan", "null", "none"})
 """What R, pandas and spreadsheets write where nothing is, in small letters."""
 QUOTED = r"'(?:[^'\\]|\\.)*'|\"(?:[^\"\\]|\\.)*\""
@@ -31,20 +26,6 @@ LIST = re.compile(rf"\[[\s,]*(?:(?:{QUOTED})[\s,]*)+\]", re.S)
 EXPONENT = re.compile(r"\d(\.\d+)?E\+\d\d", re.I)
 LEFT_OUT = "a spreadsheet left digits out: format the column as a number"
 NO_MARKS = "write it without marks between thousands"
-SIGNS = "=+-@\t\r"
-"""How the text begins that a spreadsheet takes for a formula. An apostrophe before it says that it is text."""
-GUARDED = re.compile(rf"'+[{re.escape(SIGNS)}]")
-TOLD = 10
-"""Problems of a list that a message names; it counts the others."""
-VALUE = re.compile(r"\.\w{2,5}$|^\d")
-"""What only a row has: the ending of a file, or a number."""
-FURTHER_NAMES = {
-    "path": "video_path|image_path|media_path|file_path|img_path|filepath|video_file|image_file|video_name|image_name|img",
-    "caption": "captions|prompts|cap|sentence|prompt_en|text_prompt|positive_prompt|video_caption|image_caption|"
-    "dense_caption|long_caption|short_caption",
-}
-"""Column -> names that trainers and data sets give it. They count only in a list that has none of its usual names."""
-FURTHER_NAMES["prompt"] = FURTHER_NAMES["caption"]
 
 
 def cell_text(value: object, where: str) -> str:
@@ -195,155 +176,3 @@ def _digits(text: str) -> str:
     if "," in text and re.fullmatch(r"\d{1,3}(,\d{3})+", text.strip()):
         raise ValueError(NO_MARKS)
     return text if text.isascii() else unicodedata.normalize("NFKC", text)
-
-
-def guard_text(text: str) -> str:
-    r"""Text that no spreadsheet computes.
-
-    >>> guard_text('=HYPERLINK("http://a")'), guard_text("'=1"), guard_text("'tis")
-    ('\'=HYPERLINK("http://a")', "''=1", "'tis")
-    """
-    return f"'{text}" if (text[:1] in SIGNS and text) or GUARDED.match(text) else text
-
-
-def unguarded_text(cell: str) -> str:
-    """The text that guard_text was given.
-
-    >>> unguarded_text("'=1"), unguarded_text("''=1"), unguarded_text("'tis")
-    ('=1', "'=1", "'tis")
-    """
-    return cell[1:] if cell[:1] == "'" and GUARDED.match(cell) else cell
-
-
-class Faults:
-    """Problems of one list."""
-
-    def __init__(self) -> None:
-        self.first: list[VidmemError] = []
-        self.count = 0
-
-    def add(self, error: VidmemError) -> None:
-        """Note a problem, or all problems of an error that check has raised."""
-        earlier: Faults | None = getattr(error, "faults", None)
-        self.first += earlier.first if earlier else [error]
-        self.count += earlier.count if earlier else 1
-        del self.first[TOLD:]
-
-    def read(
-        self, row: Mapping[str, str], column: str, where: str, expected: str, read: Callable[[str], Any], otherwise: Any
-    ) -> Any:
-        """Value of a cell; `otherwise` for an empty one. If `read` raises a ValueError, its text is the hint of a problem."""
-        if not row[column]:
-            return otherwise
-        try:
-            return read(row[column])
-        except ValueError as error:
-            self.add(VidmemError(f"{expected} in column {column}", repr(row[column][:40]), where, str(error)))
-            return otherwise
-
-    def check(self, path: Path | str) -> None:
-        """Raise a VidmemError that names all problems, if there are any."""
-        if self.count < 2:
-            for error in self.first:
-                raise error
-            return
-        told = [f"{_place(error.where, path)}: {error.got}, not {error.expected}" for error in self.first]
-        more = [f"{self.count - len(told):,} more"] if self.count > len(told) else []
-        hints = dict.fromkeys(error.hint for error in self.first if error.hint)
-        error = VidmemError("a list without mistakes", f"{self.count:,}: {'; '.join([*told, *more])}", str(path),
-                            "; ".join(hints) or "correct these lines")  # fmt: skip
-        error.faults = self  # type: ignore[attr-defined]
-        raise error
-
-
-def _place(where: str, path: Path | str) -> str:
-    return where.removeprefix(f"{path}, ")
-
-
-def each_made(rows: Iterable[Row], make: Callable[[Row], Made], path: Path | str) -> Iterator[Made]:
-    """Yield what `make` gives for each row of a list.
-
-    Raises:
-        VidmemError: at the end, with all rows that `make` or the reader refused.
-    """
-    faults = Faults()
-    try:
-        for row in rows:
-            try:
-                made = make(row)
-            except VidmemError as error:
-                faults.add(error)
-                continue
-            yield made
-    except VidmemError as error:
-        faults.add(error)
-    faults.check(path)
-
-
-def widened_columns(names: Sequence[str], wanted: Sequence[str]) -> list[str]:
-    """Wanted columns, with their further names where a list needs them."""
-    further = [FURTHER_NAMES.get(choice.split("|")[0]) for choice in wanted]
-    return [
-        f"{choice}|{more}" if more and not find_columns(names, [choice]) else choice for choice, more in zip(wanted, further)
-    ]
-
-
-def find_columns(names: Sequence[str], wanted: Sequence[str]) -> dict[str, str]:
-    """Find the wanted columns among the names of a list: as they are, else whatever their case, blanks and underscores.
-
-    Args:
-        names: names of the columns in the list.
-        wanted: 'URL|url' stands for a column with several names.
-
-    Returns:
-        First name of every wanted column that is there -> its name in the list.
-    """
-    alike: dict[str, str] = {}
-    for name in names:
-        alike.setdefault(_plain(name), name)
-    found = {}
-    for choice in wanted:
-        choices = choice.split("|")
-        there = [name for name in choices if name in names] or [
-            alike[_plain(name)] for name in choices if _plain(name) in alike
-        ]
-        if there:
-            found[choices[0]] = there[0]
-    return found
-
-
-def absent_columns(names: Sequence[str], required: Sequence[str]) -> list[str]:
-    """Required columns that a list lacks, in words."""
-    found = find_columns(names, required)
-    return [choice.replace("|", " or ") for choice in required if choice.split("|")[0] not in found]
-
-
-def count_columns(names: Sequence[str], required: Sequence[str], optional: Sequence[str] = ()) -> int:
-    """How many known columns a line names; 0 if it lacks a required one.
-
-    A line with a single known name beside a file or a number is a row, such as `a.mp4,video`.
-    """
-    required = widened_columns(names, required)
-    found = find_columns(names, [*required, *widened_columns(names, optional)])
-    is_row = len(found) == 1 and any(map(VALUE.search, names))
-    return 0 if is_row or absent_columns(names, required) else len(found)
-
-
-def _plain(name: str) -> str:
-    return " ".join(name.casefold().replace("_", " ").replace("-", " ").split())
-
-
-def misspelt_columns(names: Sequence[str], found: Mapping[str, str], known: Sequence[str]) -> dict[str, str]:
-    """Names of a list that nearly are a known column which the list lacks -> that column."""
-    absent = {_plain(column): column for choice in known for column in choice.split("|") if choice.split("|")[0] not in found}
-    others = [name for name in names if name not in found.values()]
-    close = {name: difflib.get_close_matches(_plain(name), absent, 1, 0.8) for name in others}
-    return {name: absent[alike[0]] for name, alike in close.items() if alike}
-
-
-def header_hint(fields: Sequence[str], known: Sequence[str]) -> str:
-    """Hint for a first line that does not name the expected columns."""
-    wrong = misspelt_columns(fields, find_columns(fields, known), known)
-    if wrong:
-        return "rename " + ", ".join(f"{name!r} to {column!r}" for name, column in wrong.items()) + " in the first line"
-    return "the first line names the columns"

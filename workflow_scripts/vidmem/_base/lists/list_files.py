@@ -16,18 +16,9 @@ from ...errors import VidmemError
 from ..file_faults import file_fault
 from ..machine.faults import raise_if_machine_fault
 from .delimited import CELL, Fits, Rows, encoding_of, find_header, named_errors, read_table
-from .list_cells import (
-    absent_columns,
-    caption_text,
-    cell_text,
-    count_columns,
-    each_made,
-    find_columns,
-    header_hint,
-    misspelt_columns,
-    own_text,
-    widened_columns,
-)
+from .list_cells import caption_text, cell_text, own_text
+from .list_columns import absent_columns, count_columns, find_columns, header_hint, misspelt_columns, widened_columns
+from .list_faults import each_made
 from .workbooks import WORKBOOKS, read_workbook
 
 __all__ = ["CELL", "cell_text", "each_made", "own_text"]

@@ -17,7 +17,8 @@ from typing import Any, NamedTuple
 
 from ..._base.file_faults import file_fault
 from ..._base.lists.caption_text import LONGEST, decode_caption, decode_text, no_caption
-from ..._base.lists.list_cells import FURTHER_NAMES, find_columns, first_caption
+from ..._base.lists.list_cells import first_caption
+from ..._base.lists.list_columns import FURTHER_NAMES, find_columns
 from ..._base.machine.faults import suppress_file_faults
 from ..._video.files import POINTER, POINTER_START, Entry, File, check_file, open_content
 from ..._video.headers import embedded_prompt

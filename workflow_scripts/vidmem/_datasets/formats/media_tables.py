@@ -8,7 +8,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ..._base.lists.list_cells import caption_text, cell_text, find_columns
+from ..._base.lists.list_cells import caption_text, cell_text
+from ..._base.lists.list_columns import find_columns
 from ...errors import ClipError
 from ..folders.captions import CAPTIONS, LISTS
 from ..folders.guesses import Guesses

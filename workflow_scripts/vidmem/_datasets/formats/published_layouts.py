@@ -13,17 +13,9 @@ from functools import partial
 from pathlib import Path, PurePath
 from typing import Any
 
-from ..._base.lists.list_cells import (
-    LEFT_OUT,
-    absent_columns,
-    caption_text,
-    cell_text,
-    count_columns,
-    each_made,
-    find_columns,
-    is_rounded,
-    listed_key,
-)
+from ..._base.lists.list_cells import LEFT_OUT, caption_text, cell_text, is_rounded, listed_key
+from ..._base.lists.list_columns import absent_columns, count_columns, find_columns
+from ..._base.lists.list_faults import each_made
 from ..._base.lists.list_files import open_list
 from ..._video.files import Entry, entries_of, known_files, walk_folder
 from ...errors import VidmemError

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from ..._base.lists.caption_text import decode_text
-from ..._base.lists.list_cells import find_columns
+from ..._base.lists.list_columns import find_columns
 from ..._datasets.folders.captions import CAPTIONS, FILES, LISTS, PATH_LISTS, PROMPT_LISTS
 from ..._datasets.folders.folder import PREVIEW, REPEATED
 from ..._datasets.folders.namesakes import MAX_PARTS, Namesakes

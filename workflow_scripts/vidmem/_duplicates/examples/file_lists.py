@@ -15,7 +15,8 @@ from functools import cache, cached_property, partial
 from pathlib import Path
 from typing import NamedTuple
 
-from ..._base.lists.list_cells import find_columns, listed_key
+from ..._base.lists.list_cells import listed_key
+from ..._base.lists.list_columns import find_columns
 from ..._base.lists.workbooks import WORKBOOKS
 from ..._base.machine.faults import suppress_file_faults
 from ..._datasets.folders.captions import FILES, PATH_LISTS, PROMPT_LISTS

@@ -13,9 +13,11 @@ from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol
 
+from ..._base.formula_text import unguarded_text
 from ..._base.lists.caption_text import MARKS
 from ..._base.lists.delimited import ABOVE, CELL, SEPARATORS
-from ..._base.lists.list_cells import find_columns, texts_of_cell, unguarded_text
+from ..._base.lists.list_cells import texts_of_cell
+from ..._base.lists.list_columns import find_columns
 from ..._base.lists.workbooks import WORKBOOKS, open_sheet
 from ..._datasets.folders.captions import FILES
 from ..._datasets.folders.set_files import is_footage

@@ -12,8 +12,9 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import BinaryIO
 
+from ..._base.hashes import hash_file
 from ..._base.machine.system import relative
-from ..._base.store import hash_file, save_text, write_atomic
+from ..._base.store import save_text, write_atomic
 from ...errors import VidmemError
 
 RECORD = ".vidmem-split.json"

@@ -17,9 +17,9 @@ from typing import TypeVar
 
 import torch
 
+from ..._base.hashes import check_hash
 from ..._base.logs import LOGGER
 from ..._base.machine.faults import raise_if_machine_fault
-from ..._base.store import check_hash
 from ...errors import VidmemError
 
 

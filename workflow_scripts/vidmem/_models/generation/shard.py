@@ -13,10 +13,11 @@ import numpy as np
 import pandas as pd
 
 from ..._base.clip_table import GUIDANCE_COLUMNS, clip_row, clip_table, usable
+from ..._base.hashes import hash_frames
 from ..._base.identity import hash_text, shard_of
 from ..._base.logs import LOGGER, progress
 from ..._base.seeding import seed_of
-from ..._base.store import ArrayWriter, hash_frames, load_array, save_array, save_json, save_table
+from ..._base.store import ArrayWriter, load_array, save_array, save_json, save_table
 from ..._datasets.at_model_size import UNSHRUNK, leading_frames, sources_at
 from ..._datasets.clip_frames import Frames
 from ..._video.frames import fit_frames

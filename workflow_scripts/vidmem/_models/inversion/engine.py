@@ -17,10 +17,11 @@ from pathlib import Path
 import numpy as np
 import torch
 
+from ..._base.hashes import hash_frames
 from ..._base.identity import hash_text
 from ..._base.logs import LOGGER
 from ..._base.seeding import seed_of
-from ..._base.store import hash_frames, write_atomic
+from ..._base.store import write_atomic
 from ..._compat.parameters import without_added
 from ...errors import VidmemError
 from ..loading import frozen

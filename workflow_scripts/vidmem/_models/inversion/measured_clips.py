@@ -9,9 +9,10 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 
+from ..._base.hashes import hash_frames
 from ..._base.identity import hash_text
 from ..._base.logs import progress
-from ..._base.store import hash_frames, load_table, save_table
+from ..._base.store import load_table, save_table
 from ..._metrics.looks import looks_of
 from ..._video.frames import fit_frames
 from .engine import Target

@@ -19,17 +19,9 @@ import pandas as pd
 
 from ..._base.identity import hash_text, slug
 from ..._base.lists.caption_text import checked_text
-from ..._base.lists.list_cells import (
-    caption_text,
-    cell_text,
-    count_columns,
-    each_made,
-    find_columns,
-    header_hint,
-    misspelt_columns,
-    own_text,
-    widened_columns,
-)
+from ..._base.lists.list_cells import caption_text, cell_text, own_text
+from ..._base.lists.list_columns import count_columns, find_columns, header_hint, misspelt_columns, widened_columns
+from ..._base.lists.list_faults import each_made
 from ..._base.lists.list_files import open_list, own_reader
 from ..._base.logs import LOGGER
 from ...errors import VidmemError

@@ -9,7 +9,7 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 
-from ..._base.lists.list_cells import unguarded_text
+from ..._base.formula_text import unguarded_text
 from ..._base.logs import LOGGER
 from ..._base.store import save_csv
 from ..._base.text import short_name

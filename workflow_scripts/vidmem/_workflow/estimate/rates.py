@@ -18,7 +18,7 @@ import pandas as pd
 import pyarrow.parquet as parquet
 import yaml
 
-from ..._base.code_digest import workflow_folder
+from ..._base.code_location import workflow_folder
 from ..._base.machine.system import relative
 from ..._config.schema import Config, is_whole
 from ...errors import VidmemError

@@ -11,10 +11,10 @@ from pathlib import Path
 
 import psutil
 
+from ..._base.hashes import check_hash
 from ..._base.machine.cuda import hide_unusable
 from ..._base.machine.gpu_driver import visible_gpus
 from ..._base.machine.number_formats import check_precision
-from ..._base.store import check_hash
 from ..._config.schema import Config, check_place, hub_repository, model_places
 from ..._models.families.official_grid import check_steps
 from ..._models.families.records import FAMILIES, official_family

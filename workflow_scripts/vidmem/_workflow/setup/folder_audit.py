@@ -13,7 +13,7 @@ from typing import Any
 
 import yaml
 
-from ..._base.code_digest import workflow_folder
+from ..._base.code_location import workflow_folder
 from ..._base.identity import slug
 from ..._base.machine.system import DEVICE, WINDOWS, relative
 from ..._config.schema import OF_FOLDERS, Config, complete_config, load_schema
