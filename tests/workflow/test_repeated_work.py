@@ -28,8 +28,8 @@ from vidmem._datasets.places import part_text
 from vidmem._extract import indexing
 from vidmem._metrics.cofs import COFS
 from vidmem._pipeline import records
-from vidmem._video import decode, video
-from vidmem._video.pictures import USUAL
+from vidmem._video import decode, reader
+from vidmem._video.images import USUAL
 
 FAST = {"descriptors": "sscd-distilled-160", "progress": False}
 TRAINING = {"one.mp4": lambda: seconds("one", 0, 12), "two.mp4": lambda: film("two")}
@@ -190,9 +190,9 @@ def test_nothing_is_kept_of_a_video_whose_disk_failed(tmp_path, monkeypatch):
         raise OSError(errno.EIO, "Input/output error")
 
     write(tmp_path / "film.mp4", seconds("one", 0, 12))
-    pair, packets_of = (seconds("one", 9.5, 11.5)[::2], tmp_path / "film.mp4"), video.packets_of
+    pair, packets_of = (seconds("one", 9.5, 11.5)[::2], tmp_path / "film.mp4"), reader.packets_of
     with monkeypatch.context() as patch:
-        patch.setattr(video, "packets_of", failing)
+        patch.setattr(reader, "packets_of", failing)
         assert not vidmem.compare(*pair, fps=8, cache=tmp_path / "cache", **FAST).verified
     assert vidmem.compare(*pair, fps=8, cache=tmp_path / "cache", **FAST).verified
 

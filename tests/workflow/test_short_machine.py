@@ -15,7 +15,7 @@ from long_videos import write
 from trainer_folders import fill, listed, pan, read_all, view
 from vidmem._base.machine.faults import MachineError
 from vidmem._extract import descriptors, flow
-from vidmem._video import video
+from vidmem._video import reader
 from workflow_helpers import SMOKE
 
 pytestmark = pytest.mark.usefixtures("no_pauses")
@@ -25,7 +25,7 @@ NO_FILES = OSError(errno.EMFILE, "Too many open files")
 FAULTS = {
     "opening": (av, "open", NO_FILES, "open files"),
     "opening without memory": (av, "open", MemoryError(), "memory"),
-    "decoding": (video, "packets_of", NO_MEMORY, "memory"),
+    "decoding": (reader, "packets_of", NO_MEMORY, "memory"),
     "describing": (descriptors, "prepare_frames", torch.OutOfMemoryError("CUDA out of memory"), "memory on the GPU"),
     "flow": (flow, "resize_flow", cv2.error("error: (-4:Insufficient memory) Failed to allocate 99 bytes"), "memory"),
 }

@@ -122,7 +122,7 @@ def test_what_is_held_out_a_picture_or_unreadable_gives_one(film):
 
 
 def test_a_video_of_unknown_length_gives_its_first_window(film, monkeypatch):
-    from vidmem._video import video
+    from vidmem._video import reader as video
 
     monkeypatch.setattr(video, "tail_of", lambda file: video.Tail(None, True, 0))
     rows = by_place(read_all(corpus_of(source_of(film, 2)))[0])
@@ -172,7 +172,7 @@ def test_spreading_is_by_the_item_alone(film):
 
 def test_windows_of_a_video_are_read_in_one_pass(film, monkeypatch):
     from vidmem._datasets import reading
-    from vidmem._video import video
+    from vidmem._video import reader as video
 
     write_video(film / "other.mp4", frames=40, size=(48, 96))
     corpus, opened = corpus_of(source_of(film, 4)), []

@@ -25,7 +25,7 @@ from vidmem._pipeline.extract import extract
 from vidmem._pipeline.listed_videos import training_videos
 from vidmem._pipeline.records import Settings, Video
 from vidmem._search.span_reader import SpanReader
-from vidmem._video import video
+from vidmem._video import reader
 from vidmem._video.reels import decoding_once
 
 CORPUS = {"frames": 16, "size": [96, 96], "min_information": 0}
@@ -51,14 +51,14 @@ def settings(weights):
 @pytest.fixture
 def decoded(monkeypatch):
     """Frames that the decoder has given, by the stem of the file."""
-    counts, original = Counter(), video.Video._decoded
+    counts, original = Counter(), reader.Video._decoded
 
     def counted(self):
         for shown in original(self):
             counts[self._file.stem] += 1
             yield shown
 
-    monkeypatch.setattr(video.Video, "_decoded", counted)
+    monkeypatch.setattr(reader.Video, "_decoded", counted)
     return counts
 
 
@@ -164,7 +164,7 @@ def test_frames_that_nothing_needs_are_left_out_and_the_others_stay_the_same(tmp
     first, rate, found = stream.choice([0, 0.0625, 1.3]), stream.choice([6, 8, 10]), []
     for grid in (None, (first, rate)):
         decoded.clear()
-        with video.open_video(path) as opened:
+        with reader.open_video(path) as opened:
             shown = opened.shown_at((first + number / rate for number in range(200)), grid)
             found.append(([(one.start, one.damaged, one.frame.to_ndarray()) for one, _ in shown], decoded["a"]))
     np.testing.assert_equal(found[1][0], found[0][0])

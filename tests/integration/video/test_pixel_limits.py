@@ -17,9 +17,9 @@ from PIL import Image, ImageOps
 
 import vidmem
 from trainer_folders import animated, encoded, fill, pan, read_all, view
-from vidmem._video import container, pictures, video
+from vidmem._video import container, images, reader, size_limits
 from vidmem._video.decode import read_image
-from vidmem._video.pictures import USUAL, scaled
+from vidmem._video.images import USUAL, scaled
 
 
 def scaled_at_once(values):
@@ -38,7 +38,7 @@ def scaled_at_once(values):
 @pytest.mark.parametrize("seed", range(60))
 def test_levels_in_strips_are_those_of_the_whole_image(monkeypatch, seed):
     rng = np.random.default_rng(seed)
-    monkeypatch.setattr(pictures, "STRIP_PIXELS", int(rng.choice([1, 500, 10**6])))
+    monkeypatch.setattr(size_limits, "STRIP_PIXELS", int(rng.choice([1, 500, 10**6])))
     shape = (*rng.choice([1, 2, 40, 300], 2), rng.choice([1, 3]))
     values = rng.gamma(rng.choice([0.01, 1, 9]), rng.choice([0.05, 3, 200, 5000]), shape)
     values[rng.random(shape) < rng.choice([0, 0.0005, 0.001, 0.01])] = 65535
@@ -52,7 +52,7 @@ def test_an_image_in_strips_is_the_whole_image(monkeypatch, mode):
         file := io.BytesIO(), "tiff" if mode == "CMYK" else "png"
     )
     whole = read_image(file.getvalue())
-    monkeypatch.setattr(pictures, "STRIP_PIXELS", 200)
+    monkeypatch.setattr(size_limits, "STRIP_PIXELS", 200)
     parts = read_image(file.getvalue())
     assert np.array_equal(whole.frames, parts.frames)
     assert whole.reason == parts.reason
@@ -68,12 +68,12 @@ def test_what_opencv_decodes_is_turned_as_pillow_turns_it(tmp_path, monkeypatch,
     expected = np.asarray(ImageOps.exif_transpose(Image.open(io.BytesIO(encoded(image, exif=exif)))))
     deep = cv2.imencode(".png", image[..., ::-1].astype(np.uint16) * 257)[1].tobytes()
     (path := tmp_path / "\udcff.png").write_bytes(deep[:33] + chunk(b"eXIf", exif.tobytes()[6:]) + deep[33:])
-    assert np.array_equal(pictures.still_of(path, USUAL._replace(levels="full"))[0], expected)
+    assert np.array_equal(images.still_of(path, USUAL._replace(levels="full"))[0], expected)
     tifffile.imwrite(path := tmp_path / "a.tif", image.astype(np.uint16) * 16, extratags=[(274, "H", 1, orientation)])
-    assert np.array_equal(pictures.still_of(path, USUAL._replace(levels=(0, 4080)))[0], expected)
+    assert np.array_equal(images.still_of(path, USUAL._replace(levels=(0, 4080)))[0], expected)
     files = [encoded(one, "webp", exif=exif) for one in (image, np.dstack([image, image[..., 0]]))]
     by_pillow = [read_image(file) for file in files]
-    monkeypatch.setattr(pictures, "MAX_FRAME_PIXELS", 1)
+    monkeypatch.setattr(images, "MAX_FRAME_PIXELS", 1)
     for file, before in zip(files, by_pillow):
         assert np.array_equal(read_image(file).frames, before.frames)
         assert read_image(file).reason == before.reason
@@ -123,19 +123,19 @@ def write(path, codec, *sizes, form="yuv420p", count=8, **options):
      ("a.avi", "mjpeg", "yuvj420p"), ("a.mov", "png", "rgb24")],
 )  # fmt: skip
 def test_frames_beyond_the_limit_are_not_decoded_wherever_they_begin(tmp_path, monkeypatch, name, codec, form):
-    for module in (container, video):
+    for module in (container, reader):
         monkeypatch.setattr(module, "MAX_FRAME_PIXELS", 50_000)
     monkeypatch.setitem(container._DECODER_LIMIT, "max_pixels", "50000")
     write(tmp_path / name, codec, (320, 320), form=form)
     row, _ = read_all(tmp_path)[name]
-    assert (row["status"], row["reason"].startswith(pictures.TOO_LARGE)) == ("skipped", True)
+    assert (row["status"], row["reason"].startswith(size_limits.TOO_LARGE)) == ("skipped", True)
     write(tmp_path / name, codec, (64, 64), (320, 320), form=form, count=60)
     row, frames = read_all(tmp_path, frames=120)[name]
-    assert (row["status"], 55 < len(frames) <= 60, pictures.TOO_LARGE in row["reason"]) == ("ok", True, True)
+    assert (row["status"], 55 < len(frames) <= 60, size_limits.TOO_LARGE in row["reason"]) == ("ok", True, True)
 
 
 def test_a_decoder_that_holds_too_many_frames_is_stopped(tmp_path, monkeypatch):
-    monkeypatch.setattr(video, "MAX_DECODER_BYTES", 12 * 256 * 256 * 3 // 2)
+    monkeypatch.setattr(reader, "MAX_DECODER_BYTES", 12 * 256 * 256 * 3 // 2)
     for refs in (2, 16):
         write(tmp_path / f"{refs}.mp4", "libx264", (256, 256), count=40, refs=str(refs), bf="0")
     many, few = (row for row, _ in read_all(tmp_path, frames=40).values())

@@ -7,7 +7,7 @@ import pytest
 from footage import as_stored, read_video
 from numbered_footage import SIZE, encode, numbered, numbers_in
 from vidmem._video.decode import Window, read_windows
-from vidmem._video.video import open_video
+from vidmem._video.reader import open_video
 
 SAME_EVERY_TIME = {"threads": "1", "x264-params": "scenecut=0:sync-lookahead=0:rc-lookahead=0"}
 """x264's lookahead reads memory that nobody wrote on frames this small, and its choices differ from call to call."""

@@ -8,7 +8,7 @@ import pytest
 
 from footage import as_stored
 from numbered_footage import encode
-from vidmem._video import video
+from vidmem._video import reader
 from vidmem._video.decode import Window, read_windows
 
 RATE, COUNT = 25, 400  # 16 seconds
@@ -71,8 +71,8 @@ def test_frames_are_those_of_a_whole_decode(files, stream, name):
 @pytest.mark.parametrize("name", [name for name in FILES if Path(name).suffix in (".mp4", ".mkv", ".ts", ".webm")])
 def test_a_late_window_decodes_little(files, monkeypatch, name):
     counted = []
-    decode = video.Video._decode
-    monkeypatch.setattr(video.Video, "_decode", lambda self: (counted.append(1) or shown for shown in decode(self)))
+    decode = reader.Video._decode
+    monkeypatch.setattr(reader.Video, "_decode", lambda self: (counted.append(1) or shown for shown in decode(self)))
     read(files(name), [15.2])
     few = name not in ("one-key-frame.mp4", "intra-refresh.mp4")
     assert len(counted) < 100 if few else len(counted) > 300
@@ -83,7 +83,7 @@ def test_a_late_window_decodes_little(files, monkeypatch, name):
 
 @pytest.mark.parametrize("name", FILES)
 def test_the_length_is_that_of_the_frames(files, name):
-    with video.open_video(files(name)) as opened:
+    with reader.open_video(files(name)) as opened:
         assert opened.length == pytest.approx(COUNT / RATE, abs=0.002)
 
 
@@ -91,7 +91,7 @@ def test_the_length_is_that_of_the_frames(files, name):
 def test_the_length_of_a_short_video_is_known_too(tmp_path, name):
     """Its end is nearer to its beginning than the seek to its end goes back."""
     path = encode(tmp_path / name, count=10, **FILES[name])
-    with video.open_video(path) as opened:
+    with reader.open_video(path) as opened:
         assert opened.length == pytest.approx(10 / RATE, abs=0.002)
 
 
@@ -101,7 +101,7 @@ def test_the_length_is_that_of_the_frames_at_any_rate(tmp_path, before, after):
     """One frame of a screen recording stays for 20 s; the file states differences of decoding times."""
     times = [n / 25 for n in range(before)] + [20 + (before + n) / 25 for n in range(after)]
     path = encode(tmp_path / "v.mp4", count=before + after, times=times)
-    with video.open_video(path) as opened:
+    with reader.open_video(path) as opened:
         assert opened.length == pytest.approx(20 + (before + after) / 25, abs=0.002)
     assert f"the video ends at {20 + (before + after) / 25:.3f} s" in read(path, [19.0], 20)[0].reason
 
@@ -112,7 +112,7 @@ def test_recordings_one_after_another_are_one_video(tmp_path, suffix):
     one = encode(tmp_path / f"one.{suffix}", codec, count=300, gop=15)
     (tmp_path / f"two.{suffix}").write_bytes(one.read_bytes() * 2)
     whole = decoded_whole(one)
-    with video.open_video(tmp_path / f"two.{suffix}") as opened:
+    with reader.open_video(tmp_path / f"two.{suffix}") as opened:
         assert opened.length == pytest.approx(24.0, abs=0.1)
     first, late = read(tmp_path / f"two.{suffix}", [2.0, 22.0])
     assert np.array_equal(first.frames, expected(whole, 2.0))
@@ -124,8 +124,8 @@ def test_recordings_one_after_another_are_one_video(tmp_path, suffix):
 def test_footage_without_key_frames_is_not_searched_to_its_end(tmp_path, monkeypatch, name):
     path = encode(tmp_path / name, count=1000, gop=50, b_frames=0, options={"x264-params": "intra-refresh=1"})
     counted = []
-    decode = video.Video._decode
-    monkeypatch.setattr(video.Video, "_decode", lambda self: (counted.append(1) or shown for shown in decode(self)))
+    decode = reader.Video._decode
+    monkeypatch.setattr(reader.Video, "_decode", lambda self: (counted.append(1) or shown for shown in decode(self)))
     assert np.array_equal(read(path, [12.0])[0].frames, expected(decoded_whole(path), 12.0))
     assert len(counted) < 305 * 2.2
 
@@ -138,7 +138,7 @@ def test_an_edit_list_moves_the_end(tmp_path):
     scale_at = data.index(b"mvhd") + 4 + 12
     data[place : place + 4] = (5 * int.from_bytes(data[scale_at : scale_at + 4], "big")).to_bytes(4, "big")
     (tmp_path / "cut.mp4").write_bytes(bytes(data))
-    with video.open_video(tmp_path / "cut.mp4") as opened:
+    with reader.open_video(tmp_path / "cut.mp4") as opened:
         assert opened.length == pytest.approx(5.0, abs=0.05)
     assert "of 20 frames: the video ends at 5" in read(tmp_path / "cut.mp4", [4.0], 20)[0].reason
 
@@ -157,5 +157,5 @@ def test_an_edit_list_moves_the_beginning(tmp_path):
     (tmp_path / "cut.mp4").write_bytes(bytes(data))
     for start, found in zip((0.0, 10.4), read(tmp_path / "cut.mp4", [0.0, 10.4])):
         assert np.array_equal(found.frames, expected(whole, 3 + start)), start
-    with video.open_video(tmp_path / "cut.mp4") as opened:
+    with reader.open_video(tmp_path / "cut.mp4") as opened:
         assert opened.length == pytest.approx(13.0, abs=0.002)

@@ -17,7 +17,7 @@ from vidmem._datasets.listing import list_source
 from vidmem._datasets.reading import read_item
 from vidmem._datasets.samples import list_made, read_made
 from vidmem._video.decode import Window, read_image, read_windows
-from vidmem._video.video import open_video
+from vidmem._video.reader import open_video
 from vidmem.errors import ClipError
 
 COMMON = {"name": "s", "split": "member", "captions": "none"}

@@ -9,7 +9,7 @@ from trainer_folders import folder_source, read_all
 from vidmem._base.clip_table import clip_table
 from vidmem._base.store import save_table
 from vidmem._datasets.listing import list_corpus
-from vidmem._video import video
+from vidmem._video import reader
 from vidmem._workflow.reread import corpus_files, has_other_pixels, suspects_of
 
 
@@ -34,7 +34,7 @@ def test_a_video_is_read_again_if_its_alpha_changes_what_was_compared(
 ):
     write_alpha(tmp_path / "clips/a.webm", cut_outs(32, opaque), key_frames=8)
     with monkeypatch.context() as released:
-        released.setattr(video, "has_alpha_track", lambda stream: False)
+        released.setattr(reader, "has_alpha_track", lambda stream: False)
         check = is_read_again(tmp_path, whole, transparency=transparency)
     assert check() == again
     assert not is_read_again(tmp_path, whole, transparency=transparency)()

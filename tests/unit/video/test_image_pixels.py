@@ -12,7 +12,7 @@ from trainer_folders import POINTER, animated, encoded, fill, footage, pan, read
 from vidmem._datasets.layouts import is_still
 from vidmem._datasets.reading import Wanted
 from vidmem._datasets.recording import Recording
-from vidmem._video.pictures import Look
+from vidmem._video.images import Look
 
 
 @pytest.mark.parametrize("seed", range(9))

@@ -14,7 +14,7 @@ from packed_footage import pixels, source_of
 from vidmem._datasets.item import Item, Place
 from vidmem._datasets.listing import list_source
 from vidmem._datasets.reading import read_item
-from vidmem._video.display import SEGMENT, TRACK, TRACK_LIST, VIDEO, matroska_elements
+from vidmem._video.track_metadata import SEGMENT, TRACK, TRACK_LIST, VIDEO, matroska_elements
 
 SIZE, HIDDEN = (48, 96), 16  # a picture of 64 columns between two black borders
 

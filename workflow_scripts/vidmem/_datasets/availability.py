@@ -13,9 +13,10 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from .._base.file_faults import NO_FILE, file_fault
+from .._base.folder_walk import walk_folder
 from .._base.machine.faults import raise_if_machine_fault
-from .._video.files import LOADING, File, check_readable, walk_folder
-from .._video.video import lengths_of
+from .._video.files import LOADING, File, check_readable
+from .._video.reader import lengths_of
 from ..errors import ClipError
 from .folders.folder import NO_FOOTAGE
 from .item import DOWNLOADED, HASHES, Item, Place

@@ -10,7 +10,7 @@ import numpy as np
 from .._base.machine.faults import raise_if_machine_fault
 from .._video.decode import Painter, is_picture, read_image
 from .._video.files import File, check_file, open_content, state_of
-from .._video.pictures import USUAL, Look, on_background, scaled
+from .._video.images import USUAL, Look, on_background, scaled
 from .._video.reels import Reel, digest_of, open_footage
 from ..errors import ClipError
 from .folders.guesses import spread

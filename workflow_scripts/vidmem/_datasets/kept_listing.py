@@ -16,10 +16,10 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from .._base.code_digest import digest_packages
+from .._base.folder_walk import walk_folder
 from .._base.identity import hash_text
 from .._base.machine.faults import suppress_file_faults
 from .._base.plugins import LAYOUT_GROUP, digest_plugin
-from .._video.files import walk_folder
 from .formats.episode_lists import folder_of
 from .formats.published_layouts import LISTS, list_parts
 from .item import Item, Place

@@ -12,8 +12,8 @@ from itertools import islice
 from pathlib import Path
 
 from .._base.file_faults import file_fault
+from .._base.folder_walk import walk_folder
 from .._base.plugins import LAYOUT_GROUP, digest_plugin
-from .._video.files import walk_folder
 from ..errors import VidmemError
 from .item import Item, Place, file_state, shard_of_clip
 from .layouts import LAYOUTS, is_still

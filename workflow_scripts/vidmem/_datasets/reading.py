@@ -22,10 +22,11 @@ from .._base.plugins import LAYOUT_GROUP, digest_plugin
 from .._video.decode import Fit, Footage, Window, is_picture, read_image, read_windows
 from .._video.files import check_file
 from .._video.frames import crop_fraction, fit_frames
+from .._video.images import USUAL, Look
 from .._video.information import frame_information, why_empty
 from .._video.internal_errors import InternalErrors, as_failure, is_internal
-from .._video.pictures import MAX_FRAME_PIXELS, USUAL, Look, check_size
 from .._video.reels import Reel
+from .._video.size_limits import MAX_FRAME_PIXELS, check_size
 from ..errors import USABLE, ClipError, VidmemError
 from .availability import locate_item
 from .contents import Content, content_at

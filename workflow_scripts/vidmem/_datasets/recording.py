@@ -26,10 +26,10 @@ from .._video.display import pixel_aspect, upright
 from .._video.files import File, check_file, open_content
 from .._video.frames import crop_fraction, fit_frames
 from .._video.headers import is_animated
-from .._video.pictures import USUAL, Look
+from .._video.images import USUAL, Look
+from .._video.reader import Shown, Video
 from .._video.reels import Reel, ReelVideo, open_footage
 from .._video.sampling import delay_s, frames_until
-from .._video.video import Shown, Video
 from ..errors import ClipError
 from .availability import locate_item
 from .contents import Content

@@ -438,7 +438,7 @@ def read_made(name: str, model: dict, made: Iterable[Targeted], with_frames: boo
 
 def wanted_of_model(model: dict) -> Wanted:
     """What the clips of a model are to be, as its entry in the configuration says."""
-    from .._video.pictures import Look
+    from .._video.images import Look
     from .reading import Wanted
 
     about = model["frames"], tuple(model["size"]), model["fps"], model["fit"]

@@ -157,7 +157,7 @@ def _header(file: Path) -> Header:
 
 @lru_cache(maxsize=1024)
 def _read_header(file: Path, state: tuple[int, ...]) -> Header:
-    from .._video.video import open_video
+    from .._video.reader import open_video
 
     with open_video(file) as video:
         return Header(video.length or 0.0, float(video.stream.average_rate or video.stream.guessed_rate or 0))

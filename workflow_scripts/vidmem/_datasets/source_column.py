@@ -7,10 +7,10 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from pathlib import Path, PurePosixPath
 from typing import Any
 
+from .._base.folder_walk import walk_folder
 from .._base.lists.list_cells import cell_text
 from .._base.lists.list_columns import find_columns
 from .._base.lists.list_files import Rows, open_list, own_reader
-from .._video.files import walk_folder
 from ..errors import VidmemError
 from .folders.captions import ENDINGS, FILES, MOST, key_of
 from .formats.cells import holds_media

@@ -9,6 +9,7 @@ from typing import Any
 
 import pandas as pd
 
+from .._base.folder_walk import walk_folder
 from .._base.machine.system import as_typed, relative
 from .._base.store import save_csv, save_json, save_text
 from .._datasets.formats.episode_lists import save_episode_lists
@@ -21,7 +22,6 @@ from .._duplicates.set_summary import change_lines
 from .._duplicates.split.choice import HELD_OUT, LEFT_OUT, SIDES, split_answer, split_table
 from .._duplicates.split.folder import SplitFolder
 from .._duplicates.split.sides import Sides
-from .._video.files import walk_folder
 from ..errors import VidmemError
 from .duplicate_files import corpus_name, listed_items, load_duplicates, training_datasets
 from .records import Corpus

@@ -27,8 +27,9 @@ from .._decide.results import Results
 from .._metrics.registry import GSSCD
 from .._video.decode import FEWER, FIRST_ONLY
 from .._video.files import POINTER
-from .._video.pictures import ALPHA_TRACK, COMPOSITED, SCALED, TOO_LARGE
+from .._video.images import ALPHA_TRACK, COMPOSITED, SCALED
 from .._video.reels import ANIMATION
+from .._video.size_limits import TOO_LARGE
 from ..errors import VidmemError
 from .notes import unusable_notes
 

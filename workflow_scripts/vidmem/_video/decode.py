@@ -20,10 +20,11 @@ from .container import short_text
 from .display import has_alpha, pixel_aspect, traits_of, upright
 from .files import File, check_file, open_content
 from .headers import is_animated
-from .pictures import FORMATS, MAX_IMAGE_PIXELS, USUAL, Look, on_background, open_picture, still_of, too_large
+from .images import FORMATS, USUAL, Look, on_background, open_picture, still_of
+from .reader import GAP_S, Shown, Video
 from .reels import Reel, ReelVideo, open_footage
 from .sampling import delay_s, frames_until
-from .video import GAP_S, Shown, Video
+from .size_limits import MAX_IMAGE_PIXELS, too_large
 
 
 @dataclass(frozen=True)

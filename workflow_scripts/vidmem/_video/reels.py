@@ -22,8 +22,9 @@ from ..errors import ClipError
 from .container import short_text
 from .files import File, state_of
 from .headers import is_animated
-from .pictures import MAX_FRAME_PIXELS, USUAL, Look, check_size, open_picture, pixels_of, too_large
-from .video import EARLY_S, Shown, Video, open_video
+from .images import USUAL, Look, open_picture, pixels_of
+from .reader import EARLY_S, Shown, Video, open_video
+from .size_limits import MAX_FRAME_PIXELS, check_size, too_large
 
 ANIMATION = "an animated image: read as a video"
 FAULTS = (OSError, ValueError, EOFError, SyntaxError, RuntimeError, Image.DecompressionBombError)

@@ -18,9 +18,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from .._base.file_faults import file_fault
+from .._base.folder_walk import walk_folder
 from .._base.machine.faults import suppress_file_faults
 from .._compat.older_audits import DARK, DEEP, MATROSKA, NOTED
-from .._video.files import walk_folder
 from ..errors import ClipError
 
 if TYPE_CHECKING:
@@ -93,7 +93,7 @@ def suspects_of(table: str) -> Mapping[str, tuple[str, bool]]:
         VidmemError: the table is damaged.
     """
     from .._base.store import load_table
-    from .._video.pictures import ALPHA_TRACK
+    from .._video.images import ALPHA_TRACK
 
     clips = load_table(table)
     noted = clips["reason"].map(lambda reason: any(part in reason for part in NOTED)).astype(bool)
@@ -144,7 +144,7 @@ def _has_transparent_frames(item: Item, wanted: Wanted) -> bool:
     from .._datasets.availability import locate_item
     from .._datasets.reading import content_of
     from .._video.alpha_tracks import is_transparent
-    from .._video.pictures import BACKGROUNDS
+    from .._video.images import BACKGROUNDS
 
     if wanted.look.transparency in BACKGROUNDS and (item.endings or _may_be_matroska(item.path)):
         with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
@@ -156,7 +156,7 @@ def _has_transparent_frames(item: Item, wanted: Wanted) -> bool:
 
 def _is_deep(item: Item) -> bool:
     from .._datasets.reading import content_of
-    from .._video.pictures import USUAL, is_deep, open_picture
+    from .._video.images import USUAL, is_deep, open_picture
 
     with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
         if isinstance(content := content_of(item.kind, item.place, USUAL), Path | bytes):

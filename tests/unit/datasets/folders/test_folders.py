@@ -7,9 +7,9 @@ import pytest
 
 from packed_footage import png, read, source_of
 from permissions import ordinary_user
+from vidmem._base.folder_walk import walk_folder
 from vidmem._datasets.availability import hashes_in
 from vidmem._datasets.listing import digest_shards, list_source
-from vidmem._video.files import walk_folder
 from vidmem.errors import VidmemError
 
 SHUT = "the folder may not be entered: permission denied"

@@ -214,7 +214,7 @@ def read_video(path: Path | bytes, frames: int, fps: float, start_s: float = 0.0
 
 def duration_of(path: Path | bytes) -> float | None:
     """Seconds that a video lasts; None if it does not say, or cannot be opened."""
-    from ..._video.video import open_video
+    from ..._video.reader import open_video
 
     try:
         with open_video(path) as video:

@@ -16,11 +16,12 @@ from types import MappingProxyType
 from typing import Any, NamedTuple
 
 from ..._base.file_faults import file_fault
+from ..._base.folder_walk import Entry
 from ..._base.lists.caption_text import LONGEST, decode_caption, decode_text, no_caption
 from ..._base.lists.list_cells import first_caption
 from ..._base.lists.list_columns import FURTHER_NAMES, find_columns
 from ..._base.machine.faults import suppress_file_faults
-from ..._video.files import POINTER, POINTER_START, Entry, File, check_file, open_content
+from ..._video.files import POINTER, POINTER_START, File, check_file, open_content
 from ..._video.headers import embedded_prompt
 from ...errors import ClipError, VidmemError
 from .guesses import spread

@@ -18,8 +18,9 @@ from pathlib import Path
 from statistics import mean, median
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ..._base.folder_walk import ATTRIBUTES, Entry
 from ..._base.machine.faults import suppress_file_faults
-from ..._video.files import ATTRIBUTES, Entry, File
+from ..._video.files import File
 from ..._video.headers import is_animated
 from ...errors import ClipError
 from ..formats.lerobot import LEFTOVER, UNKNOWN_EPISODES, Episodes
@@ -352,7 +353,7 @@ class Folder:
         if isinstance(batches, dict) or not batches:
             yield self._of_file(Entry(path, batches["problem"], batches["status"]) if isinstance(batches, dict) else entry)
             return
-        from ..._video.pictures import SCALED
+        from ..._video.images import SCALED
         from ..formats.arrays import prompts_in
 
         for key, items, frames, low, high, found in batches:
@@ -464,7 +465,7 @@ def taken_apart(first: File, last: File) -> bool:
     """Whether two images state different times of capture. A camera writes these, and no program that extracts frames."""
     from PIL.ExifTags import IFD, Base
 
-    from ..._video.pictures import open_picture
+    from ..._video.images import open_picture
 
     times = []
     for file in (first, last):

@@ -11,10 +11,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ..._base.folder_walk import entries_of, walk_folder
 from ..._base.identity import hash_text
 from ..._base.machine.faults import suppress_file_faults
 from ..._base.machine.system import relative
-from ..._video.files import check_readable, entries_of, walk_folder
+from ..._video.files import check_readable
 from ...errors import ClipError
 from ..formats.archives import open_archive, read_member
 from ..formats.episode_lists import folder_of

@@ -13,8 +13,9 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+from ..._base.folder_walk import ATTRIBUTES, Entry, walk_folder
 from ..._base.machine.faults import suppress_file_faults
-from ..._video.files import ATTRIBUTES, POINTER, POINTER_START, Entry, File, check_file, open_content, walk_folder
+from ..._video.files import POINTER, POINTER_START, File, check_file, open_content
 from ...errors import ClipError, VidmemError
 from ..formats.cells import holds_media
 from ..item import Place

@@ -19,7 +19,7 @@ from numpy.lib import format as npy
 from ..._base.machine.faults import raise_if_machine_fault, suppress_file_faults
 from ..._base.unpacking import joined, member_blocks
 from ..._video.files import LOADING, check_file, state_of
-from ..._video.pictures import MAX_FRAME_PIXELS, MAX_IMAGE_PIXELS, check_size, strips
+from ..._video.size_limits import MAX_FRAME_PIXELS, MAX_IMAGE_PIXELS, check_size, strips
 from ...errors import ClipError
 from ..folders.guesses import spread
 from .archives import FAULTS, LARGEST_MEMBER, too_large, unpacked

@@ -11,8 +11,8 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ..._base.folder_walk import walk_folder
 from ..._base.machine.system import as_typed, relative
-from ..._video.files import walk_folder
 from ...errors import VidmemError
 from ..folders.captions import json_of
 from ..item import Item, readable

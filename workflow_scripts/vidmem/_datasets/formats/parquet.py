@@ -12,9 +12,9 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 
+from ..._base.folder_walk import known_files, walk_folder
 from ..._base.lists.list_cells import caption_text
 from ..._base.lists.list_files import Rows, open_list
-from ..._video.files import known_files, walk_folder
 from ...errors import VidmemError
 from ..item import Item, make_item
 from .cells import PICTURE_COLUMNS, cell_bytes

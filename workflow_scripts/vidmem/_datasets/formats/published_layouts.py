@@ -13,11 +13,11 @@ from functools import partial
 from pathlib import Path, PurePath
 from typing import Any
 
+from ..._base.folder_walk import Entry, entries_of, known_files, walk_folder
 from ..._base.lists.list_cells import LEFT_OUT, caption_text, cell_text, is_rounded, listed_key
 from ..._base.lists.list_columns import absent_columns, count_columns, find_columns
 from ..._base.lists.list_faults import each_made
 from ..._base.lists.list_files import open_list
-from ..._video.files import Entry, entries_of, known_files, walk_folder
 from ...errors import VidmemError
 from ..item import DOWNLOADED, HASHES, OUTSIDE, VIDEO_ENDINGS, Item, make_item, parse_place, place_inside, readable
 

@@ -13,7 +13,7 @@ from ..._datasets.recording import Recording
 from ..._video.container import main_stream, open_container
 from ..._video.files import File
 from ..._video.headers import is_animated
-from ..._video.pictures import open_picture
+from ..._video.images import open_picture
 from ..._video.reels import Reel
 
 SOUND = "sound"

@@ -12,7 +12,7 @@ import av
 from ..._base.machine.system import relative
 from ..._datasets.recording import Recording
 from ..._video.container import is_untimed, main_stream, moving_streams, open_container, packets_of
-from ..._video.display import MOST, NORMAL, mp4_boxes, track_box
+from ..._video.track_metadata import MOST, NORMAL, mp4_boxes, track_box
 from ...errors import ClipError
 from .browser_trials import EDIT_LIST, REORDERED_MATROSKA
 

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 from pathlib import Path
 
+from ..._base.folder_walk import walk_folder
 from ..._calibrate.labels import label_rows_of
 from ..._config.schema import Config
 from ..._datasets.formats.hub_datasets import located
@@ -18,7 +19,6 @@ from ..._datasets.listing import LISTED_FILES, listed_items
 from ..._datasets.samples import list_made, stray_files
 from ..._models.prompts.negatives import prompts_of_grammar
 from ..._models.prompts.prompt_lists import load_prompt_list
-from ..._video.files import walk_folder
 from ...errors import VidmemError, fetch_command
 from .needs import Need, correction, in_words
 

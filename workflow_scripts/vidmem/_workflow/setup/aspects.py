@@ -11,7 +11,7 @@ from ..._base.machine.faults import suppress_file_faults
 from ..._datasets.contents import content_at
 from ..._datasets.folders.guesses import spread
 from ..._datasets.item import Item
-from ..._video.pictures import open_picture
+from ..._video.images import open_picture
 from ..._video.reels import Reel
 
 OPENED = 2000

@@ -29,7 +29,7 @@ from ..._datasets.samples import as_source, is_folder, list_made
 from ..._datasets.segments import ALREADY_CUT, SEGMENTS, WRONG_TIMES
 from ..._video.decode import read_image
 from ..._video.files import check_file
-from ..._video.pictures import COMPOSITED, SCALED, Look
+from ..._video.images import COMPOSITED, SCALED, Look
 from ...errors import ClipError, VidmemError
 
 TIMED, OPENED, NAMED = 100, 24, 3

@@ -16,6 +16,7 @@ from itertools import islice
 from pathlib import Path, PurePosixPath
 from typing import Any
 
+from ..._base.folder_walk import walk_folder
 from ..._config.schema import Config, is_whole
 from ..._datasets.folders.folder import Folder
 from ..._datasets.folders.guesses import Guesses
@@ -26,7 +27,6 @@ from ..._datasets.layouts import PATH
 from ..._datasets.listing import listed_items
 from ..._datasets.samples import as_source, is_folder, list_made
 from ..._datasets.segments import FolderSegments
-from ..._video.files import walk_folder
 from ...errors import VidmemError
 
 FOOTAGE = IMAGE_SUFFIXES | VIDEO_SUFFIXES

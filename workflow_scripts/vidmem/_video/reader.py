@@ -16,12 +16,8 @@ from .._base.cache import note_fault
 from .._compat.old_tuples import FormerTuple
 from ..errors import ClipError
 from .container import (
-    BACK_S,
-    LAST,
     STREAMED,
     UNSEEKABLE,
-    BrokenPackets,
-    Tail,
     has_alpha_track,
     is_untimed,
     main_stream,
@@ -30,11 +26,13 @@ from .container import (
     packets_of,
     raise_unless_damage,
     short_text,
-    tail_of,
 )
-from .display import Margins, has_other_speed, has_own_colours, stated_margins
 from .files import File, check_file
-from .pictures import ALPHA_LOST, ALPHA_TRACK, MAX_DECODER_BYTES, MAX_FRAME_PIXELS, too_large
+from .images import ALPHA_LOST, ALPHA_TRACK
+from .packet_damage import BACK_S, BrokenPackets
+from .size_limits import MAX_DECODER_BYTES, MAX_FRAME_PIXELS, too_large
+from .track_metadata import Margins, has_other_speed, has_own_colours, stated_margins
+from .video_tail import LAST, Tail, tail_of
 
 GAP_S = 1.0  # a frame that stays longer while others change more often is told as a gap, and not as lost frames
 EARLY_S = 1e-6  # a frame counts as shown so much before its time: times are rounded

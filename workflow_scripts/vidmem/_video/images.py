@@ -1,7 +1,4 @@
-"""Pixels of a decoded image as a model was trained on them: on a background, with 8 bits, and within limits on their number.
-
-Below the limits a file is decoded within the 2,000 MB of a reading job. docs/reference/folders.md states them.
-"""
+"""Decode an image to the pixels that a model was trained on: upright, on a background, and with 8 bits."""
 
 from __future__ import annotations
 
@@ -19,8 +16,8 @@ from PIL import ExifTags, Image, ImageOps
 from pillow_heif import register_heif_opener
 
 from .._base.machine.system import stand_in
-from ..errors import ClipError
 from .files import File
+from .size_limits import MAX_FRAME_PIXELS, MAX_IMAGE_PIXELS, MAX_PIXELS_OF_FORMAT, check_size, strips
 
 Image.init()
 register_heif_opener()
@@ -40,43 +37,6 @@ TURNS = {2: (0, 1, -1), 3: (0, -1, -1), 4: (0, -1, 1), 5: (1, 1, 1), 6: (1, 1, -
 """EXIF orientation -> whether rows and columns change places, and then the directions of the rows and of the columns."""
 Rows = Callable[[slice], np.ndarray]
 """Gives some rows of an image, [h, W, channels]."""
-MAX_IMAGE_PIXELS = 160_000_000
-"""Most pixels of an image. The largest sensors of cameras have 151 million."""
-MAX_PIXELS_OF_FORMAT = {"WEBP": 110_000_000, "AVIF": 110_000_000, "HEIF": 110_000_000, "JPEG2000": 64_000_000}
-"""Most pixels of an image in the formats whose decoders hold it several times."""
-MAX_FRAME_PIXELS = 50_000_000
-"""Most pixels of a frame of a video, an animation or an array. 8K has 33 to 45 million."""
-MAX_SIDE = 100_000
-"""Most pixels of one side. Decoding and resizing keep tables of the rows and columns."""
-MAX_DECODER_BYTES = 1_300_000_000
-"""Most bytes of the frames that a video's decoder holds at once."""
-STRIP_PIXELS = 2**20
-"""Pixels that are converted at once, so that wide types never hold a whole image."""
-TOO_LARGE = "too large to decode"
-"""How the reason of a file beyond a limit begins."""
-
-
-def too_large(what: str) -> ClipError:
-    """The error for a file beyond a limit."""
-    return ClipError("skipped", f"{TOO_LARGE}: {what}; scale it down")
-
-
-def check_size(width: int, height: int, most: int) -> None:
-    """Raise ClipError if an image or a frame has more than `most` pixels, or a side above MAX_SIDE."""
-    if width * height > most:
-        raise too_large(f"{width} x {height} pixels, more than {most / 1e6:g} megapixels")
-    if max(width, height) > MAX_SIDE:
-        raise too_large(f"{width} x {height} pixels, more than {MAX_SIDE:,} on one side")
-
-
-def strips(height: int, width: int) -> list[slice]:
-    """The rows of an image in parts of about STRIP_PIXELS.
-
-    >>> strips(1500, 1024)
-    [slice(0, 1024, None), slice(1024, 1500, None)]
-    """
-    rows = max(1, STRIP_PIXELS // max(1, width))
-    return [slice(top, min(top + rows, height)) for top in range(0, height, rows)]
 
 
 class Look(NamedTuple):

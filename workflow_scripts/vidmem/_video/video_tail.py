@@ -1,0 +1,72 @@
+"""Find where a video ends from its last packets, without decoding it."""
+
+from __future__ import annotations
+
+import math
+from typing import NamedTuple
+
+import av
+
+from .._base.cache import note_fault
+from .container import STREAMED, is_untimed, main_stream, open_container, packets_of, raise_unless_damage
+from .files import File
+from .packet_damage import BACK_S, Steps
+
+LAST = 2**52  # ticks; later than any packet
+NEAR_END_S = 5.0
+
+
+class Tail(NamedTuple):
+    """The end of a video, told by its packets.
+
+    Attributes:
+        end: end of the last frame, seconds by the clock of the file; None if it has none.
+        runs_on: whether the clock never runs back.
+        skipped: how often decoding times that were evenly spaced leave some out.
+    """
+
+    end: float | None
+    runs_on: bool
+    skipped: int
+
+
+def tail_of(file: File) -> Tail:
+    """Where a video ends, told by its packets. Nothing is decoded.
+
+    The length that a file states is not taken: it may be the length of the sound, and in MPEG program streams it is wrong.
+    """
+    with open_container(file) as container:
+        stream = main_stream(container)
+        if container.format.name not in STREAMED:
+            last = _tail_from(file, container, stream, LAST).end
+            if last is not None:  # where frames are not stored in order, the last one to be shown may lie before
+                near = _tail_from(file, container, stream, max(0, int((last - NEAR_END_S) / stream.time_base)))
+                if near.end is not None:
+                    return near
+    with open_container(file) as container:
+        return _tail_from(file, container, main_stream(container), None)
+
+
+def _tail_from(file: File, container: av.container.InputContainer, stream: av.VideoStream, ticks: int | None) -> Tail:
+    """The tail that the packets from a time on tell, or all packets."""
+    untimed, tick_s = is_untimed(stream), float(stream.time_base)
+    latest, before, passed, length, runs_on = -math.inf, -math.inf, 0.0, 1 / float(stream.average_rate or 25), True
+    steps, skipped = Steps(tick_s), 0
+    try:
+        if ticks is not None:
+            container.seek(ticks, stream=stream)
+        for packet in packets_of(container, stream):
+            if packet.is_discard or not packet.size:
+                continue
+            ticks = packet.dts if untimed or packet.pts is None else packet.pts
+            time = max(latest + length, 0.0) if ticks is None else ticks * tick_s
+            decoded = time if packet.dts is None else packet.dts * tick_s
+            skipped += packet.dts is not None and steps.skips(packet.dts)
+            if decoded < before - BACK_S:
+                passed, runs_on = latest + length - time, False
+            latest, before = max(latest, time + passed), decoded
+            length = packet.duration * tick_s or length
+    except (av.FFmpegError, OSError, ValueError) as error:
+        raise_unless_damage(error, file)
+        note_fault(error)  # what came before counts; read_windows tells of the damage
+    return Tail(latest + length if latest > -math.inf else None, runs_on, skipped)
