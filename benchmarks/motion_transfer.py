@@ -19,7 +19,7 @@ from dataclasses import fields
 import numpy as np
 import pandas as pd
 
-from vidmem._datasets.item import VIDEO_SUFFIXES, Item, Place
+from vidmem._datasets.items.item import VIDEO_SUFFIXES, Item, Place
 from vidmem._datasets.reading import wanted_of
 from vidmem._datasets.recording import Recording
 from vidmem._extract.clip_features import ClipFeatures

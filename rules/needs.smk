@@ -252,7 +252,7 @@ def unreadable_lists(due):
 
 def wrong_corpora(due, errors):
     """An error for each corpus that a job reads and whose lists hold mistakes; none for sources that have an error already."""
-    from vidmem._datasets.formats.hub_datasets import FETCHED
+    from vidmem._datasets.hub_datasets import FETCHED
 
     read = {job.wildcards.corpus for job in due if job.rule.name in READING}
     known = {name for name in read if errors.keys() & {source["path"] for source in config["corpora"][name]["sources"]}}

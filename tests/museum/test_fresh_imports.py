@@ -47,7 +47,7 @@ def test_models_that_ship_load_with_the_class_that_saved_them(place, root, tmp_p
 def test_nothing_of_the_past_is_loaded_before_it_is_asked_for():
     """Every job imports the library, and the workflow lists a corpus while it plans."""
     assert succeeds(
-        "import sys, vidmem, vidmem._datasets.item\n"
+        "import sys, vidmem, vidmem._datasets.items.item\n"
         "from vidmem._datasets import item\n"
         "own = {name[7:] for name in sys.modules if name.startswith('vidmem.')}\n"
         "assert not {'_compat.forwarding.old_calls', '_video.decode', '_datasets.reading', 'motion'} & own, own\n"

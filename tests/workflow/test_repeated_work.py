@@ -23,8 +23,8 @@ from vidmem._base import cache as cache_module
 from vidmem._cli.command import snakemake_call
 from vidmem._datasets import reading
 from vidmem._datasets import recording as recording_module
-from vidmem._datasets.item import Place
-from vidmem._datasets.places import part_text
+from vidmem._datasets.items.item import Place
+from vidmem._datasets.items.places import part_text
 from vidmem._extract import indexing
 from vidmem._metrics.cofs import COFS
 from vidmem._pipeline import records

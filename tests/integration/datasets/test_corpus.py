@@ -8,8 +8,8 @@ from PIL import Image
 
 from footage import picture, read_video, rotate_mp4, write_audio, write_video
 from vidmem._datasets.formats.gameplay import record_game
-from vidmem._datasets.item import Item, Place
-from vidmem._datasets.layouts import resolve_path
+from vidmem._datasets.items.item import Item, Place
+from vidmem._datasets.items.places import resolve_path
 from vidmem._datasets.listing import digest_shards, list_corpus, list_source
 from vidmem._datasets.reading import read_item
 from vidmem._video.decode import read_image

@@ -4,7 +4,7 @@ import pytest
 
 from films import SHARDS
 from footage import write_video
-from vidmem._datasets.item import shard_of_clip
+from vidmem._datasets.items.item import shard_of_clip
 from vidmem._datasets.listing import digest_shards, list_corpus
 
 

@@ -15,7 +15,7 @@ from long_videos import FPS, corpus_of, film, seconds, write
 from vidmem._base.cache import Cache, Entry, using
 from vidmem._base.machine.threads import in_order, while_awaited
 from vidmem._datasets.formats import archives
-from vidmem._datasets.item import Item, Place
+from vidmem._datasets.items.item import Item, Place
 from vidmem._datasets.reading import Wanted, read_clips, read_item
 from vidmem._datasets.recording import Recording
 from vidmem._extract import indexing, plain_pictures

@@ -13,7 +13,7 @@ from vidmem._align.in_time import best_paths
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._calibrate.calibration import by_negative
 from vidmem._calibrate.negatives import choose_excerpts, excerpt_of
-from vidmem._datasets.item import Item, Place
+from vidmem._datasets.items.item import Item, Place
 from vidmem._datasets.reading import Wanted, read_item
 from vidmem._datasets.recording import Recording
 from vidmem._extract.clip_features import ClipFeatures

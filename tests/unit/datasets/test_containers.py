@@ -283,7 +283,7 @@ def test_another_archive_changes_the_digest_of_its_shards(tmp_path):
 
 
 def test_stills_and_videos_are_told_before_they_are_read(tmp_path):
-    from vidmem._datasets.item import make_item
+    from vidmem._datasets.items.item import make_item
     from vidmem._datasets.layouts import is_still
 
     def still(kind: str, path: str, part: str = "") -> bool:

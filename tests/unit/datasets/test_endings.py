@@ -7,7 +7,7 @@ import pytest
 from footage import write_video
 from packed_footage import read, source_of
 from vidmem._datasets.availability import locate_item
-from vidmem._datasets.item import USUAL_VIDEOS, file_state
+from vidmem._datasets.items.item import USUAL_VIDEOS, file_state
 from vidmem._datasets.listing import digest_shards, list_source
 
 ROWS = {

@@ -14,7 +14,7 @@ from vidmem._base.shards import load_shards, save_shards
 from vidmem._base.store import load_array, load_table, load_tables
 from vidmem._config.schema import complete_config, load_schema
 from vidmem._datasets.clip_frames import Frames
-from vidmem._datasets.formats.hub_datasets import wanted_files
+from vidmem._datasets.hub_datasets import wanted_files
 from vidmem._datasets.kept_listing import KeptListing
 from vidmem._datasets.listing import digest_shards
 from vidmem._workflow.registries import registered_names

@@ -6,7 +6,7 @@ import numpy as np
 import pytest
 
 from stated_pairs import kept, tables_of
-from vidmem._datasets.item import Place
+from vidmem._datasets.items.item import Place
 from vidmem._duplicates.answer import answer_of
 from vidmem._duplicates.examples.examples import Part
 from vidmem._duplicates.pairs import Origin

@@ -11,7 +11,7 @@ from pillow_heif import from_pillow
 
 from footage import picture, read_video, write_video
 from packed_footage import pixels, source_of
-from vidmem._datasets.item import Item, Place
+from vidmem._datasets.items.item import Item, Place
 from vidmem._datasets.listing import list_source
 from vidmem._datasets.reading import read_item
 from vidmem._video.track_metadata import SEGMENT, TRACK, TRACK_LIST, VIDEO, matroska_elements

@@ -26,9 +26,9 @@ from .._base.store import save_csv, save_table
 from .._calibrate.thresholds import choose_in_force
 from .._config.audit import Audit
 from .._config.schema import over_preset, why_not_whole
+from .._datasets.items.places import parse_part
 from .._datasets.layouts import is_still
 from .._datasets.listing import list_corpus
-from .._datasets.places import parse_part
 from .._datasets.samples import list_made, not_done_for_files
 from .._datasets.source_names import AUTO, CHOICES
 from .._metrics.registry import RECOMMENDED_MOTION, metrics_of

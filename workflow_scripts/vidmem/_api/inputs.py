@@ -19,7 +19,7 @@ from .._base.identity import slug
 from .._base.machine.faults import raise_if_machine_fault
 from .._base.machine.system import WINDOWS, legal_name, stand_in
 from .._datasets.folders.tree import is_hidden, is_packed
-from .._datasets.item import IMAGE_SUFFIXES
+from .._datasets.items.item import IMAGE_SUFFIXES
 from .._video.images import is_deep
 from .._workflow.setup.given_paths import is_dataset
 from ..errors import VidmemError

@@ -19,7 +19,7 @@ from .._video.files import LOADING, File, check_readable
 from .._video.reader import lengths_of
 from ..errors import ClipError
 from .folders.folder import NO_FOOTAGE
-from .item import DOWNLOADED, HASHES, Item, Place
+from .items.item import DOWNLOADED, HASHES, Item, Place
 from .layouts import LAYOUTS
 
 SLACK_S, SLACK_SHARE = 1.0, 0.02  # lists round durations to whole seconds; only some files count the last frame

@@ -20,12 +20,12 @@ from .._base.folder_walk import walk_folder
 from .._base.identity import hash_text
 from .._base.machine.faults import suppress_file_faults
 from .._base.plugins import LAYOUT_GROUP, digest_plugin
-from .formats.episode_lists import folder_of
+from .folders.episode_lists import folder_of
 from .formats.published_layouts import LISTS, list_parts
-from .item import Item, Place
+from .items.item import Item, Place
+from .items.places import Episode, Row
 from .layouts import LAYOUTS
 from .listing import LISTED_FILES, Placed, digest_shards, folder_state, mark_repeats, placed_items
-from .places import Episode, Row
 
 DIGESTS = "digests.json"
 READERS = ("_base", "_datasets", "_video")

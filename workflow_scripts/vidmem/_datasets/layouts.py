@@ -6,7 +6,6 @@ module that reads them. Standard library only: the workflow lists a corpus to kn
 
 from __future__ import annotations
 
-import importlib.util
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path, PurePath
@@ -16,22 +15,33 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from .._base.lists.list_cells import not_negative, real_number, whole_number
 from .._base.lists.list_columns import count_columns, find_columns
 from .._base.lists.list_faults import Faults, each_made
-from .._base.machine.installed import install_command
 from .._base.plugins import LAYOUT_GROUP
 from .._base.registry import Registry
 from .._compat.part_ids import PartIds
 from .._video.headers import ANIMATED, is_animated
 from ..errors import VidmemError
 from .folders.captions import CAPTION
+from .folders.episode_lists import chosen_items, is_episode_list
 from .folders.folder import Folder
-from .formats.episode_lists import chosen_items, is_episode_list
-from .formats.media_tables import LABEL
-from .item import DOWNLOAD_COLUMNS, HASHES, IMAGE_SUFFIXES, OWN, VIDEO_SUFFIXES, Item, Place, make_item, names_image, stem_of
-from .places import Row, parse_part
-from .segments import ALREADY_CUT, WRONG_TIMES, TimeColumns, segment_of
+from .folders.media_tables import LABEL
+from .items.item import (
+    DOWNLOAD_COLUMNS,
+    HASHES,
+    IMAGE_SUFFIXES,
+    OWN,
+    VIDEO_SUFFIXES,
+    Item,
+    Place,
+    make_item,
+    names_image,
+    stem_of,
+)
+from .items.places import Row, parse_part, resolve_path
+from .items.segments import ALREADY_CUT, WRONG_TIMES, TimeColumns, segment_of
 
 if TYPE_CHECKING:
     import numpy as np
+
 
 MOST_COPIES = 10**9
 """Copies of a clip that a list may state: more is a slip of the pen, and no table could hold it."""
@@ -167,25 +177,6 @@ def _split(text: str) -> str:
     if text.lower() not in SPLITS:
         raise ValueError("what the model was trained on is member, other clips are heldout")
     return text.lower()
-
-
-def resolve_path(name: str, folder: Path) -> Path:
-    """Path of a listed file.
-
-    Args:
-        name: an absolute path, a path relative to `folder`, or 'package:NAME/...' for a file inside an installed package.
-        folder: folder of the list.
-
-    Raises:
-        VidmemError: no such package. The package is located, but not imported.
-    """
-    if not name.startswith("package:"):
-        return folder / name
-    package, _, inner = name.removeprefix("package:").partition("/")
-    found = importlib.util.find_spec(package) if package.isidentifier() else None
-    if found is None or not found.submodule_search_locations:
-        raise VidmemError("an installed package", package, name, install_command(package))
-    return Path(next(iter(found.submodule_search_locations))) / inner
 
 
 class Columns(NamedTuple):

@@ -15,7 +15,7 @@ from .._base.file_faults import file_fault
 from .._base.folder_walk import walk_folder
 from .._base.plugins import LAYOUT_GROUP, digest_plugin
 from ..errors import VidmemError
-from .item import Item, Place, file_state, shard_of_clip
+from .items.item import Item, Place, file_state, shard_of_clip
 from .layouts import LAYOUTS, is_still
 
 LISTED_FILES = 200_000
@@ -116,7 +116,7 @@ def placed_items(sources: list[dict], shards: int) -> Iterator[Placed]:
 
 def _items(source: dict) -> Iterator[Item]:
     if source.get("repository"):
-        from .formats.hub_datasets import located
+        from .hub_datasets import located
 
         source = located(source)
     return (clip for item in listed_items(source) for clip in spread_item(item, source.get("windows", 1)))

@@ -10,7 +10,7 @@ from typing import Any
 import numpy as np
 
 from ..errors import USABLE, VidmemError
-from .item import Item
+from .items.item import Item
 from .listing import list_source, mark_repeats
 from .reading import read_clips
 

@@ -29,10 +29,10 @@ from .._video.reels import Reel
 from .._video.size_limits import MAX_FRAME_PIXELS, check_size
 from ..errors import USABLE, ClipError, VidmemError
 from .availability import locate_item
-from .contents import Content, content_at
-from .item import Item, Place
+from .formats.contents import Content, content_at
+from .items.item import Item, Place
+from .items.places import CELL, files_of, parse_part
 from .layouts import LAYOUTS, is_still
-from .places import CELL, files_of, parse_part
 
 
 @dataclass(frozen=True)

@@ -24,12 +24,12 @@ from .._base.lists.list_cells import LEFT_OUT, not_negative, whole_number
 from .._base.lists.list_faults import Faults, each_made
 from ..errors import VidmemError
 from .folders.folder import SIDE_FILES
-from .folders.guesses import Guesses, spread
 from .folders.tree import is_hidden, is_packed, matcher
-from .item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place, file_state, parse_place, readable
+from .items.guesses import Guesses, spread
+from .items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place, file_state, parse_place, readable
+from .items.places import files_of
 from .layouts import PATH, list_folder
 from .listing import LISTED_FILES
-from .places import files_of
 
 if TYPE_CHECKING:
     import numpy as np
@@ -319,7 +319,7 @@ def tiles_of(places: Sequence[Place], model: Mapping[str, Any]) -> dict[Place, l
 def _look(place: Place, grid: str) -> dict[str, Any]:
     """Size of a file's frames, and the layouts that it may have."""
     from .._video.grids import DARK, Layout, even_spans, layouts_of, shown
-    from .contents import glimpses
+    from .formats.contents import glimpses
 
     frames = glimpses(place)
     if not frames:

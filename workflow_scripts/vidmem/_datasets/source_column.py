@@ -14,8 +14,8 @@ from .._base.lists.list_files import Rows, open_list, own_reader
 from ..errors import VidmemError
 from .folders.captions import ENDINGS, FILES, MOST, key_of
 from .formats.cells import holds_media
+from .items.places import Row
 from .layouts import LAYOUTS
-from .places import Row
 
 FILE_COLUMN = f"path|{FILES}"
 

@@ -13,7 +13,7 @@ from pathlib import PurePosixPath
 from typing import Any, NamedTuple
 
 from ..errors import VidmemError
-from .item import IMAGE_SUFFIXES
+from .items.item import IMAGE_SUFFIXES
 
 AUTO, FILES, FOLDERS, SCENES = "auto", "files", "folders", "scenes"
 """Values of the setting. Any other value is a column or a pattern."""

@@ -11,7 +11,7 @@ import numpy as np
 from .._video.decode import WORTH, is_picture
 from .._video.reels import open_footage
 from ..errors import ClipError, VidmemError
-from .item import Item, Place
+from .items.item import Item, Place
 from .layouts import is_still
 from .reading import read_clips
 

@@ -11,8 +11,8 @@ from pathlib import Path
 import pandas as pd
 
 from .._base.machine.faults import suppress_file_faults
-from .._datasets.contents import content_at
-from .._datasets.item import Place
+from .._datasets.formats.contents import content_at
+from .._datasets.items.item import Place
 from .._verify.grades import COPY, SCENE, UNRELATED
 from ..errors import ClipError
 from .compare.shared_footage import DUPLICATE, MIN_SHARED_S, OVERLAP

@@ -13,9 +13,9 @@ import pandas as pd
 
 from .._base.machine.system import legal_name, relative
 from .._base.store import save_csv, write_atomic
+from .._datasets.folders.episode_lists import folder_of
 from .._datasets.folders.set_files import loose_files
-from .._datasets.formats.episode_lists import folder_of
-from .._datasets.item import Item, readable
+from .._datasets.items.item import Item, readable
 from .answer import TRAINING
 from .examples.deletable import verdicts
 from .examples.examples import Examples

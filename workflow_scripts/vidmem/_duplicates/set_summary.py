@@ -10,7 +10,7 @@ from typing import Any
 import pandas as pd
 
 from .._base.text import on_one_line, some
-from .._datasets.item import readable
+from .._datasets.items.item import readable
 from .answer import EXAMPLES, examples
 from .examples.examples import Examples
 

@@ -22,7 +22,7 @@ from .._base.machine.faults import raise_if_machine_fault
 from .._base.machine.threads import in_order
 from .._base.store import ArrayWriter, save_table
 from .._config.schema import LONGEST_VIDEO_S
-from .._datasets.item import Item
+from .._datasets.items.item import Item
 from .._datasets.reading import Wanted, failed_record
 from .._datasets.recording import SLACK_S, Recording
 from .._video.frames import fit_frames

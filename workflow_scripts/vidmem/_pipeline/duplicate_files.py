@@ -9,7 +9,7 @@ from typing import Any
 import pandas as pd
 
 from .._base.store import load_csv, load_tables, save_csv, save_json, save_text
-from .._datasets.item import Item
+from .._datasets.items.item import Item
 from .._datasets.listing import list_corpus
 from .._decide.review import decided_pairs
 from .._duplicates.answer import Tables, answer_of, duplicate_tables

@@ -14,7 +14,7 @@ from .._base.store import load_tables
 from .._calibrate.sources import Sources
 from .._config.audit import CALIBRATED
 from .._config.schema import LONGEST_VIDEO_S
-from .._datasets.item import Item
+from .._datasets.items.item import Item
 from .._datasets.reading import Wanted
 from .._datasets.recording import Recording, Recordings
 from .._extract.clip_features import ClipFeatures, load_queries

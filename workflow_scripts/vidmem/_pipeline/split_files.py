@@ -12,9 +12,9 @@ import pandas as pd
 from .._base.folder_walk import walk_folder
 from .._base.machine.system import as_typed, relative
 from .._base.store import save_csv, save_json, save_text
-from .._datasets.formats.episode_lists import save_episode_lists
-from .._datasets.item import Item, readable
-from .._datasets.segments import SEGMENTS
+from .._datasets.folders.episode_lists import save_episode_lists
+from .._datasets.items.item import Item, readable
+from .._datasets.items.segments import SEGMENTS
 from .._datasets.source_names import AUTO, SCENES, File, named_sources, setting_of
 from .._duplicates.answer import TRAINING
 from .._duplicates.examples.examples import Examples, examples_of

@@ -17,8 +17,7 @@ from .._base.shards import load_shards
 from .._base.store import load_table, stacked
 from .._config.schema import is_whole, why_not_whole
 from .._datasets.folders.folder import SIDE_FILES
-from .._datasets.folders.tree import UNREAD
-from .._datasets.item import Item
+from .._datasets.items.item import UNREAD, Item
 from .._datasets.listing import REPEATS, find_items
 from .._datasets.reading import Wanted
 from .._datasets.recording import SLACK_S, Recording

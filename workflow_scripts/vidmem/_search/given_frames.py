@@ -17,7 +17,7 @@ from .._base.logs import progress
 from .._base.store import stacked
 from .._datasets.at_model_size import sources_at
 from .._datasets.clip_frames import Frames
-from .._datasets.item import Item, Place
+from .._datasets.items.item import Item, Place
 from .._datasets.reading import wanted_of
 from .._datasets.recording import Recording
 from .._extract.clip_features import ClipFeatures

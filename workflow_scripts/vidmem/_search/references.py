@@ -13,7 +13,7 @@ import pandas as pd
 from .._base.logs import LOGGER
 from .._base.shards import LISTED, load_shards
 from .._base.store import CheckedArray, load_table, save_table
-from .._datasets.item import shard_of_clip
+from .._datasets.items.item import shard_of_clip
 from .._extract.clip_features import ClipFeatures, ShardFiles, load_chosen, open_features, reference_clips, same_provenance
 from ..errors import VidmemError
 from .exact import TopK

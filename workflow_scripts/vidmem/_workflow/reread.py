@@ -24,7 +24,7 @@ from .._compat.older_audits import DARK, DEEP, MATROSKA, NOTED
 from ..errors import ClipError
 
 if TYPE_CHECKING:
-    from .._datasets.item import Item
+    from .._datasets.items.item import Item
     from .._datasets.reading import Wanted
 
 DECODERS = {"av": "av", "PIL": "pillow", "pillow_heif": "pillow-heif", "cv2": "opencv-python-headless"}
@@ -60,7 +60,7 @@ def last_change(path: str | None) -> int:
 def is_replaced(table: str) -> bool:
     """Whether a video that was searched whole has another fingerprint now. Only files with a later ctime are opened."""
     from .._base.store import load_table
-    from .._datasets.places import files_of
+    from .._datasets.items.places import files_of
     from .._datasets.recording import Recording
 
     for video in filter(None, map(Recording.of_provenance, load_table(table).get("provenance", ()))):
@@ -114,7 +114,7 @@ def suspects_of(table: str) -> Mapping[str, tuple[str, bool]]:
 
 def _may_be_matroska(name: str) -> bool:
     """Whether a name, or the text of a place, has no ending of another format. Lists and tars name items without any."""
-    from .._datasets.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES
+    from .._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES
 
     endings = [ending for ending in re.findall(r"\.\w+", name.lower()) if ending in IMAGE_SUFFIXES or ending in VIDEO_SUFFIXES]
     return not endings or endings[-1] in MATROSKA

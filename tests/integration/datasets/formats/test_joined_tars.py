@@ -14,10 +14,10 @@ import pytest
 
 from packed_footage import pixels, png, read, source_of
 from trainer_folders import listed
-from vidmem._datasets.folders import guesses
-from vidmem._datasets.folders.tree import UNREAD
 from vidmem._datasets.formats import archives
 from vidmem._datasets.formats.archives import list_tar
+from vidmem._datasets.items import guesses
+from vidmem._datasets.items.item import UNREAD
 from vidmem._datasets.listing import list_corpus
 
 PACKED = {"tar": bytes, "tar.gz": gzip.compress, "tar.bz2": bz2.compress, "tar.xz": lzma.compress}

@@ -9,7 +9,7 @@ from robot_sets import counting, numbers_of, robot_set
 from trainer_folders import fill, folder_source, footage, listed, read_all, view
 from vidmem._compat.older_audits import with_other_reading
 from vidmem._datasets import kept_listing
-from vidmem._datasets.formats.episode_lists import episode_files, save_episode_lists
+from vidmem._datasets.folders.episode_lists import episode_files, save_episode_lists
 from vidmem._datasets.source_names import AUTO, File, named_sources
 from vidmem._pipeline.split_files import sides_of_whole_files
 from vidmem.errors import VidmemError

@@ -10,7 +10,7 @@ import pytest
 
 from long_videos import write
 from trainer_folders import POINTER, encoded, fill, folder_source, footage, listed, pan, read_all, view
-from vidmem._datasets.folders.tree import UNREAD
+from vidmem._datasets.items.item import UNREAD
 from vidmem._datasets.layouts import is_still
 from vidmem._datasets.source_column import column_values
 from vidmem._workflow.setup.given_paths import is_folder, is_list

@@ -176,3 +176,13 @@ def _digits(text: str) -> str:
     if "," in text and re.fullmatch(r"\d{1,3}(,\d{3})+", text.strip()):
         raise ValueError(NO_MARKS)
     return text if text.isascii() else unicodedata.normalize("NFKC", text)
+
+
+def first_line(text: str, noticed: str) -> tuple[str, str]:
+    """The caption of a text with one caption a line, and what was noticed: `noticed`, and how many there are.
+
+    >>> first_line("a cat\\na pet", "")
+    ('a cat', 'its caption is the first of 2')
+    """
+    caption, others = first_caption(text.split("\n"))
+    return caption.strip(), "; ".join(filter(None, (noticed, others)))

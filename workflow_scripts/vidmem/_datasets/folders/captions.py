@@ -18,13 +18,13 @@ from typing import Any, NamedTuple
 from ..._base.file_faults import file_fault
 from ..._base.folder_walk import Entry
 from ..._base.lists.caption_text import LONGEST, decode_caption, decode_text, no_caption
-from ..._base.lists.list_cells import first_caption
+from ..._base.lists.list_cells import first_caption, first_line
 from ..._base.lists.list_columns import FURTHER_NAMES, find_columns
 from ..._base.machine.faults import suppress_file_faults
 from ..._video.files import POINTER, POINTER_START, File, check_file, open_content
 from ..._video.headers import embedded_prompt
 from ...errors import ClipError, VidmemError
-from .guesses import spread
+from ..items.guesses import spread
 from .tree import Tree
 
 LISTS = frozenset({"metadata.jsonl", "metadata.csv", "metadata.parquet"})
@@ -365,16 +365,6 @@ class FolderCaptions:
             if isinstance(content := self._content(path), bytes) or not file_fault(path):
                 return embedded_prompt(content)
         return ""
-
-
-def first_line(text: str, noticed: str) -> tuple[str, str]:
-    """The caption of a text with one caption a line, and what was noticed: `noticed`, and how many there are.
-
-    >>> first_line("a cat\\na pet", "")
-    ('a cat', 'its caption is the first of 2')
-    """
-    caption, others = first_caption(text.split("\n"))
-    return caption.strip(), "; ".join(filter(None, (noticed, others)))
 
 
 def _names_files(path: Path) -> bool:

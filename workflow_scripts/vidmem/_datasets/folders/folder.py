@@ -23,28 +23,15 @@ from ..._base.machine.faults import suppress_file_faults
 from ..._video.files import File
 from ..._video.headers import is_animated
 from ...errors import ClipError
-from ..formats.lerobot import LEFTOVER, UNKNOWN_EPISODES, Episodes
-from ..formats.media_tables import MediaTables
-from ..item import IMAGE_SUFFIXES, USUAL_IMAGES, USUAL_VIDEOS, VIDEO_SUFFIXES, Item, Place, make_item, readable
-from ..places import ARRAY, FRAMES, numbered, parse_part, part_text
-from ..segments import FolderSegments
+from ..formats.archives import JOINED_TARS, UNREAD_ARCHIVES
+from ..items.guesses import Guesses, spread
+from ..items.item import IMAGE_SUFFIXES, UNREAD, USUAL_IMAGES, USUAL_VIDEOS, VIDEO_SUFFIXES, Item, Place, make_item, readable
+from ..items.places import ARRAY, FRAMES, numbered, parse_part, part_text
 from .captions import Caption, FolderCaptions
-from .guesses import Guesses, spread
-from .tree import (
-    ARRAYS,
-    CACHES,
-    HIDDEN,
-    JOINED_TARS,
-    MASK,
-    UNREAD,
-    UNREAD_ARCHIVES,
-    Tree,
-    is_archive,
-    is_beside,
-    masks_among,
-    may_hold_footage,
-    why_unread,
-)
+from .folder_segments import FolderSegments
+from .lerobot import LEFTOVER, UNKNOWN_EPISODES, Episodes
+from .media_tables import MediaTables
+from .tree import ARRAYS, CACHES, HIDDEN, MASK, Tree, is_archive, is_beside, masks_among, may_hold_footage, why_unread
 
 if TYPE_CHECKING:
     import numpy as np
@@ -273,7 +260,7 @@ class Folder:
 
     def _continuity(self, paths: Sequence[Path], forced: bool) -> int:
         def frame(number: int) -> np.ndarray | None:
-            from ..contents import glimpses
+            from ..formats.contents import glimpses
 
             return next(iter(glimpses(self.tree.place(paths[number]))), None)
 
@@ -339,7 +326,7 @@ class Folder:
         return guesses.of(f"array {self.tree.most_gb} {self.sequences}", [path], guess)
 
     def _continuity_of(self, path: Path, key: str, items: int, frames: int, low: int, high: int) -> int:
-        from ..contents import glimpses
+        from ..formats.contents import glimpses
 
         def frame(number: int) -> np.ndarray | None:
             return next(iter(glimpses(Place(str(path), part_text(ARRAY, 0, key, number, low, high)))), None)

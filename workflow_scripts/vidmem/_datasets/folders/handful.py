@@ -13,7 +13,7 @@ from itertools import pairwise
 import cv2
 import numpy as np
 
-from .guesses import spread
+from ..items.guesses import spread
 
 SIDE = 64
 """Side of the thumbnails that are compared, in pixels."""

@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterable, Iterator
 from functools import cache, reduce
 from itertools import combinations
 
-from ..item import VIDEO_SUFFIXES
+from ..items.item import VIDEO_SUFFIXES
 from .roles import (
     BARE,
     CACHES,

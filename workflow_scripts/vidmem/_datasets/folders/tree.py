@@ -18,12 +18,13 @@ from ..._base.machine.faults import suppress_file_faults
 from ..._video.files import POINTER, POINTER_START, File, check_file, open_content
 from ...errors import ClipError, VidmemError
 from ..formats.cells import holds_media
-from ..item import Place
-from ..places import MEMBER, part_text
-from .guesses import Guesses, spread
+from ..items.guesses import Guesses, spread
+from ..items.item import UNREAD, Place
+from ..items.places import MEMBER, part_text
 
 if TYPE_CHECKING:
     from ..formats.archives import Archive, Member
+
 
 ARCHIVES = (".zip", ".tar", ".tar.gz", ".tgz", ".tar.bz2", ".tbz2", ".tar.xz", ".txz")
 CHECKPOINTS = (".pth.tar", ".pt.tar", ".ckpt.tar")
@@ -33,12 +34,6 @@ UNPACKED_GB = 20.0
 ARRAYS = (".npy", ".npz")
 HIDDEN_FOLDERS = ("__MACOSX", "@eaDir", "$RECYCLE.BIN")
 """Folders of operating systems and file servers that have no dot in front."""
-UNREAD = "not read, and it may hold images or videos"
-"""How the problem of a file begins that counts against coverage."""
-JOINED_TARS = "joined_tars"
-"""Mark of the items behind the first end mark of a tar, in Item.read_as."""
-UNREAD_ARCHIVES = "unread_archives"
-"""Mark of the item that stands for an archive, or for a part of it, that is not read."""
 HIDDEN, MASK = "a hidden file", "the mask of another file"
 """Problems of images and videos that no trainer takes for training items."""
 FORMATS = {
@@ -331,7 +326,7 @@ def looks_like_mask(place: Place) -> bool:
     """Whether an image is grey and mostly black or white, or has no more than 16 colours."""
     import numpy as np
 
-    from ..contents import glimpses
+    from ..formats.contents import glimpses
 
     for frame in glimpses(place):
         pixels = frame[:: 1 + len(frame) // 128, :: 1 + frame.shape[1] // 128].reshape(-1, 3).astype(int)

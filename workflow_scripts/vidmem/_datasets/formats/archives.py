@@ -22,7 +22,7 @@ from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.unpacking import file_blocks, joined, member_blocks
 from ..._video.files import LOADING, check_file, state_of
 from ...errors import ClipError
-from ..item import readable
+from ..items.item import readable
 
 MAX_MEMBERS = 1_000_000
 """Most files and folders of one archive. A listing keeps them all in memory."""
@@ -307,3 +307,9 @@ def _tar(path: Path, most_gb: float) -> Archive:
     if damage == NO_END or not whole:
         return Archive(members, "the rest of a tar that is damaged or ends too early")
     return Archive(members, damage and f"a damaged tar: {damage}")
+
+
+JOINED_TARS = "joined_tars"
+"""Mark of the items behind the first end mark of a tar, in Item.read_as."""
+UNREAD_ARCHIVES = "unread_archives"
+"""Mark of the item that stands for an archive, or for a part of it, that is not read."""

@@ -21,7 +21,7 @@ from ..._base.unpacking import joined, member_blocks
 from ..._video.files import LOADING, check_file, state_of
 from ..._video.size_limits import MAX_FRAME_PIXELS, MAX_IMAGE_PIXELS, check_size, strips
 from ...errors import ClipError
-from ..folders.guesses import spread
+from ..items.guesses import spread
 from .archives import FAULTS, LARGEST_MEMBER, too_large, unpacked
 
 CACHED = re.compile(r"latent|embed|hidden|feature|noise|sigma", re.I)

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 from ..._base.file_faults import NO_FILE, file_fault
 from ..._video.files import check_file
 from ...errors import ClipError, VidmemError
-from ..item import Item, make_item
+from ..items.item import Item, make_item
 
 if TYPE_CHECKING:
     import numpy as np

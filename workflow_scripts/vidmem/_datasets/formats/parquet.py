@@ -16,7 +16,7 @@ from ..._base.folder_walk import known_files, walk_folder
 from ..._base.lists.list_cells import caption_text
 from ..._base.lists.list_files import Rows, open_list
 from ...errors import VidmemError
-from ..item import Item, make_item
+from ..items.item import Item, make_item
 from .cells import PICTURE_COLUMNS, cell_bytes
 
 CAPTION_COLUMNS = ("caption", "text", "prompt", "label", "fine_label")

@@ -19,7 +19,7 @@ from ..._base.lists.list_columns import absent_columns, count_columns, find_colu
 from ..._base.lists.list_faults import each_made
 from ..._base.lists.list_files import open_list
 from ...errors import VidmemError
-from ..item import DOWNLOADED, HASHES, OUTSIDE, VIDEO_ENDINGS, Item, make_item, parse_place, place_inside, readable
+from ..items.item import DOWNLOADED, HASHES, OUTSIDE, VIDEO_ENDINGS, Item, make_item, parse_place, place_inside, readable
 
 LISTS = (".csv", ".tsv", ".jsonl", ".ndjson", ".parquet")
 """Lists in a folder of lists. A .json there may be anything."""

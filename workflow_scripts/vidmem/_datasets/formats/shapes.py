@@ -11,7 +11,7 @@ import numpy as np
 from ..._base.seeding import random_stream
 from ..._video.decode import read_image
 from ...errors import ClipError
-from ..layouts import resolve_path
+from ..items.places import resolve_path
 from .gameplay import FRAMES_PER_SECOND
 
 PHOTOGRAPHS = ("astronaut", "brick", "camera", "chelsea", "coffee", "coins", "ihc", "motorcycle_left", "page", "text")

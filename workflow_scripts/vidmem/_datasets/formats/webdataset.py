@@ -17,14 +17,13 @@ from typing import Any, BinaryIO, NamedTuple
 
 from ..._base.file_faults import file_fault
 from ..._base.lists.caption_text import LONGEST, checked_text, decode_caption, decode_text, no_caption
+from ..._base.lists.list_cells import first_line
 from ..._base.lists.list_files import cell_text, open_list
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._video.files import check_file
 from ...errors import ClipError, VidmemError
-from ..folders.captions import first_line
-from ..folders.tree import JOINED_TARS, UNREAD, UNREAD_ARCHIVES
-from ..item import DOWNLOAD_COLUMNS, HASHES, IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, make_item, readable
-from .archives import MAX_MEMBERS, TOO_MANY, ZEROS, TarMember, list_tar
+from ..items.item import DOWNLOAD_COLUMNS, HASHES, IMAGE_SUFFIXES, UNREAD, VIDEO_SUFFIXES, Item, make_item, readable
+from .archives import JOINED_TARS, MAX_MEMBERS, TOO_MANY, UNREAD_ARCHIVES, ZEROS, TarMember, list_tar
 from .published_layouts import download_hashes, download_problem, list_parts
 
 FOOTAGE = IMAGE_SUFFIXES | VIDEO_SUFFIXES

@@ -7,10 +7,10 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
+from ..._datasets.folders.media_tables import TABLES
 from ..._datasets.folders.roles import ending_of
 from ..._datasets.folders.trainer_folders import WEIGHTS
-from ..._datasets.formats.media_tables import TABLES
-from ..._datasets.item import Item
+from ..._datasets.items.item import Item
 from .examples import CACHE, KINDS, MASK, Examples
 from .list_rows import ENDINGS
 

@@ -16,6 +16,7 @@ from ..._base.lists.caption_text import decode_text
 from ..._base.lists.list_columns import find_columns
 from ..._datasets.folders.captions import CAPTIONS, FILES, LISTS, PATH_LISTS, PROMPT_LISTS
 from ..._datasets.folders.folder import PREVIEW, REPEATED
+from ..._datasets.folders.media_tables import TABLES
 from ..._datasets.folders.namesakes import MAX_PARTS, Namesakes
 from ..._datasets.folders.roles import (
     INPUTS,
@@ -30,9 +31,8 @@ from ..._datasets.folders.roles import (
 )
 from ..._datasets.folders.set_files import SetFiles, has_own_files, is_footage
 from ..._datasets.folders.trainer_folders import TrainerFolders
-from ..._datasets.formats.media_tables import TABLES
-from ..._datasets.item import Item, Place, readable
-from ..._datasets.segments import WRONG_TIMES
+from ..._datasets.items.item import Item, Place, readable
+from ..._datasets.items.segments import WRONG_TIMES
 from .annotations import DIGEST, table_annotations
 from .file_lists import FileList, ListReader, Mention
 

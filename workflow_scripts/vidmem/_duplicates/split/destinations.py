@@ -9,12 +9,12 @@ from collections import defaultdict
 from collections.abc import Mapping
 from typing import NamedTuple
 
+from ..._datasets.folders.episode_lists import TRAINING, Placed, episode_files
 from ..._datasets.folders.roles import CACHES, ending_of, folders_above, of_folder
 from ..._datasets.folders.set_files import is_footage
 from ..._datasets.folders.trainer_folders import WEIGHTS
 from ..._datasets.folders.tree import CHECKPOINTS
-from ..._datasets.formats.episode_lists import TRAINING, Placed, episode_files
-from ..._datasets.item import VIDEO_SUFFIXES
+from ..._datasets.items.item import VIDEO_SUFFIXES
 from ..examples.examples import Examples
 from ..examples.file_lists import NO_LISTS
 

@@ -16,7 +16,7 @@ from ..._base.clip_table import clip_row
 from ..._base.logs import progress
 from ..._calibrate.thresholds import thresholds_of
 from ..._config.audit import Audit
-from ..._datasets.item import Item, Place
+from ..._datasets.items.item import Item, Place
 from ..._datasets.reading import wanted_of
 from ..._datasets.recording import Recording
 from ..._datasets.whole_file import FILE_SET, file_items, read_file

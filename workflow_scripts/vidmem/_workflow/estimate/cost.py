@@ -13,7 +13,7 @@ from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.machine.gpu_driver import visible_gpus
 from ..._config.audit import MODEL_RULES
 from ..._config.schema import BACKGROUND_GRID, Config, hub_repository, is_whole, model_places, named_models
-from ..._datasets.formats.hub_datasets import located
+from ..._datasets.hub_datasets import located
 from ..._extract.descriptors import DIMENSION, PRESETS
 from ..._metrics.registry import metric_of, searched_metrics
 from ..._models.generation.detector_records import of_every_step

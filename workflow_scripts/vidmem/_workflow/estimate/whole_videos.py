@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from ..._base.machine.faults import suppress_file_faults
 from ..._config.schema import Config
-from ..._datasets.item import Item
+from ..._datasets.items.item import Item
 from ..._datasets.listing import each_item
 from ..._datasets.reading import Wanted
 from ..._datasets.recording import Recording

@@ -15,7 +15,7 @@ from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.statistics import negatives_needed
 from ..._calibrate.labels import listed_labels
 from ..._config.schema import Config, is_whole
-from ..._datasets.formats.hub_datasets import FETCHED
+from ..._datasets.hub_datasets import FETCHED
 from ..._datasets.layouts import is_still
 from ..._datasets.listing import each_item, find_items
 from ..._datasets.samples import list_made

@@ -11,9 +11,9 @@ from pathlib import Path
 from ..._base.folder_walk import walk_folder
 from ..._calibrate.labels import label_rows_of
 from ..._config.schema import Config
-from ..._datasets.formats.hub_datasets import located
 from ..._datasets.formats.published_layouts import root_of
-from ..._datasets.item import DOWNLOADED, HASHES, IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, file_state
+from ..._datasets.hub_datasets import located
+from ..._datasets.items.item import DOWNLOADED, HASHES, IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, file_state
 from ..._datasets.layouts import LAYOUTS
 from ..._datasets.listing import LISTED_FILES, listed_items
 from ..._datasets.samples import list_made, stray_files

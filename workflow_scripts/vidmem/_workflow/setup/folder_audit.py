@@ -17,7 +17,7 @@ from ..._base.code_location import workflow_folder
 from ..._base.identity import slug
 from ..._base.machine.system import DEVICE, WINDOWS, relative
 from ..._config.schema import OF_FOLDERS, Config, complete_config, load_schema
-from ..._datasets.item import VIDEO_SUFFIXES, Item, readable
+from ..._datasets.items.item import VIDEO_SUFFIXES, Item, readable
 from ..._datasets.layouts import LAYOUTS, is_still
 from ..._datasets.samples import as_source
 from ...errors import VidmemError

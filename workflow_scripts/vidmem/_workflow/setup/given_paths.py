@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from ..._datasets.folders.episode_lists import is_episode_list
 from ..._datasets.folders.tree import is_packed
-from ..._datasets.formats.episode_lists import is_episode_list
 
 LIST_ENDINGS = (".csv", ".tsv", ".jsonl", ".parquet", ".xlsx")
 

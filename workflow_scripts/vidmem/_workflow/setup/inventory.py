@@ -13,20 +13,20 @@ from pathlib import Path
 from ..._base.machine.faults import suppress_file_faults
 from ..._base.text import on_one_line, short_name, some
 from ..._config.schema import Config
-from ..._datasets.contents import content_at
 from ..._datasets.folders.folder import FEW_IMAGES, FORKED, NO_FOOTAGE, PHOTOGRAPHS, PREVIEW, SIDE_FILES
-from ..._datasets.folders.guesses import spread
-from ..._datasets.folders.tree import HIDDEN, MASK, UNREAD, is_hidden
-from ..._datasets.formats.lerobot import EPISODES, LEFTOVER, UNKNOWN_EPISODES
-from ..._datasets.formats.media_tables import MASK_COLUMNS, TABLES, TEST_TABLES
-from ..._datasets.item import Item, names_image
+from ..._datasets.folders.lerobot import EPISODES, LEFTOVER, UNKNOWN_EPISODES
+from ..._datasets.folders.media_tables import MASK_COLUMNS, TABLES, TEST_TABLES
+from ..._datasets.folders.tree import HIDDEN, MASK, is_hidden
+from ..._datasets.formats.contents import content_at
+from ..._datasets.items.guesses import spread
+from ..._datasets.items.item import UNREAD, Item, names_image
+from ..._datasets.items.places import MEMBER, parse_part
+from ..._datasets.items.segments import ALREADY_CUT, SEGMENTS, WRONG_TIMES
 from ..._datasets.layouts import is_still
 from ..._datasets.listing import LISTED_FILES, listed_items
-from ..._datasets.places import MEMBER, parse_part
 from ..._datasets.reading import Wanted
 from ..._datasets.recording import Recording
 from ..._datasets.samples import as_source, is_folder, list_made
-from ..._datasets.segments import ALREADY_CUT, SEGMENTS, WRONG_TIMES
 from ..._video.decode import read_image
 from ..._video.files import check_file
 from ..._video.images import COMPOSITED, SCALED, Look

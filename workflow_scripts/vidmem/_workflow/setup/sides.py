@@ -18,15 +18,15 @@ from typing import Any
 
 from ..._base.folder_walk import walk_folder
 from ..._config.schema import Config, is_whole
+from ..._datasets.folders.episode_lists import is_episode_list
 from ..._datasets.folders.folder import Folder
-from ..._datasets.folders.guesses import Guesses
+from ..._datasets.folders.folder_segments import FolderSegments
 from ..._datasets.folders.tree import is_packed, matcher
-from ..._datasets.formats.episode_lists import is_episode_list
-from ..._datasets.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Place, names_image
+from ..._datasets.items.guesses import Guesses
+from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Place, names_image
 from ..._datasets.layouts import PATH
 from ..._datasets.listing import listed_items
 from ..._datasets.samples import as_source, is_folder, list_made
-from ..._datasets.segments import FolderSegments
 from ...errors import VidmemError
 
 FOOTAGE = IMAGE_SUFFIXES | VIDEO_SUFFIXES
@@ -208,7 +208,7 @@ def _alike(grids: list[Place], images: list[Place]) -> list[bool]:
     import cv2
     import numpy as np
 
-    from ..._datasets.contents import glimpses
+    from ..._datasets.formats.contents import glimpses
 
     def small(place: Place) -> np.ndarray:
         frames = glimpses(place) or [np.zeros((THUMBNAIL_PIXELS, THUMBNAIL_PIXELS, 3), np.uint8)]

@@ -11,12 +11,12 @@ from typing import Any, NamedTuple
 from ..._base.lists.list_cells import caption_text, cell_text
 from ..._base.lists.list_columns import find_columns
 from ...errors import ClipError
-from ..folders.captions import CAPTIONS, LISTS
-from ..folders.guesses import Guesses
-from ..folders.tree import UNREAD, Tree, looks_like_mask
-from ..item import Item, Place, make_item, readable, scene_of
-from ..places import CELL, Row, part_text
-from .cells import PARQUET, Address, files_in, media_columns, open_table, values_of
+from ..formats.cells import PARQUET, Address, files_in, media_columns, open_table, values_of
+from ..items.guesses import Guesses
+from ..items.item import UNREAD, Item, Place, make_item, readable, scene_of
+from ..items.places import CELL, Row, part_text
+from .captions import CAPTIONS, LISTS
+from .tree import Tree, looks_like_mask
 
 TABLES = "tables"
 TEST_TABLES = "test_tables"
@@ -166,7 +166,7 @@ def _is_full(chunks: Sequence[Any]) -> bool:
 
 def _texts(path: Path) -> list[tuple[str, str, str]]:
     """The caption of each row, what was noticed of it, and the row's class."""
-    from .parquet import class_names  # a folder without tables loads no reader of lists
+    from ..formats.parquet import class_names  # a folder without tables loads no reader of lists
 
     with open_table(path) as table:
         plain = [field.name for field in table.schema_arrow if not re.search("binary|struct|map", str(field.type))]

@@ -7,16 +7,16 @@ from pathlib import Path
 
 import numpy as np
 
-from .._base.machine.faults import raise_if_machine_fault
-from .._video.decode import Painter, is_picture, read_image
-from .._video.files import File, check_file, open_content, state_of
-from .._video.images import USUAL, Look, on_background, scaled
-from .._video.reels import Reel, digest_of, open_footage
-from ..errors import ClipError
-from .folders.guesses import spread
-from .formats.cells import cell_bytes
-from .item import Place, names_image
-from .places import ARRAY, CELL, CELL_FRAMES, FRAMES, MEMBER, Runs, files_of, frames_from, parse_part, runs_of
+from ..._base.machine.faults import raise_if_machine_fault
+from ..._video.decode import Painter, is_picture, read_image
+from ..._video.files import File, check_file, open_content, state_of
+from ..._video.images import USUAL, Look, on_background, scaled
+from ..._video.reels import Reel, digest_of, open_footage
+from ...errors import ClipError
+from ..items.guesses import spread
+from ..items.item import Place, names_image
+from ..items.places import ARRAY, CELL, CELL_FRAMES, FRAMES, MEMBER, Runs, files_of, frames_from, parse_part, runs_of
+from .cells import cell_bytes
 
 Content = File | np.ndarray | Reel
 """An array is an image, uint8 [1, H, W, 3]."""
@@ -28,7 +28,7 @@ def content_at(place: Place, look: Look = USUAL) -> Content:
     """The footage at a place whose part is '' or of part_text. Raises ClipError if it is not there."""
     path, (kind, *values) = Path(place.file), parse_part(place.part)
     if kind == MEMBER:
-        from .formats.archives import read_member
+        from .archives import read_member
 
         return read_member(path, values[0])
     if kind == CELL:
@@ -42,13 +42,13 @@ def content_at(place: Place, look: Look = USUAL) -> Content:
 
 @lru_cache(maxsize=4)
 def _runs_in(archive: Path, state: tuple[int, ...]) -> Runs:
-    from .formats.archives import open_archive
+    from .archives import open_archive
 
     return runs_of(open_archive(archive).members)
 
 
 def _frames(place: Place, look: Look, rate: float, last: int, skipped: list[int], member: str) -> Reel:
-    from .formats.archives import read_member
+    from .archives import read_member
 
     path = Path(place.file)
     check_file(path)
@@ -91,7 +91,7 @@ def _of_cells(path: Path, look: Look, rate: float, column: str, first: int, coun
 
 
 def _of_array(path: Path, look: Look, rate: float, key: str, item: int, low: int, high: int) -> np.ndarray | Reel:
-    from .formats.arrays import as_bytes, open_array
+    from .arrays import as_bytes, open_array
 
     array = open_array(path, key)
     if item >= len(array):

@@ -19,11 +19,11 @@ from ..._base.lists.caption_text import no_caption
 from ..._base.lists.list_cells import caption_text
 from ..._compat.part_ids import PartIds
 from ...errors import ClipError, VidmemError
-from ..folders.captions import json_of
-from ..folders.tree import UNREAD, Tree
-from ..item import Item, make_item, place_inside, readable, scene_of
-from ..places import CELL_FRAMES, Episode, part_text
-from .cells import PARQUET, open_table
+from ..formats.cells import PARQUET, open_table
+from ..items.item import UNREAD, Item, make_item, place_inside, readable, scene_of
+from ..items.places import CELL_FRAMES, Episode, part_text
+from .captions import json_of
+from .tree import Tree
 
 EPISODES = "episodes"
 """Mark of these items in Item.read_as."""

@@ -9,10 +9,10 @@ from __future__ import annotations
 
 from pathlib import Path, PurePosixPath
 
-from ..._base.file_faults import file_fault
-from ..._base.lists.list_files import READERS
-from ...errors import FORCED, VidmemError
-from ..layouts import LAYOUTS
+from .._base.file_faults import file_fault
+from .._base.lists.list_files import READERS
+from ..errors import FORCED, VidmemError
+from .layouts import LAYOUTS
 
 FETCHED = "a data set that was fetched"
 """What is expected of a data set. The error that names it says that the fetch stage is still to run."""

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import os
 import re
-from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -13,17 +11,14 @@ from itertools import islice
 from pathlib import Path
 from typing import NamedTuple
 
-from .._base.lists.caption_text import checked_text, no_caption
-from .._base.lists.list_cells import real_number
-from .._base.lists.list_columns import find_columns
-from .._base.machine.faults import suppress_file_faults
-from .._compat.part_ids import PartIds
-from .._video.files import state_of
-from ..errors import VidmemError
-from .folders.captions import CAPTION, FILES, LISTS, key_of, target_of
-from .folders.guesses import spread
+from ..._base.lists.list_cells import real_number
+from ..._base.lists.list_columns import find_columns
+from ..._base.machine.faults import suppress_file_faults
+from ..._compat.part_ids import PartIds
+from ..._video.files import state_of
+from ...errors import VidmemError
+from .guesses import spread
 from .item import IMAGE_SUFFIXES, Item
-from .places import Row
 
 SEGMENTS = "segments"
 ALREADY_CUT = "already_cut"
@@ -157,7 +152,7 @@ def _header(file: Path) -> Header:
 
 @lru_cache(maxsize=1024)
 def _read_header(file: Path, state: tuple[int, ...]) -> Header:
-    from .._video.reader import open_video
+    from ..._video.reader import open_video
 
     with open_video(file) as video:
         return Header(video.length or 0.0, float(video.stream.average_rate or video.stream.guessed_rate or 0))
@@ -181,67 +176,3 @@ def segment_of(whole: Item, span: Span, ids: PartIds) -> Item:
 
 def _number(seconds: float) -> str:
     return f"{seconds:.3f}".rstrip("0").rstrip(".")
-
-
-class FolderSegments:
-    """The segments that lists such as metadata.csv cut from the videos of a folder.
-
-    A list counts only if its times clearly lie within these videos. Otherwise all of each video is compared.
-    """
-
-    def __init__(self, files: Iterable[Path]) -> None:
-        self._rows = defaultdict[str, list[tuple[Span | None, str, Row]]](list)
-        self._wrong: set[Row] = set()
-        for path in files:
-            if path.name.lower() in LISTS:
-                self._read(path)
-
-    def _read(self, path: Path) -> None:
-        from .._base.lists.list_files import open_list, read_list
-
-        def file_of(name: str) -> Path:
-            return path.parent / name.replace("\\", "/")
-
-        try:
-            names = open_list(path)[0]
-            times = TimeColumns(names)
-            found = find_columns(names, [FILES])
-            if not times.wanted or not found:
-                return
-            rows = [*read_list(path, [f"path|{found['file_name']}"], [*CAPTION, *times.wanted])]
-        except VidmemError:  # a side file of some tool
-            return
-        if times.evidence(spread(rows, FIRST_ROWS), file_of) <= 0:
-            return
-        for line, row in rows:
-            try:
-                span = times.span(row, file_of(row["path"]))
-            except ValueError:
-                span = None
-                self._wrong.add(Row(str(path), line))
-            self._rows[target_of(row["path"]) or key_of(file_of(row["path"]))].append(
-                (span, row["caption"], Row(str(path), line))
-            )
-
-    def _rows_of(self, path: Path) -> list[tuple[Span | None, str, Row]]:
-        if not self._rows:
-            return []
-        return self._rows.get(key_of(path)) or self._rows.get(key_of(os.path.realpath(path)), [])
-
-    def lists_of(self, path: Path) -> set[str]:
-        """The lists that cut segments from a file; none if it is read whole."""
-        return {row.table for span, _, row in self._rows_of(path) if span}
-
-    def items(self, whole: Item, with_captions: bool) -> list[Item]:
-        """An item for each row that names the file of an item."""
-        found = []
-        ids = PartIds()
-        for span, caption, row in self._rows_of(Path(whole.place.file)):
-            item = replace(whole, row=row)
-            if row in self._wrong:
-                item = replace(item, read_as=(*item.read_as, WRONG_TIMES))
-            if with_captions and (caption or "metadata" in whole.read_as):
-                text, fault = checked_text(caption)
-                item = replace(item, caption=text, noticed=no_caption(fault))
-            found.append(segment_of(item, span or Span(0.0, None), ids))
-        return found

@@ -14,9 +14,9 @@ from typing import Any, NamedTuple
 from ..._base.folder_walk import walk_folder
 from ..._base.machine.system import as_typed, relative
 from ...errors import VidmemError
-from ..folders.captions import json_of
-from ..item import Item, readable
-from ..places import Episode
+from ..items.item import Item, readable
+from ..items.places import Episode
+from .captions import json_of
 from .lerobot import LEFTOVER, Dataset
 
 TRAINING = "training"

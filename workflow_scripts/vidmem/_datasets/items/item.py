@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 from typing import Any, NamedTuple
 
-from .._base.file_faults import file_fault
-from .._base.identity import hash_text, shard_of, slug, video_of
-from .._base.lists.caption_text import checked_text, no_caption
+from ..._base.file_faults import file_fault
+from ..._base.identity import hash_text, shard_of, slug, video_of
+from ..._base.lists.caption_text import checked_text, no_caption
 from .places import MEMBER, Episode, Row, files_of, parse_part
 
 USUAL_IMAGES = frozenset({".png", ".jpg", ".jpeg", ".bmp", ".webp", ".tif", ".tiff"})
@@ -263,3 +263,7 @@ def file_state(item: Item) -> str:
     """
     found = (os.stat(file) for place in item.places for file in files_of(*place) if not file_fault(file))
     return " ".join(f"{state.st_size} {state.st_mtime_ns}" for state in found)
+
+
+UNREAD = "not read, and it may hold images or videos"
+"""How the problem of a file begins that counts against coverage."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import importlib.util
 import json
 import os
 import re
@@ -10,7 +11,9 @@ from functools import lru_cache
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from .._base.machine.faults import suppress_file_faults
+from ..._base.machine.faults import suppress_file_faults
+from ..._base.machine.installed import install_command
+from ...errors import VidmemError
 
 MEMBER, FRAMES, ARRAY = "member", "frames", "array"
 CELL = "cell"
@@ -91,3 +94,22 @@ def files_of(file: str, part: str) -> list[str]:
             runs = _runs_in(path.parent.absolute(), os.stat(path.parent).st_ctime_ns)
             return [str(path.parent / name) for name in frames_from(path.name, values[1], values[2], runs)] or [file]
     return [file]
+
+
+def resolve_path(name: str, folder: Path) -> Path:
+    """Path of a listed file.
+
+    Args:
+        name: an absolute path, a path relative to `folder`, or 'package:NAME/...' for a file inside an installed package.
+        folder: folder of the list.
+
+    Raises:
+        VidmemError: no such package. The package is located, but not imported.
+    """
+    if not name.startswith("package:"):
+        return folder / name
+    package, _, inner = name.removeprefix("package:").partition("/")
+    found = importlib.util.find_spec(package) if package.isidentifier() else None
+    if found is None or not found.submodule_search_locations:
+        raise VidmemError("an installed package", package, name, install_command(package))
+    return Path(next(iter(found.submodule_search_locations))) / inner
