@@ -18,8 +18,9 @@ from PIL import Image
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "workflow_scripts"))
 from vidmem._datasets.formats.contents import glimpses
-from vidmem._datasets.layouts import is_still, list_folder
-from vidmem._datasets.samples import list_made
+from vidmem._datasets.layouts import is_still
+from vidmem._datasets.own_layouts import list_folder
+from vidmem._datasets.samples.listing import list_made
 from vidmem._video.grids import layouts_of
 
 LENGTHS = (4, 5, 8, 16, 50, 200)

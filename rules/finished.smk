@@ -41,7 +41,7 @@ def wordings(job, recorded=()):
 def former_digests(job):
     """Digests of users' files in the parameters of a job, as they were when they covered less."""
     if job.rule.name == "read_generated":
-        from vidmem._datasets.samples import digest_made
+        from vidmem._datasets.samples.listing import digest_made
 
         return {"files": digest_made(job.wildcards.model, config["models"][job.wildcards.model], named=False)}
     if job.rule.name in ("read_corpus", "read_features"):

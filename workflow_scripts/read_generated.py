@@ -4,7 +4,8 @@ from pathlib import Path
 
 from vidmem._base.identity import shard_of
 from vidmem._base.logs import LOGGER
-from vidmem._datasets.samples import list_made, stray_files, with_targets
+from vidmem._datasets.samples.listing import list_made, stray_files
+from vidmem._datasets.samples.reading import with_targets
 from vidmem._extract.clip_features import listed_clips
 from vidmem._pipeline.files import extract_shard
 from vidmem._pipeline.listed_videos import sample_videos

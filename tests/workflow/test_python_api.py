@@ -23,7 +23,7 @@ from refusals import refused
 from trainer_folders import fill, view
 from vidmem._api.inputs import many_items
 from vidmem._cli.command import snakemake_call
-from vidmem._datasets.layouts import list_folder
+from vidmem._datasets.own_layouts import list_folder
 from vidmem._datasets.reading import read_item
 from vidmem._extract import indexing
 from vidmem._workflow.estimate.cost import parse_job_stats

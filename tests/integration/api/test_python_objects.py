@@ -16,7 +16,7 @@ from long_videos import seconds
 from refusals import refused
 from trainer_folders import fill, view
 from vidmem._api.inputs import many_items, one_item
-from vidmem._datasets.layouts import list_folder
+from vidmem._datasets.own_layouts import list_folder
 from vidmem._datasets.reading import read_item
 from vidmem.errors import VidmemError
 

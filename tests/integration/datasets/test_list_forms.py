@@ -9,7 +9,8 @@ from list_forms import FORMS, ROWS, UNCLEAR, save
 from vidmem._calibrate.labels import listed_labels
 from vidmem._datasets.items.item import file_state
 from vidmem._datasets.listing import list_source
-from vidmem._datasets.samples import list_made, provenance_of
+from vidmem._datasets.samples.listing import list_made
+from vidmem._datasets.samples.provenance import provenance_of
 from vidmem._models.prompts.prompt_lists import load_prompt_list
 from vidmem.errors import VidmemError
 

@@ -9,7 +9,7 @@ from PIL import Image
 from PIL.PngImagePlugin import PngInfo
 
 from trainer_folders import animated, encoded, fill, folder_source, footage, pan, photograph, read_all, view
-from vidmem._datasets.folders.folder import OF_CAMERAS
+from vidmem._datasets.folders.sequences import OF_CAMERAS
 from vidmem._datasets.layouts import is_still
 from vidmem._datasets.listing import digest_shards, list_source
 from vidmem._datasets.reading import Wanted

@@ -8,7 +8,7 @@ from PIL import Image
 
 from footage import picture, write_video
 from vidmem._datasets.reading import read_item
-from vidmem._datasets.samples import digest_made, list_made, stray_files
+from vidmem._datasets.samples.listing import digest_made, list_made, stray_files
 from vidmem.errors import VidmemError
 
 

@@ -10,7 +10,8 @@ from hostile_prompts import REFUSED
 from packed_footage import png
 from permissions import ordinary_user
 from vidmem._datasets.reading import read_item
-from vidmem._datasets.samples import digest_made, list_made, read_made, stray_files, with_targets
+from vidmem._datasets.samples.listing import digest_made, list_made, stray_files
+from vidmem._datasets.samples.reading import read_made, with_targets
 
 
 def made(path, captions="sidecar"):

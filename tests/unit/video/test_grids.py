@@ -8,7 +8,7 @@ import skimage.data
 from long_videos import write
 from trainer_folders import encoded, fill, grid, pan, view
 from vidmem._datasets.reading import Wanted, read_items
-from vidmem._datasets.samples import digest_made, list_made
+from vidmem._datasets.samples.listing import digest_made, list_made
 from vidmem._video.grids import layouts_of
 
 

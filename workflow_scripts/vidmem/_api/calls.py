@@ -29,7 +29,8 @@ from .._config.schema import over_preset, why_not_whole
 from .._datasets.items.places import parse_part
 from .._datasets.layouts import is_still
 from .._datasets.listing import list_corpus
-from .._datasets.samples import list_made, not_done_for_files
+from .._datasets.samples.listing import list_made
+from .._datasets.samples.skipped_stages import not_done_for_files
 from .._datasets.source_names import AUTO, CHOICES
 from .._metrics.registry import RECOMMENDED_MOTION, metrics_of
 from .._pipeline import steps

@@ -12,7 +12,7 @@ from .._base.lists.list_cells import cell_text
 from .._base.lists.list_columns import find_columns
 from .._base.lists.list_files import Rows, open_list, own_reader
 from ..errors import VidmemError
-from .folders.captions import ENDINGS, FILES, MOST, key_of
+from .folders.caption_lists import ENDINGS, FILES, MOST, key_of
 from .formats.cells import holds_media
 from .items.places import Row
 from .layouts import LAYOUTS

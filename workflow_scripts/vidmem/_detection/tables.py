@@ -7,7 +7,7 @@ from collections.abc import Mapping
 import pandas as pd
 
 from .._base.statistics import negatives_needed
-from .._datasets.samples import NOT_DONE, NOT_DONE_COLUMNS
+from .._datasets.samples.skipped_stages import NOT_DONE, NOT_DONE_COLUMNS
 from .._decide.results import Results
 from .._metrics.registry import KINDS
 from .._search.scores import prompt_verdicts

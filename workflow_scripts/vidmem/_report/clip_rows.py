@@ -9,7 +9,7 @@ import pandas as pd
 
 from .._base.clip_table import REFERENCE_SPLITS
 from .._base.store import stacked
-from .._datasets.samples import file_of
+from .._datasets.samples.provenance import file_of
 from .._decide.results import Results
 from .._extract.clip_features import ClipFeatures, motion_features
 from .._metrics.motion_comparison import verdict_filter

@@ -21,7 +21,7 @@ from .._datasets.items.item import UNREAD, Item
 from .._datasets.listing import REPEATS, find_items
 from .._datasets.reading import Wanted
 from .._datasets.recording import SLACK_S, Recording
-from .._datasets.samples import list_made
+from .._datasets.samples.listing import list_made
 from .._decide.results import Results
 from .._metrics.registry import GSSCD
 from .._video.decode import FEWER, FIRST_ONLY

@@ -9,7 +9,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from .._datasets.samples import file_of
+from .._datasets.samples.provenance import file_of
 from .._decide.results import Results
 from .._decide.table import RARE_SCENE
 from .._metrics.registry import KINDS

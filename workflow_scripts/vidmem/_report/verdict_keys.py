@@ -10,7 +10,7 @@ import pandas as pd
 from .._base.clip_table import usable
 from .._base.text import sentence
 from .._calibrate.sources import Sources
-from .._datasets.samples import file_of
+from .._datasets.samples.provenance import file_of
 from .._datasets.source_names import ways_in_words
 from .._decide.answers import REPLAYS
 from .._decide.evidence import FLAGGED_SAMPLES, SCENE_MATCHES, Comparison, Evidence, Rate

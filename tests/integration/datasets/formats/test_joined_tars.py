@@ -14,8 +14,8 @@ import pytest
 
 from packed_footage import pixels, png, read, source_of
 from trainer_folders import listed
-from vidmem._datasets.formats import archives
-from vidmem._datasets.formats.archives import list_tar
+from vidmem._datasets.formats import archives, tars
+from vidmem._datasets.formats.tars import list_tar
 from vidmem._datasets.items import guesses
 from vidmem._datasets.items.item import UNREAD
 from vidmem._datasets.listing import list_corpus
@@ -122,7 +122,7 @@ def test_a_stated_size_is_not_allocated(tmp_path, kind, form, before, size):
 
 
 def test_members_are_counted(tmp_path, monkeypatch):
-    monkeypatch.setattr(archives, "MAX_MEMBERS", 6)
+    monkeypatch.setattr(tars, "MAX_MEMBERS", 6)
     (tmp_path / "a.tar").write_bytes(tar([0, 1]) + tar([2, 3]))
     assert found(tmp_path, "folder") == ([], [f"{UNREAD}: it has more than 6 members: unpack it, or split it"])
     numbers, (problem,) = found(tmp_path, "webdataset")

@@ -10,7 +10,7 @@ import pytest
 from footage import read_video
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.statistics import IntervalRule
-from vidmem._datasets.samples import NOT_DONE, not_done_for_files
+from vidmem._datasets.samples.skipped_stages import NOT_DONE, not_done_for_files
 from vidmem._decide.results import Results
 from vidmem._detection.evaluation import why_not_defined
 from vidmem._detection.tables import judged_tables, not_done_table

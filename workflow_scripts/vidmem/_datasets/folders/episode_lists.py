@@ -16,7 +16,7 @@ from ..._base.machine.system import as_typed, relative
 from ...errors import VidmemError
 from ..items.item import Item, readable
 from ..items.places import Episode
-from .captions import json_of
+from .caption_lists import json_of
 from .lerobot import LEFTOVER, Dataset
 
 TRAINING = "training"

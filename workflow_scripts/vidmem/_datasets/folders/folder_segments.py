@@ -16,7 +16,8 @@ from ..items.guesses import spread
 from ..items.item import Item
 from ..items.places import Row
 from ..items.segments import FIRST_ROWS, WRONG_TIMES, Span, TimeColumns, segment_of
-from .captions import CAPTION, FILES, LISTS, key_of, target_of
+from .caption_lists import FILES, key_of, target_of
+from .captions import CAPTION, LISTS
 
 
 class FolderSegments:

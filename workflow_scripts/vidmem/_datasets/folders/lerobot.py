@@ -22,7 +22,7 @@ from ...errors import ClipError, VidmemError
 from ..formats.cells import PARQUET, open_table
 from ..items.item import UNREAD, Item, make_item, place_inside, readable, scene_of
 from ..items.places import CELL_FRAMES, Episode, part_text
-from .captions import json_of
+from .caption_lists import json_of
 from .tree import Tree
 
 EPISODES = "episodes"

@@ -15,8 +15,10 @@ from ..formats.cells import PARQUET, Address, files_in, media_columns, open_tabl
 from ..items.guesses import Guesses
 from ..items.item import UNREAD, Item, Place, make_item, readable, scene_of
 from ..items.places import CELL, Row, part_text
-from .captions import CAPTIONS, LISTS
-from .tree import Tree, looks_like_mask
+from .caption_lists import CAPTIONS
+from .captions import LISTS
+from .masks import looks_like_mask
+from .tree import Tree
 
 TABLES = "tables"
 TEST_TABLES = "test_tables"

@@ -29,7 +29,8 @@ from .roles import (
     of_stem,
 )
 from .set_files import SetFiles, is_footage
-from .tree import ARRAYS, TENSORS, is_archive
+from .tree import ARRAYS, is_archive
+from .unread_files import TENSORS
 
 CACHE_ENDINGS = (*ARRAYS, *TENSORS, ".safetensors", ".cache")
 """Trainers add a size, a model or a hash to the names of such files: cat_0512x0512_sdxl.npz."""

@@ -20,7 +20,7 @@ from ...errors import ClipError
 from ..formats.archives import open_archive, read_member
 from ..items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place
 from ..items.places import FRAMES, MEMBER, Runs, files_of, frames_from, parse_part, part_text, runs_of
-from .captions import PATH_LISTS, PROMPT_LISTS
+from .caption_lists import PATH_LISTS, PROMPT_LISTS
 from .episode_lists import folder_of
 from .folder import SIDE_FILES
 from .roles import ending_of, folders_above, of_folder

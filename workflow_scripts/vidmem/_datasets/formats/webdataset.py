@@ -23,8 +23,9 @@ from ..._base.machine.faults import raise_if_machine_fault
 from ..._video.files import check_file
 from ...errors import ClipError, VidmemError
 from ..items.item import DOWNLOAD_COLUMNS, HASHES, IMAGE_SUFFIXES, UNREAD, VIDEO_SUFFIXES, Item, make_item, readable
-from .archives import JOINED_TARS, MAX_MEMBERS, TOO_MANY, UNREAD_ARCHIVES, ZEROS, TarMember, list_tar
+from .archives import JOINED_TARS, UNREAD_ARCHIVES
 from .published_layouts import download_hashes, download_problem, list_parts
+from .tars import MAX_MEMBERS, TOO_MANY, ZEROS, TarMember, list_tar
 
 FOOTAGE = IMAGE_SUFFIXES | VIDEO_SUFFIXES
 END_OF_NAME = re.compile(r"\.(?!(?<=[0-9]\.)[0-9])")

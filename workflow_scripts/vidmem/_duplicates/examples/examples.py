@@ -14,7 +14,8 @@ from typing import Any
 
 from ..._base.lists.caption_text import decode_text
 from ..._base.lists.list_columns import find_columns
-from ..._datasets.folders.captions import CAPTIONS, FILES, LISTS, PATH_LISTS, PROMPT_LISTS
+from ..._datasets.folders.caption_lists import CAPTIONS, FILES, PATH_LISTS, PROMPT_LISTS
+from ..._datasets.folders.captions import LISTS
 from ..._datasets.folders.folder import PREVIEW, REPEATED
 from ..._datasets.folders.media_tables import TABLES
 from ..._datasets.folders.namesakes import MAX_PARTS, Namesakes

@@ -19,7 +19,7 @@ from ..._base.lists.list_cells import listed_key
 from ..._base.lists.list_columns import find_columns
 from ..._base.lists.workbooks import WORKBOOKS
 from ..._base.machine.faults import suppress_file_faults
-from ..._datasets.folders.captions import FILES, PATH_LISTS, PROMPT_LISTS
+from ..._datasets.folders.caption_lists import FILES, PATH_LISTS, PROMPT_LISTS
 from ..._datasets.folders.roles import ending_of
 from ..._datasets.folders.set_files import SetFiles, is_footage
 from ...errors import VidmemError

@@ -19,7 +19,7 @@ from ..._base.lists.delimited import ABOVE, CELL, SEPARATORS
 from ..._base.lists.list_cells import texts_of_cell
 from ..._base.lists.list_columns import find_columns
 from ..._base.lists.workbooks import WORKBOOKS, open_sheet
-from ..._datasets.folders.captions import FILES
+from ..._datasets.folders.caption_lists import FILES
 from ..._datasets.folders.set_files import is_footage
 from .annotations import COLUMN, DIGEST, digest_of
 

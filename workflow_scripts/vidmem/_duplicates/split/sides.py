@@ -16,7 +16,7 @@ from ..._base.identity import hash_text
 from ..._base.lists.caption_text import decode_text
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.machine.system import legal_name
-from ..._datasets.folders.captions import PROMPT_LISTS
+from ..._datasets.folders.caption_lists import PROMPT_LISTS
 from ..._datasets.folders.episode_lists import Placed
 from ..._datasets.folders.folder import REPEATED
 from ..._datasets.folders.namesakes import is_tar

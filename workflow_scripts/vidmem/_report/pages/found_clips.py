@@ -12,7 +12,7 @@ import pandas as pd
 
 from ..._base.text import on_one_line
 from ..._datasets.clip_frames import Frames
-from ..._datasets.samples import file_of
+from ..._datasets.samples.provenance import file_of
 from ..._metrics.registry import KINDS
 from ..._verify.grades import TEMPLATE
 from ..._video.frames import fit_frames

@@ -14,7 +14,7 @@ from jinja2.utils import htmlsafe_json_dumps
 
 from ..._base.text import clock, percent
 from ..._calibrate.labels import label_rows_of
-from ..._datasets.samples import file_of
+from ..._datasets.samples.provenance import file_of
 from ..._metrics.registry import KINDS, METRICS
 from ..notes import notes_on
 from ..phrases import match_sentence

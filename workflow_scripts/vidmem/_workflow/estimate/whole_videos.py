@@ -16,7 +16,7 @@ from ..._datasets.items.item import Item
 from ..._datasets.listing import each_item
 from ..._datasets.reading import Wanted
 from ..._datasets.recording import Recording
-from ..._datasets.samples import list_made
+from ..._datasets.samples.listing import list_made
 from ..._video.keyframes import EVERY_S, FEWEST
 from ...errors import VidmemError
 from .workload import ClipSet, Span

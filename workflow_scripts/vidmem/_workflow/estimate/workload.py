@@ -18,7 +18,7 @@ from ..._calibrate.region_controls import REGION_CONTROLS
 from ..._config.schema import Config, is_whole
 from ..._datasets.layouts import is_still
 from ..._datasets.listing import list_corpus
-from ..._datasets.samples import list_made
+from ..._datasets.samples.listing import list_made
 from ..._extract.descriptors import DIMENSION
 from ..._metrics.background import GRID
 from ..._metrics.registry import Metric

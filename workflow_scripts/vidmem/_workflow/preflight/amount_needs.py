@@ -18,7 +18,7 @@ from ..._config.schema import Config, is_whole
 from ..._datasets.hub_datasets import FETCHED
 from ..._datasets.layouts import is_still
 from ..._datasets.listing import each_item, find_items
-from ..._datasets.samples import list_made
+from ..._datasets.samples.listing import list_made
 from ..._extract.descriptors import DIMENSION
 from ..._metrics.registry import metric_of
 from ..._models.prompts.prompt_lists import load_prompt_list

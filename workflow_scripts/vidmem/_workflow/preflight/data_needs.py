@@ -16,7 +16,7 @@ from ..._datasets.hub_datasets import located
 from ..._datasets.items.item import DOWNLOADED, HASHES, IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, file_state
 from ..._datasets.layouts import LAYOUTS
 from ..._datasets.listing import LISTED_FILES, listed_items
-from ..._datasets.samples import list_made, stray_files
+from ..._datasets.samples.listing import list_made, stray_files
 from ..._models.prompts.negatives import prompts_of_grammar
 from ..._models.prompts.prompt_lists import load_prompt_list
 from ...errors import VidmemError, fetch_command

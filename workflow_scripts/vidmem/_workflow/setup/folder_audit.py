@@ -19,7 +19,7 @@ from ..._base.machine.system import DEVICE, WINDOWS, relative
 from ..._config.schema import OF_FOLDERS, Config, complete_config, load_schema
 from ..._datasets.items.item import VIDEO_SUFFIXES, Item, readable
 from ..._datasets.layouts import LAYOUTS, is_still
-from ..._datasets.samples import as_source
+from ..._datasets.samples.listing import as_source
 from ...errors import VidmemError
 from .given_paths import is_dataset, is_folder, is_list
 

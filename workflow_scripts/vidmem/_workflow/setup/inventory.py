@@ -13,9 +13,10 @@ from pathlib import Path
 from ..._base.machine.faults import suppress_file_faults
 from ..._base.text import on_one_line, short_name, some
 from ..._config.schema import Config
-from ..._datasets.folders.folder import FEW_IMAGES, FORKED, NO_FOOTAGE, PHOTOGRAPHS, PREVIEW, SIDE_FILES
+from ..._datasets.folders.folder import FORKED, NO_FOOTAGE, PREVIEW, SIDE_FILES
 from ..._datasets.folders.lerobot import EPISODES, LEFTOVER, UNKNOWN_EPISODES
 from ..._datasets.folders.media_tables import MASK_COLUMNS, TABLES, TEST_TABLES
+from ..._datasets.folders.sequences import FEW_IMAGES, PHOTOGRAPHS
 from ..._datasets.folders.tree import HIDDEN, MASK, is_hidden
 from ..._datasets.formats.contents import content_at
 from ..._datasets.items.guesses import spread
@@ -26,7 +27,7 @@ from ..._datasets.layouts import is_still
 from ..._datasets.listing import LISTED_FILES, listed_items
 from ..._datasets.reading import Wanted
 from ..._datasets.recording import Recording
-from ..._datasets.samples import as_source, is_folder, list_made
+from ..._datasets.samples.listing import as_source, is_folder, list_made
 from ..._video.decode import read_image
 from ..._video.files import check_file
 from ..._video.images import COMPOSITED, SCALED, Look

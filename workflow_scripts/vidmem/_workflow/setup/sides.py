@@ -24,9 +24,9 @@ from ..._datasets.folders.folder_segments import FolderSegments
 from ..._datasets.folders.tree import is_packed, matcher
 from ..._datasets.items.guesses import Guesses
 from ..._datasets.items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Place, names_image
-from ..._datasets.layouts import PATH
 from ..._datasets.listing import listed_items
-from ..._datasets.samples import as_source, is_folder, list_made
+from ..._datasets.own_layouts import PATH
+from ..._datasets.samples.listing import as_source, is_folder, list_made
 from ...errors import VidmemError
 
 FOOTAGE = IMAGE_SUFFIXES | VIDEO_SUFFIXES

@@ -1,0 +1,4 @@
+"""Samples that were generated elsewhere, for example by a closed model.
+
+Start with listing.py, which finds them in a list or a folder. reading.py turns them into frames.
+"""

@@ -1,0 +1,27 @@
+"""What the clip table notes about the origin of a sample: its file, and how it was made."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from .listing import Made
+
+
+def provenance_of(made: Made) -> dict[str, Any]:
+    """What the clip table notes about a clip: its file, and what its list says."""
+    known = {"file": made.file, "read_as": list(made.item.read_as)}
+    return {"kind": "files", **{key: value for key, value in known.items() if value}, **made.noted}
+
+
+def file_of(provenance: str) -> str:
+    """File of a clip as its list or folder names it, hostile text; '' for a clip that was generated here, or without a file.
+
+    Args:
+        provenance: the clip's provenance in the clip table.
+
+    >>> file_of('{"file": "a.mp4", "kind": "files"}'), file_of('{"pipeline": "P"}')
+    ('a.mp4', '')
+    """
+    about = json.loads(provenance)
+    return about.get("file", "") if about.get("kind") == "files" else ""
