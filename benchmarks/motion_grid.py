@@ -23,7 +23,7 @@ from vidmem._config.schema import complete_config, load_schema
 from vidmem._extract.clip_features import load_features, reference_clips
 from vidmem._metrics.motion_rule import MotionRule
 from vidmem._search.exact_motion import clip_scores
-from vidmem._search.matches import block_of
+from vidmem._search.motion_matches import block_of
 
 ROOT = Path(__file__).resolve().parents[1]
 DEPTHS = (1, 5, 20)

@@ -27,7 +27,7 @@ from vidmem._base.store import ArrayWriter, save_table
 from vidmem._metrics.background import NUMBERS, fit_background, pooled_fields, save_background
 from vidmem._metrics.flow_measures import flow_features
 from vidmem._metrics.motion_comparison import MotionComparison
-from vidmem._search.matches import block_of, nearest_motion
+from vidmem._search.motion_matches import block_of, nearest_motion
 from vidmem._search.references import ReferenceShards
 
 PAIRS, GRID, SHARD = 7, 64, 1000

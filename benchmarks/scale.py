@@ -32,6 +32,7 @@ from vidmem._base.code_digest import digest_modules
 from vidmem._base.hashes import hash_file
 from vidmem._base.store import load_array, save_csv, save_table
 from vidmem._extract.clip_features import ClipFeatures
+from vidmem._search.content_matches import nearest_clips
 from vidmem._search.exact import TopK, search_exact, stream_blocks
 from vidmem._search.faiss_index import (
     add_vectors,
@@ -46,7 +47,6 @@ from vidmem._search.faiss_index import (
     train_index,
     vector_ids,
 )
-from vidmem._search.matches import nearest_clips
 from vidmem._search.references import ReferenceShards
 from vidmem._workflow.estimate.scaling import fit_exponent
 from vidmem._workflow.estimate.synthetic import FILE as SPECTRUM

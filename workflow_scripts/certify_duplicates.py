@@ -7,7 +7,7 @@ from vidmem._pipeline.duplicates import index_recall
 from vidmem._pipeline.files import listed_corpus
 from vidmem._pipeline.settings import start_job
 from vidmem._search.faiss_index import open_for_search
-from vidmem._search.through_index import CertifiedIndex
+from vidmem._search.index_recall import CertifiedIndex
 
 if "snakemake" in globals():
     snakemake: Any

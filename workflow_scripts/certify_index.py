@@ -10,8 +10,8 @@ from vidmem._calibrate.thresholds import thresholds_of
 from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._search.certificate import best_scores, known_queries
 from vidmem._search.faiss_index import open_for_search
+from vidmem._search.index_recall import check_recall, measured_recall, recall_of_motion, sampled_queries
 from vidmem._search.references import ReferenceShards
-from vidmem._search.through_index import check_recall, measured_recall, recall_of_motion, sampled_queries
 
 
 def certify(inputs, kind: str, corpus: str, search: dict, motion: dict, threshold: float, level: float, seed: int) -> dict:

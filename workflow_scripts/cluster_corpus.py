@@ -9,8 +9,8 @@ from vidmem._base.store import load_tables, save_table
 from vidmem._models.prompts.curation import static_signals
 from vidmem._models.prompts.near_duplicates import near_duplicate_clusters
 from vidmem._search.faiss_index import open_index
+from vidmem._search.index_vectors import frame_blocks, indexed_frames, stored_vectors
 from vidmem._search.references import ReferenceShards
-from vidmem._search.through_index import frame_blocks, indexed_frames, stored_vectors
 
 
 def cluster_corpus(inputs, curation: dict, block: int, threads: int, destination: str) -> None:

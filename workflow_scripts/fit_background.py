@@ -2,7 +2,7 @@
 
 from vidmem._base.logs import start_logging
 from vidmem._metrics.background import save_background
-from vidmem._search.motion_search import background_of
+from vidmem._search.flow_sampling import background_of
 from vidmem._search.references import ReferenceShards
 
 if "snakemake" in globals():

@@ -4,8 +4,8 @@ from vidmem._base.logs import start_logging
 from vidmem._base.store import save_json
 from vidmem._metrics.motion_comparison import configured_rule
 from vidmem._search.faiss_index import merge_indexes, open_index
+from vidmem._search.index_vectors import index_grid
 from vidmem._search.references import ReferenceShards
-from vidmem._search.through_index import index_grid
 
 
 def merge(inputs, search: dict, motion: dict, flow_grid: int, output) -> None:

@@ -13,8 +13,8 @@ from vidmem._pipeline import search as step
 from vidmem._pipeline.files import stated_footage
 from vidmem._pipeline.records import Corpus, GivenFrames, Queries, Search, Settings
 from vidmem._pipeline.settings import section_of, start_job
+from vidmem._search.index_recall import CertifiedIndex
 from vidmem._search.references import ReferenceShards, ScanState
-from vidmem._search.through_index import CertifiedIndex
 
 
 def search_content(inputs, search, metric, code, threads, device, destination: Path, given=None, settings=None, segments=None):

@@ -8,7 +8,7 @@ from vidmem._base.store import save_table
 from vidmem._pipeline.duplicates import pairs_of_part
 from vidmem._pipeline.files import listed_corpus
 from vidmem._pipeline.settings import start_job
-from vidmem._search.through_index import CertifiedIndex
+from vidmem._search.index_recall import CertifiedIndex
 
 if "snakemake" in globals():
     snakemake: Any

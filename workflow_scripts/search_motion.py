@@ -12,8 +12,8 @@ from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._pipeline import search as step
 from vidmem._pipeline.records import Corpus, GivenFrames, Queries, Search, Settings
 from vidmem._pipeline.settings import section_of, start_job
+from vidmem._search.index_recall import CertifiedIndex
 from vidmem._search.references import ReferenceShards, ScanState
-from vidmem._search.through_index import CertifiedIndex
 
 
 def search_motion(inputs, search: dict, motion: dict, code: str, threads: int, destination: Path) -> None:

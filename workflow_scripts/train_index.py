@@ -7,8 +7,8 @@ from vidmem._base.machine.devices import device_of_job
 from vidmem._metrics.motion_comparison import configured_rule
 from vidmem._metrics.motion_rule import MotionRule
 from vidmem._search.faiss_index import needs_training, save_index, train_index
+from vidmem._search.index_vectors import content_sample, index_grid, indexed_kind, motion_sample
 from vidmem._search.references import ReferenceShards
-from vidmem._search.through_index import content_sample, index_grid, indexed_kind, motion_sample
 
 
 def train(inputs, search: dict, rule: MotionRule | None, seed: int, threads: int, gpu: bool, destination: str) -> None:

@@ -22,7 +22,7 @@ from vidmem._metrics.flow_measures import flow_features
 from vidmem._metrics.motion_rule import MotionRule
 from vidmem._pipeline.records import Queries, Settings
 from vidmem._pipeline.search import search
-from vidmem._search import matches
+from vidmem._search import motion_matches
 from vidmem._search.references import OpenReferences
 from vidmem._search.segments import Segment, joined_segments
 from vidmem._video.keyframes import keyframes, spacing
@@ -226,13 +226,16 @@ def test_motion_matches_do_not_depend_on_the_pieces_of_a_long_video(stream, monk
     ends = np.cumsum([0, *counts.values()]).tolist()
     spans = {name: (0, first, last) for name, first, last in zip(counts, ends, ends[1:])}
     features = ClipFeatures(pd.DataFrame(), spans, [flows], pd.DataFrame(vars(flow_features(flows))), "")
-    queries, references = matches.block_of(features, ["sample"], rule, query=True), OpenReferences(features, [*counts][:3])
+    queries, references = (
+        motion_matches.block_of(features, ["sample"], rule, query=True),
+        OpenReferences(features, [*counts][:3]),
+    )
 
     def found():
-        (candidates,) = matches.nearest_motion(queries, references, rule, [None], 3)
-        return matches.rescored_motion(queries, references, candidates, rule, None, 3)[0]
+        (candidates,) = motion_matches.nearest_motion(queries, references, rule, [None], 3)
+        return motion_matches.rescored_motion(queries, references, candidates, rule, None, 3)[0]
 
     whole = found()
-    monkeypatch.setattr(matches, "_PIECE", piece)
+    monkeypatch.setattr(motion_matches, "_PIECE", piece)
     assert [(one.reference, one.score) for one in found()] == [(one.reference, pytest.approx(one.score)) for one in whole]
     assert (found()[0].reference, found()[0].reference_pair - found()[0].query_pair) == ("long", 71)

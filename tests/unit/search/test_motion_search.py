@@ -165,7 +165,7 @@ def test_cofs_does_not_depend_on_shards_pieces_or_passes(tmp_path, stream, clips
     asked |= {"late": clips["long"][290:320]}
     whole = searched(tmp_path / "whole", by_cofs(clips), clips, asked, 1).query("metric == 'cofs'")
     assert list(whole.query("query == 'late'").iloc[0][["reference", "reference_frame", "frames"]]) == ["long", 290, 30]
-    monkeypatch.setattr("vidmem._search.matches._PIECE", 300)
+    monkeypatch.setattr("vidmem._search.motion_matches._PIECE", 300)
     monkeypatch.setattr("vidmem._search.motion_segments.AT_ONCE", 9)
     cut = searched(tmp_path / "cut", by_cofs(clips), clips, asked, 3).query("metric == 'cofs'")
     pd.testing.assert_frame_equal(cut, whole, atol=1e-5)

@@ -14,7 +14,8 @@ from vidmem._extract import clip_features
 from vidmem._extract.clip_features import load_features
 from vidmem._metrics.content import gsscd
 from vidmem._metrics.registry import metric_of
-from vidmem._search.matches import SPARE, content_matches, nearest_clips
+from vidmem._search.content_matches import content_matches, nearest_clips
+from vidmem._search.matches import SPARE
 from vidmem._search.references import (
     Candidates,
     OpenReferences,

@@ -12,6 +12,7 @@ from search_corpus import MOTION, flows, save_corpus
 from vidmem._extract.clip_features import load_features
 from vidmem._metrics.motion import ofs_k
 from vidmem._metrics.registry import metric_of
+from vidmem._search.content_matches import content_matches, nearest_clips
 from vidmem._search.exact import TopK
 from vidmem._search.faiss_index import (
     add_vectors,
@@ -22,22 +23,11 @@ from vidmem._search.faiss_index import (
     train_index,
     vector_ids,
 )
-from vidmem._search.matches import block_of, content_matches, nearest_clips, rescored_motion
+from vidmem._search.index_recall import CertifiedIndex, check_recall, measured_recall, recall_of_motion, sampled_queries
+from vidmem._search.index_vectors import content_sample, content_vectors, motion_sample, motion_vectors
+from vidmem._search.motion_matches import block_of, rescored_motion
 from vidmem._search.references import ReferenceShards
-from vidmem._search.through_index import (
-    CertifiedIndex,
-    best_clips,
-    check_recall,
-    content_candidates,
-    content_sample,
-    content_vectors,
-    measured_recall,
-    motion_candidates,
-    motion_sample,
-    motion_vectors,
-    recall_of_motion,
-    sampled_queries,
-)
+from vidmem._search.through_index import best_clips, content_candidates, motion_candidates
 from vidmem.errors import VidmemError
 
 

@@ -22,7 +22,8 @@ from .._metrics.registry import GSSCD, REGIONS, SCENES, Metric, metric_names, me
 from .._search.content_search import exact_matches
 from .._search.exact_motion import MotionBlock
 from .._search.matches import COLUMNS as MATCH_COLUMNS
-from .._search.matches import SPARE, block_of, motion_matches, rescored_motion, scan_shard
+from .._search.matches import SPARE
+from .._search.motion_matches import block_of, motion_matches, rescored_motion, scan_shard
 from .._search.motion_segments import CANDIDATES
 from .._search.references import Candidates, OpenReferences, ReferenceShards, no_candidates, scan
 from .._search.scores import UNDEFINED

@@ -16,8 +16,9 @@ from .._duplicates.neighbours import Neighbours, worth_a_test
 from .._duplicates.pair_judge import PairJudge, rows_of
 from .._duplicates.pairs import NOT_COMPARED, Rows, pair_table
 from .._extract.indexing import Features, as_set
-from .._search.matches import nearest_clips
-from .._search.through_index import content_candidates, measured_recall, sampled_queries
+from .._search.content_matches import nearest_clips
+from .._search.index_recall import measured_recall, sampled_queries
+from .._search.through_index import content_candidates
 from .._verify.candidates import Keyframes, keyframes_of
 from .records import Corpus, Settings
 from .search import videos_of

@@ -28,7 +28,7 @@ from .extract import Extracted, extract, flow_mark
 from .records import Corpus, Queries, Settings, Video
 
 if TYPE_CHECKING:
-    from .._search.through_index import CertifiedIndex
+    from .._search.index_recall import CertifiedIndex
 
 
 def stated_footage(references: ReferenceShards) -> Recordings:

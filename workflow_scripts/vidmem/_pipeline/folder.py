@@ -20,7 +20,7 @@ from .._decide.results import Results
 from .._metrics.background import save_background
 from .._metrics.motion_comparison import MotionComparison
 from .._metrics.registry import KINDS
-from .._search.motion_search import background_of
+from .._search.flow_sampling import background_of
 from .._search.references import ReferenceShards
 from .decide import FINDINGS
 from .extract import Extracted

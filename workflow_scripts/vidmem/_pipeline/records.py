@@ -24,7 +24,7 @@ from .._metrics.registry import GSSCD, KINDS
 from .._search.references import ReferenceShards
 
 if TYPE_CHECKING:
-    from .._search.through_index import CertifiedIndex
+    from .._search.index_recall import CertifiedIndex
 
 
 class Flow(NamedTuple):

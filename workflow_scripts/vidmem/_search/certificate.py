@@ -15,9 +15,11 @@ from .._extract.clip_features import ClipFeatures, load_queries
 from .._metrics.motion_comparison import MotionComparison
 from .._metrics.motion_rule import MotionRule
 from .._metrics.registry import GSSCD, metric_of
-from .matches import block_of, content_matches, motion_matches, nearest_clips, nearest_motion, rescored_windows
+from .content_matches import content_matches, nearest_clips
+from .index_vectors import index_grid
+from .motion_matches import block_of, motion_matches, nearest_motion, rescored_windows
 from .references import ReferenceShards
-from .through_index import content_candidates, index_grid, motion_candidates
+from .through_index import content_candidates, motion_candidates
 
 if TYPE_CHECKING:
     import faiss

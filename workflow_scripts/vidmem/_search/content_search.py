@@ -12,11 +12,11 @@ from .._base.clip_table import query_clips
 from .._extract.clip_features import ClipFeatures
 from .._metrics.registry import Metric
 from ..errors import VidmemError
-from .matches import content_matches, nearest_aligned, nearest_clips, nearest_pairs
+from .content_matches import content_matches, nearest_aligned, nearest_clips, nearest_pairs
 from .references import Candidates, ReferenceShards, ScanState
 
 if TYPE_CHECKING:
-    from .through_index import CertifiedIndex
+    from .index_recall import CertifiedIndex
 
 
 class Request(NamedTuple):

@@ -12,9 +12,9 @@ from .._extract.clip_features import ClipFeatures, listed_features
 from .._metrics.motion_comparison import MotionComparison
 from .._metrics.registry import Metric
 from .content_search import search_content
+from .index_recall import CertifiedIndex
 from .motion_search import search_motion_set
 from .references import OpenReferences, ReferenceShards
-from .through_index import CertifiedIndex
 
 
 @dataclass(frozen=True)

@@ -18,7 +18,7 @@ from .._metrics.natural_motion import allowed_pairs, natural_windows
 from .._metrics.registry import OWN, UNFILTERED, metrics_of
 from ..errors import VidmemError
 from .exact_motion import MotionBlock
-from .matches import block_of
+from .motion_matches import block_of
 from .motion_segments import Aligner
 
 COLUMNS = [

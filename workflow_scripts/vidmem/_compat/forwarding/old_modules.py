@@ -322,11 +322,11 @@ MOVED = {
     "search.faiss_gpus": "_search.faiss_gpus",
     "search.faiss_index": "_search.faiss_index",
     "search.file_search": "_search.file_search",
-    "search.matches": "_search.matches",
-    "search.motion_search": "_search.motion_search",
+    "search.matches": "_search.matches _search.rescoring _search.motion_matches _search.content_matches",
+    "search.motion_search": "_search.motion_search _search.flow_sampling",
     "search.references": "_search.references",
     "search.sharpen": "_search.sharpen",
-    "search.through_index": "_search.through_index",
+    "search.through_index": "_search.through_index _search.index_recall _search.index_vectors",
 }
 """Module of release 0.3.0 -> the modules that hold its code today, separated by spaces. The first that has a name gives it."""
 
