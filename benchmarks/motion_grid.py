@@ -19,7 +19,8 @@ import yaml
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts"))
 
 from vidmem._base.clip_table import query_clips
-from vidmem._config.schema import complete_config, load_schema
+from vidmem._config.completion import complete_config
+from vidmem._config.schema import load_schema
 from vidmem._extract.clip_features import load_features, reference_clips
 from vidmem._metrics.motion_rule import MotionRule
 from vidmem._search.exact_motion import clip_scores

@@ -21,7 +21,8 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "workflow_scripts")
 from vidmem._base.seeding import random_stream
 from vidmem._calibrate.control_plan import PICTURE_INFORMATION
 from vidmem._calibrate.region_controls import INSETS, PARTS, part_copy
-from vidmem._config.schema import complete_config, load_schema
+from vidmem._config.completion import complete_config
+from vidmem._config.schema import load_schema
 from vidmem._config.strict_yaml import read_strictly
 from vidmem._datasets.listing import list_corpus
 from vidmem._datasets.reading import read_clips

@@ -33,7 +33,8 @@ from vidmem._base.identity import shard_of
 from vidmem._base.shards import save_shards
 from vidmem._base.store import save_array, save_csv, save_table
 from vidmem._calibrate.thresholds import choose_in_force, save_in_force
-from vidmem._config.schema import complete_config, load_schema
+from vidmem._config.completion import complete_config
+from vidmem._config.schema import load_schema
 from vidmem._metrics.background import fit_background, save_background
 
 FRAMES, DIMENSION, GRID, SHARD_CLIPS = 8, 512, 16, 1250

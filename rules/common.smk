@@ -31,7 +31,9 @@ from vidmem._base.machine.gpu_driver import visible_gpus
 from vidmem._workflow.plugin_recipes import recipes_with_plugins
 from vidmem._workflow.slurm import own_command
 from vidmem._config.strict_yaml import read_strictly
-from vidmem._config.schema import why_not_whole, complete_config, conversion_of, load_schema, preset_notices
+from vidmem._config.coverage import why_not_whole
+from vidmem._config.completion import complete_config, conversion_of, preset_notices
+from vidmem._config.schema import load_schema
 from vidmem.errors import VidmemError
 from vidmem._report.exhibits import catalogue as exhibits
 from vidmem._models.families.records import official_call

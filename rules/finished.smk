@@ -94,7 +94,7 @@ def holds(records, job):
 
 def same_model(job):
     """Whether the record of a model has the places, the commits and the hashes of the files that are there now."""
-    from vidmem._config.schema import parts_of
+    from vidmem._config.model_locations import parts_of
     from vidmem._models.fingerprint import model_fingerprint, part_fingerprint
 
     record = read_object(Path(job.output[0]))

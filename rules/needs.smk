@@ -8,7 +8,7 @@ import json
 from pathlib import Path
 
 from vidmem._video.resizing import loss_of_resizing
-from vidmem._config.schema import check_pinned, check_there
+from vidmem._config.model_locations import check_pinned, check_there
 from vidmem.errors import VidmemError, fetch_command
 from vidmem._models.saved_files import find_model, hub_cache, lost_files, with_commits
 

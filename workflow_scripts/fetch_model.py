@@ -5,7 +5,7 @@ from pathlib import Path
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_json
 from vidmem._config.audit import Audit
-from vidmem._config.schema import parts_of
+from vidmem._config.model_locations import parts_of
 
 
 def fetch_model(path: str, revision: str | None, parts: dict, destination: Path) -> None:

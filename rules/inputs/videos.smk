@@ -1,6 +1,6 @@
 """What rules take where videos are searched whole: functions of their wildcards."""
 
-from vidmem._config.schema import LONGEST_VIDEO_S
+from vidmem._config.coverage import LONGEST_VIDEO_S
 
 LONGEST_S = float(config.get("longest_video_s", LONGEST_VIDEO_S))
 EXACT = {key: config["search"][key] for key in ("top_k", "block")}  # an index is certified at the threshold that these give

@@ -2,7 +2,7 @@
 
 import math
 
-from vidmem._config.schema import complete_config
+from vidmem._config.completion import complete_config
 from vidmem._workflow.estimate.cost import feature_work, search_work
 from vidmem._workflow.estimate.rates import Rate
 from vidmem._workflow.estimate.workload import Span, count_workload

@@ -11,7 +11,7 @@ import pytest
 
 from exhibit_runs import run_of
 from vidmem._base.store import load_table, save_csv, save_table
-from vidmem._config.schema import complete_config
+from vidmem._config.completion import complete_config
 from vidmem._decide.table import judged
 from vidmem._report.clip_rows import training_clips
 from vidmem._report.gate import compare_verdicts

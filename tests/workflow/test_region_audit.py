@@ -7,7 +7,7 @@ import pandas as pd
 import pytest
 import yaml
 
-from vidmem._config.schema import complete_config
+from vidmem._config.completion import complete_config
 from vidmem._video.regions import Box, overlap_of
 from workflow_helpers import config_in, exhibits
 

@@ -7,7 +7,8 @@ import pytest
 from sklearn.metrics import roc_auc_score
 
 from exhibit_runs import run_of
-from vidmem._config.schema import complete_config, load_schema
+from vidmem._config.completion import complete_config
+from vidmem._config.schema import load_schema
 from vidmem._report.exhibits.detection import make
 from vidmem._workflow.registries import registered_names
 from vidmem.extend import DetectorRecord, register_detector, unregister

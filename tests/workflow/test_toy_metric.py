@@ -9,7 +9,8 @@ import pandas as pd
 import pytest
 
 from exhibit_runs import run_of
-from vidmem._config.schema import complete_config, load_schema
+from vidmem._config.completion import complete_config
+from vidmem._config.schema import load_schema
 from vidmem._extract.clip_features import listed_features, reference_clips
 from vidmem._report.exhibits.validation import make
 from vidmem._workflow.registries import registered_names

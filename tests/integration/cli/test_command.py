@@ -13,7 +13,7 @@ from refusals import refused
 from trainer_folders import fill, view
 from vidmem._cli.arguments import COMMANDS, parse, parser, snakemake_options
 from vidmem._cli.command import main, snakemake_call
-from vidmem._config.schema import complete_config
+from vidmem._config.completion import complete_config
 from vidmem._config.typed_settings import type_settings
 from vidmem.errors import VidmemError
 from workflow_helpers import ROOT

@@ -6,7 +6,8 @@ from copy import deepcopy
 import pytest
 
 from vidmem._compat.settings import DEFAULTS, OFFICIAL, translate
-from vidmem._config.schema import complete_config, load_schema
+from vidmem._config.completion import complete_config
+from vidmem._config.schema import load_schema
 from vidmem._metrics.motion_rule import MotionRule
 from vidmem._models.families.records import family_pipelines, official_call
 from vidmem._workflow.registries import registered_names

@@ -4,7 +4,8 @@ import pytest
 import yaml
 
 from vidmem._config.audit import RECIPES, Audit, generation_keys, inversion_keys, is_prompted, probe_keys
-from vidmem._config.schema import complete_config, load_schema
+from vidmem._config.completion import complete_config
+from vidmem._config.schema import load_schema
 from vidmem.errors import VidmemError
 
 

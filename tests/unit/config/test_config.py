@@ -8,7 +8,9 @@ import pytest
 import yaml
 
 from refusals import refused
-from vidmem._config.schema import check_pinned, check_there, complete_config, load_schema
+from vidmem._config.completion import complete_config
+from vidmem._config.model_locations import check_pinned, check_there
+from vidmem._config.schema import load_schema
 from vidmem._models.families.records import family_pipelines, official_call
 from vidmem._workflow.registries import registered_names
 from vidmem.errors import VidmemError
@@ -285,7 +287,8 @@ def test_the_settings_have_their_defaults(root):
 
 def test_training_needs_frames_that_are_kept(root):
 
-    from vidmem._config.schema import complete_config, load_schema
+    from vidmem._config.completion import complete_config
+    from vidmem._config.schema import load_schema
     from vidmem._workflow.registries import registered_names
 
     schema = load_schema(root / "rules/schemas/config.schema.yaml", registered_names())

@@ -4,7 +4,8 @@ import re
 
 import pytest
 
-from vidmem._config.schema import check_pinned, complete_config
+from vidmem._config.completion import complete_config
+from vidmem._config.model_locations import check_pinned
 from vidmem._models.families.records import family_pipelines, official_families
 from vidmem.errors import VidmemError
 

@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from vidmem._compat.settings import translate
-from vidmem._config.schema import complete_config, preset_notices
+from vidmem._config.completion import complete_config, preset_notices
 from vidmem._metrics.motion_rule import MotionRule
 from vidmem._workflow.config_reference import schema_keys
 from vidmem.errors import VidmemError

@@ -12,7 +12,8 @@ from footage import picture, write_video
 from read_corpus import read_corpus
 from vidmem._base.shards import load_shards, save_shards
 from vidmem._base.store import load_array, load_table, load_tables
-from vidmem._config.schema import complete_config, load_schema
+from vidmem._config.completion import complete_config
+from vidmem._config.schema import load_schema
 from vidmem._datasets.clip_frames import Frames
 from vidmem._datasets.hub_datasets import wanted_files
 from vidmem._datasets.kept_listing import KeptListing

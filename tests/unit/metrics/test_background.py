@@ -9,7 +9,7 @@ import pytest
 
 from refusals import refused
 from vidmem._base.store import load_table, save_table
-from vidmem._config.schema import BACKGROUND_GRID
+from vidmem._config.completion import BACKGROUND_GRID
 from vidmem._metrics.background import (
     DAMPING,
     FLOOR,

@@ -9,7 +9,8 @@ import yaml
 
 from vidmem._base.cache import Cache, Entry, using
 from vidmem._base.statistics import IntervalRule, auc_interval, share_interval
-from vidmem._config.schema import complete_config, load_schema
+from vidmem._config.completion import complete_config
+from vidmem._config.schema import load_schema
 from vidmem._metrics.content import FrameMatch, gsscd, gsscd_of_pairs
 from vidmem._metrics.flow_encoder import FlowEncoder, encoder_key
 from vidmem._metrics.motion import best_window, ofs_k

@@ -8,7 +8,7 @@ import pandas as pd
 import pytest
 
 from refusals import refused
-from vidmem._config.schema import complete_config
+from vidmem._config.completion import complete_config
 from vidmem._report.gate import (
     COLUMNS,
     NOT_DEFINED,

@@ -3,7 +3,8 @@
 import pytest
 
 from preflight_cases import CALL, SCHEMA, SCRIPTS
-from vidmem._config.schema import complete_config, load_schema
+from vidmem._config.completion import complete_config
+from vidmem._config.schema import load_schema
 from vidmem._workflow.preflight import model_needs
 from vidmem._workflow.preflight.page import audit_needs
 from vidmem._workflow.registries import registered_names

@@ -25,7 +25,8 @@ from .._base.machine.gpu_driver import visible_gpus
 from .._base.store import save_csv, save_table
 from .._calibrate.thresholds import choose_in_force
 from .._config.audit import Audit
-from .._config.schema import over_preset, why_not_whole
+from .._config.completion import over_preset
+from .._config.coverage import why_not_whole
 from .._datasets.items.places import parse_part
 from .._datasets.layouts import is_still
 from .._datasets.listing import list_corpus

@@ -10,7 +10,8 @@ from functools import cached_property
 from pathlib import Path
 
 from .._compat.formats import measured
-from .schema import Config, is_whole, searched_corpora
+from .coverage import is_whole, searched_corpora
+from .schema import Config
 
 FEATURES = {"content": "descriptors", "motion": "flows", "regions": "regions"}
 """Kind of memorization -> name of the feature files that measure it."""

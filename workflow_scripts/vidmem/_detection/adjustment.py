@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING
 import pandas as pd
 import torch
 
-from .._config.schema import ADJUSTABLE
+from .._config.checks import ADJUSTABLE
 from .._models.generation.adapter import PipelineAdapter, Request, out_of_memory
 from .._models.generation.denoiser_calls import DenoiserCall, denoiser_output
 from .._models.generation.guidance import by_frame, guidance_magnitudes

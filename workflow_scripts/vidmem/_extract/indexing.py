@@ -21,7 +21,7 @@ from .._base.clip_table import DEFAULTS, clip_table
 from .._base.machine.faults import raise_if_machine_fault
 from .._base.machine.threads import in_order
 from .._base.store import ArrayWriter, save_table
-from .._config.schema import LONGEST_VIDEO_S
+from .._config.coverage import LONGEST_VIDEO_S
 from .._datasets.items.item import Item
 from .._datasets.reading import Wanted, failed_record
 from .._datasets.recording import SLACK_S, Recording

@@ -19,7 +19,7 @@ import scipy
 from .._base.identity import hash_text, video_of
 from .._base.seeding import seed_of
 from .._base.store import load_table, save_table
-from .._config.schema import BACKGROUND_GRID
+from .._config.completion import BACKGROUND_GRID
 from ..errors import VidmemError
 from .motion import EPSILON, check_flows, pool_flows
 

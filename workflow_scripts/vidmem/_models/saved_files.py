@@ -14,7 +14,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from .._config.schema import parts_of
+from .._config.model_locations import parts_of
 from ..errors import VidmemError
 
 WEIGHTS = ("diffusion_pytorch_model", "model")

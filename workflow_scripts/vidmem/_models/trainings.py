@@ -12,7 +12,7 @@ from pathlib import Path
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
-from .._config.schema import parts_of
+from .._config.model_locations import parts_of
 from ..errors import VidmemError
 from .experts import named_expert
 from .saved_files import loading_key, loose_weights, weight_files

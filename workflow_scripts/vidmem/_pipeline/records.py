@@ -13,7 +13,7 @@ import pandas as pd
 from .._base.store import load_tables
 from .._calibrate.sources import Sources
 from .._config.audit import CALIBRATED
-from .._config.schema import LONGEST_VIDEO_S
+from .._config.coverage import LONGEST_VIDEO_S
 from .._datasets.items.item import Item
 from .._datasets.reading import Wanted
 from .._datasets.recording import Recording, Recordings

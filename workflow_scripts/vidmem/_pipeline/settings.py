@@ -13,7 +13,7 @@ import cv2
 from .._base.logs import start_logging
 from .._base.machine.devices import device_of_job
 from .._config.audit import FLOW_FOLLOWS, Audit
-from .._config.schema import LONGEST_VIDEO_S
+from .._config.coverage import LONGEST_VIDEO_S
 from .._extract.indexing import Describer
 from .records import Calibration, Flow, Search, Settings
 

@@ -10,7 +10,7 @@ from .._calibrate.calibration import choose_thresholds
 from .._calibrate.negatives import content_negatives
 from .._calibrate.ranks import with_crowding
 from .._calibrate.thresholds import Threshold, choose_in_force
-from .._config.schema import is_whole
+from .._config.coverage import is_whole
 from .._decide.results import Results
 from .._search.scores import top_scores
 from .match_rows import matches_table

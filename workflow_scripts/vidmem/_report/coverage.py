@@ -15,7 +15,7 @@ from .._base.identity import hash_text, video_of
 from .._base.machine.faults import raise_if_machine_fault, suppress_file_faults
 from .._base.shards import load_shards
 from .._base.store import load_table, stacked
-from .._config.schema import is_whole, why_not_whole
+from .._config.coverage import is_whole, why_not_whole
 from .._datasets.folders.folder import SIDE_FILES
 from .._datasets.items.item import UNREAD, Item
 from .._datasets.listing import REPEATS, find_items

@@ -12,7 +12,7 @@ from collections.abc import Callable, Mapping, MutableMapping
 from pathlib import Path
 from typing import Any
 
-from .._config.schema import MOST_SAMPLE_SHARDS
+from .._config.completion import MOST_SAMPLE_SHARDS
 from .._models.saved_files import find_model, hub_cache, least_memory, parameter_counts
 from ..errors import VidmemError
 from .preflight.published_sizes import PUBLISHED

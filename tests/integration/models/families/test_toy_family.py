@@ -12,7 +12,8 @@ from diffusers.utils.torch_utils import randn_tensor
 from diffusers.video_processor import VideoProcessor
 
 from official_layouts import save_official
-from vidmem._config.schema import complete_config, load_schema
+from vidmem._config.completion import complete_config
+from vidmem._config.schema import load_schema
 from vidmem._models.conversion import convert_checkpoint
 from vidmem._models.families.records import family_pipelines
 from vidmem._models.generation.adapter import PipelineAdapter, Request

@@ -9,7 +9,7 @@ import yaml
 
 from estimate_cases import RATES, UNKNOWN, changed, counted_work
 from vidmem._base.store import save_array, save_json
-from vidmem._config.schema import complete_config
+from vidmem._config.completion import complete_config
 from vidmem._workflow.estimate.cost import (
     Cost,
     Estimate,

@@ -6,7 +6,7 @@ import pytest
 
 from estimate_cases import changed
 from vidmem._base.statistics import negatives_needed
-from vidmem._config.schema import complete_config
+from vidmem._config.completion import complete_config
 from vidmem._workflow.preflight.amount_needs import amount_needs
 from vidmem._workflow.preflight.inversion_needs import inversion_needs
 from vidmem._workflow.preflight.model_needs import setting_needs, weight_needs

@@ -9,7 +9,8 @@ import yaml
 
 from preflight_cases import CALL, COMMIT, SCHEMA, SCRIPTS
 from vidmem._base.code_digest import imported_packages
-from vidmem._config.schema import complete_config, load_schema
+from vidmem._config.completion import complete_config
+from vidmem._config.schema import load_schema
 from vidmem._workflow.preflight import machine_needs
 from vidmem._workflow.preflight.page import audit_needs
 from vidmem._workflow.registries import registered_names

@@ -7,7 +7,9 @@ import pytest
 import yaml
 
 from preflight_cases import CALL, SCHEMA, SCRIPTS
-from vidmem._config.schema import complete_config, load_schema, model_places, named_models
+from vidmem._config.completion import complete_config
+from vidmem._config.model_locations import model_places, named_models
+from vidmem._config.schema import load_schema
 from vidmem._workflow.preflight import model_needs
 from vidmem._workflow.preflight.needs import SECTIONS, Need
 from vidmem._workflow.preflight.page import audit_needs, lacking, preflight_record, preflight_text, verdict_line

@@ -9,7 +9,7 @@ import yaml
 from long_videos import write
 from refusals import refused
 from trainer_folders import POINTER, animated, fill, grid, pan, view
-from vidmem._config.schema import complete_config
+from vidmem._config.completion import complete_config
 from vidmem._datasets.listing import list_source
 from vidmem._datasets.samples.listing import list_made
 from vidmem._workflow.setup.folder_audit import audit_of, completed_config, write_audit

@@ -64,7 +64,7 @@ MOVED = {
     "base.store": "_base.store _base.machine.file_locks _base.identity _base.hashes",
     "base.strict_yaml": "_config.strict_yaml",
     "command": "_cli.command",
-    "config": "_config.schema",
+    "config": "_config.schema _config.completion _config.coverage _config.model_locations _config.checks",
     "corpus._alpha_tracks": "_video.alpha_tracks",
     "corpus._archives": "_datasets.formats.archives _datasets.formats.tars",
     "corpus._arrays": "_datasets.formats.arrays",

@@ -12,7 +12,10 @@ from typing import Any
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.machine.gpu_driver import visible_gpus
 from ..._config.audit import MODEL_RULES
-from ..._config.schema import BACKGROUND_GRID, Config, hub_repository, is_whole, model_places, named_models
+from ..._config.completion import BACKGROUND_GRID
+from ..._config.coverage import is_whole
+from ..._config.model_locations import hub_repository, model_places, named_models
+from ..._config.schema import Config
 from ..._datasets.hub_datasets import located
 from ..._extract.descriptors import DIMENSION, PRESETS
 from ..._metrics.registry import metric_of, searched_metrics

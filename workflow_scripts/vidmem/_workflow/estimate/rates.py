@@ -20,7 +20,8 @@ import yaml
 
 from ..._base.code_location import workflow_folder
 from ..._base.machine.system import relative
-from ..._config.schema import Config, is_whole
+from ..._config.coverage import is_whole
+from ..._config.schema import Config
 from ...errors import VidmemError
 from .workload import Span, frames_made, passes, probe_calls
 

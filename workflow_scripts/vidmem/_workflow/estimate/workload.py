@@ -15,7 +15,8 @@ import pandas as pd
 
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._calibrate.region_controls import REGION_CONTROLS
-from ..._config.schema import Config, is_whole
+from ..._config.coverage import is_whole
+from ..._config.schema import Config
 from ..._datasets.layouts import is_still
 from ..._datasets.listing import list_corpus
 from ..._datasets.samples.listing import list_made

@@ -14,7 +14,8 @@ from typing import NamedTuple
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.statistics import negatives_needed
 from ..._calibrate.labels import listed_labels
-from ..._config.schema import Config, is_whole
+from ..._config.coverage import is_whole
+from ..._config.schema import Config
 from ..._datasets.hub_datasets import FETCHED
 from ..._datasets.layouts import is_still
 from ..._datasets.listing import each_item, find_items

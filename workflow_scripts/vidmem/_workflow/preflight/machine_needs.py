@@ -19,7 +19,8 @@ from packaging.version import InvalidVersion, Version
 from ..._base.code_digest import imported_packages
 from ..._base.machine.gpu_driver import ask_driver
 from ..._base.machine.installed import FOR_MODELS, full_install, install_command
-from ..._config.schema import Config, model_places, named_models
+from ..._config.model_locations import model_places, named_models
+from ..._config.schema import Config
 from ..._extract.descriptors import PRESETS
 from ..._models.saved_files import find_model, sentencepiece_files
 from ...errors import VidmemError

@@ -15,7 +15,8 @@ from ..._base.hashes import check_hash
 from ..._base.machine.cuda import hide_unusable
 from ..._base.machine.gpu_driver import visible_gpus
 from ..._base.machine.number_formats import check_precision
-from ..._config.schema import Config, check_place, hub_repository, model_places
+from ..._config.model_locations import check_place, hub_repository, model_places
+from ..._config.schema import Config
 from ..._models.families.official_grid import check_steps
 from ..._models.families.records import FAMILIES, official_family
 from ..._models.kept_conversions import kept_record

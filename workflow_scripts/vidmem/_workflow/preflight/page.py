@@ -6,7 +6,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import asdict
 from pathlib import Path
 
-from ..._config.schema import Config, named_models
+from ..._config.model_locations import named_models
+from ..._config.schema import Config
 from ..._models.saved_files import with_commits
 from ...errors import FORCED
 from .amount_needs import amount_needs

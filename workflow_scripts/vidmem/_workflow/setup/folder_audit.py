@@ -16,7 +16,9 @@ import yaml
 from ..._base.code_location import workflow_folder
 from ..._base.identity import slug
 from ..._base.machine.system import DEVICE, WINDOWS, relative
-from ..._config.schema import OF_FOLDERS, Config, complete_config, load_schema
+from ..._config.checks import OF_FOLDERS
+from ..._config.completion import complete_config
+from ..._config.schema import Config, load_schema
 from ..._datasets.items.item import VIDEO_SUFFIXES, Item, readable
 from ..._datasets.layouts import LAYOUTS, is_still
 from ..._datasets.samples.listing import as_source

@@ -9,7 +9,7 @@ from typing import Any
 
 from ..._base.machine.system import relative
 from ..._compat.conversions import read_object
-from ..._config.schema import hub_repository
+from ..._config.model_locations import hub_repository
 from ..._models.families.records import official_call
 from ..._models.signatures import FRAMES, RATES, call_of
 from ...errors import VidmemError

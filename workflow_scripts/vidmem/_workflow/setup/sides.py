@@ -17,7 +17,8 @@ from pathlib import Path, PurePosixPath
 from typing import Any
 
 from ..._base.folder_walk import walk_folder
-from ..._config.schema import Config, is_whole
+from ..._config.coverage import is_whole
+from ..._config.schema import Config
 from ..._datasets.folders.episode_lists import is_episode_list
 from ..._datasets.folders.folder import Folder
 from ..._datasets.folders.folder_segments import FolderSegments
