@@ -6,7 +6,8 @@ import pandas as pd
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.identity import shard_of
 from vidmem._base.store import load_tables, save_array, save_table
-from vidmem._calibrate.calibration import Footage, References, calibration_scores
+from vidmem._calibrate.calibration import calibration_scores
+from vidmem._calibrate.nearest_references import Footage, References
 from vidmem._extract.clip_features import load_features
 from vidmem._metrics.background import fit_background
 from vidmem._metrics.motion_comparison import MotionComparison

@@ -5,7 +5,9 @@ import pandas as pd
 import pytest
 
 from scored_corpus import scored, small_corpus
-from vidmem._calibrate.calibration import FLOOR, best_elsewhere, choose_thresholds, negatives_of, right_answers, same_scene
+from vidmem._calibrate.calibration import FLOOR, best_elsewhere, right_answers
+from vidmem._calibrate.scenes import same_scene
+from vidmem._calibrate.threshold_choice import choose_thresholds, negatives_of
 from vidmem._calibrate.thresholds import choose_in_force, save_in_force, shown_thresholds, thresholds_of
 from vidmem._extract import clip_features
 from vidmem._metrics.content import vsscd

@@ -6,9 +6,9 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem._calibrate.calibration import choose_thresholds
 from vidmem._calibrate.ranks import RankTest, RealScores, with_crowding
 from vidmem._calibrate.sources import TYPES, Sources
+from vidmem._calibrate.threshold_choice import choose_thresholds
 
 ARENA = {(0, 1): 0.72, (1, 2): 0.7, (2, 3): 0.68, (0, 3): 0.66}
 

@@ -5,7 +5,7 @@ import pandas as pd
 import pytest
 from scipy.ndimage import gaussian_filter
 
-from vidmem._calibrate.calibration import choose_thresholds
+from vidmem._calibrate.threshold_choice import choose_thresholds
 from vidmem._calibrate.thresholds import choose_in_force
 from vidmem._metrics import cofs
 from vidmem._metrics.cofs import CEILING, raised_threshold

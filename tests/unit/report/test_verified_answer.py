@@ -5,7 +5,7 @@ import copy
 import pandas as pd
 import pytest
 
-from vidmem._calibrate.calibration import choose_thresholds
+from vidmem._calibrate.threshold_choice import choose_thresholds
 from vidmem._calibrate.thresholds import choose_in_force
 from vidmem._report.gate import COLUMNS, check_limits, compare_verdicts, gate_text
 from vidmem._report.training_to_fix import LOOK_AT_IT, TRAIN_LESS, clips_to_fix

@@ -5,31 +5,22 @@ A score of the audit is a maximum over all references. A threshold is therefore 
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
-from typing import NamedTuple
+from collections.abc import Mapping, Sequence
 
 import numpy as np
 import pandas as pd
 
 from .._base.clip_table import choose_negatives, query_clips, usable
 from .._base.identity import video_of
-from .._base.seeding import seed_of
-from .._base.statistics import negatives_needed, threshold_at
-from .._extract.clip_features import ClipFeatures
 from .._metrics.motion_comparison import MotionComparison
-from .._metrics.motion_rule import MotionRule
-from .._metrics.registry import GSSCD, REGIONS, SCENES, Metric, metric_names, metric_of, metrics_of
+from .._metrics.registry import GSSCD, SCENES, metric_of
 from .._search.content_search import exact_matches
-from .._search.exact_motion import MotionBlock
-from .._search.matches import COLUMNS as MATCH_COLUMNS
-from .._search.matches import SPARE
-from .._search.motion_matches import block_of, motion_matches, rescored_motion, scan_shard
-from .._search.motion_segments import CANDIDATES
-from .._search.references import Candidates, OpenReferences, ReferenceShards, no_candidates, scan
+from .._search.references import OpenReferences
 from .._search.scores import UNDEFINED
 from .control_plan import STAGED, expected_answers
+from .nearest_references import DEPTH, Footage, References, nearest
+from .scenes import choose_background, is_alike, same_scene, scene_names, with_duplicates
 from .sources import Sources
-from .thresholds import PAPER_THRESHOLD
 
 COLUMNS = [
     "metric", "preset", "normalisation", "kind", "control", "clip_id", "source", "cluster", "match", "value", "left_out",
@@ -37,164 +28,6 @@ COLUMNS = [
 NORMALISATIONS = ("raw", "normalised")
 NEGATIVES = ("held-out", "leave-one-out")
 FLOOR = -1.0  # a score that never fires, as in the pairs of the validation
-DEPTH = 256  # best references kept for each query clip; a query clip with more near-duplicates than that gets no score
-_CEILING = 0.95  # resizing and compression alone leave a copy about this GSSCD
-_FEWEST_COPIES = 8
-QUERY_CLIPS = 128  # query clips in a block, which bounds its memory
-
-
-class Footage(NamedTuple):
-    """Descriptors and flows of some clips, and descriptors of their regions where regions are looked up.
-
-    Their row tables are in memory.
-    """
-
-    descriptors: ClipFeatures
-    flows: ClipFeatures
-    regions: ClipFeatures | None = None
-
-    def references(self, theirs: Sequence[str], both: bool = False) -> References:
-        """Some of the clips as references; `both` as in References."""
-        regions = None if self.regions is None else OpenReferences(self.regions, theirs)
-        return References(OpenReferences(self.descriptors, theirs), OpenReferences(self.flows, theirs), regions, both)
-
-
-class References(NamedTuple):
-    """Features of the references of a corpus, one shard in memory at a time; see Footage.
-
-    `both` says whether regions are compared with regions of the references, not with their whole frames.
-    """
-
-    descriptors: ReferenceShards
-    flows: ReferenceShards
-    regions: ReferenceShards | None = None
-    both: bool = False
-
-    def features_of(self, clip_ids: Collection[str]) -> Footage:
-        """Features of some clips of the corpus, which may be held-out clips."""
-        regions = None if self.regions is None else self.regions.features_of(clip_ids)
-        return Footage(self.descriptors.features_of(clip_ids), self.flows.features_of(clip_ids), regions)
-
-
-def nearest(
-    queries: Footage, names: Sequence[str], references: References, block: int, comparison: MotionComparison
-) -> dict[str, pd.DataFrame]:
-    """Best references of some query clips by every metric, found by the audit's own exact search.
-
-    Args:
-        queries: features of the set that holds the query clips.
-        names: clip ids of the query clips.
-        block: reference rows in memory at once.
-
-    Returns:
-        Metric -> table of matches.
-    """
-    frames, vectors = queries.descriptors, references.descriptors
-    content = {
-        metric.name: exact_matches(metric, frames, names, vectors, DEPTH, block, vectors.provenance)
-        for metric in metrics_of("content")
-    }
-    motion = {
-        metric.name: nearest_motion(metric, queries.flows, names, references.flows, comparison) for metric in comparison.metrics
-    }
-    return content | motion | _nearest_regions(queries.regions, names, references, block)
-
-
-def _nearest_regions(
-    queries: ClipFeatures | None, names: Sequence[str], references: References, block: int
-) -> dict[str, pd.DataFrame]:
-    """Best references of some query clips by every metric of regions; {} where regions are not looked up."""
-    if queries is None:
-        return {}
-    described = [name for name in names if name in queries.spans]
-    compared = references.regions if references.both and references.regions is not None else references.descriptors
-    return {
-        metric.name: exact_matches(metric, queries, described, compared, DEPTH, block, compared.provenance)
-        for metric in metrics_of(REGIONS)
-    }
-
-
-def nearest_motion(
-    metric: Metric, queries: ClipFeatures, names: Sequence[str], references: ReferenceShards, comparison: MotionComparison,
-    top: int = DEPTH, sources: Sources | None = None,
-) -> pd.DataFrame:  # fmt: skip
-    """The `top` best references of some query clips by a motion metric, without the other takes of their sources."""
-    preset = comparison.preset(metric, references.provenance)
-    tables = [pd.DataFrame(columns=MATCH_COLUMNS)]
-    for rule, group in comparison.by_rule(metric, queries.clips, names):
-        depth = 2 * CANDIDATES if rule.aligns_segments else top  # those of a sample, and as many of the clip's own scene
-        for block, found in _candidates(queries, group, references, rule, depth + SPARE):
-            if sources:
-                is_take = np.vectorize(sources.are_takes, [bool])(np.array(block.clip_ids)[:, None], found.names)
-                found.names[is_take] = ""
-            matches = rescored_motion(block, references, found, rule, rule.filter.sides, depth)
-            tables.append(motion_matches(block, matches, metric.name, "exact", preset))
-    return pd.concat(tables[1:] or tables, ignore_index=True)
-
-
-def _candidates(
-    queries: ClipFeatures, names: Sequence[str], references: ReferenceShards, rule: MotionRule, most: int
-) -> list[tuple[MotionBlock, Candidates]]:
-    """Query clips in blocks, and their candidates. Each shard is opened once for all blocks."""
-    starts = range(0, len(names), QUERY_CLIPS)
-    blocks = [block_of(queries, names[first : first + QUERY_CLIPS], rule, query=True) for first in starts]
-
-    def look(number: int) -> list[Candidates]:
-        theirs = references.shard(number), references.names(number)
-        return [scan_shard(block, *theirs, rule, [rule.filter.sides], most)[0] for block in blocks]
-
-    by_block = scan(references, [no_candidates(len(block.clip_ids), most) for block in blocks], look)
-    return list(zip(blocks, by_block, strict=True))
-
-
-def same_scene(
-    matches: pd.DataFrame, names: Sequence[str], duplicate: float, references: Sequence[str] = ()
-) -> dict[str, set[str]]:
-    """The clips that show the scene of each clip: the clip itself, other clips of its video, and its near-duplicates.
-
-    Args:
-        matches: matches of the clips by the metric SCENES, among the references or among the clips themselves.
-        names: clip ids of the clips.
-        duplicate: smallest score by SCENES of near-duplicates, -1..1.
-        references: clip ids among which there may be other clips of the same videos.
-
-    Returns:
-        Clip id -> clip ids of its scene.
-    """
-    windows: dict[str, set[str]] = {video_of(name): set() for name in names}
-    for reference in references:
-        if (video := video_of(reference)) in windows:
-            windows[video].add(reference)
-    scenes = {name: {name} | windows[video_of(name)] for name in names}
-    for query, reference in matches.loc[matches["score"] >= duplicate, ["query", "reference"]].itertuples(index=False):
-        scenes[query].add(reference)
-    return scenes
-
-
-def is_alike(scenes: Mapping[str, set[str]], names: Collection[str]) -> bool:
-    """Whether most clips of a corpus have near-duplicates from other videos, so that its clips are all alike.
-
-    Args:
-        scenes: of same_scene.
-        names: clip ids that say it for the whole corpus.
-    """
-    shared = [any(video_of(other) != video_of(name) for other in scenes[name]) for name in names]
-    return 2 * sum(shared) > len(shared)
-
-
-def is_duplicate(tests: pd.DataFrame) -> pd.Series:
-    """Which rows of the verifier's table pair a real item with its duplicate. Any other pair counts in the baseline."""
-    return tests["verified"] & ~tests["counted"]
-
-
-def with_duplicates(scenes: Mapping[str, set[str]], findings: pd.DataFrame | None) -> dict[str, set[str]]:
-    """The scenes of same_scene with each clip's verified duplicates, which are one item however alike the corpus is."""
-    joined = dict(scenes)
-    for row in (
-        () if findings is None else findings[is_duplicate(findings) & findings["query"].isin(scenes.keys())].itertuples()
-    ):
-        joined[row.query] = joined[row.query] | {row.reference, *row.duplicates.split()}
-    return joined
 
 
 def _as_verified(rows: pd.DataFrame, findings: pd.DataFrame | None) -> pd.DataFrame:
@@ -211,33 +44,6 @@ def _as_verified(rows: pd.DataFrame, findings: pd.DataFrame | None) -> pd.DataFr
     counted = findings[findings["counted"] & (findings["reason"] == "") & elsewhere].set_index("query")
     match, value = (rows["clip_id"].map(counted[name]) for name in ("reference", "score"))
     return rows.assign(match=match.where(match.notna(), rows["match"]), value=value.astype(float).fillna(rows["value"]))
-
-
-def scene_names(scenes: Mapping[str, set[str]]) -> dict[str, str]:
-    """Clip id -> name of its scene. Clips with overlapping scenes share a name: the first clip id of all clips so joined."""
-    name = {clip_id: clip_id for clips in scenes.values() for clip_id in clips}
-
-    def root(clip_id: str) -> str:
-        while name[clip_id] != clip_id:
-            clip_id = name[clip_id]
-        return clip_id
-
-    for clips in scenes.values():
-        roots = sorted({root(clip_id) for clip_id in clips})
-        name.update(dict.fromkeys(roots, roots[0]))
-    return {clip_id: root(clip_id) for clip_id in scenes}
-
-
-def choose_background(scenes: Mapping[str, str], share: float, seed: int) -> list[str]:
-    """All clips of a seeded share of the scenes, sorted; the choice does not depend on the order of `scenes`.
-
-    Args:
-        scenes: held-out clip -> name of its scene.
-        share: share of the scenes, 0..1.
-    """
-    ranked = sorted(set(scenes.values()), key=lambda scene: (seed_of("background", seed, scene), scene))
-    chosen = set(ranked[: round(share * len(ranked))])
-    return sorted(clip_id for clip_id, scene in scenes.items() if scene in chosen)
 
 
 def best_elsewhere(matches: pd.DataFrame, names: Sequence[str], scenes: Mapping[str, set[str]]) -> pd.DataFrame:
@@ -425,54 +231,3 @@ def by_negative(scores: pd.DataFrame, excerpts: pd.DataFrame) -> pd.DataFrame:
     named = scores.assign(clip_id=groups, video=scores["clip_id"]).dropna(subset="clip_id")
     keys = [key for key in ("metric", "clip_id") if key in named]
     return named.sort_values("value", ascending=False, kind="stable").drop_duplicates(keys).sort_index()
-
-
-def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
-    """Threshold of every metric at a stated false-positive rate, from all negatives of a corpus.
-
-    Args:
-        scores: table of calibration_scores. Only raw scores are used, because the audit does not normalise.
-            Negatives that it marks as `crowded` do not raise a threshold above that of the papers.
-        rate: false-positive rate, 0..1.
-
-    Returns:
-        Metric -> threshold (None if there are too few negatives for the rate), rate, n_negative (negatives there are), needs
-        (negatives that the rate needs), and `unused` (why) for a threshold that would miss copies.
-    """
-    chosen: dict[str, dict] = {}
-    for metric in metric_names():
-        values = negatives_of(scores, metric)
-        enough = len(values) >= negatives_needed(rate)
-        threshold = threshold_at(values, rate) if enough else None
-        if threshold is not None and "crowded" in scores and len(others := negatives_of(scores[~scores["crowded"]], metric)):
-            threshold = min(threshold, max(PAPER_THRESHOLD, threshold_at(others, rate)))
-        chosen[metric] = {
-            "threshold": threshold, "rate": rate, "n_negative": len(values), "needs": negatives_needed(rate),
-        }  # fmt: skip
-        if threshold is not None and (why := why_blind(scores, metric, threshold)):
-            chosen[metric]["unused"] = why
-        if not enough and (raised := metric_of(metric).raise_threshold):
-            chosen[metric] |= raised(values[values > FLOOR])
-    return chosen
-
-
-def why_blind(scores: pd.DataFrame, metric: str, threshold: float) -> str:
-    """Why a calibrated threshold must not be used; '' if copies reach it. `scores`: see calibration_scores."""
-    if threshold > metric_of(metric).max_threshold:
-        return f"motions recur among the real videos, so the threshold would be {threshold:.2f}, which few copies reach"
-    if metric_of(metric).kind != "content":
-        return ""
-    copies = negatives_of(scores, metric, kinds=["positive"])
-    copies, told = (
-        copies[copies >= PAPER_THRESHOLD],
-        f"the real data is so self-similar that the threshold would be {threshold:.2f}",
-    )
-    if len(copies) >= _FEWEST_COPIES and 2 * (reach := int((copies >= threshold).sum())) < len(copies):
-        return f"{told}, which only {reach} of {len(copies)} edited copies reach"
-    return f"{told}, which edited copies do not reach" if threshold > _CEILING else ""
-
-
-def negatives_of(scores: pd.DataFrame, metric: str, normalisation: str = "raw", kinds: Sequence[str] = NEGATIVES) -> np.ndarray:
-    """Scores of the negatives by one metric that are defined: float [n]."""
-    of_metric = (scores["metric"] == metric) & (scores["normalisation"] == normalisation)
-    return scores.loc[of_metric & scores["kind"].isin(kinds), "value"].dropna().to_numpy(float)

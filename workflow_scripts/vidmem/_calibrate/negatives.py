@@ -17,7 +17,8 @@ from .._extract.clip_features import ClipFeatures
 from .._extract.indexing import Describer, Features, index_video
 from .._metrics.registry import GSSCD
 from .._video.keyframes import EVERY_S, FEWEST, spacing
-from .calibration import choose_background, negative_rows, with_duplicates
+from .calibration import negative_rows
+from .scenes import choose_background, with_duplicates
 
 TYPES = {"clip_id": "str", "kind": "str", "group": "str", "first": "float64", "count": "int64", "seconds": "float64"}
 """Columns of a table of excerpts. Kind is one of NEGATIVES, or 'background'. A group has the id of its first video."""

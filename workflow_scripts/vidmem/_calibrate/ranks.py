@@ -17,7 +17,8 @@ import scipy
 
 from .._base.statistics import threshold_at
 from .._metrics.registry import GSSCD
-from .calibration import NEGATIVES, is_duplicate
+from .calibration import NEGATIVES
+from .scenes import is_duplicate
 from .sources import Sources
 from .thresholds import PAPER_THRESHOLD
 

@@ -11,7 +11,9 @@ import pandas as pd
 from .._base.clip_table import usable
 from .._base.identity import video_of
 from .._base.store import stacked
-from .._calibrate.calibration import by_negative, is_duplicate, negatives_of
+from .._calibrate.calibration import by_negative
+from .._calibrate.scenes import is_duplicate
+from .._calibrate.threshold_choice import negatives_of
 from .._metrics.registry import GSSCD
 from .._verify.grades import LEFT_OUT
 from .results import Results

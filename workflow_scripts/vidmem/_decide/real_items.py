@@ -6,7 +6,7 @@ import pandas as pd
 
 from .._base.identity import video_of
 from .._base.store import stacked
-from .._calibrate.calibration import is_duplicate
+from .._calibrate.scenes import is_duplicate
 from .._calibrate.sources import Sources
 from .._metrics.registry import GSSCD
 from .._verify.grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT

@@ -23,7 +23,7 @@ from .._base.clip_table import choose_negatives
 from .._base.machine.faults import naming_machine_faults
 from .._base.seeding import seed_of, torch_stream
 from .._base.store import load_csv, save_csv
-from .._calibrate.calibration import choose_thresholds
+from .._calibrate.threshold_choice import choose_thresholds
 from .._calibrate.thresholds import choose_in_force
 from .._config.audit import CALIBRATED
 from .._datasets.listing import mark_repeats

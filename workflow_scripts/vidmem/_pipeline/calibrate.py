@@ -18,12 +18,14 @@ import pandas as pd
 from .._base.clip_table import REFERENCE_SPLITS, usable
 from .._base.logs import LOGGER
 from .._base.store import stacked
-from .._calibrate import calibration
-from .._calibrate.calibration import References, background_level, calibration_scores, choose_thresholds
+from .._calibrate import calibration, nearest_references
+from .._calibrate.calibration import background_level, calibration_scores
 from .._calibrate.control_plan import STAGED
 from .._calibrate.control_sets import apart
+from .._calibrate.nearest_references import References
 from .._calibrate.negatives import MATCHES_PER_EXCERPT, choose_excerpts, excerpt_of, items_of, narrowed, seconds_of
 from .._calibrate.ranks import with_crowding
+from .._calibrate.threshold_choice import choose_thresholds
 from .._extract.clip_features import ClipFeatures
 from .._metrics.content import gsscd
 from .._metrics.registry import GSSCD, metric_of
@@ -180,7 +182,7 @@ def _score_windows(corpus: Corpus, negatives: Negatives, controls: Queries, sett
     return calibration_scores(
         clips=corpus.clips("clip_id", "set", "source", "split", "status"),
         corpus=_references_of(corpus),
-        controls=calibration.Footage(features["content"], features["motion"], features.get("regions")),
+        controls=nearest_references.Footage(features["content"], features["motion"], features.get("regions")),
         calibration=settings.calibration._asdict(),
         block=settings.search.block,
         comparison=corpus.comparison,
@@ -249,7 +251,7 @@ def _search_by_motion(
     top = settings.calibration.top
     found = {}
     for metric in comparison.metrics:
-        nearest = partial(calibration.nearest_motion, metric, comparison=comparison, top=MATCHES_PER_EXCERPT)
+        nearest = partial(nearest_references.nearest_motion, metric, comparison=comparison, top=MATCHES_PER_EXCERPT)
         of_negatives = motion.matches_of(metric, excerpts)
         of_controls = nearest(control_flows, control_ids, training)
         background = OpenReferences(real_flows, _background(excerpts))

@@ -5,8 +5,10 @@ from __future__ import annotations
 import pandas as pd
 
 from .._base.store import stacked
-from .._calibrate.calibration import choose_thresholds, nearest_motion, negative_rows
+from .._calibrate.calibration import negative_rows
+from .._calibrate.nearest_references import nearest_motion
 from .._calibrate.negatives import MATCHES_PER_EXCERPT, MIN_LENGTH_SHARE, MOTION_S, fixed_excerpts, items_of, narrowed
+from .._calibrate.threshold_choice import choose_thresholds
 from .._metrics.registry import Metric, aligning_metrics
 from .records import Corpus, Settings
 

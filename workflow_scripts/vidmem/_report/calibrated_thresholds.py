@@ -8,7 +8,7 @@ from typing import NamedTuple
 import pandas as pd
 
 from .._base.statistics import threshold_at
-from .._calibrate.calibration import negatives_of, why_blind
+from .._calibrate.threshold_choice import negatives_of, why_blind
 from .._decide.baseline import Unseen
 from .._decide.results import Results
 

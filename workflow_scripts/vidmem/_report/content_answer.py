@@ -6,9 +6,9 @@ from functools import cached_property, partial
 
 import pandas as pd
 
-from .._calibrate.calibration import choose_thresholds
 from .._calibrate.negatives import content_negatives
 from .._calibrate.ranks import with_crowding
+from .._calibrate.threshold_choice import choose_thresholds
 from .._calibrate.thresholds import Threshold, choose_in_force
 from .._config.coverage import is_whole
 from .._decide.results import Results

@@ -7,7 +7,7 @@ import pytest
 from scored_corpus import VARIANTS, scored, small_corpus
 from vidmem._base import statistics
 from vidmem._base.statistics import IntervalRule
-from vidmem._calibrate.calibration import negatives_of
+from vidmem._calibrate.threshold_choice import negatives_of
 from vidmem._metrics.registry import METRICS
 from vidmem._report.exhibits.calibration import calibration_figure, calibration_table, normalisation_figure, state_share
 from vidmem._report.exhibits.figures import save_figure

@@ -295,7 +295,7 @@ MOVED = {
     "scoring._control_sets": "_calibrate.control_sets",
     "scoring._given": "_search.given_frames",
     "scoring._negatives": "_calibrate.negatives",
-    "scoring.calibration": "_calibrate.calibration",
+    "scoring.calibration": "_calibrate.calibration _calibrate.threshold_choice _calibrate.scenes _calibrate.nearest_references",
     "scoring.collection": "_detection.collection",
     "scoring.control_plan": "_calibrate.control_plan",
     "scoring.controls": "_calibrate.controls",

@@ -14,8 +14,9 @@ import numpy as np
 import pandas as pd
 
 from ..._base.statistics import IntervalRule, negatives_needed, threshold_at
-from ..._calibrate.calibration import FLOOR, NEGATIVES, NORMALISATIONS, negatives_of
+from ..._calibrate.calibration import FLOOR, NEGATIVES, NORMALISATIONS
 from ..._calibrate.control_plan import expected_answers
+from ..._calibrate.threshold_choice import negatives_of
 from ..._calibrate.validation import FILTERS, unrelated_control
 from ..._metrics.motion_comparison import variants_of
 from ..._metrics.registry import KINDS, metric_labels, metric_names, metric_of

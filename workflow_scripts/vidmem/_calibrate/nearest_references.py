@@ -1,0 +1,129 @@
+"""Find the nearest references of the clips of a calibration, by every metric and with the audit's own search."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from typing import NamedTuple
+
+import numpy as np
+import pandas as pd
+
+from .._extract.clip_features import ClipFeatures
+from .._metrics.motion_comparison import MotionComparison
+from .._metrics.motion_rule import MotionRule
+from .._metrics.registry import REGIONS, Metric, metrics_of
+from .._search.content_search import exact_matches
+from .._search.exact_motion import MotionBlock
+from .._search.matches import COLUMNS as MATCH_COLUMNS
+from .._search.matches import SPARE
+from .._search.motion_matches import block_of, motion_matches, rescored_motion, scan_shard
+from .._search.motion_segments import CANDIDATES
+from .._search.references import Candidates, OpenReferences, ReferenceShards, no_candidates, scan
+from .sources import Sources
+
+DEPTH = 256  # best references kept for each query clip; a query clip with more near-duplicates than that gets no score
+QUERY_CLIPS = 128  # query clips in a block, which bounds its memory
+
+
+class Footage(NamedTuple):
+    """Descriptors and flows of some clips, and descriptors of their regions where regions are looked up.
+
+    Their row tables are in memory.
+    """
+
+    descriptors: ClipFeatures
+    flows: ClipFeatures
+    regions: ClipFeatures | None = None
+
+    def references(self, theirs: Sequence[str], both: bool = False) -> References:
+        """Some of the clips as references; `both` as in References."""
+        regions = None if self.regions is None else OpenReferences(self.regions, theirs)
+        return References(OpenReferences(self.descriptors, theirs), OpenReferences(self.flows, theirs), regions, both)
+
+
+class References(NamedTuple):
+    """Features of the references of a corpus, one shard in memory at a time; see Footage.
+
+    `both` says whether regions are compared with regions of the references, not with their whole frames.
+    """
+
+    descriptors: ReferenceShards
+    flows: ReferenceShards
+    regions: ReferenceShards | None = None
+    both: bool = False
+
+    def features_of(self, clip_ids: Collection[str]) -> Footage:
+        """Features of some clips of the corpus, which may be held-out clips."""
+        regions = None if self.regions is None else self.regions.features_of(clip_ids)
+        return Footage(self.descriptors.features_of(clip_ids), self.flows.features_of(clip_ids), regions)
+
+
+def nearest(
+    queries: Footage, names: Sequence[str], references: References, block: int, comparison: MotionComparison
+) -> dict[str, pd.DataFrame]:
+    """Best references of some query clips by every metric, found by the audit's own exact search.
+
+    Args:
+        queries: features of the set that holds the query clips.
+        names: clip ids of the query clips.
+        block: reference rows in memory at once.
+
+    Returns:
+        Metric -> table of matches.
+    """
+    frames, vectors = queries.descriptors, references.descriptors
+    content = {
+        metric.name: exact_matches(metric, frames, names, vectors, DEPTH, block, vectors.provenance)
+        for metric in metrics_of("content")
+    }
+    motion = {
+        metric.name: nearest_motion(metric, queries.flows, names, references.flows, comparison) for metric in comparison.metrics
+    }
+    return content | motion | _nearest_regions(queries.regions, names, references, block)
+
+
+def _nearest_regions(
+    queries: ClipFeatures | None, names: Sequence[str], references: References, block: int
+) -> dict[str, pd.DataFrame]:
+    """Best references of some query clips by every metric of regions; {} where regions are not looked up."""
+    if queries is None:
+        return {}
+    described = [name for name in names if name in queries.spans]
+    compared = references.regions if references.both and references.regions is not None else references.descriptors
+    return {
+        metric.name: exact_matches(metric, queries, described, compared, DEPTH, block, compared.provenance)
+        for metric in metrics_of(REGIONS)
+    }
+
+
+def nearest_motion(
+    metric: Metric, queries: ClipFeatures, names: Sequence[str], references: ReferenceShards, comparison: MotionComparison,
+    top: int = DEPTH, sources: Sources | None = None,
+) -> pd.DataFrame:  # fmt: skip
+    """The `top` best references of some query clips by a motion metric, without the other takes of their sources."""
+    preset = comparison.preset(metric, references.provenance)
+    tables = [pd.DataFrame(columns=MATCH_COLUMNS)]
+    for rule, group in comparison.by_rule(metric, queries.clips, names):
+        depth = 2 * CANDIDATES if rule.aligns_segments else top  # those of a sample, and as many of the clip's own scene
+        for block, found in _candidates(queries, group, references, rule, depth + SPARE):
+            if sources:
+                is_take = np.vectorize(sources.are_takes, [bool])(np.array(block.clip_ids)[:, None], found.names)
+                found.names[is_take] = ""
+            matches = rescored_motion(block, references, found, rule, rule.filter.sides, depth)
+            tables.append(motion_matches(block, matches, metric.name, "exact", preset))
+    return pd.concat(tables[1:] or tables, ignore_index=True)
+
+
+def _candidates(
+    queries: ClipFeatures, names: Sequence[str], references: ReferenceShards, rule: MotionRule, most: int
+) -> list[tuple[MotionBlock, Candidates]]:
+    """Query clips in blocks, and their candidates. Each shard is opened once for all blocks."""
+    starts = range(0, len(names), QUERY_CLIPS)
+    blocks = [block_of(queries, names[first : first + QUERY_CLIPS], rule, query=True) for first in starts]
+
+    def look(number: int) -> list[Candidates]:
+        theirs = references.shard(number), references.names(number)
+        return [scan_shard(block, *theirs, rule, [rule.filter.sides], most)[0] for block in blocks]
+
+    by_block = scan(references, [no_candidates(len(block.clip_ids), most) for block in blocks], look)
+    return list(zip(blocks, by_block, strict=True))

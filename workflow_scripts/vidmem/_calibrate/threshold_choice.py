@@ -1,0 +1,67 @@
+"""Choose the threshold of each metric from the scores of calibration.py, at a stated false-positive rate."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import numpy as np
+import pandas as pd
+
+from .._base.statistics import negatives_needed, threshold_at
+from .._metrics.registry import metric_names, metric_of
+from .calibration import FLOOR, NEGATIVES
+from .thresholds import PAPER_THRESHOLD
+
+_CEILING = 0.95  # resizing and compression alone leave a copy about this GSSCD
+_FEWEST_COPIES = 8
+
+
+def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
+    """Threshold of every metric at a stated false-positive rate, from all negatives of a corpus.
+
+    Args:
+        scores: table of calibration_scores. Only raw scores are used, because the audit does not normalise.
+            Negatives that it marks as `crowded` do not raise a threshold above that of the papers.
+        rate: false-positive rate, 0..1.
+
+    Returns:
+        Metric -> threshold (None if there are too few negatives for the rate), rate, n_negative (negatives there are), needs
+        (negatives that the rate needs), and `unused` (why) for a threshold that would miss copies.
+    """
+    chosen: dict[str, dict] = {}
+    for metric in metric_names():
+        values = negatives_of(scores, metric)
+        enough = len(values) >= negatives_needed(rate)
+        threshold = threshold_at(values, rate) if enough else None
+        if threshold is not None and "crowded" in scores and len(others := negatives_of(scores[~scores["crowded"]], metric)):
+            threshold = min(threshold, max(PAPER_THRESHOLD, threshold_at(others, rate)))
+        chosen[metric] = {
+            "threshold": threshold, "rate": rate, "n_negative": len(values), "needs": negatives_needed(rate),
+        }  # fmt: skip
+        if threshold is not None and (why := why_blind(scores, metric, threshold)):
+            chosen[metric]["unused"] = why
+        if not enough and (raised := metric_of(metric).raise_threshold):
+            chosen[metric] |= raised(values[values > FLOOR])
+    return chosen
+
+
+def why_blind(scores: pd.DataFrame, metric: str, threshold: float) -> str:
+    """Why a calibrated threshold must not be used; '' if copies reach it. `scores`: see calibration_scores."""
+    if threshold > metric_of(metric).max_threshold:
+        return f"motions recur among the real videos, so the threshold would be {threshold:.2f}, which few copies reach"
+    if metric_of(metric).kind != "content":
+        return ""
+    copies = negatives_of(scores, metric, kinds=["positive"])
+    copies, told = (
+        copies[copies >= PAPER_THRESHOLD],
+        f"the real data is so self-similar that the threshold would be {threshold:.2f}",
+    )
+    if len(copies) >= _FEWEST_COPIES and 2 * (reach := int((copies >= threshold).sum())) < len(copies):
+        return f"{told}, which only {reach} of {len(copies)} edited copies reach"
+    return f"{told}, which edited copies do not reach" if threshold > _CEILING else ""
+
+
+def negatives_of(scores: pd.DataFrame, metric: str, normalisation: str = "raw", kinds: Sequence[str] = NEGATIVES) -> np.ndarray:
+    """Scores of the negatives by one metric that are defined: float [n]."""
+    of_metric = (scores["metric"] == metric) & (scores["normalisation"] == normalisation)
+    return scores.loc[of_metric & scores["kind"].isin(kinds), "value"].dropna().to_numpy(float)
