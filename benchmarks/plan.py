@@ -20,9 +20,10 @@ ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT / "workflow_scripts"))
 
 from vidmem._extract.descriptors import DIMENSION
-from vidmem._workflow.estimate.cost import duration, index_bytes, size_of
+from vidmem._workflow.estimate.quantities import duration, size_of
 from vidmem._workflow.estimate.rates import find_rate, load_rates
 from vidmem._workflow.estimate.scaling import DeviceRates, plan_scan
+from vidmem._workflow.estimate.storage import index_bytes
 from vidmem._workflow.estimate.workload import Span
 
 PEAK, BANDWIDTH, DISK, SHARE = 989.4e12 / 2, 3.35e12, 7e9, 0.5

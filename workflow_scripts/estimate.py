@@ -5,8 +5,9 @@ from pathlib import Path
 
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_json
-from vidmem._workflow.estimate.cost import estimate_audit, estimate_record, estimate_text
+from vidmem._workflow.estimate.cost import estimate_audit
 from vidmem._workflow.estimate.dry_run import count_jobs
+from vidmem._workflow.estimate.output import estimate_record, estimate_text
 
 
 def estimate(python: str, snakefile: str, config: dict, destination: str) -> str:

@@ -12,7 +12,7 @@ from safetensors.torch import load_file, save_file
 from earlier_conversions import make_earlier
 from official_layouts import TINY_LAVIE, TINY_RAMVID, lavie_names, ramvid_names, random_weights, save_official
 from own_checkpoints import LAVIE_NETWORK, RAMVID_NETWORK, SIZES, save_base
-from vidmem._workflow.estimate.cost import parse_job_stats
+from vidmem._workflow.estimate.dry_run import parse_job_stats
 from workflow_helpers import smoke_config
 
 pytestmark = pytest.mark.slow

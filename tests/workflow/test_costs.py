@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from vidmem._workflow.estimate.cost import parse_job_stats
+from vidmem._workflow.estimate.dry_run import parse_job_stats
 from workflow_helpers import SMOKE
 
 

@@ -10,7 +10,7 @@ import yaml
 
 from vidmem._base.hashes import hash_file
 from vidmem._models.families.records import FAMILIES
-from vidmem._workflow.estimate.cost import parse_job_stats
+from vidmem._workflow.estimate.dry_run import parse_job_stats
 from workflow_helpers import ROOT, config_in
 
 SMALL = sorted(path.stem for path in (ROOT / "tests/config").glob("*.yaml") if path.stem not in ("smoke", "hub", "adapted"))

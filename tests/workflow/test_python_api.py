@@ -26,7 +26,7 @@ from vidmem._cli.command import snakemake_call
 from vidmem._datasets.own_layouts import list_folder
 from vidmem._datasets.reading import read_item
 from vidmem._extract import indexing
-from vidmem._workflow.estimate.cost import parse_job_stats
+from vidmem._workflow.estimate.dry_run import parse_job_stats
 from workflow_helpers import ROOT
 
 FAST = "sscd-distilled-160"

@@ -14,7 +14,7 @@ import pytest
 
 from forked_snakemake import start_snakemake
 from vidmem._models.inversion.outcome import join_presets
-from vidmem._workflow.estimate.cost import parse_job_stats
+from vidmem._workflow.estimate.dry_run import parse_job_stats
 from workflow_helpers import ROOT, SMOKE, at_once, changed, exhibits, gpu_jobs
 
 pytestmark = pytest.mark.slow

@@ -10,25 +10,14 @@ import yaml
 from estimate_cases import RATES, UNKNOWN, changed, counted_work
 from vidmem._base.store import save_array, save_json
 from vidmem._config.completion import complete_config
-from vidmem._workflow.estimate.cost import (
-    Cost,
-    Estimate,
-    Work,
-    cost_rows,
-    download_rows,
-    duration,
-    estimate_record,
-    estimate_text,
-    feature_work,
-    gpu_rules,
-    hours_of,
-    index_bytes,
-    network_calls,
-    parse_job_stats,
-    storage_rows,
-    unknown_counts,
-)
+from vidmem._workflow.estimate.cost import Cost, Estimate, cost_rows, gpu_rules, unknown_counts
+from vidmem._workflow.estimate.downloads import download_rows
+from vidmem._workflow.estimate.dry_run import parse_job_stats
+from vidmem._workflow.estimate.output import estimate_record, estimate_text, hours_of
+from vidmem._workflow.estimate.quantities import duration
 from vidmem._workflow.estimate.rates import load_rates
+from vidmem._workflow.estimate.rule_work import Work, feature_work, network_calls
+from vidmem._workflow.estimate.storage import index_bytes, storage_rows
 from vidmem._workflow.estimate.workload import Span, count_workload
 
 

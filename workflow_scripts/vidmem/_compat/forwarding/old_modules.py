@@ -268,7 +268,9 @@ MOVED = {
     "planning.config_reference": "_workflow.config_reference",
     "planning.data_needs": "_workflow.preflight.data_needs",
     "planning.dry_run": "_workflow.estimate.dry_run",
-    "planning.estimate": "_workflow.estimate.cost",
+    "planning.estimate": "_workflow.estimate.cost _workflow.estimate.dry_run _workflow.estimate.quantities"
+    " _workflow.estimate.output _workflow.estimate.downloads _workflow.estimate.rule_work"
+    " _workflow.estimate.storage",
     "planning.folder_audit": "_workflow.setup.folder_audit",
     "planning.inversion_needs": "_workflow.preflight.inversion_needs",
     "planning.machine_needs": "_workflow.preflight.machine_needs",

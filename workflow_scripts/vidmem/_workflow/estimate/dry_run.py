@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import subprocess
 import uuid
 from pathlib import Path
@@ -11,7 +12,6 @@ from pathlib import Path
 from ..._config.first_look import BRIEF
 from ..._config.schema import Config
 from ...errors import VidmemError
-from .cost import parse_job_stats
 
 
 def count_jobs(python: str, snakefile: str, config: Config, *arguments: str) -> dict[str, int]:
@@ -44,3 +44,16 @@ def count_jobs(python: str, snakefile: str, config: Config, *arguments: str) -> 
     if not jobs and "Nothing to be done" not in printed:
         raise VidmemError("a table of jobs", printed[-800:] or "nothing", "snakemake --dry-run", "take quiet off the profile")
     return jobs
+
+
+def parse_job_stats(text: str) -> dict[str, int]:
+    """Number of jobs of each rule, parsed from the output of a dry run of Snakemake; empty if nothing is to be done.
+
+    >>> parse_job_stats("Job stats:\\njob      count\\n-----  -------\\nall          1\\nplot         3\\ntotal        4\\n\\n")
+    {'all': 1, 'plot': 3}
+    """
+    tables = re.findall(r"^Job stats:\n[^\n]*\n[- ]+\n((?:\S+ +\d+\n)+)", text + "\n", re.MULTILINE)
+    if not tables:
+        return {}
+    counts = {name: int(count) for name, count in re.findall(r"^(\S+) +(\d+)$", tables[-1], re.MULTILINE)}
+    return {name: count for name, count in counts.items() if name != "total"}

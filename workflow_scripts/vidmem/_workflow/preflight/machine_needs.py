@@ -24,7 +24,9 @@ from ..._config.schema import Config
 from ..._extract.descriptors import PRESETS
 from ..._models.saved_files import find_model, sentencepiece_files
 from ...errors import VidmemError
-from ..estimate.cost import presets_of, size_of, storage_rows
+from ..estimate.downloads import presets_of
+from ..estimate.quantities import size_of
+from ..estimate.storage import storage_rows
 from ..estimate.workload import Span, count_workload, total
 from .needs import Need, in_words
 

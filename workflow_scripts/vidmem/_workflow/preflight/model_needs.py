@@ -39,7 +39,8 @@ from ..._weights.fetch import cached_weights
 from ..._weights.of_run import RunWeights, weights_of_run
 from ..._weights.pinned import DEFAULT, META, WEIGHTS, holds, named_file_hash, origin_of, weights_hash
 from ...errors import VidmemError, fetch_command
-from ..estimate.cost import download_of, size_of, weight_names
+from ..estimate.downloads import download_of, weight_names
+from ..estimate.quantities import size_of
 from ..estimate.workload import Span
 from .machine_needs import gpu_memory
 from .model_sizes import (

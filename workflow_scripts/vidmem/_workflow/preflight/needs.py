@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ...errors import VidmemError
-from ..estimate.cost import size_of
+from ..estimate.quantities import size_of
 from ..estimate.workload import Span
 
 STATES = {"here": "here", "fetch": "to fetch", "missing": "MISSING", "unknown": "unknown"}

@@ -1,0 +1,73 @@
+"""The weights, models and data sets that an audit downloads, with their sizes."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+
+from ..._config.model_locations import hub_repository, model_places, named_models
+from ..._config.schema import Config
+from ..._datasets.hub_datasets import located
+from ..._extract.descriptors import PRESETS
+from ..._models.kept_conversions import kept_record
+from ..._weights.fetch import cached_weights
+from ..._weights.of_run import RunWeights, weights_of_run
+from ..._weights.pinned import DEFAULT, META, WEIGHTS, is_hash_of_wheel
+from ...errors import VidmemError
+
+DOWNLOADS = {"sscd_int8": 28251299, "sscd_distilled": 3514854, "sscd_disc_mixup": 98791638}
+"""Sizes in bytes of weights; the sizes of other weights are not known."""
+
+
+def weight_names(config: Config) -> list[str]:
+    """Names of the weights for the descriptors, those of the inversions, too, and for the flow."""
+    estimator = config["flow"]["estimator"]
+    flow = [] if estimator == "dis" else [estimator.replace("-", "_")]
+    return [*dict.fromkeys(PRESETS[preset].weights for preset in presets_of(config)), *flow]
+
+
+def presets_of(config: Config) -> list[str]:
+    """Presets of SSCD that an audit uses: the one of its clips, and those of its inversions."""
+    own = [inversion["descriptor"] for inversion in config["inversions"].values()]
+    return list(dict.fromkeys([config["descriptors"]["preset"], *own]))
+
+
+def download_of(weights: RunWeights) -> tuple[str, int | None]:
+    """Where weights would be downloaded from, and their size in bytes if it is known."""
+    name = META if weights.name == DEFAULT and not is_hash_of_wheel(weights.sha256) else weights.name
+    return WEIGHTS[name].url or f"PyPI {WEIGHTS[name].package}", DOWNLOADS.get(name)
+
+
+def download_rows(config: Config, results: Path) -> list[dict]:
+    """What the fetch stage downloads (weights, models and data sets), from where, and the size in bytes if it is known."""
+    rows = []
+    for name in weight_names(config):
+        weights = weights_of_run(config, name, results)
+        local = "here" if weights.file.is_file() else weights.given.get("path") or cached_weights(name, weights.sha256)
+        source, size = (str(local), 0) if local else download_of(weights)
+        rows.append({"what": name, "from": source, "bytes": size})
+    rows += _model_rows([model for model in named_models(config).values() if "trained" not in model])
+    sources = [source for corpus in config["corpora"].values() for source in corpus["sources"]]
+    return rows + [_data_set_row(source) for source in sources if source["repository"]]
+
+
+def _model_rows(models: Sequence[Config]) -> list[dict]:
+    """Downloads of models, each once: saved pipelines, bases of conversions, components and official checkpoints."""
+    rows = []
+    for path in sorted({place[0] for model in models for place in model_places(model).values()}):
+        local = Path(path).is_dir()
+        absent = "hub repository" if hub_repository(path) else "no such folder"
+        rows.append({"what": path, "from": "here" if local else absent, "bytes": 0 if local else None})
+    official = [(model["checkpoint"], Path(model["path"])) for model in models if "checkpoint" in model]
+    for path in sorted({checkpoint["file"] for checkpoint, folder in official if not kept_record(checkpoint, folder)}):
+        there = Path(path).is_file()
+        rows.append({"what": path, "from": "here" if there else "no such file", "bytes": 0 if there else None})
+    return rows
+
+
+def _data_set_row(source: Config) -> dict:
+    try:
+        located(source)
+    except VidmemError:
+        return {"what": source["repository"], "from": "data set of the hub", "bytes": None}
+    return {"what": source["repository"], "from": "here", "bytes": 0}

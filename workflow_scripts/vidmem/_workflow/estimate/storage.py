@@ -1,0 +1,124 @@
+"""Estimate the disk space that the results of an audit take."""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Mapping
+
+from ..._base.clip_table import REFERENCE_SPLITS
+from ..._config.completion import BACKGROUND_GRID
+from ..._config.schema import Config
+from ..._extract.descriptors import DIMENSION
+from ..._metrics.registry import metric_of
+from ..._models.generation.detector_records import of_every_step
+from .rule_work import whole_footage
+from .workload import (
+    Span,
+    Workload,
+    frames_made,
+    passes,
+    region_counts,
+    total,
+)
+
+ROW_BYTES = {"guidance": 6.2, "clips": 320, "frames": 6, "pairs": 60, "fixed": 12e6}
+"""Bytes measured on the default audit. A compressed row of guidance; what a clip, a frame and a frame pair add to tables; and
+fixed: all figures, clips and logs together."""
+
+
+def whole_storage(config: Config, work: Workload, windows: Mapping[str, Span]) -> dict[str, Span]:
+    """The rows of storage_rows in which whole videos differ from windows."""
+    whole, k = whole_footage(config, work), config["motion"]["k"]
+    stored, factory = [one for one in work.sets if one.name not in whole], config["search"]["index"]
+    keyframes, pairs = (total([own[part] for own in whole.values()]) for part in (0, 1))
+    made = [one.frames * _pixel_bytes(one.size) for one in stored if not one.name.startswith("controls-")]
+    indexed = pairs * index_bytes(factory, 2 * k * indexed_grid(config) ** 2) * (config["search"]["method"] == "index")
+    return dict(windows) | {
+        "generated clips": total(made),
+        "descriptors": (keyframes + total([one.frames for one in stored])) * (2 * DIMENSION),
+        "flows": (pairs + total([one.pairs for one in stored])) * (2 * 2 * BACKGROUND_GRID**2),
+        "content index": keyframes * index_bytes(factory, DIMENSION),
+        "motion index": Span(0, indexed.high),
+    }
+
+
+def storage_rows(config: Config, work: Workload) -> dict[str, Span]:
+    """Bytes of the files under results/<run>/, by what they hold."""
+    own = [one for one in work.sets if one.name.startswith(("corpus-", "controls-"))]
+    read = {one.name: one for one in own}
+    made = [one for one in work.sets if one.name not in read]
+    only_inverted = {name: corpus for name, corpus in work.corpora.items() if f"corpus-{name}" not in read}
+    frames, pairs = (total([getattr(one, kind) for one in work.sets]) for kind in ("frames", "pairs"))
+    grid, k = config["flow"]["grid"], config["motion"]["k"]
+    factory, coarse = config["search"]["index"], indexed_grid(config)
+    index, motion = index_bytes(factory, DIMENSION), index_bytes(factory, 2 * k * coarse**2)
+    audited = [work.corpora[name] for name in sorted({one.corpus for one in work.sets})]
+    windows = total([corpus.of_frames(lambda count: max(0, count - k), REFERENCE_SPLITS) for corpus in audited])
+    trained = total([corpus.of_frames(lambda count: count, REFERENCE_SPLITS) for corpus in audited])
+    clips = total([one.clips for one in work.sets])
+    tables = clips * ROW_BYTES["clips"] + frames * ROW_BYTES["frames"] + pairs * ROW_BYTES["pairs"]
+    streamed = {name for name, corpus in config["corpora"].items() if not corpus["keep_frames"]}
+    pictures = [one.frames * _pixel_bytes(one.size) for one in own if one.name not in {f"corpus-{name}" for name in streamed}]
+    pictures += [
+        corpus.of_frames(lambda count: count) * _pixel_bytes(corpus.size)
+        for name, corpus in only_inverted.items()
+        if name not in streamed
+    ]
+    return {
+        "frames": total(pictures),
+        "generated clips": total([one.frames * _pixel_bytes(one.size) for one in made]),
+        "descriptors": frames * (2 * DIMENSION),
+        **({"regions": total(region_counts(config, work)) * (2 * DIMENSION)} if config["regions"]["use"] else {}),
+        "flows": pairs * (2 * 2 * (grid**2 + BACKGROUND_GRID**2)),
+        "content index": trained * index,
+        # The low bound is 0 because natural windows are left out, and only the flow shows how many there are.
+        "motion index": Span(0, (windows * motion).high),
+        "guidance": guidance_rows(config, work) * ROW_BYTES["guidance"],
+        "tables and exhibits": tables + Span.of(ROW_BYTES["fixed"]),
+    }
+
+
+def indexed_grid(config: Config) -> int:
+    """Side of the grid of the windows in an index of motion."""
+    return BACKGROUND_GRID if metric_of(config["motion"]["metric"]).pools_flows else config["search"]["motion_grid"]
+
+
+def _pixel_bytes(size: tuple[int, int]) -> int:
+    return 3 * size[0] * size[1]
+
+
+def index_bytes(factory: str, width: int) -> Span:
+    """Bytes of a vector in a FAISS index. For an unknown factory the vector's own float32 numbers are the upper bound.
+
+    >>> index_bytes("Flat", 512).high, index_bytes("OPQ64_448,IVF65536_HNSW32,PQ64x8", 512).high
+    (2056, 72)
+    """
+    # The index stores an id of 8 bytes with every vector.
+    if product := re.search(r"(?:^|,)PQ(\d+)(?:x(\d+))?", factory):
+        return Span.of(math.ceil(int(product[1]) * int(product[2] or 8) / 8) + 8)
+    if scalar := re.search(r"(?:^|,)SQ(fp16|8|6|4)", factory):
+        bits = {"fp16": 16}.get(scalar[1]) or int(scalar[1])
+        return Span.of(math.ceil(width * bits / 8) + 8)
+    if re.search(r"(?:^|,)Flat$", factory):
+        return Span.of(4 * width + 8)
+    return Span(0, 4 * width + 8)
+
+
+def guidance_rows(config: Config, work: Workload) -> Span:
+    """Rows of the guidance tables.
+
+    Every step adds four rows for each frame (content, both branches and latents) and one row for each frame pair (motion).
+    Detectors that read the cross-attention add further rows.
+    """
+    rows, clips = [], {one.name: one.clips for one in work.sets}
+    attentive = [record for record in of_every_step() if record.name in config["detection"]["baselines"]]
+    added = sum(record.per_frame for record in attentive)
+    for name, model in config["models"].items():
+        if model["kind"] == "diffusers" and not model["first_frame"] and passes(model) == 2:
+            each = frames_made(model) * (5 + added) + Span.of(len(attentive) - added - 1)
+            rows.append(clips[f"generated-{name}"] * model["steps"] * each)
+    for name, mitigation in config["mitigations"].items():
+        model = config["models"][mitigation["model"]]
+        rows.append(clips[f"mitigated-{name}"] * model["steps"] * (frames_made(model) * 5 + Span.of(-1)))
+    return total(rows)
