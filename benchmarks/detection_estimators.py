@@ -31,7 +31,8 @@ from vidmem._detection.evaluation import combined_scores
 from vidmem._extract.descriptors import PRESETS, describe_frames, load_encoder
 from vidmem._models.generation.baselines import guidance_curvature
 from vidmem._models.generation.guidance import GuidancePass
-from vidmem._models.loading import GenerationSpec, load_pipeline
+from vidmem._models.generation_spec import GenerationSpec
+from vidmem._models.loading import load_pipeline
 from vidmem._search.scores import prompt_verdicts
 
 LISTS = ("gameplay", "film", "photographs")

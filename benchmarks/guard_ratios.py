@@ -23,7 +23,8 @@ from vidmem._detection.guard import Guard
 from vidmem._models.generation.attention import AttentionReader
 from vidmem._models.generation.guidance import GuidanceRecorder
 from vidmem._models.generation.readings import AttentionQuantities
-from vidmem._models.loading import GenerationSpec, load_pipeline
+from vidmem._models.generation_spec import GenerationSpec
+from vidmem._models.loading import load_pipeline
 
 CALL = {"num_frames": 8, "height": 32, "width": 32, "num_inference_steps": 10, "guidance_scale": 1.5, "output_type": "np"}
 

@@ -37,7 +37,7 @@ from vidmem._config.schema import load_schema
 from vidmem.errors import VidmemError
 from vidmem._report.exhibits import catalogue as exhibits
 from vidmem._models.families.records import official_call
-from vidmem._models.trainings import loose_notices, place_trainings
+from vidmem._models.trainer_outputs import loose_notices, place_trainings
 from vidmem._compat.conversions import find_conversions, read_object
 from vidmem._compat.settings import translate
 from vidmem._workflow import gpus as gpu_layout

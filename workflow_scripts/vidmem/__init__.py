@@ -71,7 +71,8 @@ def load_pipeline(pipeline: str, path: Path | str) -> diffusers.DiffusionPipelin
         path: folder.
     """
     _require("load_pipeline")
-    from ._models.loading import GenerationSpec, load_pipeline
+    from ._models.generation_spec import GenerationSpec
+    from ._models.loading import load_pipeline
 
     return load_pipeline(GenerationSpec(pipeline, str(path)))
 

@@ -14,7 +14,7 @@ from vidmem._detection.adjustment import AdjustmentPlan
 from vidmem._detection.detectors import Detector
 from vidmem._detection.guard import Guard
 from vidmem._detection.watch import Look, Watch
-from vidmem._models.precision import networks_of
+from vidmem._models.networks.precision import networks_of
 
 CALL = {"num_inference_steps": 2, "height": 32, "width": 32}
 

@@ -17,9 +17,10 @@ from sampling import samples_of
 from vidmem._base.seeding import torch_stream
 from vidmem._compat.wrong_models import fault_of
 from vidmem._models.generation.adapter import PipelineAdapter, Request
-from vidmem._models.loading import GenerationSpec, load_pipeline
-from vidmem._models.precision import main_dtype
-from vidmem._models.trainings import last_checkpoint, place_trainings
+from vidmem._models.generation_spec import GenerationSpec
+from vidmem._models.loading import load_pipeline
+from vidmem._models.networks.precision import main_dtype
+from vidmem._models.trainer_outputs import last_checkpoint, place_trainings
 
 SD, WAN = "StableDiffusionPipeline", "WanPipeline"
 

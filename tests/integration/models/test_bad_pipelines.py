@@ -16,10 +16,11 @@ from refusals import IMAGE, refused
 from sampling import generate
 from text_parts import save_published_t5
 from vidmem._models import loading
-from vidmem._models.families.whole import loading_reports
 from vidmem._models.fingerprint import component_fingerprint, model_fingerprint
 from vidmem._models.generation.adapter import GenerationSpec, Request
-from vidmem._models.loading import load_pipeline, pipeline_class
+from vidmem._models.loading import load_pipeline
+from vidmem._models.networks.strict_loading import loading_reports
+from vidmem._models.pipeline_classes import pipeline_class
 from vidmem.errors import VidmemError
 
 

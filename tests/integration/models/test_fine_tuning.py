@@ -9,7 +9,8 @@ import torch
 from safetensors.torch import load_file, save_file
 
 from refusals import refused
-from vidmem._models.loading import GenerationSpec, load_pipeline
+from vidmem._models.generation_spec import GenerationSpec
+from vidmem._models.loading import load_pipeline
 
 KINDS = {"text-to-video": "TextToVideoSDPipeline", "text-to-image": "StableDiffusionPipeline"}
 PLAIN = "StableDiffusionPipeline"

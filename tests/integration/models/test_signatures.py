@@ -7,13 +7,13 @@ from inspect import signature
 import pytest
 
 from published_pipelines import CLASSES
-from vidmem._models import loading
+from vidmem._models import pipeline_classes
 from vidmem._models.signatures import EMBEDDED, call_of, told_rate
 
 
 @pytest.mark.parametrize("name", [*CLASSES, *EMBEDDED, "LaViePipeline", "RaMViDPipeline", "UnconditionalVideoPipeline"])
 def test_calls_are_read_off_the_source_as_python_reads_them(name):
-    kind, constant = loading.pipeline_class(name), (int, float, str, bool, type(None))
+    kind, constant = pipeline_classes.pipeline_class(name), (int, float, str, bool, type(None))
     expected = dict(signature(kind.__call__).parameters)
     del expected["self"]
     assert list(call_of(name)) == [key for key, value in expected.items() if value.kind is not value.VAR_KEYWORD]

@@ -28,8 +28,9 @@ from single_files import (
 )
 from vidmem._compat.forwarding.old_fine_tuning import load_original
 from vidmem._compat.wrong_models import mark_of, wrong_samples
-from vidmem._models.loading import GenerationSpec, load_pipeline
-from vidmem._models.precision import networks_of
+from vidmem._models.generation_spec import GenerationSpec
+from vidmem._models.loading import load_pipeline
+from vidmem._models.networks.precision import networks_of
 
 SD, WAN = "StableDiffusionPipeline", "WanPipeline"
 

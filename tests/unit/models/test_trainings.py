@@ -11,7 +11,7 @@ from safetensors.numpy import save_file
 from refusals import refused
 from vidmem._models.fingerprint import model_fingerprint
 from vidmem._models.saved_files import check_attached, digest_folder, with_commits
-from vidmem._models.trainings import loose_notices, place_trainings
+from vidmem._models.trainer_outputs import loose_notices, place_trainings
 
 BASE = "owner/base"
 

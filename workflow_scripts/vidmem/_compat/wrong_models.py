@@ -8,7 +8,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from .._models import saved_files, tensor_names
+from .._models import saved_files
+from .._models.networks import tensor_names
 from .._video import resizing
 from ..errors import VidmemError
 

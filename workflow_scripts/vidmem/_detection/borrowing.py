@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 import torch
 
 from .._models.loading import frozen
-from .._models.precision import is_quantized, networks_of
+from .._models.networks.precision import is_quantized, networks_of
 
 if TYPE_CHECKING:
     from diffusers import DiffusionPipeline

@@ -15,8 +15,8 @@ import torch
 from .._models.generation.adapter import PipelineAdapter, Request, find_denoisers
 from .._models.generation.denoiser_calls import DenoiserCall, repeated
 from .._models.generation.latent_axes import common_channels, latent_axes_of
+from .._models.networks.precision import computing_device
 from .._models.noising import path_for, path_of
-from .._models.precision import computing_device
 from ..errors import VidmemError
 
 if TYPE_CHECKING:

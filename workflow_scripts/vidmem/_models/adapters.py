@@ -15,11 +15,11 @@ import torch
 from .._base.logs import LOGGER
 from ..errors import VidmemError
 from .experts import expert_of
-from .families.whole import load_whole
-from .precision import is_quantized, main_dtype, networks_of
+from .networks.precision import is_quantized, main_dtype, networks_of
+from .networks.strict_loading import load_whole
+from .networks.tensor_names import listed
+from .networks.tracing import traced
 from .saved_files import read_header
-from .tensor_names import listed
-from .tracing import traced
 
 if TYPE_CHECKING:
     from diffusers import DiffusionPipeline

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from ..errors import VidmemError
-from .families.whole import load_whole
+from .networks.strict_loading import load_whole
 from .saved_files import find_model, hub_cache, part_files
 
 if TYPE_CHECKING:

@@ -1,15 +1,13 @@
-"""Loading of saved pipelines from local files, with an error if anything is missing, and their placement on a device."""
+"""Load a saved pipeline from local files, with an error if anything is missing."""
 
 from __future__ import annotations
 
-import difflib
 import importlib
 import importlib.util
 import json
 import sys
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass, field
 from functools import cache, partial
 from inspect import Parameter, signature
 from pathlib import Path
@@ -22,80 +20,16 @@ from .._base.logs import LOGGER
 from .._base.machine.installed import install_command
 from ..errors import VidmemError
 from . import adapters, single_file
-from .families.records import FAMILIES
-from .families.whole import AGAIN, OWN_CODE, load_whole
 from .fine_tuning import learn_word, weights_of_part
-from .precision import cast_inputs, dtypes_of, is_quantized, networks_of
+from .generation_spec import GenerationSpec
+from .networks.precision import cast_inputs, dtypes_of, is_quantized, networks_of
+from .networks.strict_loading import AGAIN, load_whole
+from .pipeline_classes import class_of, saved_class, spelling_hint
 from .saved_files import find_model, hub_cache, sentencepiece_files
 from .schedulers import kept_settings
 
 if TYPE_CHECKING:
     import diffusers
-
-
-@dataclass(frozen=True)
-class GenerationSpec:
-    """How a pipeline is loaded and called: the keys of a 'diffusers' model in the configuration.
-
-    Attributes:
-        pipeline: class name: a class of diffusers, of our model families, or of the repository itself.
-        path: folder, or hub repository that is already downloaded.
-        revision: commit of a hub repository.
-        variant: variant of the weight files, such as 'fp16'.
-        dtype: number format of the weights, a dtype of torch.
-        scheduler: scheduler class of diffusers; None for the saved scheduler.
-        steps: denoising steps.
-        guidance: scale of classifier-free guidance; 1 or less switches it off. For a pipeline whose scale grows over the
-            frames, this is the scale of the last frame.
-        frames: frames of a clip.
-        fps: frame rate in Hz, given to pipelines that take one unless `arguments` state another; None gives no rate.
-        size: (height, width), pixels.
-        batch: clips generated at once.
-        trust_remote_code: whether code of the repository may run.
-        offload: 'none', or 'model' or 'sequential' to keep weights in CPU memory until they are used.
-        vae: 'tiling' and 'slicing' -> whether the autoencoder decodes tile by tile and sample by sample.
-        compile: whether the denoisers are compiled.
-        components: components that lie in another folder or repository: name -> path and revision.
-        first_frame: 'target' for pipelines that start from an image: they get the first frame of the target of the request.
-        drop_frames: frames removed at the start of every clip.
-        arguments: further arguments of the call of the pipeline.
-        adapters: adapters that are merged into the networks: path, revision, weight_name and scale of each.
-        words: words of textual inversions: path, revision, weight_name and word of each.
-        weights: path and weight_name of a single file that replaces the weights of the networks it has.
-        dtypes: component -> its number format, where it is not `dtype`.
-        quantization: backend, components and arguments of diffusers' PipelineQuantizationConfig.
-        device_map: how diffusers places the networks while it loads them; None to move them afterwards.
-        given_frames: frames of the target that a pipeline gets as `video`, with first_frame; 0 to give one as `image`.
-    """
-
-    pipeline: str
-    path: str
-    revision: str | None = None
-    variant: str | None = None
-    dtype: str = "float32"
-    scheduler: str | None = None
-    steps: int = 25
-    guidance: float = 7.5
-    negative_prompt: str | None = None
-    frames: int = 16
-    fps: float | None = None
-    size: tuple[int, int] = (256, 256)
-    batch: int = 4
-    trust_remote_code: bool = False
-    offload: str = "none"
-    vae: dict[str, bool] = field(default_factory=dict)
-    compile: bool = False
-    components: dict[str, dict] = field(default_factory=dict)
-    first_frame: str | None = None
-    drop_frames: int = 0
-    arguments: dict[str, float | str | bool] = field(default_factory=dict)
-    adapters: Sequence[Mapping[str, Any]] = ()
-    words: Sequence[Mapping[str, Any]] = ()
-    weights: Mapping[str, Any] | None = None
-    dtypes: Mapping[str, str] = field(default_factory=dict)
-    quantization: Mapping[str, Any] | None = None
-    device_map: str | None = None
-    given_frames: int = 0
 
 
 def load_pipeline(spec: GenerationSpec) -> diffusers.DiffusionPipeline:
@@ -196,7 +130,7 @@ def load_component(kind: type[diffusers.DiffusionPipeline], name: str, place: di
     known = [parameter for parameter in signature(kind.__init__).parameters if parameter != "self"]
     if name not in known:
         raise VidmemError(
-            f"a component of {kind.__name__}: {', '.join(known)}", name, "models.<name>.components", _near(name, known)
+            f"a component of {kind.__name__}: {', '.join(known)}", name, "models.<name>.components", spelling_hint(name, known)
         )
     folder = folder_of(place["path"], place.get("revision"), f"a saved {name}")
 
@@ -226,56 +160,6 @@ def folder_of(path: str, revision: str | None, expected: str) -> Path:
             expected, "no such folder, and none in the cache of the hub", " at ".join(filter(None, (path, revision))), hint
         )
     return folder
-
-
-def class_of(spec: GenerationSpec, folder: Path) -> type[diffusers.DiffusionPipeline]:
-    """Class of a saved pipeline: a class of diffusers or of our model families, or a class of the repository.
-
-    Code of the repository is read only if the specification allows it. model_index.json names the class of a repository
-    together with the file that defines it. If it names a class alone that is not known here, the class is in pipeline.py.
-
-    Raises:
-        VidmemError: an unknown class, another class than the saved one, or code that is missing or not allowed.
-    """
-    import diffusers
-    from diffusers.utils.dynamic_modules_utils import get_class_from_dynamic_module
-
-    index = load_whole(diffusers.DiffusionPipeline.load_config, folder, f"a saved {spec.pipeline}", spec.path)
-    import_families(index)
-    file, name = _saved_class(index)
-    if file is None:
-        if not spec.trust_remote_code or name != spec.pipeline or _known_class(name):
-            return pipeline_class(spec.pipeline)
-        file = "pipeline"
-    if not spec.trust_remote_code:
-        raise VidmemError("a pipeline class of diffusers", f"{name} in {file}.py of the repository", spec.path, OWN_CODE)
-    if name != spec.pipeline:
-        raise VidmemError(f"{name}, as model_index.json of {spec.path} says", spec.pipeline, "models.pipeline")
-    if not (folder / f"{file}.py").is_file():
-        raise VidmemError(f"{file}.py, which has the class {name}", "none", spec.path, AGAIN)
-    load = partial(get_class_from_dynamic_module, module_file=f"{file}.py", class_name=name, trust_remote_code=True)
-    return load_whole(load, folder, f"a class {name} in {file}.py", spec.path)
-
-
-def import_families(index: Mapping[str, object]) -> None:
-    """Import the modules of our model families that a saved pipeline needs.
-
-    diffusers finds the classes of other modules only if these are already imported.
-
-    Args:
-        index: content of model_index.json.
-    """
-    named = {entry[0] for entry in index.values() if isinstance(entry, list) and entry}
-    for family in FAMILIES.values():
-        for name, module in family.modules().items():
-            if name in named:
-                sys.modules.setdefault(name, importlib.import_module(module))
-
-
-def _saved_class(index: dict) -> tuple[str | None, str | None]:
-    """File and class of a saved pipeline, as its model_index.json names them. The file is None for a class without a file."""
-    saved = index.get("_class_name")
-    return tuple(saved) if isinstance(saved, list) else (None, saved)
 
 
 @cache
@@ -322,7 +206,7 @@ def check_parts(pipeline: diffusers.DiffusionPipeline, spec: GenerationSpec, fol
     gets an empty vocabulary.
     """
     asked = signature(type(pipeline).__init__).parameters
-    saved = _saved_class(pipeline.load_config(folder))[1] or spec.pipeline
+    saved = saved_class(pipeline.load_config(folder))[1] or spec.pipeline
     absent = [name for name, part in pipeline.components.items() if part is None and asked[name].default is Parameter.empty]
     if absent and saved != spec.pipeline:
         got = f"a {saved} without {', '.join(absent)}"
@@ -360,97 +244,6 @@ def _cast(network: torch.nn.Module, dtype: torch.dtype) -> None:
     kinds = {value.dtype for value in network.parameters()}
     if kinds and dtype not in kinds and not is_quantized(network):
         network.to(dtype)
-
-
-def pipeline_class(name: str) -> type[diffusers.DiffusionPipeline]:
-    """Pipeline class by name: a class of diffusers or of our model families.
-
-    Raises:
-        VidmemError: no class has this name.
-    """
-    import diffusers
-
-    if kind := _known_class(name):
-        return kind
-    known = [known for known in dir(diffusers) if known.endswith("Pipeline")]
-    raise VidmemError("a pipeline class of diffusers", name, "models.pipeline", _near(name, known))
-
-
-def _known_class(name: str) -> type[diffusers.DiffusionPipeline] | None:
-    import diffusers
-
-    own = next((family.module for family in FAMILIES.values() if family.pipeline == name), None)
-    for module in (diffusers, importlib.import_module(own) if own else None):
-        kind = getattr(module, name, None)
-        if isinstance(kind, type) and issubclass(kind, diffusers.DiffusionPipeline):
-            return kind
-    return None
-
-
-def _near(name: str, known: list[str]) -> str:
-    near = difflib.get_close_matches(name, known, n=1, cutoff=0.75)
-    return f"did you mean {near[0]!r}?" if near else ""
-
-
-def place_pipeline(
-    pipeline: diffusers.DiffusionPipeline, spec: GenerationSpec, device: str, denoisers: list[torch.nn.Module]
-) -> diffusers.DiffusionPipeline:
-    """Move a pipeline to its device, or offload it, and set up its autoencoder and its denoisers as the specification says.
-
-    Args:
-        denoisers: networks of the pipeline to compile if the specification asks for it.
-
-    Raises:
-        VidmemError: offloading without a GPU or without accelerate, or an autoencoder without the tiling or slicing asked for.
-    """
-    for name in (name for name, asked in spec.vae.items() if asked):
-        switch = getattr(getattr(pipeline, "vae", None), f"enable_{name}", None)
-        if switch is None:
-            raise VidmemError(f"an autoencoder with {name}", type(pipeline).__name__, f"models.<name>.vae.{name}")
-        switch()
-    for denoiser in denoisers:
-        if spec.compile:
-            # Only `forward` is compiled: hooks of the module read the guidance and must see every call.
-            denoiser.forward = torch.compile(denoiser.forward)
-        elif layer := getattr(denoiser, "transformer_in", None):
-            layer.forward = once_for_both_branches(layer.forward)
-    return placed_pipeline(pipeline, spec, device)
-
-
-def placed_pipeline(pipeline: diffusers.DiffusionPipeline, spec: GenerationSpec, device: str) -> diffusers.DiffusionPipeline:
-    if spec.device_map:  # diffusers has placed it
-        return pipeline
-    if spec.offload == "none":
-        return pipeline.to(device)
-    where = "models.<name>.offload"
-    if device == "cpu":
-        raise VidmemError("offload: none on a CPU", spec.offload, where, "weights are offloaded from a GPU: device: cuda")
-    if importlib.util.find_spec("accelerate") is None:
-        raise VidmemError("accelerate, which moves the weights", "not installed", where, install_command("accelerate"))
-    switches = {"model": pipeline.enable_model_cpu_offload, "sequential": pipeline.enable_sequential_cpu_offload}
-    switches[spec.offload](device=device)
-    return pipeline
-
-
-def once_for_both_branches(forward: Callable[..., tuple[torch.Tensor, ...]]) -> Callable[..., tuple[torch.Tensor, ...]]:
-    """Forward function of a layer that sees no prompt, without the work that guidance asks for twice.
-
-    Guidance runs a network with the prompts and without them, in one batch of two equal halves. A text-to-video U-Net first
-    compares the frames of a clip, and the prompt comes later. So this layer has equal results for both halves.
-
-    Args:
-        forward: takes float [clips * num_frames, ...], num_frames and other keyword arguments, and returns tensors of as many
-            rows.
-    """
-
-    def compute(values: torch.Tensor, *, num_frames: int, **named: Any) -> tuple[torch.Tensor, ...]:
-        half = len(values) // 2
-        # Two equal halves of a single clip are no branches.
-        if len(values) % (2 * num_frames) or not torch.equal(values[:half], values[half:]):
-            return forward(values, num_frames=num_frames, **named)
-        return tuple(torch.cat([result, result]) for result in forward(values[:half], num_frames=num_frames, **named))
-
-    return compute
 
 
 def send_to_log() -> None:

@@ -18,12 +18,12 @@ from .._base.logs import LOGGER
 from .._base.machine.faults import raise_if_machine_fault
 from ..errors import VidmemError
 from .experts import expert_of
-from .families.whole import needed_names
-from .fp8 import check_unscaled, dequantized
-from .precision import is_quantized, main_dtype, networks_of
+from .networks.fp8 import check_unscaled, dequantized
+from .networks.precision import is_quantized, main_dtype, networks_of
+from .networks.strict_loading import needed_names
+from .networks.tensor_names import AUTOENCODER_PREFIXES, DENOISER_PREFIXES, NEVER_USED, listed, prefix_of, weight_scales
+from .networks.tracing import traced
 from .saved_files import component_folder, components_of, read_header, weight_files
-from .tensor_names import AUTOENCODER_PREFIXES, DENOISER_PREFIXES, NEVER_USED, listed, prefix_of, weight_scales
-from .tracing import traced
 
 if TYPE_CHECKING:
     from diffusers import DiffusionPipeline

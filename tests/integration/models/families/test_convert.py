@@ -36,7 +36,8 @@ from vidmem._models.families.records import FAMILIES, family_pipelines
 from vidmem._models.families.videocrafter import UNET_RENAMINGS, VideoCrafterUNet
 from vidmem._models.fingerprint import model_fingerprint
 from vidmem._models.generation.adapter import PipelineAdapter, Request
-from vidmem._models.loading import GenerationSpec, pipeline_class
+from vidmem._models.generation_spec import GenerationSpec
+from vidmem._models.pipeline_classes import pipeline_class
 from vidmem.errors import VidmemError
 
 NAMES = {

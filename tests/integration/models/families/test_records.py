@@ -6,7 +6,9 @@ from importlib import import_module
 import pytest
 
 from vidmem._models.families.records import FAMILIES
-from vidmem._models.loading import GenerationSpec, load_pipeline, pipeline_class
+from vidmem._models.generation_spec import GenerationSpec
+from vidmem._models.loading import load_pipeline
+from vidmem._models.pipeline_classes import pipeline_class
 
 
 @pytest.mark.parametrize("name", FAMILIES)

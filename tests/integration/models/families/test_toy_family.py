@@ -18,7 +18,7 @@ from vidmem._models.conversion import convert_checkpoint
 from vidmem._models.families.records import family_pipelines
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.generation.latent_axes import latent_axes_of
-from vidmem._models.loading import GenerationSpec
+from vidmem._models.generation_spec import GenerationSpec
 from vidmem._models.signatures import call_of
 from vidmem._workflow.preflight.model_needs import memory_needs
 from vidmem._workflow.registries import registered_names

@@ -12,7 +12,7 @@ from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter, R
 from vidmem._models.generation.guidance import GuidancePass, guidance_magnitudes
 from vidmem._models.generation.latent_axes import frames_first
 from vidmem._models.generation.shard import drop_parts, generate_resumable, guidance_rows, part_file
-from vidmem._models.loading import pipeline_class
+from vidmem._models.pipeline_classes import pipeline_class
 from vidmem.errors import VidmemError
 
 REQUESTS = [Request(f"p{number}", text, 0) for number, text in enumerate(["a red ball", "two cats", "a wall 🎉", "x" * 500])]

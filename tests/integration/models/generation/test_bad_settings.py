@@ -14,10 +14,11 @@ import torch
 from checkpoints import SHAPES, save_checked
 from refusals import IMAGE, VIDEO, refused
 from sampling import REQUESTS, generate, samples_of
-from vidmem._models import loading
+from vidmem._models import loading, placement
 from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter, Request
 from vidmem._models.generation.output import as_frames
-from vidmem._models.loading import load_pipeline, pipeline_class
+from vidmem._models.loading import load_pipeline
+from vidmem._models.pipeline_classes import pipeline_class
 from vidmem._workflow.preflight.model_sizes import check_saved_frames, check_saved_size
 
 
@@ -47,7 +48,7 @@ def test_offloading_needs_a_gpu_and_accelerate(spec_of, monkeypatch):
     refused(lambda: PipelineAdapter(spec_of(offload="model"), 0), "offload: none on a CPU", "models.<name>.offload")
     pipeline = SimpleNamespace(enable_model_cpu_offload=None, enable_sequential_cpu_offload=None)
     monkeypatch.setattr(loading.importlib.util, "find_spec", lambda name: None)
-    call = lambda: loading.place_pipeline(pipeline, spec_of(offload="sequential"), "cuda:0", [])  # noqa: E731
+    call = lambda: placement.place_pipeline(pipeline, spec_of(offload="sequential"), "cuda:0", [])  # noqa: E731
     refused(call, "accelerate", "not installed", "pip install accelerate")
 
 

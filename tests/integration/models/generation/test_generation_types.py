@@ -13,7 +13,7 @@ from sampling import samples_of
 from vidmem._calibrate.controls import reencode
 from vidmem._metrics.continuation import beyond_input, framed, framing, small
 from vidmem._models.generation.adapter import PipelineAdapter, Request
-from vidmem._models.loading import GenerationSpec
+from vidmem._models.generation_spec import GenerationSpec
 from vidmem._workflow.preflight.model_needs import input_needs
 
 

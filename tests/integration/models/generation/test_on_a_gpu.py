@@ -16,9 +16,9 @@ from vidmem._detection.called_model import CalledModel
 from vidmem._detection.watch import Watch
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.generation.trial import trial_text, tried
+from vidmem._models.generation_spec import GenerationSpec
 from vidmem._models.inversion.adapters import InvertibleModel
 from vidmem._models.inversion.orientation import upright_evidence
-from vidmem._models.loading import GenerationSpec
 from vidmem._workflow import gpus as gpus_module
 from vidmem._workflow.slurm import with_hyphens
 

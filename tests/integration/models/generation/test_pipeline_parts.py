@@ -18,7 +18,7 @@ from hub import list_files
 from published_pipelines import GREY_LEVELS, STEPS, apart, requests_for
 from sampling import generate
 from text_parts import CAPTIONS, save_published_t5
-from vidmem._models import loading
+from vidmem._models import loading, placement
 from vidmem._models.generation.adapter import GenerationSpec, PipelineAdapter, adapter_of
 from vidmem._models.generation.guidance import guidance_magnitudes
 from vidmem._models.signatures import RATES
@@ -128,7 +128,7 @@ def test_weights_are_offloaded_to_the_device_of_the_job(monkeypatch):
     )
     monkeypatch.setattr(loading.importlib.util, "find_spec", lambda name: name)
     for way in ("none", "model", "sequential"):
-        loading.place_pipeline(pipeline, GenerationSpec("X", "", offload=way), "cuda:1", [])
+        placement.place_pipeline(pipeline, GenerationSpec("X", "", offload=way), "cuda:1", [])
     assert moved == [("to", "cuda:1"), ("model", "cuda:1"), ("sequential", "cuda:1")]
 
 
@@ -193,7 +193,7 @@ def test_layers_before_the_prompt_run_once_for_both_branches_of_guidance(spec_of
     adapter = PipelineAdapter(spec_of(name), 0)
     adapter.denoiser.transformer_in.norm.register_forward_hook(lambda layer, given, output: rows.append(len(given[0])))
     shared = generate(None, requests, adapter)
-    monkeypatch.setattr(loading, "once_for_both_branches", lambda forward: forward)
+    monkeypatch.setattr(placement, "once_for_both_branches", lambda forward: forward)
     plain = PipelineAdapter(spec_of(name), 0)
     plain.denoiser.transformer_in.norm.register_forward_hook(lambda layer, given, output: rows.append(len(given[0])))
     assert all(apart(one, other) <= GREY_LEVELS for one, other in zip(shared, generate(None, requests, plain), strict=True))
@@ -212,6 +212,6 @@ def test_only_equal_branches_are_computed_once(values, num_frames, computed):
         seen.append(len(values))
         return (values * 2,)
 
-    (found,) = loading.once_for_both_branches(double)(given, num_frames=num_frames)
+    (found,) = placement.once_for_both_branches(double)(given, num_frames=num_frames)
     assert torch.equal(found, given * 2)
     assert seen == [computed]

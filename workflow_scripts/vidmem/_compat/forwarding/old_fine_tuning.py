@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from ..._models import adapters as adapter_weights
 from ..._models import single_file
-from ..._models.families.whole import load_whole
+from ..._models.networks.strict_loading import load_whole
 from ..._models.saved_files import read_header
 
 if TYPE_CHECKING:

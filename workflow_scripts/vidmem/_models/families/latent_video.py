@@ -16,8 +16,8 @@ from diffusers.video_processor import VideoProcessor
 from transformers import CLIPTextModel, CLIPTokenizer
 
 from ...errors import VidmemError
+from ..networks.strict_loading import load_whole
 from .reference import VideoOutput
-from .whole import load_whole
 
 Prompt: TypeAlias = str | Sequence[str] | None
 Generators: TypeAlias = torch.Generator | list[torch.Generator] | None

@@ -20,7 +20,9 @@ from ..._base.seeding import seed_of, torch_stream
 from ..._video.frames import fit_frames
 from ..._video.resizing import has_aspect_of
 from ...errors import VidmemError
-from ..loading import GenerationSpec, load_pipeline, place_pipeline
+from ..generation_spec import GenerationSpec
+from ..loading import load_pipeline
+from ..placement import place_pipeline
 from ..signatures import FRAMES, RATES
 from .attention import AttentionReader
 from .denoiser_calls import DenoiserCall, denoiser_input, denoiser_output

@@ -12,7 +12,7 @@ from ..signatures import own_scale
 if TYPE_CHECKING:
     from diffusers import DiffusionPipeline
 
-    from ..loading import GenerationSpec
+    from ..generation_spec import GenerationSpec
 
 
 def scale_arguments(spec: GenerationSpec, accepted: Collection[str]) -> dict[str, Any]:

@@ -8,7 +8,7 @@ from inspect import Parameter, signature
 from typing import TYPE_CHECKING, Any
 
 from ...errors import VidmemError
-from ..loading import GenerationSpec
+from ..generation_spec import GenerationSpec
 from ..signatures import FRAMES, check_arguments, own_scale, side_unit
 
 if TYPE_CHECKING:

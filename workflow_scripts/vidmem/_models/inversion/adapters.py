@@ -18,8 +18,8 @@ import torch
 
 from ...errors import VidmemError
 from ..loading import other_scheduler
+from ..networks.precision import computing_device, main_dtype
 from ..noising import path_of
-from ..precision import computing_device, main_dtype
 from ..signatures import INVERTIBLE
 from .even_ddim import EvenDDIMScheduler
 

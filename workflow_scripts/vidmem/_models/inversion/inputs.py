@@ -16,7 +16,9 @@ from ..._base.machine.number_formats import check_precision
 from ..._datasets.clip_frames import Frames
 from ..._extract.descriptors import PRESETS, describe_frames, load_encoder
 from ...errors import VidmemError
-from ..loading import GenerationSpec, load_pipeline, placed_pipeline
+from ..generation_spec import GenerationSpec
+from ..loading import load_pipeline
+from ..placement import placed_pipeline
 from .adapters import InvertibleModel
 from .engine import Target
 from .outcome import choose_targets

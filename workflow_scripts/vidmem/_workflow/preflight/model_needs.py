@@ -34,7 +34,7 @@ from ..._models.saved_files import (
     weight_files,
 )
 from ..._models.signatures import call_of, check_arguments, own_scale
-from ..._models.trainings import NEEDS_BASE, is_part, loose_notice
+from ..._models.trainer_outputs import NEEDS_BASE, is_part, loose_notice
 from ..._weights.fetch import cached_weights
 from ..._weights.of_run import RunWeights, weights_of_run
 from ..._weights.pinned import DEFAULT, META, WEIGHTS, holds, named_file_hash, origin_of, weights_hash

@@ -14,8 +14,8 @@ from safetensors import SafetensorError
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.machine.installed import install_command
 from ...errors import VidmemError
-from ..precision import is_quantized
-from ..tensor_names import NEVER_USED, OTHER_HEADS, listed, weight_scales
+from .precision import is_quantized
+from .tensor_names import NEVER_USED, OTHER_HEADS, listed, weight_scales
 
 Loaded = TypeVar("Loaded")
 AGAIN = "damaged or of another version: fetch or copy the files again"

@@ -8,7 +8,7 @@ from typing import Any
 
 import torch
 
-from ..errors import VidmemError
+from ...errors import VidmemError
 
 IN_FLOAT32 = ("AutoencoderKLWan",)
 """Classes whose makers run them in float32, whatever the other networks have."""

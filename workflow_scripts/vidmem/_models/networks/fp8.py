@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 import torch
 
-from ..errors import VidmemError
+from ...errors import VidmemError
 from .tensor_names import FP8_SETTINGS, listed, weight_scales
 
 FULL_PRECISION = "use the file of this model in bf16 or fp16, or in fp8 with one scale for each tensor or row"
