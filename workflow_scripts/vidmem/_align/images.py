@@ -1,4 +1,4 @@
-"""Images."""
+"""A frame as it is compared: by its *detail*, which is its band-passed grey levels on a grid of about 80 x 80 pixels."""
 
 from __future__ import annotations
 
@@ -7,77 +7,111 @@ from functools import cached_property
 import cv2
 import numpy as np
 
-from .._base.cache import Entry, array_hash
-from .keypoints import Keypoints
+from .keypoints import Keypoints, root_sift
 
-KEYPOINT_SIDES = (96, 224)
-"""Least and most pixels along a side of a square of the same area, for a frame in which keypoints are found."""
 GRID_SIDE = 80
-"""The same for the grid on which pixels are compared."""
+"""Side of the grid on which detail is compared. Here a side is the root of the area in pixels; the aspect ratio is kept."""
+MIN_KEYPOINT_SIDE = 96
+"""Side to which a small or coarse frame is resized before its keypoints are detected."""
+MAX_KEYPOINT_SIDE = 224
+"""Side to which a large frame is reduced before its keypoints are detected."""
+MIN_RESIZED_PIXELS = 16
+"""Least width and height after resizing, however narrow a frame is."""
 DETAIL_SIGMAS = (0.9, 3.5)
-"""The band of detail that is compared, as two standard deviations in pixels of the grid."""
+"""Detail is the difference of two Gaussian blurs with these standard deviations, in pixels of the grid."""
 NEIGHBOURHOOD_SIDE = 9
-"""Side of a neighbourhood, in pixels of the grid."""
+"""Side of the square around a pixel over which a local distance is averaged, in pixels of the grid."""
 FLAT_LEVELS = 1.5
-"""Detail of fewer grey levels is that of compression or grain."""
+"""Amplitude in grey levels below which detail is taken for compression noise or grain."""
+SHARPNESS_SIZE = (128, 128)
+"""Size at which the sharpness of a frame is measured, so that the size of its file does not matter."""
+SHARPNESS_SIGMAS = (0.6, 1.2, 4.0)
+"""Blurs at that size. The finest band is what the first removes, and the middle band lies between the other two."""
+MAX_COARSE_SHARPNESS = 0.1
+"""Ratio of the finest to the middle band below which a frame is coarse: it resolves about 40 pixels a side or fewer."""
 
 
 class Image:
-    """A frame uint8 [h, w, 3] with what is computed once for all its pairs."""
+    """A frame, with what is computed once for all its pairs.
+
+    Attributes:
+        pixels: the frame, uint8 [h, w, 3].
+        is_coarse: see MAX_COARSE_SHARPNESS.
+        grey: the grey levels in which keypoints are detected, uint8. Affine maps between frames refer to its pixels.
+        size: width and height of `grey`.
+        grid: width and height of `detail`.
+    """
 
     def __init__(self, pixels: np.ndarray):
-        self.pixels, side = pixels, float(np.sqrt(pixels.shape[0] * pixels.shape[1]))
+        self.pixels = pixels
         levels = cv2.cvtColor(np.ascontiguousarray(pixels), cv2.COLOR_RGB2GRAY)
         self.is_coarse = _is_coarse(levels)
-        work = KEYPOINT_SIDES[0] if self.is_coarse else float(np.clip(side, *KEYPOINT_SIDES))
-        self.size, self.grid = (_scaled(pixels, wanted / side) for wanted in (work, GRID_SIDE))
+        side = float(np.sqrt(levels.size))
+        largest_side = MIN_KEYPOINT_SIDE if self.is_coarse else MAX_KEYPOINT_SIDE
+        keypoint_side = float(np.clip(side, MIN_KEYPOINT_SIDE, largest_side))
+        self.size = _scaled_size(pixels, keypoint_side / side)
+        self.grid = _scaled_size(pixels, GRID_SIDE / side)
         method = cv2.INTER_AREA if self.size[0] < levels.shape[1] else cv2.INTER_CUBIC
         self.grey = cv2.resize(levels, self.size, interpolation=method)
 
     def detail_of(self, grey: np.ndarray) -> np.ndarray:
-        """Band-passed grey levels on the grid, float32 [h, w]."""
+        """The detail of any grey frame on this frame's grid, float32 [h, w]."""
         small = cv2.resize(grey, self.grid, interpolation=cv2.INTER_AREA).astype(np.float32)
-        return cv2.GaussianBlur(small, (0, 0), DETAIL_SIGMAS[0]) - cv2.GaussianBlur(small, (0, 0), DETAIL_SIGMAS[1])
+        narrow, wide = DETAIL_SIGMAS
+        return blurred(small, narrow) - blurred(small, wide)
 
     @cached_property
     def detail(self) -> np.ndarray:
-        """See detail_of."""
+        """The detail of this frame, float32 [h, w]."""
         return self.detail_of(self.grey)
 
     @cached_property
     def keypoints(self) -> Keypoints:
-        """Those of `grey`, with RootSIFT descriptors. The cache keeps them, because a training frame is in many pairs."""
-
-        def compute() -> tuple[np.ndarray, np.ndarray]:
-            found = Keypoints.of(self.grey, 600, 0.02)
-            return found.positions, found.descriptors.astype(np.uint8)  # they are whole numbers
-
-        positions, descriptors = Entry(array_hash(self.grey), "keypoints", are_frames=True, raw=True).get(compute)
-        descriptors = descriptors.astype(np.float32)
-        return Keypoints(positions, np.sqrt(descriptors / np.maximum(descriptors.sum(axis=1, keepdims=True), 1)))
-
-
-def _is_coarse(levels: np.ndarray) -> bool:
-    """Whether a grey frame has no more detail than one of some 40 pixels a side, at whatever size it is stored."""
-    grey = levels.astype(np.float32)
-    grey = cv2.resize(grey, (128, 128), interpolation=cv2.INTER_AREA if min(grey.shape) > 128 else cv2.INTER_CUBIC)
-    finest, fine, broad = (cv2.GaussianBlur(grey, (0, 0), sigma) for sigma in (0.6, 1.2, 4.0))
-    return bool((grey - finest).std() < 0.1 * (fine - broad).std())
-
-
-def _scaled(pixels: np.ndarray, scale: float) -> tuple[int, int]:
-    return max(16, round(pixels.shape[1] * scale)), max(16, round(pixels.shape[0] * scale))
-
-
-def local_mean(values: np.ndarray, side: int = NEIGHBOURHOOD_SIDE) -> np.ndarray:
-    return cv2.blur(values, (side, side))
+        """The keypoints of `grey`."""
+        return root_sift(self.grey)
 
 
 def correlation(one: np.ndarray, other: np.ndarray) -> float:
-    """Cosine of two arrays of detail, -1..1; 0 if one has none."""
-    return float((one * other).sum() / max(float(np.sqrt((one * one).sum() * (other * other).sum())), 1e-6))
+    """Cosine of two arrays of detail, -1..1; 0 if one has no detail."""
+    norms = float(np.sqrt((one * one).sum() * (other * other).sum()))
+    return float((one * other).sum() / max(norms, 1e-6))
 
 
 def distances(one: np.ndarray, other: np.ndarray, side: int = NEIGHBOURHOOD_SIDE) -> np.ndarray:
-    """Distance of two arrays of detail around each pixel, float32 [h, w], 0..2. It is near 0 where both are flat."""
-    return local_mean((one - other) ** 2, side) / (local_mean(one**2 + other**2, side) + 2 * FLAT_LEVELS**2)
+    """Local distance of two arrays of detail around each pixel, float32 [h, w], 0..2.
+
+    It is 0 for equal detail, about 1 for unrelated detail, and near 0 where both are flat.
+    """
+    energy = local_mean(one**2 + other**2, side)
+    return local_mean((one - other) ** 2, side) / (energy + 2 * FLAT_LEVELS**2)
+
+
+def local_mean(values: np.ndarray, side: int = NEIGHBOURHOOD_SIDE) -> np.ndarray:
+    """The mean over a square of this side around each pixel of an array [h, w]."""
+    return cv2.blur(values, (side, side))
+
+
+def blurred(values: np.ndarray, sigma: float) -> np.ndarray:
+    """An array [h, w] after a Gaussian blur with this standard deviation in pixels."""
+    return cv2.GaussianBlur(values, (0, 0), sigma)
+
+
+def scaling(size: tuple[int, ...], to: tuple[int, ...]) -> np.ndarray:
+    """The homogeneous map float [3, 3] from the pixel centres of a frame to those at another size (width, height)."""
+    across, down = np.divide(to, size)
+    return np.array([[across, 0, (across - 1) / 2], [0, down, (down - 1) / 2], [0, 0, 1]])
+
+
+def _is_coarse(levels: np.ndarray) -> bool:
+    method = cv2.INTER_AREA if min(levels.shape) > min(SHARPNESS_SIZE) else cv2.INTER_CUBIC
+    grey = cv2.resize(levels.astype(np.float32), SHARPNESS_SIZE, interpolation=method)
+    finest, fine, broad = SHARPNESS_SIGMAS
+    finest_band = grey - blurred(grey, finest)
+    middle_band = blurred(grey, fine) - blurred(grey, broad)
+    return bool(finest_band.std() < MAX_COARSE_SHARPNESS * middle_band.std())
+
+
+def _scaled_size(pixels: np.ndarray, scale: float) -> tuple[int, int]:
+    width = max(MIN_RESIZED_PIXELS, round(pixels.shape[1] * scale))
+    height = max(MIN_RESIZED_PIXELS, round(pixels.shape[0] * scale))
+    return width, height

@@ -1,4 +1,7 @@
-"""Registration: a training frame laid over a sample's. No network takes part, so the faults of SSCD do not recur."""
+"""Registration: find the affine map between a frame of a sample and one of its source. See `overlay`.
+
+No network takes part, so the errors of SSCD do not recur.
+"""
 
 from __future__ import annotations
 
@@ -10,97 +13,138 @@ import numpy as np
 
 from .._base.machine.faults import suppress_file_faults
 from .._video.regions import FRAME, Box
-from .images import Image
-from .keypoints import LOWE_RATIO, MIN_INLIERS, Keypoints, register
+from .images import GRID_SIDE, Image, scaling
+from .keypoints import LOWE_RATIO, MIN_INLIERS, register
 from .overlays import EQUAL_CORRELATION, Overlay
 from .thumbnails import Geometry, Thumbnail, geometries
 
-CROP_SIDES = (0.25, 0.93)
-"""Least and largest side of a registered crop, as a share of the training frame's. Keypoints also register another take of a
-scene, a little shifted, which would raise its score."""
+CONCLUSIVE_INLIERS = 2 * MIN_INLIERS
+"""Inliers from which the mirror image is not tried, if the frames also exceed CONCLUSIVE_AGREEMENT."""
+CONCLUSIVE_AGREEMENT = 0.5
+"""Fraction of the detail that must agree for that."""
+MIN_WARP_SCALE = 0.15
+"""A map from keypoints is discarded if it shrinks some direction to this factor or less."""
+MAX_WARP_SCALE = 6
+"""A map from keypoints is discarded if it enlarges some direction by this factor or more."""
+MAX_WARP_STRETCH = 4.5
+"""A map from keypoints is discarded if it changes the aspect ratio by this factor or more."""
+MIN_CROP_SIDE = 0.25
+"""Least side of a registered crop, as a fraction of the source's."""
+MAX_CROP_SIDE = 0.93
+"""Largest such side. Keypoints also register another take of a scene, a little shifted, which would raise its score."""
 MIN_SHARED_AREA = 0.5
-"""Least share of the sample that a registered crop fills."""
-
-
-def _frame_on_frame(sample: Image, source: Image) -> Overlay:
-    """The whole training frame under the whole sample, mirrored if that fits better."""
-    return max((overlay_by_boxes(sample, source, FRAME, FRAME, mirrored) for mirrored in (False, True)), key=closeness_of)
+"""Fraction of the sample that a registered source should cover. A crop needs it, and an overlay counts less below it."""
+POLISH_CRITERIA = (cv2.TERM_CRITERIA_COUNT | cv2.TERM_CRITERIA_EPS, 15, 1e-3)
+"""Polishing stops after so many iterations, or when the correlation changes by less than this."""
+MAX_POLISH_CHANGE = 0.25
+"""Change of scale or shear from which a polished map is discarded, because it is no small correction."""
 
 
 def overlay(sample: Image, source: Image) -> Overlay:
-    """The best way to lay a training frame under a sample: as it is, by matching points, or as trainers crop and pad."""
-    plain = _frame_on_frame(sample, source)
-    if plain.correlation >= EQUAL_CORRELATION:
-        return plain
-    fitted = []
-    for found in _by_keypoints(sample, source):
-        fitted.append(found)
-        if found.inliers >= 2 * MIN_INLIERS and found.agreement > 0.5:
-            break
-    best = max(fitted, key=lambda one: one.inliers, default=plain)
-    if best.inliers >= MIN_INLIERS:
-        return max(best, polish_overlay(best), key=closeness_of)
-    fitted_ways = geometries(Thumbnail.of(sample.pixels), Thumbnail.of(source.pixels))
-    ways = [(way, mirrored) for way in fitted_ways for mirrored in (False, True)]
-    tried = [plain, *(overlay_by_boxes(sample, source, way.sample, way.training, mirrored) for way, mirrored in ways)]
-    best = max(tried, key=closeness_of)
+    """Register a source to a sample, also mirrored: as whole frames, by keypoints, or as trainers crop and pad."""
+    whole = max(_plain_and_mirrored(sample, source, FRAME, FRAME), key=closeness_of)
+    if whole.correlation >= EQUAL_CORRELATION:
+        return whole
+    best = _with_most_inliers(sample, source)
+    if best is None or best.inliers < MIN_INLIERS:
+        candidates = [whole]
+        for geometry in geometries(Thumbnail.of(sample.pixels), Thumbnail.of(source.pixels)):
+            candidates += _plain_and_mirrored(sample, source, geometry.sample, geometry.source)
+        best = max(candidates, key=closeness_of)
     return max(best, polish_overlay(best), key=closeness_of)
 
 
-def registered_crop(sample: np.ndarray, training: Iterable[np.ndarray]) -> list[Geometry]:
-    """The crop that a frame is of the closest of some training frames, by their keypoints; none if too few match.
-
-    This finds the crops that `geometries` does not try, which are smaller in both directions. Frames are uint8 [h, w, 3].
-    """
-    image = Image(sample)
-    fitted = (one for frame in training for one in _by_keypoints(image, Image(frame)) if one.inliers >= MIN_INLIERS)
-    if (best := max((way for one in fitted for way in (one, polish_overlay(one))), key=closeness_of, default=None)) is None:
-        return []
-    warp, source, middle = best.warp, best.source, (np.array(image.size) - 1) / 2
-    # In shares of the frames, a point x of the sample lies at start + scale * x. A rotation is left out.
-    scale = np.diag(warp[:, :2]) * image.size / source.size
-    start = (warp @ [*middle, 1] + 0.5) / source.size - scale / 2
-    if np.abs(scale).min() < CROP_SIDES[0] or np.abs(scale).max() > CROP_SIDES[1]:
-        return []
-    inside = np.clip(np.sort([-start / scale, (1 - start) / scale], axis=0), 0, 1)
-    shown = np.clip(np.sort(start + scale * inside, axis=0), 0, 1)
-    mine, other = (Box(*map(float, (*ends[0], *(ends[1] - ends[0])))) for ends in (inside, shown))
-    return [Geometry("cropped", mine, other)] if mine.area >= MIN_SHARED_AREA else []
+def closeness_of(candidate: Overlay) -> float:
+    """The correlation of an overlay, reduced in proportion if the frames share less than MIN_SHARED_AREA."""
+    shared_area = float(candidate.inside.mean())
+    return candidate.correlation * min(1.0, shared_area / MIN_SHARED_AREA)
 
 
-def closeness_of(found: Overlay) -> float:
-    return found.correlation * min(1.0, 2 * float(found.inside.mean()))
-
-
-def overlay_by_boxes(sample: Image, source: Image, mine: Box, other: Box, mirrored: bool) -> Overlay:
-    """The overlay in which a box of the sample shows a box of the training frame."""
-    (start, span), (goal, reach) = (np.reshape(box, (2, 2)) * one.size for box, one in ((mine, sample), (other, source)))
-    scale = reach / span * (-1 if mirrored else 1, 1)
-    shift = goal + reach * (mirrored, 0) - scale * (start - 0.5) - 0.5
+def overlay_by_boxes(sample: Image, source: Image, sample_box: Box, source_box: Box, mirrored: bool) -> Overlay:
+    """The overlay in which a box of the sample shows a box of the source."""
+    sample_corner, sample_extent = np.reshape(sample_box, (2, 2)) * sample.size
+    source_corner, source_extent = np.reshape(source_box, (2, 2)) * source.size
+    scale = source_extent / sample_extent
+    if mirrored:
+        scale[0] = -scale[0]
+        source_corner[0] += source_extent[0]
+    shift = source_corner - scale * (sample_corner - 0.5) - 0.5  # a corner lies half a pixel before the pixel's centre
     return Overlay(sample, source, np.column_stack([np.diag(scale), shift]))
 
 
-def _by_keypoints(sample: Image, source: Image) -> Iterator[Overlay]:
-    """Overlays by `register`, of the sample and of its mirror image."""
-    positions, descriptors = sample.keypoints
-    # In a mirror the 4 x 4 cells of a descriptor change sides, and its 8 directions turn the other way.
-    flipped = descriptors.reshape(-1, 4, 4, 8)[:, ::-1, :, -np.arange(8)].reshape(-1, 128)
-    for mirrored, seen in ((False, descriptors), (True, flipped)):
-        warp, inliers = register(Keypoints(positions, seen), source.keypoints, LOWE_RATIO, max(source.size) / 80, mutual=True)
-        if warp is not None:
-            wide, narrow = np.linalg.svd(warp[:, :2], compute_uv=False)
-            if narrow > 0.15 and wide < min(6, 4.5 * narrow) and (np.linalg.det(warp[:, :2]) < 0) == mirrored:
-                yield Overlay(sample, source, warp, inliers)
-
-
-def polish_overlay(found: Overlay) -> Overlay:
+def polish_overlay(rough: Overlay) -> Overlay:
     """The overlay after small moves that raise its correlation (ECC: Evangelidis and Psarakis, TPAMI 30, 2008)."""
-    sample, source = found.details
-    (across, down), step = np.divide(found.sample.size, found.sample.grid), np.eye(2, 3, dtype=np.float32)
-    to_pixels = np.array([[across, 0, (across - 1) / 2], [0, down, (down - 1) / 2], [0, 0, 1]])
+    sample, source = rough.details
+    identity = np.eye(2, 3, dtype=np.float32)
+    to_pixels = scaling(rough.sample.grid, rough.sample.size)
     with suppress_file_faults(cv2.error):  # unrelated frames do not converge
-        until = (cv2.TERM_CRITERIA_COUNT | cv2.TERM_CRITERIA_EPS, 15, 1e-3)
-        moved = np.vstack([cv2.findTransformECC(sample, source, step, cv2.MOTION_AFFINE, until)[1], (0, 0, 1)])
-        if np.abs(moved[:2, :2] - np.eye(2)).max() < 0.25:
-            return replace(found, warp=found.warp @ to_pixels @ moved @ np.linalg.inv(to_pixels))
-    return found
+        _, correction = cv2.findTransformECC(sample, source, identity, cv2.MOTION_AFFINE, POLISH_CRITERIA)
+        correction = np.vstack([correction, (0, 0, 1)])
+        if np.abs(correction[:2, :2] - np.eye(2)).max() < MAX_POLISH_CHANGE:
+            return replace(rough, warp=rough.warp @ to_pixels @ correction @ np.linalg.inv(to_pixels))
+    return rough
+
+
+def registered_crop(sample: np.ndarray, sources: Iterable[np.ndarray]) -> list[Geometry]:
+    """Find by keypoints which crop of the closest source frame a sample shows. The list has that geometry, or is empty.
+
+    This finds the crops that `geometries` does not try, which are smaller in both directions. Frames are uint8 [h, w, 3].
+    """
+    best = max(_registered(Image(sample), sources), key=closeness_of, default=None)
+    if best is None:
+        return []
+    # In fractions of the frames, a point x of the sample lies at start + scale * x in the source. A rotation is left out.
+    middle = (np.array(best.sample.size) - 1) / 2
+    scale = np.diag(best.warp[:, :2]) * best.sample.size / best.source.size
+    start = (best.warp @ [*middle, 1] + 0.5) / best.source.size - scale / 2
+    if np.abs(scale).min() < MIN_CROP_SIDE or np.abs(scale).max() > MAX_CROP_SIDE:
+        return []
+    sample_corners = np.clip(np.sort([-start / scale, (1 - start) / scale], axis=0), 0, 1)
+    source_corners = np.clip(np.sort(start + scale * sample_corners, axis=0), 0, 1)
+    crop = Geometry("cropped", _box_between(sample_corners), _box_between(source_corners))
+    return [crop] if crop.sample.area >= MIN_SHARED_AREA else []
+
+
+def _box_between(corners: np.ndarray) -> Box:
+    left, top, right, bottom = corners.ravel().tolist()
+    return Box(left, top, right - left, bottom - top)
+
+
+def _registered(sample: Image, sources: Iterable[np.ndarray]) -> Iterator[Overlay]:
+    """Each overlay with enough inliers, before and after polishing."""
+    for source in sources:
+        for candidate in _by_keypoints(sample, Image(source)):
+            if candidate.inliers >= MIN_INLIERS:
+                yield candidate
+                yield polish_overlay(candidate)
+
+
+def _plain_and_mirrored(sample: Image, source: Image, sample_box: Box, source_box: Box) -> list[Overlay]:
+    return [overlay_by_boxes(sample, source, sample_box, source_box, mirrored) for mirrored in (False, True)]
+
+
+def _with_most_inliers(sample: Image, source: Image) -> Overlay | None:
+    candidates = []
+    for candidate in _by_keypoints(sample, source):
+        candidates.append(candidate)
+        if candidate.inliers >= CONCLUSIVE_INLIERS and candidate.agreement > CONCLUSIVE_AGREEMENT:
+            break
+    return max(candidates, key=lambda candidate: candidate.inliers, default=None)
+
+
+def _by_keypoints(sample: Image, source: Image) -> Iterator[Overlay]:
+    """The overlays that keypoints give for the sample, and then for its mirror image."""
+    tolerance = max(source.size) / GRID_SIDE  # about one pixel of the grid
+    for mirrored in (False, True):
+        keypoints = sample.keypoints.mirrored() if mirrored else sample.keypoints
+        warp, inliers = register(keypoints, source.keypoints, LOWE_RATIO, tolerance, mutual=True)
+        if warp is not None and _is_plausible(warp, mirrored):
+            yield Overlay(sample, source, warp, inliers)
+
+
+def _is_plausible(warp: np.ndarray, mirrored: bool) -> bool:
+    """Whether a map scales within the limits, and mirrors exactly if its keypoints were mirrored."""
+    largest, smallest = np.linalg.svd(warp[:, :2], compute_uv=False)
+    if smallest <= MIN_WARP_SCALE or largest >= min(MAX_WARP_SCALE, MAX_WARP_STRETCH * smallest):
+        return False
+    return bool(np.linalg.det(warp[:, :2]) < 0) == mirrored

@@ -1,9 +1,9 @@
-"""Places."""
+"""Choose the places that the fine pass aligns: the seconds around keyframes that resemble each other."""
 
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 import numpy as np
@@ -14,9 +14,13 @@ from .._extract.indexing import Features
 MIN_REFINED_SCORE = 0.2
 """Score from which two keyframes are refined."""
 MAX_SEED_SCORE_GAP = 0.1
-"""Most by which they may score below the best pair for that frame of the sample."""
+"""Most by which two keyframes may score below the best pair for that frame of the sample, and still be refined."""
+MAX_SEEDS_PER_KEYFRAME = 8
+"""Keyframes of one training video that are paired with one keyframe of the sample."""
 MIN_EMBEDDED_SCORE = 0.3
 """Score from which the frames around two keyframes are embedded, where thumbnails do not align."""
+MIN_LEADING_SCORE = MIN_EMBEDDED_SCORE + MAX_SEED_SCORE_GAP
+"""Score from which the best place of a keyframe is leading, although other keyframes of the sample have better ones."""
 ALIGNED_REACH_S = 2.0
 """Seconds that are aligned on either side of a keyframe."""
 MAX_SPAN_S = 16.0
@@ -49,60 +53,74 @@ class Place(NamedTuple):
 
 
 def places_of(query: str, sample: Features, candidates: Mapping[str, Features], target: str = "") -> list[Place]:
-    """Where a sample is refined.
+    """The places at which a sample is refined.
 
     Args:
         candidates: the training videos that the coarse pass found for it.
         target: one of them that is refined even if others are closer.
     """
-    similar = {
-        name: sample.descriptors.astype(np.float32) @ video.descriptors.astype(np.float32).T
-        for name, video in candidates.items()
-    }
-    best = np.max([scores.max(axis=1) for scores in similar.values()], axis=0)
-    spans, found = sample.keyframes // max(1, round(MAX_SPAN_S * sample.recording.fps)), list[Place]()
+    descriptors = sample.descriptors.astype(np.float32)
+    scores_of = {name: descriptors @ source.descriptors.astype(np.float32).T for name, source in candidates.items()}
+    best_of_all = np.max([scores.max(axis=1) for scores in scores_of.values()], axis=0)
+    spans = sample.keyframes // max(1, round(MAX_SPAN_S * sample.recording.fps))
+    chosen: list[Place] = []
     for span in np.unique(spans):
-        places: list[Place] = []
-        for name, scores in similar.items():
-            least = np.maximum(MIN_REFINED_SCORE, (scores.max(axis=1) if name == target else best) - MAX_SEED_SCORE_GAP)
-            seeds = [
-                Seed(float(scores[row, column]), int(sample.keyframes[row]), int(candidates[name].keyframes[column]))
-                for row in np.flatnonzero(spans == span)
-                for column in np.argsort(-scores[row], kind="stable")[:8]
-                if scores[row, column] >= least[row]
-            ]
-            places += _grouped(query, name, seeds, sample.recording, candidates[name].recording)
-        places.sort(key=lambda place: (-place.seeds[0].score, place.reference))
-        found += _spread(places, target)
-    return found
+        rows = np.flatnonzero(spans == span)
+        places = []
+        for name, source in candidates.items():
+            scores = scores_of[name]
+            best = scores.max(axis=1) if name == target else best_of_all
+            seeds = _seeds(sample.keyframes[rows], source.keyframes, scores[rows], best[rows])
+            for group in _grouped(seeds, source.recording.fps):
+                sample_frames = _frames_around([seed.sample_frame for seed in group], sample.recording)
+                source_frames = _frames_around([seed.source_frame for seed in group], source.recording)
+                places.append(Place(query, name, sample_frames, source_frames, sorted(group, reverse=True)))
+        chosen += _best_and_leading(places, target)
+    return chosen
 
 
-def _spread(places: Sequence[Place], target: str) -> Iterator[Place]:
-    """The best places, and the best one for every other frame of the sample that is close to one, and for the target."""
-    seen: set[int] = set()
-    names: set[str] = set()
-    for rank, place in enumerate(places):
-        close = {seed.sample_frame for seed in place.seeds if seed.score >= MIN_EMBEDDED_SCORE + MAX_SEED_SCORE_GAP}
-        leading = not rank or bool(close - seen) or (place.reference == target and target not in names)
-        if rank < PLACES_PER_SPAN or leading:
-            seen |= close
-            names.add(place.reference)
-            yield place._replace(leading=leading)
+def _seeds(sample_frames: np.ndarray, source_frames: np.ndarray, scores: np.ndarray, best: np.ndarray) -> Iterator[Seed]:
+    """The pairs of keyframes whose `scores` float [n, m] come close to the `best` score of their sample frame, float [n]."""
+    min_scores = np.maximum(MIN_REFINED_SCORE, best - MAX_SEED_SCORE_GAP)
+    for sample_frame, row, min_score in zip(sample_frames, scores, min_scores):
+        for column in np.argsort(-row, kind="stable")[:MAX_SEEDS_PER_KEYFRAME]:
+            if row[column] >= min_score:
+                yield Seed(float(row[column]), int(sample_frame), int(source_frames[column]))
 
 
-def _grouped(query: str, reference: str, seeds: list[Seed], sample: Recording, source: Recording) -> Iterator[Place]:
+def _grouped(seeds: Iterable[Seed], source_fps: float) -> list[list[Seed]]:
+    """Seeds in groups whose surroundings touch in the source. A group lasts MAX_SPAN_S at most."""
+
+    def continues(group: list[Seed], seed: Seed) -> bool:
+        gap = seed.source_frame - group[-1].source_frame
+        length = seed.source_frame - group[0].source_frame
+        return gap <= 2 * ALIGNED_REACH_S * source_fps and length <= MAX_SPAN_S * source_fps
+
     groups: list[list[Seed]] = []
     for seed in sorted(seeds, key=lambda seed: seed.source_frame):
-        near = groups and seed.source_frame - groups[-1][-1].source_frame <= 2 * ALIGNED_REACH_S * source.fps
-        if near and seed.source_frame - groups[-1][0].source_frame <= MAX_SPAN_S * source.fps:
+        if groups and continues(groups[-1], seed):
             groups[-1].append(seed)
         else:
             groups.append([seed])
-    for group in groups:
-        frames = _reach([seed.sample_frame for seed in group], sample), _reach([seed.source_frame for seed in group], source)
-        yield Place(query, reference, *frames, sorted(group, reverse=True))
+    return groups
 
 
-def _reach(frames: Sequence[int], recording: Recording) -> range:
-    more = math.ceil(ALIGNED_REACH_S * recording.fps)
-    return range(max(0, min(frames) - more), min(recording.frames, max(frames) + more + 1))
+def _frames_around(frames: Sequence[int], recording: Recording) -> range:
+    reach = math.ceil(ALIGNED_REACH_S * recording.fps)
+    return range(max(0, min(frames) - reach), min(recording.frames, max(frames) + reach + 1))
+
+
+def _best_and_leading(places: Sequence[Place], target: str) -> Iterator[Place]:
+    """The best PLACES_PER_SPAN places, and all leading ones; see Place."""
+    placed_frames: set[int] = set()
+    sources: set[str] = set()
+    ranked = sorted(places, key=lambda place: (-place.seeds[0].score, place.reference))
+    for rank, place in enumerate(ranked):
+        frames = {seed.sample_frame for seed in place.seeds if seed.score >= MIN_LEADING_SCORE}
+        is_best_of_a_frame = bool(frames - placed_frames)
+        is_best_of_target = place.reference == target and target not in sources
+        leading = rank == 0 or is_best_of_a_frame or is_best_of_target
+        if rank < PLACES_PER_SPAN or leading:
+            placed_frames |= frames
+            sources.add(place.reference)
+            yield place._replace(leading=leading)

@@ -1,9 +1,12 @@
-"""The fine pass of the search: around keyframes that resemble each other, the thumbnails of both videos are aligned."""
+"""The fine pass of the search: around keyframes that resemble each other, the thumbnails of both videos are aligned.
+
+places.py chooses where, and place_alignment.py computes the segments of one place. This module runs it, and caches the result.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from dataclasses import astuple, replace
 
 from .._base.cache import Entry
 from .._extract.indexing import Describer, Features
@@ -21,19 +24,42 @@ def refine(
 
     Without `describe` no further frame is embedded. A segment then has the score of its keyframes, or 0 if it has none.
     """
-    frames, found, network = SpanReader(source.recording), list[Segment](), describe and describe.key
+    source_reader = SpanReader(source.recording)
+    segments = []
     for place in sorted(places, key=lambda place: (place.source_frames.start, place.query, place.sample_frames.start)):
         sample = samples[place.query]
-        entry = Entry(sample.recording.key, source.recording.key, network, sample.keyframes, sample.descriptors, place[2:])
-        pair = PlaceAlignment(place, sample, source, SpanReader(sample.recording), frames, describe)
+        alignment = PlaceAlignment(place, sample, source, SpanReader(sample.recording), source_reader, describe)
         try:
-            found += [Segment(place.query, place.reference, *values) for values in entry.get(pair.segment_values)]
+            segments += _cached_segments(alignment)
         except ClipError as error:
             coarse = coarse_segment(place.query, place.reference, place.seeds[0])
-            found.append(replace(coarse, note=f"not refined: {error.reason}"))
-    return found
+            segments.append(replace(coarse, note=f"not refined: {error.reason}"))
+    return segments
 
 
 def coarse_segment(query: str, reference: str, seed: Seed) -> Segment:
     """Two keyframes as a segment of one frame."""
-    return Segment(query, reference, *seed, seed.sample_frame, seed.source_frame)
+    return Segment(
+        query=query,
+        reference=reference,
+        score=seed.score,
+        query_frame=seed.sample_frame,
+        reference_frame=seed.source_frame,
+        query_first=seed.sample_frame,
+        reference_first=seed.source_frame,
+    )
+
+
+def _cached_segments(alignment: PlaceAlignment) -> list[Segment]:
+    """The segments of a place. The cache knows videos by their content, so their names are in neither key nor value."""
+    place = alignment.place
+    entry = Entry(
+        alignment.sample.recording.key,
+        alignment.source.recording.key,
+        alignment.describe.key if alignment.describe else None,
+        alignment.sample.keyframes,
+        alignment.sample.descriptors,
+        place._replace(query="", reference=""),
+    )
+    without_names = entry.get(lambda: [astuple(segment)[2:] for segment in alignment.segments()])
+    return [Segment(place.query, place.reference, *fields) for fields in without_names]

@@ -1,9 +1,12 @@
-"""Segments."""
+"""Segments: the stretches in which a sample matches a training video, and how neighbouring ones are joined."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+
+MAX_JOINED_GAP_S = 0.5
+"""Seconds by which a segment may miss the continuation of another, in either video, and still be joined with it."""
 
 
 @dataclass(frozen=True)
@@ -35,6 +38,10 @@ class Segment:
     note: str = ""
     fit: float = 0.0
 
+    def holds(self, sample_frame: int) -> bool:
+        """Whether a frame of the sample lies within the segment."""
+        return self.query_first <= sample_frame < self.query_first + self.frames
+
 
 def with_better_score(segment: Segment, other: Segment) -> Segment:
     """A segment with the better of two scores, and the pair of frames that gave it."""
@@ -43,29 +50,36 @@ def with_better_score(segment: Segment, other: Segment) -> Segment:
 
 
 def joined_segments(segments: Sequence[Segment], sample_fps: float, source_fps: float) -> list[Segment]:
-    """Segments of one pair of videos, in which those that continue each other within half a second are one."""
-    found, step = list[Segment](), source_fps / (sample_fps or 1)
+    """The segments of one pair of videos, after those that continue each other have been joined."""
+    step = source_fps / (sample_fps or 1)
+    joined: list[Segment] = []
     for segment in sorted(segments, key=lambda one: (one.query_first, -one.frames, -one.score)):
-        for index, before in enumerate(found):
-            passed = segment.query_first - before.query_first
+        for index, before in enumerate(joined):
             speed = max(before, segment, key=lambda one: (bool(one.fit), one.frames)).speed
-            apart = abs(segment.reference_first - before.reference_first - passed * speed * step)
+            passed = segment.query_first - before.query_first
+            source_gap = abs(segment.reference_first - before.reference_first - passed * speed * step)
+            continues_sample = passed <= before.frames + MAX_JOINED_GAP_S * sample_fps
+            continues_source = source_gap < max(1, MAX_JOINED_GAP_S * source_fps)
             turns = before.fit and segment.fit and before.speed * segment.speed < 0
-            if passed <= before.frames + sample_fps / 2 and apart < max(1, source_fps / 2) and not turns:
-                found[index] = _joined(before, segment, speed, step)
+            if continues_sample and continues_source and not turns:
+                joined[index] = _joined(before, segment, speed, step)
                 break
         else:
-            found.append(segment)
-    return found
+            joined.append(segment)
+    return joined
 
 
 def _joined(before: Segment, after: Segment, speed: float, step: float) -> Segment:
     """Two segments as one, which ends where the later one does. Frames that were not aligned lengthen no aligned segment."""
-    if bool(before.fit) != bool(after.fit):
-        return with_better_score(before, after) if before.fit else with_better_score(after, before)
+    if before.fit and not after.fit:
+        return with_better_score(before, after)
+    if after.fit and not before.fit:
+        return with_better_score(after, before)
     frames = max(before.frames, after.query_first + after.frames - before.query_first)
     last = after if frames > before.frames else before
-    covered = last.reference_first + last.frames * last.speed * step - before.reference_first
-    if before.fit and step and covered * speed > 0 and abs(covered - frames * speed * step) > max(1, abs(speed) * step):
-        speed = covered / (frames * step)
+    source_frames = last.reference_first + last.frames * last.speed * step - before.reference_first
+    keeps_direction = source_frames * speed > 0
+    misses_the_end = abs(source_frames - frames * speed * step) > max(1, abs(speed) * step)
+    if before.fit and step and keeps_direction and misses_the_end:
+        speed = source_frames / (frames * step)
     return replace(with_better_score(before, after), frames=frames, speed=speed, fit=max(before.fit, after.fit))

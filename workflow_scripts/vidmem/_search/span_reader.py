@@ -1,4 +1,4 @@
-"""Span reader."""
+"""Read several spans of a video in one pass of the decoder."""
 
 from __future__ import annotations
 
@@ -16,24 +16,35 @@ class SpanReader:
     """Frames of a recording, which are decoded only when they are asked for. The spans must begin in ascending order."""
 
     def __init__(self, recording: Recording) -> None:
-        self._recording, self._asked, self._held = recording, deque[int](), dict[int, np.ndarray]()
-        self._reader, self._fault = recording.pictures(iter(self._asked.popleft, None)), "its frames could not be read again"
+        self._recording = recording
+        self._asked: deque[int] = deque()
+        self._reader = recording.pictures(iter(self._asked.popleft, None))
+        self._held: dict[int, np.ndarray] = {}
         self._next = 0
+        self._fault = "its frames could not be read again"
 
     def frame(self, number: int, span: range) -> np.ndarray:
         """A frame of a span, uint8 [h, w, 3]. Raises ClipError if it cannot be read."""
         self._held = {held: frame for held, frame in self._held.items() if held >= span.start}
-        if number not in self._held and (kept := self._recording.kept_picture(number)) is not None:
-            return kept
+        if number in self._held:
+            return self._held[number]
+        cached = self._recording.kept_picture(number)
+        if cached is not None:
+            return cached
         # A decoder cannot go back, so the frames that it passes are held.
-        for missing in range(max(span.start, self._next), number + 1) if number not in self._held else ():
-            self._asked.append(missing)
-            try:
-                self._held[missing], self._next = next(self._reader)[1], missing + 1
-            except (ClipError, StopIteration) as error:
-                self._fault = getattr(error, "reason", self._fault)
-                raise ClipError("undecodable", self._fault) from error
+        for missing in range(max(span.start, self._next), number + 1):
+            self._held[missing] = self._decode(missing)
+            self._next = missing + 1
         return self._held[number]
+
+    def _decode(self, number: int) -> np.ndarray:
+        self._asked.append(number)
+        try:
+            _, frame, _ = next(self._reader)
+        except (ClipError, StopIteration) as error:
+            self._fault = getattr(error, "reason", self._fault)
+            raise ClipError("undecodable", self._fault) from error
+        return frame
 
     def thumbnails(self, span: range) -> list[Thumbnail]:
         """Thumbnails of a span, from the cache if it has them."""

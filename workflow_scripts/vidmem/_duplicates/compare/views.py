@@ -8,10 +8,10 @@ from functools import cached_property
 import cv2
 import numpy as np
 
-from ..._align.images import DETAIL_SIGMAS, Image
+from ..._align.images import DETAIL_SIGMAS, Image, scaling
 from ..._align.in_space import closeness_of, overlay, overlay_by_boxes, polish_overlay
 from ..._align.keypoints import MIN_INLIERS
-from ..._align.overlays import EQUAL_CORRELATION, MIN_CORRELATION_WITHOUT_KEYPOINTS, MIN_SCENE_AREA, Overlay
+from ..._align.overlays import EQUAL_CORRELATION, MIN_CORRELATION_WITHOUT_KEYPOINTS, MIN_SCENE_AREA, Overlay, at_contrast_of
 from ..._verify.pairs import EXACT_CORRELATION, MAX_DIFFERING
 from ..._video.keyframes import BAR, EDGE, without_bars
 from ..._video.regions import FRAME, Box
@@ -69,8 +69,7 @@ class View(Overlay):
             blurred = cv2.GaussianBlur(weighted, (0, 0), sigma)
             means.append(blurred[..., :2] / np.maximum(blurred[..., 2:], 1e-3))
         sample, source = ((means[0][..., side] - means[1][..., side]) * self.inside for side in (0, 1))
-        gain = (np.abs(sample).sum() + 1e-3) / (np.abs(source).sum() + 1e-3)
-        return sample, source * np.float32(np.clip(gain, 0.5, 2))
+        return sample, at_contrast_of(sample, source)
 
     @property
     def is_blank(self) -> bool:
@@ -142,11 +141,6 @@ def closest_view(one: Image, other: Image) -> View:
 
 def pixel_warp(view: Overlay, shapes: tuple[tuple[int, ...], tuple[int, ...]]) -> np.ndarray:
     """The map of a view, float [2, 3], between its two frames at other sizes. A shape begins with height and width."""
-
-    def scaling(size: tuple[int, ...], to: tuple[int, ...]) -> np.ndarray:
-        across, down = np.divide(to, size)
-        return np.array([[across, 0, (across - 1) / 2], [0, down, (down - 1) / 2], [0, 0, 1]])
-
     to_view = scaling(shapes[0][1::-1], view.sample.size)
     return (scaling(view.source.size, shapes[1][1::-1]) @ np.vstack([view.warp, (0, 0, 1)]) @ to_view)[:2]
 
