@@ -25,7 +25,7 @@ from vidmem._pipeline.records import Corpus, Matches, Queries, Settings
 from vidmem._pipeline.verify import verify
 from vidmem._search.references import OpenReferences
 from vidmem._verify.candidates import look_up
-from vidmem._verify.copies import COMPARED_ITEMS
+from vidmem._verify.rivals import COMPARED_ITEMS
 from vidmem._weights.fetch import fetch_weights
 
 PRESET, SIZE, AUDITS, COPIES = "sscd-distilled-160", (32, 32), 10_000, 1000

@@ -12,10 +12,12 @@ from vidmem._base.telemetry import import_onnxruntime
 from vidmem._datasets.recording import Recording
 from vidmem._extract.feature_map import load_feature_map
 from vidmem._extract.indexing import Describer
-from vidmem._verify.copies import Rival, judge_pair
+from vidmem._verify.agreement import is_same_footage, needs_layout
+from vidmem._verify.copies import judge_pair
 from vidmem._verify.layout import Layout, LayoutMatcher, match_cells
 from vidmem._verify.moments import Moment
 from vidmem._verify.pairs import Pair
+from vidmem._verify.rivals import Rival
 from vidmem._weights.sscd.converted_file import with_source
 from vidmem._weights.sscd.network import build_network
 from vidmem._weights.sscd.torchscript import read_tensors
@@ -48,7 +50,7 @@ def moment(image, frames=1):
 
 def judged(sample, source, layouts, others=(), score=0.6):
     rivals = [Rival(str(number), score, partial(moment, image)) for number, image in enumerate(others)]
-    return judge_pair(Pair(moment(sample), moment(source)), rivals, [], 0.5, score, layouts)
+    return judge_pair(Pair(moment(sample), moment(source)), score, rivals, [], layouts)
 
 
 @pytest.fixture(scope="module")
@@ -100,7 +102,7 @@ def test_a_redrawn_image_verifies_by_its_layout_but_is_no_duplicate(layouts, par
     sample = redrawn(photograph())[part]
     assert not judged(sample, photograph(), None).verified
     assert judged(sample, photograph(), layouts, [photograph("coffee")]).verified
-    assert not Pair(moment(sample), moment(photograph())).is_same_footage
+    assert not is_same_footage(Pair(moment(sample), moment(photograph())))
 
 
 def test_another_take_cancels_a_redrawn_copy_and_a_duplicate_does_not(layouts):
@@ -120,7 +122,7 @@ def test_clear_pairs_low_scores_tiny_images_and_videos_need_no_network(tmp_path)
     assert judged(photograph(), photograph(), missing).verified
     assert not judged(photograph("coffee"), photograph(), missing, score=0.4).verified
     assert not judged(photograph("coffee", 32), photograph(side=32), missing).verified
-    assert not Pair(moment(redrawn(photograph()), 4), moment(photograph(), 4)).needs_layout
+    assert not needs_layout(Pair(moment(redrawn(photograph()), 4), moment(photograph(), 4)))
 
 
 def test_only_presets_of_the_default_network_compare_layouts():

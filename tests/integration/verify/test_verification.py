@@ -15,11 +15,14 @@ from vidmem._align.images import Image as Registrable
 from vidmem._align.in_space import overlay
 from vidmem._datasets.recording import Recording
 from vidmem._extract.indexing import Describer, index_video
-from vidmem._pipeline.records import Matches, Queries, Search, Settings
+from vidmem._pipeline.records import Queries, Search, Settings
 from vidmem._pipeline.search import search
-from vidmem._pipeline.verify import Batch, verify
+from vidmem._pipeline.verify import verify
 from vidmem._verify.copies import Finding
+from vidmem._verify.footage import Footage
 from vidmem._verify.grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT
+from vidmem._verify.queries import Query, verify_query
+from vidmem._verify.verifier import Verifier
 from vidmem.errors import ClipError
 
 NAMES = ("astronaut", "coffee", "chelsea", "rocket", "camera", "coins", "immunohistochemistry", "hubble_deep_field")
@@ -320,10 +323,11 @@ def test_a_match_just_beside_a_template_has_its_finding(monkeypatch):
         return {"query": "x", "reference": "a", "score": score, **places}
 
     video = Recording.of_frames(np.zeros((40, 8, 8, 3), np.uint8), 8, (8, 8))
-    footage = Queries({}, lambda names: dict.fromkeys(names, video))
+    footage = Footage(lambda _: {"x": video}, lambda _: {"a": video})
     pairs = [segment(12, 8, 28, 0.7), segment(20, 20, 4, 0.65), segment(7, 4, 4, 0.6), segment(0, 0, 3, 0.55)]
-    monkeypatch.setattr(Batch, "_judged", lambda _, pair: Finding(False, 5 if pair["query_frame"] == 12 else 0))
-    found = Batch({"x": pairs}, Matches(footage, footage), (), lambda *_: False).findings("x")
+    footage.prefetch(pairs)
+    monkeypatch.setattr(Verifier, "judge", lambda _, pair, *rest: Finding(False, 5 if pair["query_frame"] == 12 else 0))
+    found = verify_query(Query("x", pairs), Verifier(footage, None, None), lambda *_: False)
     assert [(row["query_frame"], row["shared"]) for row in found] == [(12, 5), (0, 0), (7, 5)]
 
 

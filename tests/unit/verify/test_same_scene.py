@@ -12,7 +12,7 @@ from vidmem._metrics.motion_rule import MotionRule
 from vidmem._search.exact_motion import MotionMatch
 from vidmem._search.motion_segments import above_neighbours
 from vidmem._search.references import OpenReferences
-from vidmem._verify.changes import DAMPED_LEVELS, IDLE_SHARE, MISSING_COST, OTHER_SPEED_COST, shared_change
+from vidmem._verify.changes import DAMPED_LEVELS, MISSING_OVERLAP_COST, OTHER_SPEED_COST, WHOLE_SEGMENT_WEIGHT, shared_change
 
 
 def slow_change(sample, source, correlations, fps=8):
@@ -35,9 +35,9 @@ def slow_change(sample, source, correlations, fps=8):
             for first in range(len(path) - 2 * half + 1) if half else ():
                 taken = np.array(terms[first : first + 2 * half])
                 halves = taken[:half], taken[half:], np.delete(taken, range(half // 2, half // 2 + half), axis=0)
-                sums = (one.sum(axis=0) + IDLE_SHARE * taken.sum(axis=0) for one in halves)
+                sums = (one.sum(axis=0) + WHOLE_SEGMENT_WEIGHT * taken.sum(axis=0) for one in halves)
                 weaker = min(x / np.sqrt(a * b) for x, a, b, _ in sums)
-                cost = OTHER_SPEED_COST * (speed != 1) + MISSING_COST * max(0, 1 - (len(path) + 2) / longest)
+                cost = OTHER_SPEED_COST * (speed != 1) + MISSING_OVERLAP_COST * max(0, 1 - (len(path) + 2) / longest)
                 best = max(best, (max(0, weaker) * taken[:, 3].mean() - cost) * np.sqrt(longest / wanted))
     return best
 

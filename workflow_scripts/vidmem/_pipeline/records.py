@@ -190,7 +190,7 @@ class Matches:
     Attributes:
         content, motion, regions: tables of _search.matches.COLUMNS; None for a kind that was not searched.
         segments: where whole videos match by content, a row for each Segment; None for windows.
-        verification: what the verifier says of the best pairs, a table of _verify.grades.TYPES; None before that step.
+        verification: what the verifier says of the best pairs, a table of VERIFICATION_TYPES; None before that step.
     """
 
     queries: Queries

@@ -1,8 +1,9 @@
-"""Candidates."""
+"""Complete the pairs of the search, so that the verifier has enough rivals for each query."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
+from typing import Any
 
 import numpy as np
 import pandas as pd
@@ -13,49 +14,61 @@ from .._extract.indexing import as_set
 from .._metrics.registry import GSSCD, metric_of
 from .._search.content_search import exact_matches
 from .._search.references import ReferenceShards
-from .copies import COMPARED_ITEMS
+from .rivals import COMPARED_ITEMS
 
-PAIR_COLUMNS = ["query", "reference", "query_frame", "reference_frame", "score"]
-RIVAL_CANDIDATES, GROUP_SEARCH_DEPTH, SCAN_BLOCK_ROWS = 32, 256, 16384
-"""Training clips among which rivals are sought, those that are looked up to count a group, and rows in memory at once."""
-MIN_TESTED_SCORE, SAME_FRAME_SCORE, DISTINCT_FRAME_SCORE = 0.3, 0.9, 0.5
-"""Cosines: from MIN_TESTED_SCORE on a pair is tested, from SAME_FRAME_SCORE on two frames are one,
-and below DISTINCT_FRAME_SCORE a frame is a video's own."""
+CANDIDATE_COLUMNS = ["query", "reference", "query_frame", "reference_frame", "score"]
+"""The columns that every table of pairs has: both clip ids, the numbers of the matching frames, and their GSSCD."""
+MIN_TESTED_SCORE = 0.3
+"""GSSCD from which a pair is tested. Copies by Stable Diffusion have scored as little as 0.36."""
+DISTINCT_FRAME_SCORE = 0.5
+"""Cosine below which two frames show different things, so that neither duplicates the other."""
+RIVAL_CANDIDATES = 32
+"""Training clips among which rivals are sought. Duplicates and windows of one video can fill the first places."""
+GROUP_SEARCH_DEPTH = 256
+"""Training clips that are looked up to count a group: the duplicates of a real item, or the videos with one template."""
+SCAN_BLOCK_ROWS = 16384
+"""Descriptors that a scan compares at once, which bounds its memory."""
 
+Match = dict[str, Any]
+"""A row of a table of pairs. For whole videos it also has the fields of its Segment."""
 Keyframes = tuple[np.ndarray, np.ndarray]
 """Numbers of frames int [n], and their descriptors float32 [n, d]."""
 
 
 def keyframes_of(features: ClipFeatures, name: str) -> Keyframes:
-    """The described frames of a clip."""
-    vectors = features.of(name).astype(np.float32)
-    numbers = features.table_of([name])["frame"].to_numpy(int) if "box" in features.rows else np.arange(len(vectors))
-    return numbers, vectors
+    """The frames of a clip that have a descriptor."""
+    descriptors = features.of(name).astype(np.float32)
+    if "box" in features.rows:
+        return features.table_of([name])["frame"].to_numpy(int), descriptors
+    return np.arange(len(descriptors)), descriptors
 
 
 def look_up(
     queries: Mapping[str, Keyframes], references: ReferenceShards, top: int, block: int = SCAN_BLOCK_ROWS
 ) -> pd.DataFrame:
-    """The best training clips of each query by an exact scan; a table of PAIR_COLUMNS."""
+    """The best training clips of each query by an exact scan; a table of CANDIDATE_COLUMNS."""
     if not queries:
-        return pd.DataFrame(columns=PAIR_COLUMNS)
-    return exact_matches(metric_of(GSSCD), as_set(queries, ""), [*queries], references, top, block, "")[PAIR_COLUMNS]
+        return pd.DataFrame(columns=CANDIDATE_COLUMNS)
+    return exact_matches(metric_of(GSSCD), as_set(queries, ""), [*queries], references, top, block, "")[CANDIDATE_COLUMNS]
 
 
 def with_rivals(queries: ClipFeatures, pairs: pd.DataFrame, references: ReferenceShards) -> pd.DataFrame:
     """The pairs, with further ones where a search kept too few, or where duplicates may have taken the places of all rivals."""
-    best = pairs.groupby(["query", "reference"])["score"].max().groupby("query").agg(["size", "min", "max"])
-    short = best[
-        (best["max"] >= MIN_TESTED_SCORE)
-        & (best["size"] < RIVAL_CANDIDATES)
-        & ((best["size"] < COMPARED_ITEMS) | (best["min"] >= DISTINCT_FRAME_SCORE))
-    ]
-    more = look_up({name: keyframes_of(queries, name) for name in short.index}, references, RIVAL_CANDIDATES)
-    known = {*zip(pairs["query"], pairs["reference"])}
-    new = np.array([pair not in known for pair in zip(more["query"], more["reference"])], bool)
-    return pd.concat([pairs, more[new]], ignore_index=True) if new.any() else pairs
+    best_per_source = pairs.groupby(["query", "reference"])["score"].max()
+    scores = best_per_source.groupby("query").agg(["size", "min", "max"])
+    is_tested = scores["max"] >= MIN_TESTED_SCORE
+    has_too_few = scores["size"] < COMPARED_ITEMS
+    may_be_duplicates = (scores["min"] >= DISTINCT_FRAME_SCORE) & (scores["size"] < RIVAL_CANDIDATES)
+    names = scores.index[is_tested & (has_too_few | may_be_duplicates)]
+
+    further = look_up({name: keyframes_of(queries, name) for name in names}, references, RIVAL_CANDIDATES)
+    known = set(zip(pairs["query"], pairs["reference"]))
+    is_new = np.array([pair not in known for pair in zip(further["query"], further["reference"])], bool)
+    if not is_new.any():
+        return pairs
+    return pd.concat([pairs, further[is_new]], ignore_index=True)
 
 
 def outside_own_video(pairs: pd.DataFrame) -> pd.DataFrame:
-    """The pairs of training clips that are not of one video."""
+    """The pairs whose two clips are not cut from the same video."""
     return pairs[pairs["query"].map(video_of) != pairs["reference"].map(video_of)]

@@ -1,4 +1,7 @@
-"""Changes."""
+"""Measure whether the same things happen in two registered videos. See `shared_change`.
+
+A *change* is the difference of two frames of one video. The static scene cancels in it, so another take does not match.
+"""
 
 from __future__ import annotations
 
@@ -6,21 +9,29 @@ import math
 from functools import cache
 from typing import NamedTuple
 
-import cv2
 import numpy as np
 
+from .._align.images import NEIGHBOURHOOD_SIDE, local_mean
 from .._align.in_time import PATH_SPEEDS, lines_at_speed
 
-SEGMENT_S, LAG_S = 2.0, 0.25
-"""Seconds of both videos over which their changes are compared, and between the two frames of a change."""
+SEGMENT_S = 2.0
+"""Seconds of both videos over which changes are compared. Two performances of one gesture agree only for a moment."""
+LAG_S = 0.25
+"""Seconds between the two frames of a change."""
+MIN_LAGS_PER_VIDEO = 3
+"""The lag is shortened until it fits so many times into both videos, so that a short video still has changes to compare."""
+HALF_GRID_NEIGHBOURHOOD = math.ceil(NEIGHBOURHOOD_SIDE / 2)
+"""Side of a neighbourhood in videos, which are compared at every other pixel of the grid."""
 DAMPED_LEVELS = 8.0
-"""Grey levels from which a change counts alike however strong it is. Else one limb of high contrast would decide."""
-IDLE_SHARE = 0.02
-"""Share of a segment's sums that is added to each half. A half in which nothing happens then scores as the whole does."""
-OTHER_SPEED_COST, MISSING_COST = 0.15, 1.5
-"""What changes lose at another speed or backwards, and for the share of a segment outside a video. Both add tries."""
+"""Changes of more grey levels than this all weigh about the same. Otherwise one limb of high contrast would decide."""
+WHOLE_SEGMENT_WEIGHT = 0.02
+"""Weight with which the whole segment is added to each half. A half in which nothing happens then scores as the whole."""
+OTHER_SPEED_COST = 0.15
+"""Subtracted from the score at a speed other than 1, and again backwards. Each is another chance for a different take."""
+MISSING_OVERLAP_COST = 1.5
+"""Subtracted in proportion to the part of a segment that lies outside a video. Such offsets are further chances, too."""
 CONCLUSIVE_CHANGE_SCORE = 0.6
-"""Score of changes from which no further speed is tried."""
+"""Score from which no further speed is tried."""
 
 
 class Change(NamedTuple):
@@ -28,7 +39,7 @@ class Change(NamedTuple):
 
     Attributes:
         score: 0 for unrelated changes, 1 for equal ones over SEGMENT_S.
-        rows, columns: its frames in the sample and in the training video, int [n].
+        rows, columns: its frames in the sample and in the source, int [n]. They are empty if no score is positive.
     """
 
     score: float
@@ -36,57 +47,122 @@ class Change(NamedTuple):
     columns: np.ndarray
 
 
-def shared_change(sample: np.ndarray, source: np.ndarray, correlations: np.ndarray, step: float, fps: float) -> Change:
-    """The best straight path by what changes. A difference of two frames holds nothing of the scene that stands still.
+class _Segments(NamedTuple):
+    """All n segments that are tried at one speed. Each lies on a line, which pairs the changes of both videos at one offset.
 
-    The score is the correlation of the differences in the weakest half of a segment: the first, the second or the outer one.
-    Two performances of one gesture agree only for a moment. It is multiplied by the mean correlation of the frames.
-    A segment lasts SEGMENT_S in both videos. If a video is shorter, the score falls with the root of its length.
+    Attributes:
+        columns: the change of the source for each line and each change of the sample, int [lines, changes].
+        line, first, half: the line of each segment, its first change in the sample, and half its length; int [n].
+        overlap: the number of changes on its line that both videos have, int [n].
+    """
+
+    columns: np.ndarray
+    line: np.ndarray
+    first: np.ndarray
+    half: np.ndarray
+    overlap: np.ndarray
+
+
+def shared_change(sample: np.ndarray, source: np.ndarray, correlations: np.ndarray, step: float, fps: float) -> Change:
+    """Find the offset and speed at which two videos change most alike, over SEGMENT_S of both.
+
+    The score is (similarity - costs) * sqrt(available length / wanted length); see _similarities and the two costs above.
 
     Args:
         sample, source: registered detail of their frames, float32 [T, h, w] and [U, h, w].
         correlations: of these frames, float [T, U].
-        step: see best_paths.
-        fps: rate of the sample in Hz.
+        step: frames of the source that last as long as a frame of the sample.
+        fps: frame rate of the sample in Hz.
     """
-    lag = max(1, min(round(LAG_S * fps), min(correlations.shape) // 3))
-    own, best = _differences(sample, lag), Change(0.0, np.zeros(0, int), np.zeros(0, int))
-    rows, energies = np.arange(len(own)), np.square(own).sum(axis=1)
+    lag = max(1, min(round(LAG_S * fps), min(correlations.shape) // MIN_LAGS_PER_VIDEO))
+    sample_changes = _changes(sample, lag)
+    sample_energies = np.square(sample_changes).sum(axis=1)
 
-    @cache
-    def products_at(other_lag: int) -> tuple[np.ndarray, np.ndarray]:
-        theirs = _differences(source, other_lag)
-        return own @ theirs.T, np.square(theirs).sum(axis=1)
+    @cache  # several speeds round to one lag
+    def products_and_energies(source_lag: int) -> tuple[np.ndarray, np.ndarray]:
+        source_changes = _changes(source, source_lag)
+        return sample_changes @ source_changes.T, np.square(source_changes).sum(axis=1)
 
+    best = Change(0.0, np.zeros(0, int), np.zeros(0, int))
     for speed in PATH_SPEEDS:
-        wanted = SEGMENT_S * fps / min(speed, 1)
-        if best.score >= CONCLUSIVE_CHANGE_SCORE or (other_lag := max(1, round(lag * speed * step))) >= len(source):
+        source_lag = max(1, round(lag * speed * step))
+        if source_lag >= len(source):
             continue
-        products, others = products_at(other_lag)
-        columns = np.floor(lines_at_speed(-np.ceil(len(own) * speed * step), len(others), rows, speed, step) + 0.25).astype(int)
-        columns = columns[np.r_[True, np.diff(columns, axis=0).any(axis=1)]]
-        inside, columns = (columns >= 0) & (columns < len(others)), columns.clip(0, len(others) - 1)
-        halves = np.minimum(inside.sum(axis=1), math.ceil(wanted) - lag) // 2
-        ends = rows + 2 * halves[:, None]
-        line, first = np.nonzero(inside & (halves[:, None] > 0) & (ends <= (inside.argmax(1) + inside.sum(1))[:, None]))
-        if not len(line):
+        wanted_frames = SEGMENT_S * fps / min(speed, 1)
+        available_frames = min(wanted_frames, len(sample), len(source) / (speed * step))
+        segments = _segments(len(sample) - lag, len(source) - source_lag, math.ceil(wanted_frames) - lag, speed, step)
+        if not len(segments.line):
             continue
-        terms = np.broadcast_arrays(products[rows, columns], energies, others[columns], correlations[rows, columns])
-        sums, half = np.pad(np.cumsum(terms, axis=2, dtype=float), ((0, 0), (0, 0), (1, 0))), halves[line]
-        early, middle, late = (sums[:, line, at + half] - sums[:, line, at] for at in (first, first + half // 2, first + half))
-        parts = np.stack([early, late, early + late - middle], axis=1)[:3] + IDLE_SHARE * (early + late)[:3, None]
-        agreement = (parts[0] / np.sqrt(parts[1] * parts[2] + 1e-6)).min(axis=0).clip(0)
-        longest = min(wanted, len(sample), len(source) / (speed * step))
-        cost = OTHER_SPEED_COST * (speed != 1) + MISSING_COST * np.maximum(0, 1 - (inside.sum(axis=1)[line] + lag) / longest)
-        scores = (agreement * (early + late)[3] / (2 * half) - cost) * np.sqrt(longest / wanted)
-        if scores[index := scores.argmax()] > best.score:
-            taken = np.arange(first[index], first[index] + 2 * half[index])
-            best = Change(float(scores[index]), taken, columns[line[index], taken])
+
+        products, source_energies = products_and_energies(source_lag)
+        similarities = _similarities(segments, products, sample_energies, source_energies, correlations)
+        costs = MISSING_OVERLAP_COST * np.maximum(0, 1 - (segments.overlap + lag) / available_frames)
+        if speed != 1:
+            costs += OTHER_SPEED_COST
+        scores = (similarities - costs) * np.sqrt(available_frames / wanted_frames)
+
+        index = scores.argmax()
+        if scores[index] > best.score:
+            rows = segments.first[index] + np.arange(2 * segments.half[index])
+            best = Change(float(scores[index]), rows, segments.columns[segments.line[index], rows])
+        if best.score >= CONCLUSIVE_CHANGE_SCORE:
+            break
     return best
 
 
-def _differences(frames: np.ndarray, lag: int) -> np.ndarray:
+def _changes(frames: np.ndarray, lag: int) -> np.ndarray:
     """Damped differences of frames that lie `lag` apart: float32 [n, h, w] to [n - lag, h * w]."""
-    changes = frames[lag:] - frames[:-lag]
-    local = np.stack([cv2.blur(one, (5, 5)) for one in np.square(changes)])
-    return (changes / np.sqrt(local + DAMPED_LEVELS**2)).reshape(len(changes), -1)
+    differences = frames[lag:] - frames[:-lag]
+    energies = np.stack([local_mean(squares, HALF_GRID_NEIGHBOURHOOD) for squares in np.square(differences)])
+    damped = differences / np.sqrt(energies + DAMPED_LEVELS**2)
+    return damped.reshape(len(damped), -1)
+
+
+def _segments(sample_length: int, source_length: int, wanted_length: int, speed: float, step: float) -> _Segments:
+    """Every segment of the wanted length at one speed, or shorter where the videos overlap less. Lengths count changes."""
+    rows = np.arange(sample_length)
+    lines = lines_at_speed(-np.ceil(sample_length * speed * step), source_length, rows, speed, step)
+    columns = np.floor(lines + 0.25).astype(int)  # this rounds to the nearest half frame, and then down
+    differs_from_previous = np.r_[True, np.diff(columns, axis=0).any(axis=1)]
+    columns = columns[differs_from_previous]
+
+    inside = (columns >= 0) & (columns < source_length)
+    overlaps = inside.sum(axis=1)
+    halves = np.minimum(overlaps, wanted_length) // 2
+    last_starts = inside.argmax(axis=1) + overlaps - 2 * halves
+    line, first = np.nonzero(inside & (halves[:, None] > 0) & (rows <= last_starts[:, None]))
+    return _Segments(columns.clip(0, source_length - 1), line, first, halves[line], overlaps[line])
+
+
+def _similarities(
+    segments: _Segments,
+    products: np.ndarray,
+    sample_energies: np.ndarray,
+    source_energies: np.ndarray,
+    correlations: np.ndarray,
+) -> np.ndarray:
+    """For each segment, the correlation of the changes in its weakest half times the mean correlation of its frames.
+
+    The halves are the first, the second, and the outer two quarters. So agreement at a single moment is not enough.
+
+    Args:
+        products: inner products of all changes of the sample with all of the source, float [t, u].
+        sample_energies, source_energies: their squared norms, float [t] and [u].
+    """
+    columns, line, first, half, _ = segments
+    rows = np.arange(len(products))
+    terms = np.broadcast_arrays(products[rows, columns], sample_energies, source_energies[columns], correlations[rows, columns])
+    cumulative = np.pad(np.cumsum(terms, axis=2, dtype=float), ((0, 0), (0, 0), (1, 0)))
+
+    def sums_of_half_from(start: np.ndarray) -> np.ndarray:
+        return cumulative[:, line, start + half] - cumulative[:, line, start]
+
+    early = sums_of_half_from(first)
+    late = sums_of_half_from(first + half)
+    whole = early + late
+    outer = whole - sums_of_half_from(first + half // 2)
+    halves = np.stack([early, late, outer], axis=1) + WHOLE_SEGMENT_WEIGHT * whole[:, None]
+    product, sample_energy, source_energy, _ = halves
+    weakest = (product / np.sqrt(sample_energy * source_energy + 1e-6)).min(axis=0).clip(0)
+    summed_correlations = whole[-1]
+    return weakest * summed_correlations / (2 * half)

@@ -6,32 +6,72 @@ from collections.abc import Iterable
 
 import pandas as pd
 
-VERIFIED, FLAGGED, TEMPLATE, LOOK, SCENE = "verified", "flagged", "template", "worth a look", "same scene"
-COPY, UNRELATED = "copy", "unrelated"
+# The values of the column `finding`.
+COPY = "copy"
+SCENE = "same scene"
+UNRELATED = "unrelated"
+
+# The values of the column `grade`, beside SCENE.
+VERIFIED = "verified"
+FLAGGED = "flagged"
+TEMPLATE = "template"
+LOOK = "worth a look"
+
+# The values of the column `role`: what a query is.
+SAMPLE = "sample"
+HELD_OUT = "held-out"
+LEFT_OUT = "leave-one-out"
+OTHER_MOMENT = "other moment"
+
 DECIDED = "a person decided: "
-"""How the reason of a pair that a person decided on begins in a table."""
+"""The prefix of the `reason` of a pair that a person has decided on."""
 WORTH_A_LOOK = 0.35
-"""GSSCD from which a pair below the threshold is listed so. Copies by Stable Diffusion have scored as little as 0.36."""
-SAMPLE, HELD_OUT, LEFT_OUT, OTHER_MOMENT = "sample", "held-out", "leave-one-out", "other moment"
-TYPES = {
-    "query": "str", "role": "str", "reference": "str", "query_frame": "int64", "reference_frame": "int64", "score": "float64",
-    "verified": "bool", "shared": "int64", "duplicates": "str", "counted": "bool", "reason": "str", "scene": "bool",
+"""GSSCD from which a pair below the threshold has the grade LOOK. Copies by Stable Diffusion have scored as little as 0.36."""
+
+VERIFICATION_TYPES = {
+    "query": "str",
+    "role": "str",
+    "reference": "str",
+    "query_frame": "int64",
+    "reference_frame": "int64",
+    "score": "float64",
+    "verified": "bool",
+    "shared": "int64",
+    "duplicates": "str",
+    "counted": "bool",
+    "reason": "str",
+    "scene": "bool",
     "tested": "bool",
-}  # fmt: skip
-"""The verifier's table. `shared` counts the training items with the template that explains a pair. `duplicates` has the ids of
-the training clips that also show the copied footage. `counted` marks the pair that stands for its query in a rate.
-It is the best outside template frames and, for a real clip, outside its duplicates. `tested` marks a pair whose pixels were
-compared, and `reason` says why that failed. `scene` marks a pair whose pixels show the same scene, and no copy.
-The role OTHER_MOMENT pairs two moments of one video."""
+}
+"""The columns of the verifier's table.
+
+role: what the query is. A row of OTHER_MOMENT pairs the two halves of one training video.
+shared: the number of training items with the template that explains the pair; 0 if none does.
+duplicates: the ids of the other training clips that show the copied footage, separated by spaces.
+counted: whether this pair stands for its query in a rate. That is the best pair outside template frames and, for a real
+    clip, outside its duplicates.
+scene: whether the pixels show the same scene, and no copy.
+tested: whether the pixels were compared. If that failed, `reason` says why.
+"""
+UNTESTED_ROW = {
+    "verified": False,
+    "shared": 0,
+    "duplicates": "",
+    "counted": False,
+    "reason": "",
+    "scene": False,
+    "tested": False,
+}
+"""The values of a pair without a finding."""
 
 
 def verification_table(rows: Iterable[dict] = ()) -> pd.DataFrame:
-    """Rows as a table of TYPES."""
-    return pd.DataFrame(list(rows), columns=[*TYPES]).astype(TYPES)
+    """Rows as a table of VERIFICATION_TYPES."""
+    return pd.DataFrame(list(rows), columns=[*VERIFICATION_TYPES]).astype(VERIFICATION_TYPES)
 
 
 def dismisses(kind: str, word: str | None) -> bool:
-    """Whether a decision takes a match out of the rates. None stands for no decision."""
+    """Whether a person's decision takes a match out of the rates. None stands for no decision."""
     return word == UNRELATED or (kind == "motion" and word not in (None, COPY))
 
 

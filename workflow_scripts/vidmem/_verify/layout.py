@@ -17,23 +17,24 @@ import numpy as np
 from PIL import Image
 
 from .._align.in_space import MIN_SHARED_AREA
+from .._align.keypoints import MIN_AFFINE_MATCHES
 from .._align.overlays import Overlay
 from .._base.cache import array_hash
 
-IMAGE_SIDE = 224
+LAYOUT_IMAGE_SIDE = 224
 """Pixels at which the network sees an image, whatever the preset, so that the limits hold for all. It gives 14 x 14 cells."""
 MAX_CELL_ERROR = 1.2
 """Cells by which a match may miss its place. A direct neighbour passes, and a diagonal one does not."""
-RANSAC_ERROR = 0.9
-"""The same for the first fit of the affine map, in which a neighbour must not pass."""
-REFIT_ERROR = 1.5
-"""The same for its refinement. Matches lie on whole cells, so only all neighbours together give a fraction of a cell."""
-REFITS = 3
+RANSAC_CELL_ERROR = 0.9
+"""Cells by which a match may miss the first fit of the affine map. A neighbour must not pass there."""
+REFIT_CELL_ERROR = 1.5
+"""Cells within which matches refine that map. They lie on whole cells, so it takes all neighbours to locate it finer."""
+REFIT_ROUNDS = 3
 """Rounds of that refinement, after which the result hardly depends on RANSAC's draw."""
 MIN_IN_PLACE = 0.75
 """Fraction of the cells of a copy that are in place. A subject in another setting reaches about 0.7."""
 MIN_CENTRE_IN_PLACE = 0.6
-"""The same for the central cells. A second photograph keeps the background in place, but not its subject."""
+"""Fraction of the central cells of a copy that are in place. A second photograph keeps the background, but not its subject."""
 CENTRE_SIDE = 0.6
 """Side of the centre, as a fraction of the image's."""
 MIN_IN_PLACE_TO_ALIGN = 0.35
@@ -42,7 +43,7 @@ MAX_CROPPED_AREA = 0.7
 """An image is cropped if the other one shows less of it than this. Cells tolerate a smaller change of scale."""
 MIN_SOURCE_AREA = 0.25
 """Least fraction of the source that the sample shows. A map that shrinks it further puts any cell near its place."""
-KEPT_MAPS = 64
+MAX_HELD_MAPS = 64
 """Feature maps in memory, 0.8 MB each. A training image is the source or the rival of many samples."""
 
 
@@ -51,6 +52,11 @@ class Layout(NamedTuple):
 
     in_place: float = 0.0
     centre_in_place: float = 0.0
+
+    @property
+    def out_of_place(self) -> float:
+        """Fraction of all cells that are not in place."""
+        return 1 - self.in_place
 
     @property
     def agrees(self) -> bool:
@@ -72,7 +78,9 @@ class LayoutMatcher:
         if overlay.shows_one_scene:
             return self._aligned(sample, source, _in_fractions(overlay.warp, overlay.sample.size, overlay.source.size))
         layout, warp = match_cells(self._map_of(sample), self._map_of(source))
-        return self._aligned(sample, source, warp) if layout.in_place >= MIN_IN_PLACE_TO_ALIGN else layout
+        if layout.in_place < MIN_IN_PLACE_TO_ALIGN:
+            return layout
+        return self._aligned(sample, source, warp)
 
     def _aligned(self, sample: np.ndarray, source: np.ndarray, warp: np.ndarray) -> Layout:
         """The layout of what two images uint8 [h, w, 3] share under a map; see _in_fractions."""
@@ -91,12 +99,12 @@ class LayoutMatcher:
         return load_feature_map(self._weights)
 
     def _map_of(self, image: np.ndarray) -> np.ndarray:
-        square = np.asarray(Image.fromarray(image).resize((IMAGE_SIDE, IMAGE_SIDE), Image.Resampling.BILINEAR))
+        square = np.asarray(Image.fromarray(image).resize((LAYOUT_IMAGE_SIDE, LAYOUT_IMAGE_SIDE), Image.Resampling.BILINEAR))
         key = array_hash(square)
         if key not in self._maps:
             self._maps[key] = self._network(square)
         self._maps.move_to_end(key)
-        if len(self._maps) > KEPT_MAPS:
+        if len(self._maps) > MAX_HELD_MAPS:
             self._maps.popitem(last=False)
         return self._maps[key]
 
@@ -111,7 +119,8 @@ def match_cells(sample: np.ndarray, source: np.ndarray) -> tuple[Layout, np.ndar
     cosines = _unit_cells(sample) @ _unit_cells(source).T
     forward, warp = _fit(cosines, side)
     backward, _ = _fit(cosines.T, side)
-    return Layout(*np.mean([forward, backward], axis=0).tolist()), _in_fractions(warp, (side, side), (side, side))
+    in_place, centre_in_place = np.mean([forward, backward], axis=0).tolist()
+    return Layout(in_place, centre_in_place), _in_fractions(warp, (side, side), (side, side))
 
 
 def _unit_cells(feature_map: np.ndarray) -> np.ndarray:
@@ -127,14 +136,14 @@ def _fit(cosines: np.ndarray, side: int) -> tuple[Layout, np.ndarray]:
     nearest = cosines.argmax(axis=1)
     matched = places[nearest]
     mutual = cosines.argmax(axis=0)[nearest] == np.arange(len(places))
-    if mutual.sum() < 4:
+    if mutual.sum() < MIN_AFFINE_MATCHES:
         return Layout(), np.eye(2, 3)
-    warp = cv2.estimateAffine2D(places[mutual], matched[mutual], ransacReprojThreshold=RANSAC_ERROR)[0]
+    warp = cv2.estimateAffine2D(places[mutual], matched[mutual], ransacReprojThreshold=RANSAC_CELL_ERROR)[0]
     if warp is None or not np.isfinite(warp).all():
         return Layout(), np.eye(2, 3)
     homogeneous = np.column_stack([places, np.ones(len(places))])
-    for _ in range(REFITS):
-        near = np.linalg.norm(matched - homogeneous @ warp.T, axis=1) < REFIT_ERROR
+    for _ in range(REFIT_ROUNDS):
+        near = np.linalg.norm(matched - homogeneous @ warp.T, axis=1) < REFIT_CELL_ERROR
         warp = np.linalg.lstsq(homogeneous[near], matched[near], rcond=None)[0].T
     expected = homogeneous @ warp.T
     middle = (side - 1) / 2
@@ -153,7 +162,7 @@ def _in_fractions(warp: np.ndarray, sample_size: tuple[int, int], source_size: t
 
 
 def _shared_part(image: np.ndarray, warp: np.ndarray) -> np.ndarray:
-    """The box of an image uint8 [h, w, 3] onto which a map puts the other image; all of it if that is most of it."""
+    """Crop an image uint8 [h, w, 3] to the box onto which a map puts the other image, if that is below MAX_CROPPED_AREA."""
     edge_centres = np.array([(0, 0.5, 1), (1, 0.5, 1), (0.5, 0, 1), (0.5, 1, 1)]) @ warp.T
     pixels = np.rint(edge_centres.clip(0, 1) * image.shape[1::-1]).astype(int)
     left, top = pixels.min(axis=0)

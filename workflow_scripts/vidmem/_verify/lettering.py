@@ -1,9 +1,10 @@
-"""The search for samples that have no descriptor, such as words on a plain ground (see plain_pictures): by thumbnails."""
+"""Search by thumbnails for *plain* samples, such as words on an even background. Their frames have no SSCD descriptor."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from typing import NamedTuple
 
 import cv2
 import numpy as np
@@ -11,56 +12,106 @@ import numpy as np
 from .._align.images import Image
 from .._align.overlays import EQUAL_CORRELATION
 from .._base.identity import video_of
-from .._datasets.recording import Recordings
+from .._datasets.recording import Recording, Recordings
 from .._extract.clip_features import ClipFeatures
 from .._search.references import ReferenceShards
 from ..errors import ClipError, VidmemError
-from .candidates import PAIR_COLUMNS, keyframes_of
-from .copies import TEMPLATE_ITEMS
+from .candidates import Match, keyframes_of
+from .rivals import TEMPLATE_ITEMS
 
-SIDE, BLANK, AT_ONCE = 32, 4.0, 64
-"""Pixels along a side of a thumbnail, grey levels of detail that a blank frame stays below, and clips in memory at once."""
+LETTERING_SIZE = (32, 32)
+"""Size in pixels at which the detail of plain frames is searched. The verifier then compares the full frames."""
+MAX_EMPTY_LEVELS = 4.0
+"""Grey levels of detail up to which a frame shows nothing at all, and is not searched."""
+MATCHES_PER_PLAIN_FRAME = 2
+"""Training frames that are kept for each keyframe of a sample."""
+PLAIN_CLIPS_AT_ONCE = 64
+"""Clips that are fetched together, which bounds the memory."""
+
+
+class _PlainFrame(NamedTuple):
+    """A keyframe by its clip id and number, with its detail at unit norm, float32 of LETTERING_SIZE."""
+
+    name: str
+    number: int
+    detail: np.ndarray
 
 
 def plain_pairs(
-    names: Sequence[str], queries: ClipFeatures, references: ReferenceShards, footage: tuple[Recordings, Recordings]
-) -> dict[str, list[dict]]:
-    """The two closest frames of plain training clips for each frame of some plain samples, the best first, templates last.
+    names: Sequence[str],
+    queries: ClipFeatures,
+    references: ReferenceShards,
+    query_footage: Recordings,
+    corpus_footage: Recordings,
+) -> dict[str, list[Match]]:
+    """Match each keyframe of some plain samples with the closest frames of the plain training clips, also mirrored.
 
     Returns:
-        Sample -> pairs with the keys PAIR_COLUMNS, of score 0, and `among`: the different training items that have the frame.
+        The matches of each sample, the best first and templates last. Their `score` is 0, `fit` is the correlation,
+        and `sharing_items` counts the different training items that have the frame.
     """
-    own, theirs = list(_thumbnails(names, queries, footage[0])), list[tuple[str, int, np.ndarray]]()
-    for number in range(len(references) if own else 0):
+    samples = list(_plain_frames(names, queries, query_footage))
+    if not samples:
+        return {}
+    sources = list(_plain_training_frames(references, corpus_footage))
+    if not sources:
+        return {}
+    details = np.array([source.detail.ravel() for source in sources])
+    videos = np.array([video_of(source.name) for source in sources])
+    matches_of: dict[str, list[Match]] = {}
+    for sample in samples:
+        correlations = np.maximum(details @ sample.detail.ravel(), details @ sample.detail[:, ::-1].ravel())
+        sharing_videos = np.unique(videos[correlations >= EQUAL_CORRELATION])
+        sharing_items = _count_different([details[videos == video] for video in sharing_videos])
+        for index in np.argsort(-correlations, kind="stable")[:MATCHES_PER_PLAIN_FRAME]:
+            match = {
+                "query": sample.name,
+                "reference": sources[index].name,
+                "query_frame": sample.number,
+                "reference_frame": sources[index].number,
+                "score": 0.0,
+                "sharing_items": sharing_items,
+                "fit": float(correlations[index]),
+            }
+            matches_of.setdefault(sample.name, []).append(match)
+    for matches in matches_of.values():
+        matches.sort(key=lambda match: (match["sharing_items"] >= TEMPLATE_ITEMS, -match["fit"]))
+    return matches_of
+
+
+def _count_different(clips: Sequence[np.ndarray]) -> int:
+    """Count the clips that no earlier one contains. Each is the details of its frames, float [n, d], and all share one."""
+    different = list(clips[:1])
+    for clip in clips[1:]:
+        if len(clip) > 1 and not any(_contains(earlier, clip) for earlier in different):
+            different.append(clip)
+    return len(different)
+
+
+def _contains(clip: np.ndarray, other: np.ndarray) -> bool:
+    """Whether a clip has every frame of another."""
+    return bool((other @ clip.T).max(axis=1).min() >= EQUAL_CORRELATION)
+
+
+def _plain_training_frames(references: ReferenceShards, footage: Recordings) -> Iterator[_PlainFrame]:
+    for number in range(len(references)):
         shard = references.shard(number)
-        theirs += _thumbnails([name for name in references.names(number) if not shard.of(name).any()], shard, footage[1])
-    known, owners = np.array([picture.ravel() for *_, picture in theirs]), np.array([video_of(name) for name, *_ in theirs])
-    found: dict[str, list[dict]] = {}
-    for name, frame, picture in own if theirs else ():
-        fits = np.maximum(known @ picture.ravel(), known @ picture[:, ::-1].ravel())
-        among = _items([known[owners == video] for video in np.unique(owners[fits >= EQUAL_CORRELATION])])
-        for place in np.argsort(-fits, kind="stable")[:2]:
-            pair = dict(zip(PAIR_COLUMNS, (name, theirs[place][0], frame, theirs[place][1], 0.0)))
-            found.setdefault(name, []).append(pair | {"among": among, "fit": float(fits[place])})
-    return {name: sorted(pairs, key=lambda one: (one["among"] >= TEMPLATE_ITEMS, -one["fit"])) for name, pairs in found.items()}
+        names = [name for name in references.names(number) if not shard.of(name).any()]
+        yield from _plain_frames(names, shard, footage)
 
 
-def _items(clips: Sequence[np.ndarray]) -> int:
-    """How many clips show something that no earlier one does; each is thumbnails float [n, d]."""
-    kept: list[np.ndarray] = []
-    for clip in clips:
-        if not kept or (len(clip) > 1 and all((clip @ other.T).max(axis=1).min() < EQUAL_CORRELATION for other in kept)):
-            kept.append(clip)
-    return len(kept)
-
-
-def _thumbnails(names: Sequence[str], features: ClipFeatures, footage: Recordings) -> Iterator[tuple[str, int, np.ndarray]]:
-    """Clip id, frame and unit detail float32 [SIDE, SIDE] of the keyframes that are not blank."""
-    for first in range(0, len(names), AT_ONCE):
+def _plain_frames(names: Sequence[str], features: ClipFeatures, footage: Recordings) -> Iterator[_PlainFrame]:
+    """The keyframes of some clips that can be read, and are not empty."""
+    for first in range(0, len(names), PLAIN_CLIPS_AT_ONCE):
         with suppress(VidmemError, ClipError):
-            for name, recording in footage(names[first : first + AT_ONCE]).items():
-                with suppress(ClipError):
-                    for frame, picture, _ in recording.pictures(keyframes_of(features, name)[0].tolist()):
-                        detail = cv2.resize(Image(picture).detail, (SIDE, SIDE), interpolation=cv2.INTER_AREA)
-                        if np.abs(detail).max() > BLANK:
-                            yield name, frame, detail / np.linalg.norm(detail)
+            for name, recording in footage(names[first : first + PLAIN_CLIPS_AT_ONCE]).items():
+                keyframes, _ = keyframes_of(features, name)
+                yield from _frames_of_clip(name, recording, keyframes.tolist())
+
+
+def _frames_of_clip(name: str, recording: Recording, keyframes: list[int]) -> Iterator[_PlainFrame]:
+    with suppress(ClipError):
+        for number, frame, _ in recording.pictures(keyframes):
+            detail = cv2.resize(Image(frame).detail, LETTERING_SIZE, interpolation=cv2.INTER_AREA)
+            if np.abs(detail).max() > MAX_EMPTY_LEVELS:
+                yield _PlainFrame(name, number, detail / np.linalg.norm(detail))

@@ -1,4 +1,4 @@
-"""Pairs."""
+"""What is measured of a moment of a sample and one of its source. agreement.py and rivals.py judge these numbers."""
 
 from __future__ import annotations
 
@@ -10,141 +10,180 @@ import numpy as np
 from .._align.images import DETAIL_SIGMAS, distances
 from .._align.in_space import overlay
 from .._align.overlays import EQUAL_CORRELATION, MIN_DIFFERING_DISTANCE
-from .changes import OTHER_SPEED_COST, Change, shared_change
+from .changes import HALF_GRID_NEIGHBOURHOOD, OTHER_SPEED_COST, Change, shared_change
 from .moments import Moment, band_pass, on_grid
 
-MIN_CHANGE = 0.31
-"""Score of shared_change from which two videos show the same events."""
-EXACT_CORRELATION = 0.999
-"""Correlation of every frame of a sample with some frame of the source, from which nothing else is asked."""
-MAX_DIFFERING = 0.01
-"""Share of their detail in which two frames may differ and be one."""
-MAX_DISTANCE_RATIO = 1 / 3
-"""Distance of a copy from its source, as a share of that from such a rival (Carlini et al. 2023, 2301.13188)."""
-MOVING_LEVELS, MOVING_SHARE = 2.5, 0.003
-"""A video moves if this share of its pixels has a standard deviation of so many grey levels."""
 COARSE_SIGMAS = (1.5, 7.0)
 """The band of detail in which changes are compared; see DETAIL_SIGMAS. A model redraws a movement some pixels off."""
-MIN_PIXEL_AGREEMENT = 0.8
-"""Fraction of their detail in which two registered images agree, from which their layout is not asked."""
+MIN_SHOT_CORRELATION_RATIO = 0.5
+"""Frames at the ends of a moment belong to another shot if they correlate less than this fraction of the matching frame."""
+MIN_MOVING_LEVELS = 2.5
+"""Standard deviation over time, in grey levels, above which a pixel moves."""
+MIN_MOVING_AREA = 0.003
+"""A video moves if more than this fraction of its pixels does."""
+MAX_STATIC_LEVELS = 2 * MIN_MOVING_LEVELS
+"""Standard deviation over the compared segment below which a pixel counts as static."""
+MIN_CHANGE_FRAMES = 4
+"""Frames that both videos need before their changes are compared. Shorter ones are compared as still frames."""
+MAX_DIFFERING = 0.01
+"""Fraction of their detail in which two frames may differ, and still be the same frame."""
+NEARLY_EQUAL_CORRELATION = EQUAL_CORRELATION - 0.01
+"""Correlation from which the matching frames stand for all others. In fast motion, most fall between two of the source."""
+EXACT_CORRELATION = 0.999
+"""If every frame of a sample has this correlation with some frame of the source, the evidence is 1."""
 
 
 class Shots(NamedTuple):
-    """The frames of two moments that show what their pair of frames does, on the grid of the sample.
+    """The registered frames of two moments, without other shots before and after, at every other pixel of the sample's grid.
 
     Attributes:
-        fine, coarse: both bands of detail of the sample and of the source, float32 [T, h, w] and [U, h, w].
+        sample_fine, source_fine: their detail in the band DETAIL_SIGMAS, float32 [T, h, w] and [U, h, w].
+        sample_coarse, source_coarse: the same in the band COARSE_SIGMAS.
         correlations: of the fine detail, float [T, U].
-        nearest: number of the training frame that is closest to the frame of the sample.
+        nearest: number of the source frame that is closest to the matching frame of the sample.
     """
 
-    fine: tuple[np.ndarray, np.ndarray]
-    coarse: tuple[np.ndarray, np.ndarray]
+    sample_fine: np.ndarray
+    source_fine: np.ndarray
+    sample_coarse: np.ndarray
+    source_coarse: np.ndarray
     correlations: np.ndarray
     nearest: int
 
 
 class Pair:
-    """What is measured of a moment of a sample and one of a training clip. The closest frame nearby stands for the latter."""
+    """A moment of a sample and one of its source. Each measurement is made when it is first needed.
+
+    Attributes:
+        overlay: the registration of their matching frames.
+        source: the given moment, or the same one at a nearby frame that fits the sample better.
+    """
 
     def __init__(self, sample: Moment, source: Moment):
-        self.sample, self.source, self.overlay = sample, source, overlay(sample.image, source.image)
-        is_settled = self.overlay.differs_nowhere or (self.overlay.shows_one_scene and len(sample.span) > 1)
-        if len(source.span) > 1 and not is_settled and self._shots.nearest != source.frame:
-            other = source.at(self._shots.nearest)
-            if (found := overlay(sample.image, other.image)).covered > self.overlay.covered:
-                self.source, self.overlay = other, found
-                del self._shots
+        self.sample = sample
+        self.source = source
+        self.overlay = overlay(sample.image, source.image)
+        is_settled = self.overlay.differs_nowhere or (self.overlay.shows_one_scene and sample.is_video)
+        if source.is_video and not is_settled:
+            self._try_nearest_source_frame()
+
+    def _try_nearest_source_frame(self) -> None:
+        if self._shots.nearest == self.source.frame:
+            return
+        nearest = self.source.at(self._shots.nearest)
+        nearest_overlay = overlay(self.sample.image, nearest.image)
+        if nearest_overlay.covered > self.overlay.covered:
+            self.source = nearest
+            self.overlay = nearest_overlay
+            del self._shots  # they depend on the registration
+
+    @property
+    def are_videos(self) -> bool:
+        """Whether both sides have more than one frame."""
+        return self.sample.is_video and self.source.is_video
+
+    @property
+    def inside(self) -> np.ndarray:
+        """The pixels that both sides have, at every other pixel of the grid, bool [h, w]."""
+        return self.overlay.inside[::2, ::2]
 
     @cached_property
-    def _shots(self) -> Shots:
-        sample, source, inside = self.sample, self.source, self.overlay.inside[::2, ::2]
-        grids = on_grid(sample, sample.image, np.eye(2, 3)), on_grid(source, sample.image, self.overlay.warp)
-        fine = [band_pass(frames, DETAIL_SIGMAS) * inside for frames in grids]
-        units = [side.reshape(len(side), -1) for side in fine]
-        units = [side / np.maximum(np.linalg.norm(side, axis=1, keepdims=True), 1e-6) for side in units]
-        similar = units[0] @ units[1].T
-        anchor = similar[sample.frame - sample.span.start]
-        shown = similar >= min(anchor.max(), anchor.max() / 2)  # the others belong to other shots
-        rows, columns = (np.arange(at[0], at[-1] + 1) for at in map(np.flatnonzero, (shown.any(axis=1), shown.any(axis=0))))
-        columns = columns[:: sample.direction]
-        coarse = [band_pass(frames[own], COARSE_SIGMAS) * inside for frames, own in zip(grids, (rows, columns))]
-        nearest = source.span.start + int(anchor.argmax())
-        return Shots((fine[0][rows], fine[1][columns]), (coarse[0], coarse[1]), similar[np.ix_(rows, columns)], nearest)
-
-    @cached_property
-    def moving(self) -> int:
-        """How many of two videos move. It is 0 if one side is an image."""
-        if min(len(self.sample.span), len(self.source.span)) == 1:
+    def moving_sides(self) -> int:
+        """How many of the two videos move. It is 0 if one side is an image."""
+        if not self.are_videos:
             return 0
-        least = MOVING_SHARE * self.overlay.inside[::2, ::2].sum()
-        return sum(int((side.std(axis=0) > MOVING_LEVELS).sum() > least) for side in self._shots.coarse)
+        return self._moves(self._shots.sample_coarse) + self._moves(self._shots.source_coarse)
+
+    def _moves(self, frames: np.ndarray) -> bool:
+        is_moving = frames.std(axis=0) > MIN_MOVING_LEVELS
+        return bool(is_moving.sum() > MIN_MOVING_AREA * self.inside.sum())
 
     @cached_property
     def change(self) -> Change | None:
-        """How alike their changes are; None unless both move, for more frames than one change takes."""
-        if self.moving < 2 or min(self._shots.correlations.shape) < 4:
+        """The segment over which both videos change most alike; None unless both move, and have MIN_CHANGE_FRAMES."""
+        if self.moving_sides < 2 or min(self._shots.correlations.shape) < MIN_CHANGE_FRAMES:
             return None
-        found, fps, correlations = self.overlay, self.sample.recording.fps, self._shots.correlations
-        if found.correlation >= EQUAL_CORRELATION - 0.01 and found.differing <= MAX_DIFFERING:
-            # In fast motion most frames fall between two of the other video. One equal frame then speaks for them.
-            correlations = np.maximum(correlations, found.correlation)
-        return shared_change(*self._shots.coarse, correlations, self.source.recording.fps / fps, fps)
+        correlations = self._shots.correlations
+        if self.overlay.correlation >= NEARLY_EQUAL_CORRELATION and self.overlay.differing <= MAX_DIFFERING:
+            correlations = np.maximum(correlations, self.overlay.correlation)
+        fps = self.sample.recording.fps
+        step = self.source.recording.fps / fps
+        return shared_change(self._shots.sample_coarse, self._shots.source_coarse, correlations, step, fps)
 
     @cached_property
     def evidence(self) -> float:
-        """The score of their changes, or the correlation of their frames where nothing happens.
+        """How strongly the pair suggests a copy, 1 at most. Without a `change`, it is the correlation of the frames.
 
-        A robot repeats a movement among other things, so the score loses the share of the frame that stands still and differs.
+        Otherwise it is the score of the change, times one minus the fraction of pixels that are static in both videos, yet
+        differ between them. That factor is for a robot that repeats one movement among different objects.
         """
-        if self.change and self._shots.correlations.max(axis=1).min() >= EXACT_CORRELATION:
-            return 1.0  # however short they are, or if they repeat within the lag of a change
-        if not self.change or not len(self.change.rows):
-            return self.change.score if self.change else self.overlay.correlation
-        spreads = (side[own].std(axis=0) for side, own in zip(self._shots.coarse, self.change[1:]))
-        differs = (np.maximum(*spreads) < 2 * MOVING_LEVELS) & (self._distances > MIN_DIFFERING_DISTANCE)
-        score = max(0.0, self.change.score - OTHER_SPEED_COST * (self.sample.direction < 0))
-        return score * (1 - float(differs[self.overlay.inside[::2, ::2]].mean()))
+        if not self.change:
+            return self.overlay.correlation
+        if self._shots.correlations.max(axis=1).min() >= EXACT_CORRELATION:
+            return 1.0  # even if the videos are short, or repeat so fast that their differences vanish
+        if not len(self.change.rows):
+            return 0.0
+        score = self.change.score
+        if self.sample.direction < 0:
+            score = max(0.0, score - OTHER_SPEED_COST)
+        return score * (1 - self._static_differing(self.change))
+
+    def _static_differing(self, change: Change) -> float:
+        sample_levels = self._shots.sample_coarse[change.rows].std(axis=0)
+        source_levels = self._shots.source_coarse[change.columns].std(axis=0)
+        is_static = np.maximum(sample_levels, source_levels) < MAX_STATIC_LEVELS
+        differs = self._distances > MIN_DIFFERING_DISTANCE
+        return float((is_static & differs)[self.inside].mean())
+
+    @property
+    def differing(self) -> float:
+        """Fraction of the pixels that differ over the segment of the `change`; without one, Overlay.differing."""
+        if not self.change:
+            return self.overlay.differing
+        return float((self._distances > MIN_DIFFERING_DISTANCE).mean())
+
+    def distance_within(self, mask: np.ndarray) -> np.floating:
+        """Euclidean norm of the local distances between sample and source, over a mask with the shape of `inside`."""
+        return np.linalg.norm(self._distances[mask])
 
     @cached_property
     def _distances(self) -> np.ndarray:
         if not self.change or not len(self.change.rows):
             return self.overlay.distances[::2, ::2]
-        # Means over the segment do not differ where two samplings fall between frames.
-        sample, source = (side[own].mean(axis=0) for side, own in zip(self._shots.fine, self.change[1:]))
-        return distances(sample, source, side=5)
+        # Single frames differ if the two videos were sampled at different instants. Their means over the segment do not.
+        sample = self._shots.sample_fine[self.change.rows].mean(axis=0)
+        source = self._shots.source_fine[self.change.columns].mean(axis=0)
+        return distances(sample, source, side=HALF_GRID_NEIGHBOURHOOD)
 
-    @property
-    def agrees(self) -> bool:
-        """Whether the sample shows what the training clip does, if no rival is heard."""
-        found = self.overlay
-        if self.change:
-            return found.shows_one_scene and self.evidence >= MIN_CHANGE
-        if min(len(self.sample.span), len(self.source.span)) > 1:  # videos without common events may be two idle takes
-            return found.shows_one_scene and found.differing <= MAX_DIFFERING
-        return found.shows_one_scene and found.has_one_source
+    @cached_property
+    def _shots(self) -> Shots:
+        sample_frames = on_grid(self.sample, self.sample.image, np.eye(2, 3))
+        source_frames = on_grid(self.source, self.sample.image, self.overlay.warp)
+        sample_fine = band_pass(sample_frames, DETAIL_SIGMAS) * self.inside
+        source_fine = band_pass(source_frames, DETAIL_SIGMAS) * self.inside
+        correlations = _unit_vectors(sample_fine) @ _unit_vectors(source_fine).T
 
-    @property
-    def needs_layout(self) -> bool:
-        """Whether one side is an image, and the pixels leave open if the sample is a copy.
+        of_matching_frame = correlations[self.sample.frame - self.sample.span.start]
+        best = of_matching_frame.max()
+        in_shot = correlations >= min(best, MIN_SHOT_CORRELATION_RATIO * best)  # the best one may be negative
+        rows = _first_to_last(in_shot.any(axis=1))
+        columns = _first_to_last(in_shot.any(axis=0))[:: self.sample.direction]
+        return Shots(
+            sample_fine=sample_fine[rows],
+            source_fine=source_fine[columns],
+            sample_coarse=band_pass(sample_frames[rows], COARSE_SIGMAS) * self.inside,
+            source_coarse=band_pass(source_frames[columns], COARSE_SIGMAS) * self.inside,
+            correlations=correlations[np.ix_(rows, columns)],
+            nearest=self.source.span.start + int(of_matching_frame.argmax()),
+        )
 
-        A coarse image has no detail for the cells: at 32 pixels, two like cars have one layout.
-        """
-        found = self.overlay
-        if min(len(self.sample.span), len(self.source.span)) > 1 or found.sample.is_coarse or found.source.is_coarse:
-            return False
-        return not (self.agrees and found.agreement >= MIN_PIXEL_AGREEMENT)
 
-    @property
-    def is_same_footage(self) -> bool:
-        """Whether two real clips are one item: they agree everywhere, and either both move or neither does."""
-        if self.moving == 1 or not self.agrees:
-            return False
-        return (
-            float((self._distances > MIN_DIFFERING_DISTANCE).mean()) if self.change else self.overlay.differing
-        ) <= MAX_DIFFERING
+def _unit_vectors(frames: np.ndarray) -> np.ndarray:
+    vectors = frames.reshape(len(frames), -1)
+    return vectors / np.maximum(np.linalg.norm(vectors, axis=1, keepdims=True), 1e-6)
 
-    def is_far_closer_than(self, other: Pair) -> bool:
-        """Whether its sample is much closer to its training clip than to that of another pair, where both can be compared."""
-        inside = (self.overlay.inside & other.overlay.inside)[::2, ::2]
-        return bool(np.linalg.norm(self._distances[inside]) < MAX_DISTANCE_RATIO * np.linalg.norm(other._distances[inside]))
+
+def _first_to_last(mask: np.ndarray) -> np.ndarray:
+    """All indices from the first true value to the last."""
+    indices = np.flatnonzero(mask)
+    return np.arange(indices[0], indices[-1] + 1)

@@ -307,7 +307,7 @@ MOVED = {
     "scoring.thresholds": "_calibrate.thresholds",
     "scoring.validation": "_calibrate.validation _calibrate.control_plan",
     "search._alignment": "_align.in_time _align.thumbnails _verify.changes",
-    "search._copies": "_verify.copies _verify.moments _verify.pairs",
+    "search._copies": "_verify.copies _verify.agreement _verify.rivals _verify.moments _verify.pairs",
     "search._every_frame": "_duplicates.compare.every_frame",
     "search._indexing": "_extract.indexing",
     "search._lettering": "_verify.lettering",

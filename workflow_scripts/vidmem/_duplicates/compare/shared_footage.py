@@ -17,9 +17,10 @@ from ..._extract.indexing import Features
 from ..._search.places import places_of
 from ..._search.refining import refine
 from ..._search.segments import Segment, joined_segments
+from ..._verify.agreement import is_same_footage, pixels_agree
 from ..._verify.candidates import DISTINCT_FRAME_SCORE
 from ..._verify.changes import SEGMENT_S
-from ..._verify.moments import REACH_S, Moment
+from ..._verify.moments import SAMPLE_REACH_S, SOURCE_REACH_S, Moment
 from ..._verify.pairs import Pair
 from ...errors import ClipError
 from .every_frame import agreement
@@ -110,7 +111,7 @@ def _of_image(image: Features, other: Features) -> Shared:
     video = other.recording
     moment = Moment(image.recording, 0, 0)
     frame = int(other.keyframes[keyframe_scores(image, other).argmax()])
-    source = Moment(video, frame, REACH_S[1]).at(frame)
+    source = Moment(video, frame, SOURCE_REACH_S).at(frame)
     if video.frames > 1:
         source = Pair(moment, source).source
     view = closest_view(moment.image, source.image)
@@ -164,15 +165,17 @@ def _tests(segment: Segment, sample: Features, source: Features) -> Iterator[Pai
         tested += [frame] * all(abs(frame - other) > SEGMENT_S * sample.recording.fps for other in tested)
     for frame in tested if theirs else ():
         other = min(max(round(segment.reference_first + (frame - own.start) * step), theirs[0]), theirs[-1])
-        moment = Moment(sample.recording, frame, REACH_S[0], own, int(np.sign(step)))
-        yield Pair(moment.at(frame), Moment(source.recording, other, REACH_S[1] * max(1, abs(segment.speed)), theirs).at(other))
+        moment = Moment(sample.recording, frame, SAMPLE_REACH_S, own, int(np.sign(step)))
+        yield Pair(
+            moment.at(frame), Moment(source.recording, other, SOURCE_REACH_S * max(1, abs(segment.speed)), theirs).at(other)
+        )
 
 
 def _changes_alike(pair: Pair, speed: float) -> bool:
     """Whether two videos verify by their changes, and beyond doubt: equal throughout, equal in a frame, or changing alike."""
-    if not pair.change or not pair.agrees:
+    if not pair.change or not pixels_agree(pair):
         return False
-    signs = pair.evidence >= MIN_SURE_CHANGE, pair.is_same_footage
+    signs = pair.evidence >= MIN_SURE_CHANGE, is_same_footage(pair)
     if abs(speed - 1) > SPEED_STEPS[-1] - 1:  # where little happens, some speed always fits
         return all(signs)
     return any(signs) or pair.overlay.differs_nowhere
@@ -205,7 +208,7 @@ def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, 
             return NEAR if is_open else SCENE, None
         if found.states >= MIN_STATES or any(_changes_alike(pair, segment.speed) for pair in tested):
             return MOVING, View.of(best.overlay)
-        if all(not pair.change and pair.is_same_footage for pair in tested):
+        if all(not pair.change and is_same_footage(pair) for pair in tested):
             return IDLE, View.of(best.overlay)
     if tested and segment.fit >= SURE_CORRELATION and (views := second_look()):
         return MOVING if are_one_footage(views) else NEAR, views[0]
