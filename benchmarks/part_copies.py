@@ -26,7 +26,7 @@ from vidmem._config.schema import load_schema
 from vidmem._config.strict_yaml import read_strictly
 from vidmem._datasets.listing import list_corpus
 from vidmem._datasets.reading import read_clips
-from vidmem._report.pages.playable_clips import save_mp4
+from vidmem._report.exhibits.playable_clips import save_mp4
 
 MADE = (*INSETS, *PARTS, "object")
 SEED = "collage"  # not the seed of the controls, so that no clip is one of them

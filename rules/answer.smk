@@ -90,7 +90,7 @@ def nothing_compared(verdict):
 
 def unread_files():
     """After a job has failed: the files that could not be read. Too few clips are the cause of many later errors."""
-    from vidmem._report.coverage import unread_so_far
+    from vidmem._report.clip_counts import unread_so_far
 
     return "\n".join(unread_so_far(Path(audit.root)))
 

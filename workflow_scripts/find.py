@@ -10,9 +10,9 @@ from vidmem._base.store import save_csv, save_text
 from vidmem._metrics.registry import KINDS
 from vidmem._report.exhibits.run import Run
 from vidmem._report.exhibits.sample_names import found_with_names, sample_names
-from vidmem._report.pages.findings import calibrated
 from vidmem._report.pages.found_clips import LIMITS, answer_lines, found_page
 from vidmem._report.pages.found_file import find_in_corpus
+from vidmem._report.pages.table_summaries import calibrated
 
 
 def find(path: Path, run: Run, weights, threads: int) -> None:

@@ -6,7 +6,9 @@ import pandas as pd
 
 from vidmem._base.logs import save_status, start_logging
 from vidmem._base.store import save_csv, save_text
-from vidmem._report.gate import COLUMNS, check_complete, check_limits, compare_verdicts, gate_text
+from vidmem._report.gate.comparison import compare_verdicts
+from vidmem._report.gate.limits import check_complete, check_limits
+from vidmem._report.gate.rows import COLUMNS, gate_text
 from vidmem._report.verdict_file import read_verdict
 
 

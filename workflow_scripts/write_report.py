@@ -2,7 +2,7 @@
 
 from vidmem._base.logs import start_logging
 from vidmem._report.exhibits.run import Run
-from vidmem._report.pages.report import write_report
+from vidmem._report.pages.audit_page import write_report
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)

@@ -15,7 +15,7 @@ from PIL import Image
 
 from vidmem._datasets.recording import Recording, content_fingerprint
 from vidmem._report.pages.previews import ROOM, Shown, Side, previews
-from vidmem._report.pages.report_page import data_address, render_page
+from vidmem._report.pages.rendering import data_address, render_page
 from vidmem._report.pages.source_files import SourceFiles
 
 FPS = 8

@@ -14,9 +14,9 @@ from vidmem._base.store import load_table, save_csv, save_table
 from vidmem._config.completion import complete_config
 from vidmem._decide.table import judged
 from vidmem._report.clip_rows import training_clips
-from vidmem._report.gate import compare_verdicts
+from vidmem._report.gate.comparison import compare_verdicts
 from vidmem._report.match_rows import matches_table
-from vidmem._report.pages import report, report_page
+from vidmem._report.pages import audit_page, rendering
 from vidmem._report.statement import save_verdict
 from workflow_helpers import smoke_config
 
@@ -60,9 +60,9 @@ def test_all_outputs_count_alike(audit, seed, monkeypatch):
     save_verdict(run, folder / "verdict.json", folder / "statement.md")
     save_csv(folder / "tables/matches.csv", matches := matches_table(run))
     save_csv(folder / "tables/clips.csv", training := training_clips(run))
-    monkeypatch.setattr(report, "previews", lambda *_: ())
-    monkeypatch.setattr(report_page, "_LONGEST_JSON", 10**9)
-    report.write_report(run, str(folder / "report.html"), "", 1)
+    monkeypatch.setattr(audit_page, "previews", lambda *_: ())
+    monkeypatch.setattr(rendering, "_LONGEST_JSON", 10**9)
+    audit_page.write_report(run, str(folder / "report.html"), "", 1)
     verdict, page = json.loads((folder / "verdict.json").read_text()), (folder / "report.html").read_text()
     on_page = json.loads(re.search(r'id="data">(.*?)</script>', page, re.S)[1])
 

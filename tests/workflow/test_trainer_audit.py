@@ -13,7 +13,8 @@ import yaml
 
 from trainer_folders import animated, fill, grid, pan, photograph, view
 from vidmem._cli.command import snakemake_call
-from vidmem._report.gate import check_complete, compare_verdicts
+from vidmem._report.gate.comparison import compare_verdicts
+from vidmem._report.gate.limits import check_complete
 from vidmem._report.phrases import lost_seconds
 from vidmem.errors import VidmemError
 

@@ -20,7 +20,8 @@ from vidmem._compat.formats import KNOWN, NUMBER
 from vidmem._detection.detectors import Detector, load_detector, save_detectors
 from vidmem._models.inversion.outcome import join_presets, split_presets
 from vidmem._report.exhibits.table_files import to_latex
-from vidmem._report.gate import COLUMNS, compare_verdicts, gate_text
+from vidmem._report.gate.comparison import compare_verdicts
+from vidmem._report.gate.rows import COLUMNS, gate_text
 from vidmem._report.verdict_file import read_verdict
 
 FIRST, SECOND, THIRD, FOURTH = "c2f3d33", "653d54d", "b8fa1d5", "17c07a6"

@@ -4,7 +4,7 @@ import json
 
 import pandas as pd
 
-from vidmem._report.coverage import clips_to_compare
+from vidmem._report.clip_counts import clips_to_compare
 
 
 def table(*rows):

@@ -9,18 +9,10 @@ import pytest
 
 from refusals import refused
 from vidmem._config.completion import complete_config
-from vidmem._report.gate import (
-    COLUMNS,
-    NOT_DEFINED,
-    check_comparable,
-    check_complete,
-    check_limits,
-    compare_verdicts,
-    gate_text,
-    mcnemar,
-    paired_difference,
-    paired_models,
-)
+from vidmem._report.gate.comparable import check_comparable, paired_models
+from vidmem._report.gate.comparison import compare_verdicts, mcnemar, paired_difference
+from vidmem._report.gate.limits import check_complete, check_limits
+from vidmem._report.gate.rows import COLUMNS, NOT_DEFINED, gate_text
 from vidmem._report.verdict_file import read_verdict
 from workflow_helpers import config_in
 

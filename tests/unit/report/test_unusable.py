@@ -8,8 +8,8 @@ import pytest
 from refusals import refused
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._decide.answers import AnswerRule, lacking_parts
-from vidmem._report.coverage import count_unusable
-from vidmem._report.gate import compare_verdicts
+from vidmem._report.clip_counts import count_unusable
+from vidmem._report.gate.comparison import compare_verdicts
 from vidmem._report.notes import unusable_notes
 from vidmem._report.verdict_file import read_verdict
 

@@ -7,7 +7,9 @@ import pytest
 
 from vidmem._calibrate.threshold_choice import choose_thresholds
 from vidmem._calibrate.thresholds import choose_in_force
-from vidmem._report.gate import COLUMNS, check_limits, compare_verdicts, gate_text
+from vidmem._report.gate.comparison import compare_verdicts
+from vidmem._report.gate.limits import check_limits
+from vidmem._report.gate.rows import COLUMNS, gate_text
 from vidmem._report.training_to_fix import LOOK_AT_IT, TRAIN_LESS, clips_to_fix
 from vidmem.errors import VidmemError
 

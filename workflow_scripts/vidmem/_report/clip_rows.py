@@ -17,7 +17,7 @@ from .._metrics.motion_rule import MotionRule
 from .._metrics.natural_motion import natural_windows
 from .._metrics.registry import KINDS, OWN, REGIONS
 from .._pipeline.decide import findings_of
-from .coverage import is_clip
+from .clip_counts import is_clip
 from .match_rows import training_file
 
 ABOUT = ["clip_id", "corpus", "source", "split", "file", "start_s", "caption", "copies", "status", "reason"]

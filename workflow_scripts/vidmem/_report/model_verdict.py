@@ -24,7 +24,7 @@ from .._metrics.registry import KINDS, REGIONS, metric_of
 from .._search.scores import VerdictRule, prompt_verdicts
 from . import verdict_keys as keys
 from .calibrated_thresholds import Calibrated
-from .coverage import clips_to_compare, count_unusable, is_clip
+from .clip_counts import clips_to_compare, count_unusable, is_clip
 from .phrases import lost_seconds, unread
 from .rate_tables import HELD_OUT
 

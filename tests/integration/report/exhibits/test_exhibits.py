@@ -18,9 +18,9 @@ from vidmem._report.exhibits.detection import detection_roc, magnitude_steps
 from vidmem._report.exhibits.figures import pair_words, plain_text, save_figure, strip
 from vidmem._report.exhibits.matches import gallery
 from vidmem._report.exhibits.memorization import copies_figure
+from vidmem._report.exhibits.playable_clips import MARK, save_mp4, side_by_side
 from vidmem._report.exhibits.score_distributions import score_distributions
 from vidmem._report.exhibits.table_files import save_exhibit, to_latex, to_markdown
-from vidmem._report.pages.playable_clips import MARK, save_mp4, side_by_side
 from vidmem._report.rate_tables import HELD_OUT, memorization_rows, real_rows
 from vidmem._search.scores import VerdictRule, prompt_verdicts
 from workflow_helpers import ROOT

@@ -22,7 +22,7 @@ from vidmem._report.exhibits.best_matches import best_pairs, words_of
 from vidmem._report.exhibits.clips import SHOWN, clip_index, clip_label
 from vidmem._report.exhibits.figures import pair_words, save_figure
 from vidmem._report.exhibits.matches import gallery, image_panel, motion_panel
-from vidmem._report.pages.playable_clips import save_mp4
+from vidmem._report.exhibits.playable_clips import save_mp4
 from vidmem._report.verdict_keys import worst_matches
 from workflow_helpers import ROOT
 

@@ -6,7 +6,7 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem._report.pages.findings import (
+from vidmem._report.pages.table_summaries import (
     calibrated,
     copied_most,
     copies_found,

@@ -3,7 +3,7 @@
 import numpy as np
 import pytest
 
-from vidmem._report.pages.playable_clips import flickers
+from vidmem._report.exhibits.playable_clips import flickers
 
 
 def flashing(times_a_second, fps=24, share=1.0):

@@ -16,10 +16,10 @@ from ..._datasets.whole_file import file_items, read_file
 from ..._decide.dismissed import Dismissed, is_dismissed
 from ..._metrics.registry import KINDS
 from ..._report.exhibits.best_matches import Match, playing_frames, shown_frames
+from ..._report.exhibits.playable_clips import flickers, write_mp4
 from ..._report.exhibits.run import Run
 from ..._report.pages.found_clips import rows_to_show
-from ..._report.pages.playable_clips import flickers, write_mp4
-from ..._report.pages.report_page import HEIGHT
+from ..._report.pages.rendering import HEIGHT
 
 
 def playing_pair(match: Match, frames: Frames, corpus: str, length: int) -> tuple[bytes, dict[str, Any]]:

@@ -13,7 +13,7 @@ from ..._base.store import load_table
 from ..._datasets.clip_frames import Frames
 from ..._datasets.samples.provenance import file_of
 from ..._video.frames import fit_frames
-from ..pages.playable_clips import side_by_side
+from .playable_clips import side_by_side
 from .run import Run
 
 

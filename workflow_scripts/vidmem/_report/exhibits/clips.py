@@ -14,8 +14,8 @@ from ..._base.logs import LOGGER
 from ..._base.store import save_csv
 from ..._base.text import short_name
 from ..._config.audit import PLAYED
-from ..pages.playable_clips import save_mp4
 from .best_matches import Pair, best_of_models, playing_frames
+from .playable_clips import save_mp4
 from .run import Run
 
 COLUMNS = ("clip", "file", "generated", "training", "score")

@@ -1,4 +1,4 @@
 """The HTML pages, with the viewer that plays a pair side by side.
 
-Start with report_page.py. The folder `page` has the templates, scripts and styles.
+Start with audit_page.py. The folder `page` has the templates, scripts and styles.
 """

@@ -11,7 +11,7 @@ import numpy as np
 
 from ..._base.text import on_one_line
 from ..._detection.collection import BLIND_LEVEL, LEVEL
-from .report_page import data_address, render_page
+from .rendering import data_address, render_page
 
 
 def evidence_plot(sets: Mapping[str, np.ndarray]) -> bytes:

@@ -13,8 +13,9 @@ from ..._duplicates.answer import Tables, span_words
 from ..._duplicates.compare.shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE
 from ..._duplicates.keeping import BOTH_STAY
 from ..._verify.grades import COPY, DECIDED, UNRELATED
+from .page_rows import labels_for_viewer
 from .previews import LEAST_PAIRS, ROOM, Shown, Side, previews
-from .report_page import data_address, labels_for_viewer, render_page
+from .rendering import data_address, render_page
 from .source_files import SourceFiles
 
 MAX_PAIRS, MAX_PREVIEWS, MAX_OTHERS = 5000, 200, 4

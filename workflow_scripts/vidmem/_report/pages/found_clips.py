@@ -17,10 +17,10 @@ from ..._metrics.registry import KINDS
 from ..._verify.grades import TEMPLATE
 from ..._video.frames import fit_frames
 from ..exhibits.best_matches import frames_around
+from ..exhibits.playable_clips import side_by_side, write_mp4
 from ..exhibits.run import Run
 from ..match_rows import training_file
-from .playable_clips import side_by_side, write_mp4
-from .report_page import HEIGHT, data_address, render_page
+from .rendering import HEIGHT, data_address, render_page
 
 ROLES = {"training": "Training data of {}", "held out": "Held-out data of {}", "generated": "Samples of {}"}
 """What a searched set is -> words for it; a corpus or the label of a model stands for {}."""

@@ -22,7 +22,7 @@ from ..._datasets.recording import Recording
 from ..._extract.flow import colour_flow
 from ..._metrics.flow_encoder import FlowEncoder, encoder_key
 from ...errors import ClipError, VidmemError
-from .playable_clips import flickers, write_mp4
+from ..exhibits.playable_clips import flickers, write_mp4
 
 ROOM = 9_500_000
 """Bytes of a page with its previews."""

@@ -21,8 +21,8 @@ from ..._verify.grades import DECIDED
 from ...errors import ClipError, VidmemError
 from ..exhibits.run import Run
 from ..phrases import match_sentence
+from .page_rows import best_match_by_clip
 from .previews import Shown, Side
-from .report_page import best_match_by_clip
 from .source_files import SourceFiles
 
 VIDEOS, SEGMENTS = 50, 200

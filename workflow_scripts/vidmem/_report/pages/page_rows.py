@@ -1,39 +1,18 @@
-"""The report page of an audit: one HTML file that opens from disk, with its pictures and playing pairs inside or beside it."""
+"""The rows that the report page shows: one for each sample, each training clip, each model and each label."""
 
 from __future__ import annotations
 
-import base64
-import gzip
 from collections.abc import Iterable, Mapping, Sequence
-from pathlib import Path
 from typing import Any
 
-import jinja2
 import pandas as pd
-from jinja2.utils import htmlsafe_json_dumps
 
-from ..._base.text import clock, percent
 from ..._calibrate.labels import label_rows_of
 from ..._datasets.samples.provenance import file_of
-from ..._metrics.registry import KINDS, METRICS
-from ..notes import notes_on
-from ..phrases import match_sentence
-from ..summary import answer_text, region_sentence
-from .browser_trials import browser_trials
-from .first_screen import advice, answer_of, over_training, rates_of, to_review
+from ..._metrics.registry import KINDS
 
-PAGE = Path(__file__).parent / "page"
-HEIGHT = 64
-"""Smallest height of a playing pair, pixels. The page enlarges the pixels of small clips without blurring them."""
-_LONGEST_JSON = 1_000_000
 _MARKS = ("verified", "memorized", "rare", "shared", "scene", "dismissed", "untested")
 """Columns of the findings that a match on the page has wherever they are set."""
-MEDIA = {".mp4": "video/mp4", ".png": "image/png", ".jpg": "image/jpeg"}
-
-
-def data_address(name: str, content: bytes) -> str:
-    """Content of a file as an address that stands in the page itself."""
-    return f"data:{MEDIA[Path(name).suffix]};base64,{base64.b64encode(content).decode()}"
 
 
 def sample_rows(
@@ -103,34 +82,3 @@ def clips_of_models(rows: Iterable[Mapping[str, Any]], verdict: Mapping[str, Any
 def labels_for_viewer(path: str | None) -> list[tuple[str, ...]]:
     """Both names, label and kind of each row of a file of labels. The viewer saves them again, so that one file has all."""
     return [row[1:] for row in label_rows_of(path)] if path else []
-
-
-def _trials_for_viewer() -> dict[str, dict[str, Any]]:
-    """The browser_trials, each with its video as base64."""
-    return {
-        name: {"video": base64.b64encode(trial.video).decode(), "second": trial.second}
-        for name, trial in browser_trials().items()
-    }
-
-
-def _packed(value: Any) -> str:
-    """A value as the text of a script element: JSON, or base64 of its gzip where that is long."""
-    text = htmlsafe_json_dumps(value, separators=(",", ":"))
-    return text if len(text) < _LONGEST_JSON else base64.b64encode(gzip.compress(text.encode(), 6, mtime=0)).decode()
-
-
-def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> str:
-    """A page. Everything that comes from prompts, captions and file names is escaped by the template."""
-    loader = jinja2.FileSystemLoader(PAGE)
-    environment = jinja2.Environment(
-        loader=loader, autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
-    )
-    environment.filters |= {"percent": percent, "region_sentence": region_sentence, "clock": clock, "place": match_sentence}
-    environment.filters["to_review"] = to_review
-    environment.filters |= {"answer": answer_of, "rates": rates_of, "advice": advice, "over_training": over_training}
-    environment.filters |= {"answer_text": answer_text, "notes": notes_on, "packed": _packed}
-    environment.filters["counted"] = lambda prompted: "prompts" if prompted else "samples"
-    environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))
-    environment.globals["browser_trials"] = _trials_for_viewer
-    environment.globals["registered_metrics"] = METRICS.values()
-    return environment.get_template(template).render(parts) + "\n"

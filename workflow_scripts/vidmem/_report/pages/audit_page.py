@@ -21,10 +21,10 @@ from ..exhibits.run import Run
 from ..exhibits.sample_names import sample_names, training_with_names, verdict_with_names, with_names
 from ..match_rows import NUMBERS, TEXTS
 from ..summary import chance_of
-from . import report_page
-from .findings import findings
-from .page_parts import add_files, add_places, add_wofs, in_review_order, shown_pairs, timelines
+from . import page_rows, rendering
+from .page_matches import add_files, add_places, add_wofs, in_review_order, shown_pairs, timelines
 from .previews import ROOM, previews
+from .table_summaries import findings
 
 LEAST = 1_000_000
 """Bytes of previews that even a page keeps which is too large without them."""
@@ -53,10 +53,10 @@ def _as_scores(findings: pd.DataFrame, metrics: Mapping[str, str]) -> pd.DataFra
 def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     """The settings of the run are its whole configuration. Without a folder, all is in the page."""
     config = run.settings
-    address: Callable[[str, bytes], str] = partial(beside, folder) if folder else report_page.data_address
+    address: Callable[[str, bytes], str] = partial(beside, folder) if folder else rendering.data_address
     metrics, made = {kind: config[kind]["metric"] for kind in KINDS}, [f"generated-{name}" for name in run.models]
     scores = [_as_scores(findings_of(run, name), metrics) for name in made]
-    rows = report_page.sample_rows(list(run.models), [*map(run.clips, made)], scores, metrics)
+    rows = page_rows.sample_rows(list(run.models), [*map(run.clips, made)], scores, metrics)
     names = sample_names(run)
     for row in rows:
         if name := names.get((row["model"], row["id"])):
@@ -73,13 +73,13 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     matches = with_names(matches, names, "model", "generated_id", "generated_file")
     add_places(rows, matches)
     add_wofs(run, rows)
-    add_files(run, rows, clips := report_page.clip_records(training), Path(page))
+    add_files(run, rows, clips := page_rows.clip_records(training), Path(page))
     pairs = in_review_order(rows)[: config["report"]["pairs"]]
     sheets = {name: contact_sheet(run, name) for name in run.models}
     parts = {
         "verdict": verdict, "models": run.models, "rows": rows, "beside": bool(folder), "timelines": timelines(run, matches),
-        "counts": report_page.clips_of_models(rows, verdict), "training": clips,
-        "labels": report_page.labels_for_viewer(config["labels"]["file"]),
+        "counts": page_rows.clips_of_models(rows, verdict), "training": clips,
+        "labels": page_rows.labels_for_viewer(config["labels"]["file"]),
         "to_fix": to_fix.to_dict("records"), "chance": list(chance_of(list(verdict["models"].values()))),
         "findings": findings(tables, training, run.models, metrics, inverted), "corpora": config["corpora"],
         "supplied": [name for name, model in config["models"].items() if model["kind"] == "files"],
@@ -88,8 +88,8 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
         "sheets": {name: sheet and address(f"sheet-{name}.jpg", sheet) for name, sheet in sheets.items()},
         "pictures": {what: address(f"{what}.png", Path(path).read_bytes()) for what, path in pictures.items()},
     }  # fmt: skip
-    taken = len(report_page.render_page(parts | {"videos": {}}).encode())
+    taken = len(rendering.render_page(parts | {"videos": {}}).encode())
     videos = dict(previews(shown_pairs(run, pairs), len(pairs), address, max(LEAST, ROOM - taken), threads))
     lost = {f"{video.file}: {why}" for key, why in run.frames.lost.items() if (video := run.frames.recording(*key))}
     lost |= {why for why in videos.values() if isinstance(why, str)}
-    save_text(page, report_page.render_page(parts | {"videos": videos, "lost": sorted(lost)}))
+    save_text(page, rendering.render_page(parts | {"videos": videos, "lost": sorted(lost)}))

@@ -1,0 +1,62 @@
+"""Render a page from its template: one HTML file that opens from disk, with its images and videos inside or beside it."""
+
+from __future__ import annotations
+
+import base64
+import gzip
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+import jinja2
+from jinja2.utils import htmlsafe_json_dumps
+
+from ..._base.text import clock, percent
+from ..._metrics.registry import METRICS
+from ..notes import notes_on
+from ..phrases import match_sentence
+from ..summary import answer_text, region_sentence
+from .browser_trials import browser_trials
+from .first_screen import advice, answer_of, over_training, rates_of, to_review
+
+PAGE = Path(__file__).parent / "page"
+HEIGHT = 64
+"""Smallest height of a playing pair, pixels. The page enlarges the pixels of small clips without blurring them."""
+_LONGEST_JSON = 1_000_000
+MEDIA = {".mp4": "video/mp4", ".png": "image/png", ".jpg": "image/jpeg"}
+
+
+def data_address(name: str, content: bytes) -> str:
+    """Content of a file as an address that stands in the page itself."""
+    return f"data:{MEDIA[Path(name).suffix]};base64,{base64.b64encode(content).decode()}"
+
+
+def _trials_for_viewer() -> dict[str, dict[str, Any]]:
+    """The browser_trials, each with its video as base64."""
+    return {
+        name: {"video": base64.b64encode(trial.video).decode(), "second": trial.second}
+        for name, trial in browser_trials().items()
+    }
+
+
+def _packed(value: Any) -> str:
+    """A value as the text of a script element: JSON, or base64 of its gzip where that is long."""
+    text = htmlsafe_json_dumps(value, separators=(",", ":"))
+    return text if len(text) < _LONGEST_JSON else base64.b64encode(gzip.compress(text.encode(), 6, mtime=0)).decode()
+
+
+def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> str:
+    """A page. Everything that comes from prompts, captions and file names is escaped by the template."""
+    loader = jinja2.FileSystemLoader(PAGE)
+    environment = jinja2.Environment(
+        loader=loader, autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
+    )
+    environment.filters |= {"percent": percent, "region_sentence": region_sentence, "clock": clock, "place": match_sentence}
+    environment.filters["to_review"] = to_review
+    environment.filters |= {"answer": answer_of, "rates": rates_of, "advice": advice, "over_training": over_training}
+    environment.filters |= {"answer_text": answer_text, "notes": notes_on, "packed": _packed}
+    environment.filters["counted"] = lambda prompted: "prompts" if prompted else "samples"
+    environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))
+    environment.globals["browser_trials"] = _trials_for_viewer
+    environment.globals["registered_metrics"] = METRICS.values()
+    return environment.get_template(template).render(parts) + "\n"
