@@ -120,7 +120,7 @@ def test_work_goes_on_when_no_further_thread_starts(monkeypatch, most):
 
 
 BROAD = re.compile(r"\b(Exception|OSError|RuntimeError|MemoryError|FFmpegError|FAULTS|cv2\.error|ArrowException)\b")
-CHECKS = re.compile(r"raise_if_machine_fault|_raise_unless_damage|_check_machine|can_allocate|raise$|raise VidmemError", re.M)
+CHECKS = re.compile(r"raise_if_machine_fault|raise_unless_damage|_check_machine|can_allocate|raise$|raise VidmemError", re.M)
 RECORD_NOTHING = {
     "_datasets/items/guesses.py",
     "_datasets/kept_listing.py",
