@@ -32,7 +32,8 @@ from .._workflow.setup.sides import add_keys, settle
 from .._workflow.setup.training_sources import source_lines
 from ..errors import VidmemError
 from .calls import has_gpu, in_this_process, labels_setting, training_sources
-from .inputs import is_path, real_items
+from .inputs import real_items
+from .python_objects import is_path
 
 
 @dataclass(frozen=True, eq=False, repr=False)
