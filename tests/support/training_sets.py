@@ -13,7 +13,7 @@ from PIL import Image
 
 from vidmem._datasets.listing import list_source
 from vidmem._duplicates.answer import Tables
-from vidmem._duplicates.examples.examples import Examples
+from vidmem._duplicates.examples.assembly import Examples
 from vidmem._duplicates.split.choice import SIDES, split_table
 from vidmem._duplicates.split.folder import SplitFolder
 from vidmem._duplicates.split.sides import Sides

@@ -13,8 +13,8 @@ from vidmem._datasets.listing import list_source
 from vidmem._datasets.reading import Wanted, read_items
 from vidmem._datasets.recording import Recording
 from vidmem._datasets.source_column import column_values
+from vidmem._duplicates.examples.assembly import UNTIMED, Examples
 from vidmem._duplicates.examples.deletable import verdicts
-from vidmem._duplicates.examples.examples import UNTIMED, Examples
 from vidmem._pipeline.split_files import audit_command
 from vidmem._workflow.setup.duplicate_settings import settings_of_sides
 from vidmem._workflow.setup.folder_audit import completed_config

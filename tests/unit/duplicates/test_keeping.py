@@ -8,7 +8,7 @@ import pytest
 from stated_pairs import kept, tables_of
 from vidmem._datasets.items.item import Place
 from vidmem._duplicates.answer import answer_of
-from vidmem._duplicates.examples.examples import Part
+from vidmem._duplicates.examples.assembly import Part
 from vidmem._duplicates.pairs import Origin
 from vidmem._duplicates.split.choice import split_table
 

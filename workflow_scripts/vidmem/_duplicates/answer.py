@@ -16,7 +16,7 @@ from .._datasets.folders.folder import SIDE_FILES
 from .._decide.review import Decided
 from .._verify.grades import DECIDED, UNRELATED
 from .compare.shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE
-from .examples.examples import Part
+from .examples.assembly import Part
 from .keeping import BOTH_STAY, Keeping
 from .leaks import VERBS, find_leaks
 from .pairs import LEAKING, NOT_COMPARED, Judge, Pairs

@@ -17,7 +17,7 @@ from .._verify.grades import COPY, SCENE, UNRELATED
 from ..errors import ClipError
 from .compare.shared_footage import DUPLICATE, MIN_SHARED_S, OVERLAP
 from .compare.versions import AS_GOOD, COMPILATION, CROP, DOUBTS, EXCERPT, Version, Versions
-from .examples.examples import Part
+from .examples.assembly import Part
 from .groups import both_ways, components
 from .pairs import Pairs
 

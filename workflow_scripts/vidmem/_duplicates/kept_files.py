@@ -17,8 +17,8 @@ from .._datasets.folders.episode_lists import folder_of
 from .._datasets.folders.set_files import loose_files
 from .._datasets.items.item import Item, readable
 from .answer import TRAINING
+from .examples.assembly import Examples
 from .examples.deletable import verdicts
-from .examples.examples import Examples
 
 FILES = "files.csv"
 KEPT_LISTS = "kept-lists"

@@ -12,7 +12,7 @@ import pandas as pd
 from .._base.text import on_one_line, some
 from .._datasets.items.item import readable
 from .answer import EXAMPLES, examples
-from .examples.examples import Examples
+from .examples.assembly import Examples
 
 CHANGES = {
     "not_placed": "NOT PLACED, or no longer compared:",

@@ -13,7 +13,7 @@ from .._datasets.items.item import Item
 from .._datasets.listing import list_corpus
 from .._decide.review import decided_pairs
 from .._duplicates.answer import Tables, answer_of, duplicate_tables
-from .._duplicates.examples.examples import examples_of, parts_of
+from .._duplicates.examples.assembly import examples_of, parts_of
 from .._duplicates.kept_files import save_kept_files
 from .._duplicates.set_summary import example_lines, possible_pairs, recognized
 from .._weights.pinned import weights_in

@@ -17,7 +17,7 @@ from .._datasets.items.item import Item, readable
 from .._datasets.items.segments import SEGMENTS
 from .._datasets.source_names import AUTO, SCENES, File, named_sources, setting_of
 from .._duplicates.answer import TRAINING
-from .._duplicates.examples.examples import Examples, examples_of
+from .._duplicates.examples.assembly import Examples, examples_of
 from .._duplicates.set_summary import change_lines
 from .._duplicates.split.choice import HELD_OUT, LEFT_OUT, SIDES, split_answer, split_table
 from .._duplicates.split.folder import SplitFolder

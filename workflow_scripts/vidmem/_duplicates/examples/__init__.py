@@ -1,4 +1,4 @@
 """Find the files that form one training example, such as a video with its caption and mask.
 
-Start with examples.py. Such files are kept, dropped or held out together.
+Start with assembly.py. Such files are kept, dropped or held out together.
 """

@@ -11,7 +11,7 @@ from ..._datasets.folders.media_tables import TABLES
 from ..._datasets.folders.roles import ending_of
 from ..._datasets.folders.trainer_folders import WEIGHTS
 from ..._datasets.items.item import Item
-from .examples import CACHE, KINDS, MASK, Examples
+from .assembly import CACHE, KINDS, MASK, Examples
 from .list_rows import ENDINGS
 
 OF_CACHES = re.compile(r"cache|latent|\dx\d|_te\.", re.I)

@@ -15,7 +15,7 @@ from ..._datasets.folders.set_files import is_footage
 from ..._datasets.folders.trainer_folders import WEIGHTS
 from ..._datasets.folders.tree import CHECKPOINTS
 from ..._datasets.items.item import VIDEO_SUFFIXES
-from ..examples.examples import Examples
+from ..examples.assembly import Examples
 from ..examples.file_lists import NO_LISTS
 
 CACHE_OF_THE_SET = re.compile(r".*\.cache|aspect_ratio_bucket_.*\.json|dataset_infos\.json|metadata_cache\.json")

@@ -29,7 +29,7 @@ from ..._datasets.items.places import ARRAY, parse_part
 from ..._video.files import check_readable, state_of
 from ..._video.reels import Reel
 from ...errors import ClipError
-from ..examples.examples import MASK, Examples
+from ..examples.assembly import MASK, Examples
 from ..examples.file_lists import ABSOLUTE
 from .destinations import Destination, destinations
 from .folder import SplitFolder

@@ -1,4 +1,4 @@
-"""Examples: a video or image with all that a trainer reads beside it, such as its caption, its mask or another camera."""
+"""Assemble the examples of a set: each video or image with all that a trainer reads beside it, such as its mask."""
 
 from __future__ import annotations
 
