@@ -122,7 +122,8 @@ def test_a_stated_size_is_not_allocated(tmp_path, kind, form, before, size):
 
 
 def test_members_are_counted(tmp_path, monkeypatch):
-    monkeypatch.setattr(tars, "MAX_MEMBERS", 6)
+    for module in (archives, tars):
+        monkeypatch.setattr(module, "MAX_MEMBERS", 6)
     (tmp_path / "a.tar").write_bytes(tar([0, 1]) + tar([2, 3]))
     assert found(tmp_path, "folder") == ([], [f"{UNREAD}: it has more than 6 members: unpack it, or split it"])
     numbers, (problem,) = found(tmp_path, "webdataset")
