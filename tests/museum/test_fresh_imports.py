@@ -26,6 +26,7 @@ def test_saved_pipelines_load_whatever_names_their_index_and_the_program_have(pi
     module = next(family.module for family in FAMILIES.values() if family.pipeline == pipeline)
     index = (save_tiny(pipeline, tmp_path) / "model_index.json").read_text()
     assert TODAY in index
+    assert "vidmem._" not in index
     for saved_as in (TODAY, FORMER):
         (tmp_path / "model_index.json").write_text(index.replace(TODAY, saved_as))
         for place in (module, module.replace(TODAY, FORMER)):

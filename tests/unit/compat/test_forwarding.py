@@ -31,7 +31,7 @@ def run_python(root, *words: str) -> str:
     return ended.stdout
 
 
-def unpickled(module: str, name: str, state: dict) -> object:
+def unpickled(module: str, name: str, state: dict | list) -> object:
     """Load what pickle wrote of an object: the module and the name of its class, and its attributes."""
     empty = pickle.GLOBAL + f"{module}\n{name}\n".encode() + pickle.EMPTY_TUPLE + pickle.NEWOBJ
     return pickle.loads(empty + pickle.dumps(state, 2).removesuffix(pickle.STOP) + pickle.BUILD + pickle.STOP)
@@ -76,6 +76,8 @@ def test_a_class_with_slots_keeps_its_released_field():
 
     item = Item("a", "own", "folder", Place("a.png", ""), _read_as=("frames",))
     assert pickle.loads(pickle.dumps(replace(item, caption="a cat")))._read_as == ("frames",)
+    released_fields = Item.__slots__[: Item.__slots__.index("read_as") + 1]
+    assert unpickled("vidmem.corpus.item", "Item", [getattr(item, name) for name in released_fields]) == item
 
 
 def test_a_pickle_of_a_release_loads():

@@ -7,6 +7,7 @@ differ from today's for `isinstance`, `==` and pickle.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from dataclasses import fields, is_dataclass
 from functools import cache, wraps
 from inspect import getattr_static, isfunction
 from typing import Any
@@ -86,6 +87,14 @@ def _add_attributes(owner: Any, renames: Renames) -> None:
         _extend_method(owner, "__init__", renames)
     if not hasattr(owner, "__slots__") and not hasattr(owner, "__setstate__"):
         owner.__setstate__ = set_state
+    elif hasattr(owner, "__slots__") and is_dataclass(owner):
+        owner.__setstate__ = _set_slots  # type: ignore[union-attr]
+
+
+def _set_slots(self: Any, state: list[Any]) -> None:
+    """A frozen dataclass with slots is pickled as the list of its values. Fields that were added since get their defaults."""
+    for place, field in enumerate(fields(self)):
+        object.__setattr__(self, field.name, state[place] if place < len(state) else field.default)
 
 
 def _alias_of(name: str) -> property:
