@@ -269,7 +269,6 @@ def official_layouts(now: Any) -> dict[str, Layout]:
 
 VALUES: dict[str, Callable[[Any], Any]] = {
     **script_names.VALUES,
-    "analysis.rates.COPY": lambda now: now.IDENTICAL_IMAGE_SCORE,
     "calibration.METRICS": lambda now: ("gsscd", "vsscd", "ofs_k"),
     "config.LISTS": lambda now: tuple(layouts(lambda one: one.hashed)),
     "config.OFFICIAL": lambda now: {name: one.pipeline for name, one in now.official_families().items()},

@@ -3,7 +3,9 @@
 The key of each table is a module of old_modules.MOVED. Pairs read from the released name to today's.
 """
 
-NAMES: dict[str, dict[str, str]] = {}
+NAMES: dict[str, dict[str, str]] = {
+    "analysis.rates": {"COPY": "IDENTICAL_IMAGE_SCORE"},
+}
 """Functions, classes and constants, as in "features.motion": {"old_name": "new_name"}."""
 
 PARAMETERS: dict[str, dict[str, dict[str, str]]] = {
