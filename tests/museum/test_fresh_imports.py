@@ -49,7 +49,7 @@ def test_nothing_of_the_past_is_loaded_before_it_is_asked_for():
     """Every job imports the library, and the workflow lists a corpus while it plans."""
     assert succeeds(
         "import sys, vidmem, vidmem._datasets.items.item\n"
-        "from vidmem._datasets import item\n"
+        "from vidmem._datasets.items import item\n"
         "own = {name[7:] for name in sys.modules if name.startswith('vidmem.')}\n"
         "assert not {'_compat.forwarding.old_calls', '_video.decode', '_datasets.reading', 'motion'} & own, own\n"
     )

@@ -129,13 +129,15 @@ RECORD_NOTHING = {
 }
 """Modules whose handlers guard files of our own, and give no file a status."""
 STEPS = "_video _datasets _metrics _align _extract _search _verify _calibrate _decide _duplicates _pipeline".split()
-READ_FOOTAGE = [*(f"{package}/**/*.py" for package in STEPS), "_report/*.py"]
+READ_FOOTAGE = [*(f"{package}/**/*.py" for package in STEPS), "_base/folder_walk.py", "_report/*.py", "_report/gate/*.py"]
 
 
 def test_whatever_catches_errors_of_footage_asks_about_the_machine(root):
     library, unchecked = root / "workflow_scripts/vidmem", []
     for package in READ_FOOTAGE:
-        for path in library.glob(package):
+        paths = list(library.glob(package))
+        assert paths, package
+        for path in paths:
             name = path.relative_to(library).as_posix()
             for node in ast.walk(ast.parse(path.read_bytes())) if name not in RECORD_NOTHING else ():
                 if isinstance(node, ast.ExceptHandler) and BROAD.search(ast.unparse(node.type)):
