@@ -1,7 +1,7 @@
 """What the motion metrics find of real motion transfers, and the numbers of COFS and WOFS-k that come from real footage.
 
     python benchmarks/motion_transfer.py recall SET...       # folders with training/, generated/ and truth.csv
-    python benchmarks/motion_transfer.py threshold FOLDER    # unrelated real clips; gives _compensated.HALF
+    python benchmarks/motion_transfer.py threshold FOLDER    # unrelated real clips; gives cofs.HALF
     python benchmarks/motion_transfer.py spectrum FOLDER     # real footage; prints _metrics/spectrum.txt
 
 truth.csv has the columns generated, training and kind ('motion', or 'none' for an unrelated clip). Training files whose names

@@ -1,4 +1,4 @@
-"""Fit the spectrum of workflow_scripts/vidmem/spectrum.json to the descriptors of a finished run.
+"""Fit the spectrum of workflow_scripts/vidmem/_workflow/estimate/spectrum.json to the descriptors of a finished run.
 
 python benchmarks/spectrum.py results/default/data/corpus-default DESTINATION.json --about "what they are"
 """

@@ -282,7 +282,7 @@ def stacked(tables: Sequence[pd.DataFrame]) -> pd.DataFrame:
 def save_csv(path: Path | str, table: pd.DataFrame) -> None:
     """Save a table as CSV with numbers of six significant digits, so that files can be compared byte by byte.
 
-    Text that a spreadsheet would compute has an apostrophe before it, see list_cells.guard_text.
+    Text that a spreadsheet would compute has an apostrophe before it, see formula_text.guard_text.
     """
     # The writer quotes a carriage return only if its lines end in one. Outside the quotes they are then taken away.
     guarded = _each_text(with_former_columns(path, table), guard_text)

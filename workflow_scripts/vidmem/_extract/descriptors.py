@@ -40,7 +40,7 @@ class Preset:
     """One way to turn a frame into a descriptor.
 
     Attributes:
-        weights: name of the weights, a key of _weights.fetch.WEIGHTS.
+        weights: name of the weights, a key of _weights.pinned.WEIGHTS.
         backend: 'onnx' (8-bit integers on the CPU), 'integers' (the same network in torch, for a GPU) or 'torchscript'.
             The first two take uint8 NHWC and apply the ImageNet normalisation themselves. The last takes float NCHW.
         resize: side of the square to which the frame is resized, in pixels; bilinear, with antialiasing.

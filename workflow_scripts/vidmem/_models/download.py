@@ -40,7 +40,7 @@ def record_of_files(path: str, revision: str | None, components: Mapping[str, Ma
     Args:
         path: folder or hub repository.
         revision: commit of a hub repository; None for the newest, which is looked up.
-        components: parts of the model that lie in other places, as config.parts_of names them.
+        components: parts of the model that lie in other places, as model_locations.parts_of names them.
 
     Returns:
         path, revision, files (relative name -> SHA-256). If there are `components`: also components, name -> the same three

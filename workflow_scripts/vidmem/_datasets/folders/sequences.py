@@ -43,7 +43,7 @@ OF_CAMERAS = re.compile(
 )
 """Names that cameras and phones give to photographs. Extracted frames are named img_0001.jpg or 007_0001.png."""
 HANDFUL = 8
-"""Up to so many images are a video only if they are clearly frames; see _handful."""
+"""Up to so many images are a video only if they are clearly frames; see handful.py."""
 NONE, ROUGH, SMOOTH, SITTING, EITHER = range(5)
 """How frames continue each other. In a smooth video every third frame still does. Photographs of one sitting resemble each
 other as frames do, and are no video. Nor is a handful of images that could be either."""

@@ -16,7 +16,7 @@ class Entry(NamedTuple):
     """A table or a figure.
 
     Attributes:
-        subject: module of this room that makes it.
+        subject: module of this package that makes it.
         number: its number in the papers, or a name.
         what: what it shows.
         caption: file of its caption in rules/report, without ending.

@@ -19,7 +19,7 @@ const firstPresentedTime = (video) => new Promise((resolve) => {
   video.requestVideoFrameCallback?.((_, frame) => resolve(frame.mediaTime));
 });
 
-// Whether this browser shows a white frame at the right second of a tiny video; see _browser_trials.py.
+// Whether this browser shows a white frame at the right second of a tiny video; see browser_trials.py.
 const runTrial = async (name) => {
   const trial = JSON.parse(document.getElementById("browser-trials").textContent)[name];
   const video = newVideo();
@@ -37,7 +37,7 @@ const passesTrial = (name) => (trialResults[name] ||= runTrial(name).catch(() =>
 
 // The browser's time of the first frame of a source file; null if that is in doubt. Call it before the video loads.
 // Chromium keeps the times that the file states. Firefox shifts them, by an amount that depends on the container and the sound.
-// So the browser is asked. `timing` is what vidmem found in the file; see _source_files.py.
+// So the browser is asked. `timing` is what vidmem found in the file; see source_files.py.
 const findOrigin = async (video, timing) => {
   const presented = await firstPresentedTime(video);
   const passed = await Promise.all(timing.trials.map(passesTrial));

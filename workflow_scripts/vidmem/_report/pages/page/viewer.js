@@ -10,8 +10,8 @@ const withData = (then) => {
 // Plays one pair at a time, and takes a person's decisions. It returns a function that opens a pair.
 // A pair has: key, rank, kind, score, finding, title, words, model, span, perhaps further_spans, and two or three sides.
 // A span has the seconds at which a match begins on the left and on the right, its length on the right, and the speed of the left.
-// A side has: name, role, caption, note, content, perhaps the file that a saved decision names, and what _source_files.py says.
-// `videos` has the previews by key; see _previews.py. `stem` begins the name of a file of saved decisions.
+// A side has: name, role, caption, note, content, perhaps the file that a saved decision names, and what source_files.py says.
+// `videos` has the previews by key; see previews.py. `stem` begins the name of a file of saved decisions.
 const startViewer = (pairs, videos, labels, stem = "decisions") => {
   const MODES = {1: "side", 2: "flicker", 3: "difference", 4: "flow"};
   const FLICKER_MS = 400;  // under three flashes a second (WCAG 2.3.1)
