@@ -7,7 +7,7 @@ from vidmem._base.machine.devices import device_of_job
 from vidmem._metrics.motion_comparison import configured_rule
 from vidmem._metrics.motion_rule import MotionRule
 from vidmem._search.faiss_index import needs_training, save_index, train_index
-from vidmem._search.index_vectors import content_sample, index_grid, indexed_kind, motion_sample
+from vidmem._search.index_vectors import content_sample, index_grid, indexed_kind, motion_sample, window_dimension
 from vidmem._search.references import ReferenceShards
 
 
@@ -16,7 +16,7 @@ def train(inputs, search: dict, rule: MotionRule | None, seed: int, threads: int
 
     faiss.omp_set_num_threads(threads)
     references, grid = ReferenceShards.listed(inputs.references, indexed_kind(rule)), index_grid(rule, search)
-    dimension = references.array(0).shape[1] if rule is None else 2 * rule.k * grid * grid
+    dimension = references.array(0).shape[1] if rule is None else window_dimension(rule, grid)
     sample = np.zeros((0, dimension), np.float32)
     if needs_training(dimension, search["index"]):
         sample = (

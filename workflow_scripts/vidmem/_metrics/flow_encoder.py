@@ -63,7 +63,7 @@ class FlowEncoder:
         name: name of this similarity in the column `variant` of the validation tables.
         encode: takes flows, float [P, 2, h, w], and returns float32 [P, d]: unit vectors, or zeros for a field without
             motion. Each field is encoded by itself, because one call may hold several clips. P may be 0.
-            Start with `check_flows` and `on_grid`, so that d does not depend on the grid on which flows are stored.
+            Start with `check_flows` and `on_grid`, because d must not depend on the grid on which flows are stored.
         aligner: scores whole segments; None to score the best window of k fields, by the mean of their inner products.
         shown: takes flows, and returns the part of them that the metric compares, float32 [P, 2, g, g], for figures and
             the report. None shows the flows as they are.

@@ -59,13 +59,18 @@ def stored_vectors(references: ReferenceShards, ids: np.ndarray) -> np.ndarray:
 
 
 def index_grid(rule: MotionRule | None, search: dict) -> int:
-    """Side of the grid of the windows in an index of motion. Fields that are whitened or compensated are pooled already.
+    """Side of the grid of the windows in an index of motion. Fields that are whitened or encoded are pooled already.
 
     Args:
         rule: the rule of motion; None for an index of content.
         search: section `search` of the configuration.
     """
     return search["motion_grid"] if rule is None or not rule.pools_flows else GRID
+
+
+def window_dimension(rule: MotionRule, grid: int) -> int:
+    """Length of the vectors in an index of motion. A metric's encoder may give any length, so it is tried on one window."""
+    return rule.fields(np.zeros((rule.k, 2, grid, grid), np.float32)).size
 
 
 def indexed_kind(rule: MotionRule | None) -> str:
