@@ -138,7 +138,6 @@ def test_only_families_and_former_modules_are_imported_by_name(root):
         "_base/lazy_names",
         "_models/families/records",
         "_compat/saved_names",
-        "_compat/old_cosines",
         "_models/loading",
         "_compat/forwarding/former_module",
         "_compat/forwarding/hook",

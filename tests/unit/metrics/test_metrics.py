@@ -62,10 +62,6 @@ def test_the_record_of_cofs_decides_and_not_its_name(root, registry, name):
         complete_config(config | {"motion": both | {"metric": name}}, schema)
 
 
-def test_the_released_cosine_compensated_is_that_of_cofs():
-    assert MotionRule(cosine="compensated").encoder is metric_of("cofs").encoder
-
-
 @pytest.mark.parametrize(("vectors", "message"), [(np.zeros(3), "one vector for each"), (np.full((3, 4), np.nan), "finite")])
 def test_an_encoder_that_gives_no_vectors_is_named(vectors, message):
     rule = record(kind="motion", encoder=FlowEncoder("mine", lambda flows: vectors)).rule_from(MotionRule())

@@ -7,7 +7,6 @@ from dataclasses import dataclass, field
 
 import numpy as np
 
-from .._compat.old_cosines import encoder_of_cosine
 from ..errors import VidmemError
 from .background import whitened_fields
 from .flow_encoder import FlowEncoder, SegmentAligner
@@ -41,7 +40,6 @@ class MotionRule:
     encoder: FlowEncoder | None = field(default=None, repr=False)
 
     def __post_init__(self) -> None:
-        object.__setattr__(self, "encoder", self.encoder or encoder_of_cosine(self.cosine))
         if self.k < 1:
             raise VidmemError("k >= 1", self.k, "MotionRule")
         for name, given, known in (
