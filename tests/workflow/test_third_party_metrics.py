@@ -99,6 +99,7 @@ def test_the_first_example_finds_its_copy(folder):
     assert {kind: float(score) for kind, score in rows} == pytest.approx({"content": 1, "motion": 1}, abs=1e-3)
 
 
+@pytest.mark.slow
 def test_an_audit_uses_the_installed_plugin_and_follows_its_edits(folder):
     code = examples("python")[0]
     entry_points = tomllib.loads(examples("toml")[0])["project"]["entry-points"]
