@@ -89,11 +89,11 @@ def motion_rule(k: int = 3, cosine: str = "pixel", pairing: str = "max", filter:
 
 
 def comparison(**motion: Any) -> Any:
-    """Today's comparison for the keys of a section `motion`, by OFS-k alone."""
+    """Today's comparison for the keys of a section `motion`, by OFS-k alone, which needs no background."""
     from ..._metrics.motion_comparison import MotionComparison
     from ..._metrics.registry import metric_of
 
-    return MotionComparison(motion_rule(**motion), (metric_of("ofs_k"),), None)
+    return MotionComparison(motion_rule(**motion), (metric_of("ofs_k"),), None)  # type: ignore[arg-type]
 
 
 def verdict_rule(section: Mapping[str, Any]) -> Any:
