@@ -29,7 +29,7 @@ from vidmem._base.code_digest import PLANNED, digest_files, digest_script
 from vidmem._config.paths import Origin, keep_typed, resolve_paths
 from vidmem._base.machine.gpu_driver import visible_gpus
 from vidmem._workflow.plugin_recipes import recipes_with_plugins
-from vidmem._workflow.slurm import own_command
+from vidmem._workflow.snakemake_internals.patches.slurm_tasks import own_command
 from vidmem._config.strict_yaml import read_strictly
 from vidmem._config.coverage import why_not_whole
 from vidmem._config.completion import complete_config, conversion_of, preset_notices

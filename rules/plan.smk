@@ -13,8 +13,10 @@ from snakemake.cli import parse_args
 from snakemake.resources import Resources
 from snakemake.settings.types import RerunTrigger
 
-from vidmem._workflow.scheduling import single_timer
-from vidmem._workflow.slurm import with_whole_videos, submit_parts, watch_controller
+from vidmem._workflow.snakemake_internals.patches.scheduler_timer import single_timer
+from vidmem._workflow.snakemake_internals.patches.slurm_arrays import with_whole_videos
+from vidmem._workflow.snakemake_internals.patches.slurm_arrays import submit_parts
+from vidmem._workflow.slurm import watch_controller
 from vidmem._compat.commands import present_names, present_settings
 from vidmem._compat.conversions import to_correct
 from vidmem._compat.profiles import lacking_line

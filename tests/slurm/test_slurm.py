@@ -27,7 +27,7 @@ PROFILE = (
 )  # fmt: skip
 MANY = """
 import os
-from vidmem._workflow.slurm import submit_parts
+from vidmem._workflow.snakemake_internals.patches.slurm_arrays import submit_parts
 
 submit_parts()
 os.environ["PYTHONPATH"] += f":{os.getcwd()}/in-jobs"
@@ -41,7 +41,7 @@ rule read_corpus:
 """
 IN_JOBS = """
 import os, shlex, sys
-from vidmem._workflow.slurm import own_command
+from vidmem._workflow.snakemake_internals.patches.slurm_tasks import own_command
 
 command = own_command(sys.argv, os.environ)
 words = shlex.split(command) if command else sys.argv

@@ -8,7 +8,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from vidmem._workflow.slurm import LONGEST, OPTION, arrays_of, own_command
+from vidmem._workflow.snakemake_internals.patches.slurm_arrays import LONGEST, arrays_of
+from vidmem._workflow.snakemake_internals.patches.slurm_tasks import OPTION, own_command
 from vidmem.errors import VidmemError
 
 COMMANDS = {"2": "python -m snakemake --target-jobs 'two'", "3": "python -m snakemake --target-jobs 'three' && true"}

@@ -5,7 +5,8 @@ import re
 import pytest
 import yaml
 
-from vidmem._workflow.slurm import held_jobs, ping_controller, watch_controller, with_whole_videos
+from vidmem._workflow.slurm import held_jobs, ping_controller, watch_controller
+from vidmem._workflow.snakemake_internals.patches.slurm_arrays import with_whole_videos
 
 
 @pytest.fixture

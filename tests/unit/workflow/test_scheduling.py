@@ -5,7 +5,7 @@ import threading
 
 from snakemake.scheduling.job_scheduler import JobScheduler
 
-from vidmem._workflow.scheduling import single_timer
+from vidmem._workflow.snakemake_internals.patches.scheduler_timer import single_timer
 
 
 def test_a_pending_timer_stands_for_all_others_and_keeps_no_process_alive():

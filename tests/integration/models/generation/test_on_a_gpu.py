@@ -20,7 +20,7 @@ from vidmem._models.generation_spec import GenerationSpec
 from vidmem._models.inversion.adapters import InvertibleModel
 from vidmem._models.inversion.orientation import upright_evidence
 from vidmem._workflow import gpus as gpus_module
-from vidmem._workflow.slurm import with_hyphens
+from vidmem._workflow.snakemake_internals.patches.slurm_gpu_models import with_hyphens
 
 SD = "StableDiffusionPipeline"
 

@@ -1,0 +1,76 @@
+"""The shards of a rule are submitted as job arrays, whatever their number and the limits of the run.
+
+The executor forgets the jobs of a rule that it is handed while more of them are ready, and the run waits
+for ever. That happens with any limit: on jobs a second, on jobs at once, on GPUs. So each part becomes an array of its own.
+A large part becomes several arrays, each numbered from 1. The executor alone would number the next array on, past Slurm's
+largest index. It would also lose the commands of an array if they are longer than one argument of a program may be.
+"""
+
+from __future__ import annotations
+
+import sys
+import zlib
+from collections.abc import Iterator, Sequence
+from functools import partial
+from itertools import groupby
+from operator import attrgetter
+from typing import Any
+
+from .slurm_gpu_models import with_hyphens
+
+LONGEST = 120_000
+"""Bytes for the commands of an array. Linux allows an argument 131,071, of which the options of sbatch need some."""
+
+
+def submit_parts() -> None:
+    """Let the executor, if it is loaded, submit all jobs that it is handed, however many of their rule there are or will be."""
+    if executor := sys.modules.get("snakemake_executor_plugin_slurm"):
+        submit = executor.Executor.run_jobs
+
+        def submit_arrays(self: Any, jobs: Sequence[Any]) -> None:
+            for array in arrays_of(self, jobs):
+                submit(self, array)
+
+        executor.Executor.run_jobs = submit_arrays
+        vars(executor)["pending_jobs_for_rule"] = lambda dag, rule: 0
+        if own := vars(executor).get("set_gres_string"):
+            vars(executor)["set_gres_string"] = partial(with_hyphens, own)
+
+
+def arrays_of(executor: Any, jobs: Sequence[Any]) -> Iterator[list[Any]]:
+    """Divide jobs of Snakemake into arrays: each has one rule, and at most as many tasks as the executor can submit at once.
+
+    An array gets the memory and time of its first job. So a job that is tried again, with more of both, is in another one.
+    """
+    kind = attrgetter("name", "attempt")
+    for _, same in groupby(sorted(jobs, key=kind), kind):
+        ready = list(same)
+        size = min(executor.max_array_size, tasks_that_fit([executor.format_job_exec(job).encode() for job in ready]))
+        yield from (ready[start : start + size] for start in range(0, len(ready), size))
+
+
+def tasks_that_fit(commands: Sequence[bytes]) -> int:
+    """Number of tasks, at least 1, whose commands fit into one argument of a program, in the form that the executor gives them.
+
+    That is the command of the first task, then Base64 of a dictionary: number of the task -> compressed command in hexadecimal.
+    """
+    entry = max(2 * len(zlib.compress(command, level=9)) for command in commands) + len('"1000": "", ')
+    return max(1, (LONGEST - max(map(len, commands))) * 3 // 4 // entry)
+
+
+_REPLACED = {
+    "read_videos": "read_features", "read_samples": "read_generated", "flow_videos": "compute_flow",
+    "search_videos": "search_content", "search_negatives": "search_content", "verify_matches": "search_content",
+    "read_training_frames": "read_corpus", "search_duplicates": "search_content",
+}  # fmt: skip
+"""Rule that releases did not have -> the rule that it replaces or follows."""
+
+
+def with_whole_videos(arrays: str | None) -> str | None:
+    """The rules that are submitted as job arrays, with those of whole videos. Profiles of releases do not name them.
+
+    >>> with_whole_videos("fill_index, compute_flow"), with_whole_videos(None)
+    ('fill_index,compute_flow,flow_videos', None)
+    """
+    named = (arrays or "").replace(" ", "").split(",")
+    return arrays and ",".join([*named, *(rule for rule, replaced in _REPLACED.items() if replaced in named)])
