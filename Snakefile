@@ -4,17 +4,19 @@ import os
 
 from snakemake.utils import min_version
 
-min_version("9.19")
+min_version("9.27")
+
+
+include: "rules/library.smk"
 
 
 # A configuration on the command line replaces this one. Snakemake's own option for that does not reach the jobs on a cluster,
 # which would then compute with a mixture of both configurations.
-if not workflow.overwrite_configfiles:
+if not invocation.given_configfiles:
 
-    configfile: "config.yaml" if os.path.exists("config.yaml") else os.path.join(workflow.basedir, "config.yaml")
+    configfile: "config.yaml" if os.path.exists("config.yaml") else os.path.join(HOME, "config.yaml")
 
 
-include: "rules/internals.smk"
 include: "rules/common.smk"
 include: "rules/answer.smk"
 include: "rules/needs.smk"
@@ -25,6 +27,7 @@ include: "rules/reread.smk"
 include: "rules/unchanged.smk"
 include: "rules/lock.smk"
 include: "rules/plan.smk"
+include: "rules/safeguards.smk"
 include: "rules/order.smk"
 include: "rules/inputs/videos.smk"
 include: "rules/fetch.smk"
@@ -67,11 +70,13 @@ rule all:
         collect("results/{run}/tables/{table}.csv", run=audit.run, table=INVERSION_TABLES),
         collect("results/{run}/figures/{figure}.png", run=audit.run, figure=INVERSION_FIGURES),
         outlived_figures(),
+        checks_of_audit,
 
 
 rule content:
     input:
         f"{audit.root}/content.txt",
+        CHECKS,
 
 
 rule duplicates:
@@ -81,23 +86,27 @@ rule duplicates:
         f"{audit.root}/keep.txt",
         f"{audit.root}/keep-all.txt",
         f"{audit.root}/delete.txt",
+        CHECKS,
 
 
 rule tables:
     input:
         collect("results/{run}/tables/{table}.csv", run=audit.run, table=TABLES),
+        CHECKS,
 
 
 rule figures:
     input:
         collect("results/{run}/figures/{figure}.png", run=audit.run, figure=FIGURES),
         outlived_figures(),
+        CHECKS,
 
 
 rule inversion:
     input:
         collect("results/{run}/tables/{table}.csv", run=audit.run, table=INVERSION_TABLES),
         collect("results/{run}/figures/{figure}.png", run=audit.run, figure=INVERSION_FIGURES),
+        CHECKS,
 
 
 rule fetch:
@@ -112,20 +121,30 @@ rule train_reference:
         collect("{folder}/{kind}/model_index.json", folder=config["train"]["output"], kind=config["train"]["models"]),
 
 
+# A target that takes this file always has a job to do, so that Snakemake runs the hooks below; see rules/safeguards.smk.
+rule run_checks:
+    output:
+        temp(touch(CHECKED)),
+    localrule: True
+
+
 onstart:
     # Snakemake skips this in a dry run and when there is nothing to be done, so that neither changes a file or its date.
-    if not workflow.touch:  # which runs no job
-        check_installed(workflow.dag)
-        check_gpus(workflow.dag)
-        show_inventory(workflow.dag)
-        check_duplicates(workflow.dag)
-        check_needs(workflow.dag)
-        check_sources(workflow.dag)
-        check_results(workflow.dag)  # it changes files, so only when all jobs can run
+    take_locks()
+    if invocation.executor != "touch":  # which runs no job
+        check_installed()
+        check_gpus()
+        show_inventory()
+        check_duplicates()
+        check_needs()
+        check_sources()
+        check_job_arrays()
+        check_plan()
+        check_results()  # it changes files, so only when all jobs can run
         keep_notices()
-        keep_layout(workflow.dag)
-        put_answers_first(workflow.dag)
-        pace_scheduler()
+        keep_layout()
+        put_answers_first()
+        patches.apply(pace_scheduler)
         watch_cluster()
         show_run()
         run_scripts_in_forks()
@@ -137,14 +156,14 @@ onsuccess:
     note_downloaded_network()
     end_display()
     warn_of_cache()
-    print(closing_message(set(workflow.dag_settings.targets)))
-    check_compared(set(workflow.dag_settings.targets))
+    print(closing_message(invocation.targets))
+    check_compared(invocation.targets)
     check_figures()
-    end_with_answer(set(workflow.dag_settings.targets))
+    end_with_answer(invocation.targets)
 
 
 onerror:
     note_read()
     note_downloaded_network()
-    print(end_display() or page_of(set(workflow.dag_settings.targets)) or unread_files())
+    print(end_display() or page_of(invocation.targets) or unread_files())
     warn_of_cache()

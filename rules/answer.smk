@@ -6,13 +6,13 @@ import os
 import sys
 from pathlib import Path
 
-from snakemake.common import NOTHING_TO_BE_DONE_MSG
 from vidmem._base.machine.system import as_typed, relative
 from vidmem._config.first_look import BRIEF
 from vidmem._base.identity import hash_text
 from vidmem._report.exhibits.undrawn import is_drawn
 from vidmem._compat.wrong_models import wrong_samples
 from vidmem._compat.formats import current_verdict
+from vidmem._workflow.snakemake_internals.patches.logged_answers import log_answers
 
 
 def called_as(cores="1"):
@@ -21,18 +21,18 @@ def called_as(cores="1"):
     It carries the options that decide which results are meant. Targets and further options may be added to it: --cores stands
     last, because the options before it take several values.
     """
-    start, words = workflow.rundir, ["vidmem" if BRIEF in os.environ else "snakemake"]
+    start, words = invocation.start_folder, ["vidmem" if BRIEF in os.environ else "snakemake"]
     implied = SCRIPTS.parent if BRIEF in os.environ else start
-    if relative(workflow.main_snakefile, implied) != "Snakefile":
-        words += ["--snakefile", relative(workflow.main_snakefile, start)]
-    if workflow.overwrite_workdir is not None:
-        words += ["--directory", str(workflow.overwrite_workdir)]
-    if workflow.overwrite_configfiles:
-        words += ["--configfile", *(relative(path, start) for path in workflow.overwrite_configfiles)]
-    if workflow.config_settings.config_args:
-        words += ["--config", *workflow.config_settings.config_args]
-    if config.get("gpus") == "all" and gpu_limit() is not None:  # the first run lays the audit out by it
-        words += ["--resources", f"gpu={gpu_limit()}"]
+    if relative(invocation.snakefile, implied) != "Snakefile":
+        words += ["--snakefile", relative(invocation.snakefile, start)]
+    if invocation.directory is not None:
+        words += ["--directory", str(invocation.directory)]
+    if invocation.given_configfiles:
+        words += ["--configfile", *(relative(path, start) for path in invocation.given_configfiles)]
+    if invocation.config_words:
+        words += ["--config", *invocation.config_words]
+    if config.get("gpus") == "all" and invocation.gpu_limit is not None:  # the first run lays the audit out by it
+        words += ["--resources", f"gpu={invocation.gpu_limit}"]
     return as_typed([*words, "--cores", cores])
 
 
@@ -54,7 +54,7 @@ def page_of(targets):
     """Page of a preflight, a gate, a look-up or a collection, printed after the messages of Snakemake; '' for other targets."""
     (name,) = targets if len(targets) == 1 else ("",)
     page = Path(audit.root) / f"{name}.txt"
-    stale = any(display.failed - {name} for display in displays)
+    stale = plan.due_rules() - {name}  # a job that the page waits for has failed
     if name not in PAGES or stale or not page.exists():
         return ""
     beside = PAGES[name]
@@ -97,7 +97,7 @@ def unread_files():
 
 def early_answer():
     """The verdict while inversions are still to be done, which take long; '' without them, or if nothing was compared."""
-    left = {job.rule.name for job in workflow.dag.needrun_jobs()}
+    left = plan.due_rules()
     if "invert_images" not in left:
         return ""
     verdict = current_verdict(json.loads(Path(audit.root, "verdict.json").read_text(encoding="utf-8")))
@@ -106,27 +106,28 @@ def early_answer():
     return "" if nothing_compared(verdict) else "\n".join(lines)
 
 
+def why_verdict_is_empty():
+    """Why the stored verdict compared nothing; '' if it compared something, or if there is none."""
+    verdict = Path(audit.root, "verdict.json")
+    return nothing_compared(json.loads(verdict.read_text(encoding="utf-8"))) if verdict.exists() else ""
+
+
 def check_compared(targets):
     """End a run with an error if its audit compared nothing: a pipeline must not take it for a result."""
-    verdict = Path(audit.root, "verdict.json")
-    if not targets or "all" in targets:
-        why = nothing_compared(json.loads(verdict.read_text(encoding="utf-8"))) if verdict.exists() else ""
-        if why:
-            # The verdict counts as unfinished. So the same command does not end well the next time, with nothing to be done.
-            workflow.persistence.started(next(job for job in workflow.dag.jobs if job.rule.name == "write_verdict"))
-            raise WorkflowError(f"The audit has nothing to compare.\n{why}")
+    if (not targets or "all" in targets) and (why := why_verdict_is_empty()):
+        raise WorkflowError(f"The audit has nothing to compare.\n{why}")
 
 
 def undrawn_figures():
     """Paths of the figures that failed, whose pictures say why; none for a page such as that of find, which shows no figure."""
-    if workflow.dag_settings.targets and set(workflow.dag_settings.targets) <= PAGES.keys():
+    if invocation.targets and invocation.targets <= PAGES.keys():
         return []
     return [str(path) for path in sorted(Path(audit.root, "figures").glob("*.png")) if not is_drawn(path)]
 
 
 def failed_figures():
     """Paths of the figures that failed in this run."""
-    made = {path for job in workflow.dag.jobs for path in job.output}
+    made = {path for job in plan.jobs() for path in job.output}
     return [path for path in undrawn_figures() if path in made]
 
 
@@ -142,11 +143,11 @@ def closing_message(targets):
     if page := page_of(targets):
         return page
     # A training, an estimate or a single table also ends here. A verdict that was not looked at may be out of date.
-    if all(job.rule.name != "write_verdict" for job in workflow.dag.jobs):
-        shown = any(job.rule.name.startswith("show_") for job in workflow.dag.jobs)
+    if all(job.rule != "write_verdict" for job in plan.jobs()):
+        shown = any(job.rule.startswith("show_") for job in plan.jobs())
         older = here([f"{audit.root}/verdict.json", f"{audit.root}/report.html"]) if shown else []
         return f"\n{' and '.join(older)} may be older: {called_as('all')} makes the whole audit." if older else ""
-    root = relative(audit.root, workflow.rundir)
+    root = relative(audit.root, invocation.start_folder)
     left_out = [f"  left out {root}/tables/not_done.csv  (models generated elsewhere: detection, inversion)"]
     verdict = current_verdict(json.loads(Path(audit.root, "verdict.json").read_text(encoding="utf-8")))
     why, but = nothing_compared(verdict), ", but for figures that could not be drawn" if failed_figures() else ""
@@ -183,11 +184,6 @@ def verbose_lines(verdict):
     return summary.verbose_lines(models) if all("note_data" in model for model in models) else verdict["summary"]
 
 
-def asks_for_all(asked):
-    """Whether the command line asks for the whole audit, and not for a part of it."""
-    return asked.targets <= {"all"} and not asked.until and not asked.omit_from
-
-
 def repeated_answer():
     """The answer of the finished audit, if it is of this configuration. A run without jobs has checked no result."""
     path = Path(audit.root, "verdict.json")
@@ -201,29 +197,27 @@ def repeated_answer():
     return f"{path} {why}. Hint: add --forcerun write_verdict"
 
 
-def add_answers(record):
-    """Answer before the inversions end, and again where Snakemake says only that nothing is to be done.
-
-    It is a filter of Snakemake's logger, because no hook of a workflow runs at these moments.
-    """
+def answer_after(rule):
+    """What to say when a job of a rule has finished and the run goes on; '' for most rules."""
     with contextlib.suppress(OSError, ValueError):  # such as a verdict that another machine does not see whole yet
-        if record.getMessage().endswith("(Rule: write_verdict)") and (answer := early_answer()):
-            logger.info(answer)
-        if record.getMessage().endswith("(Rule: write_content)") and set(workflow.dag_settings.targets) != {"content"}:
+        if rule == "write_verdict":
+            return early_answer()
+        if rule == "write_content" and invocation.targets != {"content"}:
             text = Path(audit.root, "content.txt").read_text(encoding="utf-8")
-            if not os.environ.get(BRIEF):
-                logger.info(f"\nThe answer on content is there. Motion and the validation are still to be done.\n\n{text}")
-            else:
-                logger.info(f"The answer on content is already in {audit.root}/content.txt.")
-    if (
-        record.msg == NOTHING_TO_BE_DONE_MSG
-        and not workflow.dryrun
-        and set(workflow.dag_settings.targets) <= {"content", "duplicates"}
-    ):
-        record.msg += page_of(set(workflow.dag_settings.targets))
-    if record.msg == NOTHING_TO_BE_DONE_MSG and not workflow.dryrun and asks_for_all(workflow.dag_settings):
-        record.msg += f"\n{repeated_answer()}"
-    return True
+            if os.environ.get(BRIEF):
+                return f"The answer on content is already in {audit.root}/content.txt."
+            return f"\nThe answer on content is there. Motion and the validation are still to be done.\n\n{text}"
+    return ""
 
 
-logger.addFilter(add_answers)
+def answer_without_jobs():
+    """The stored answer, where Snakemake says only that there is nothing to be done."""
+    if invocation.executor == "dryrun":
+        return ""
+    if invocation.targets <= {"all"} and not invocation.omits_jobs:
+        return f"\n{repeated_answer()}"
+    return page_of(invocation.targets) if invocation.targets <= {"content", "duplicates"} else ""
+
+
+if invocation.is_main_process:
+    patches.apply(log_answers, answer_after, answer_without_jobs)

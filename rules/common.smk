@@ -6,22 +6,6 @@ import re
 import sys
 from pathlib import Path
 
-# The folder of this workflow, also where another one uses it as a module.
-HOME = Path(workflow.current_basedir.get_path_or_uri(secret_free=True)).parent
-if not HOME.is_dir():  # Snakemake reads the rules and scripts of a git source; the rest comes from the installed package
-    from importlib.util import find_spec
-
-    if (installed := find_spec("vidmem")) is None:
-        hint = "pip install git+ADDRESS@COMMIT, or uv pip install, in the environment of Snakemake"
-        raise WorkflowError(f"Rules from a git source need the package of the same commit. Hint: {hint}")
-    HOME = Path(installed.origin).parent / "workflow"
-SCRIPTS = HOME / "workflow_scripts"
-if str(SCRIPTS) not in sys.path:
-    sys.path.insert(0, str(SCRIPTS))
-# The scripts, too, use the library of this workflow, and no other one that is installed beside it.
-if str(SCRIPTS) not in os.environ.get("PYTHONPATH", "").split(os.pathsep):
-    os.environ.update(PYTHONPATH=os.pathsep.join(filter(None, [str(SCRIPTS), os.environ.get("PYTHONPATH")])))
-
 from vidmem._config.audit import LISTED_SHARDS, MODEL_RULES, PLAYED, Audit, generation_keys, inversion_keys, probe_keys
 from vidmem._config.typed_settings import type_settings
 from vidmem._base.machine.allocation import keep_freed_memory
@@ -29,7 +13,6 @@ from vidmem._base.code_digest import PLANNED, digest_files, digest_script
 from vidmem._config.paths import Origin, keep_typed, resolve_paths
 from vidmem._base.machine.gpu_driver import visible_gpus
 from vidmem._workflow.plugin_recipes import recipes_with_plugins
-from vidmem._workflow.snakemake_internals.patches.slurm_tasks import own_command
 from vidmem._config.strict_yaml import read_strictly
 from vidmem._config.coverage import why_not_whole
 from vidmem._config.completion import complete_config, conversion_of, preset_notices
@@ -44,35 +27,20 @@ from vidmem._workflow import gpus as gpu_layout
 from vidmem._workflow.setup import sides as _sides
 from vidmem._models.prompts.sample_prompts import n_changed
 
-# A task of a job array replaces its process by the process of its own job; vidmem/_workflow/slurm.py says why.
-try:
-    command = own_command(sys.argv, os.environ)
-except VidmemError as error:
-    raise WorkflowError(str(error)) from None
-if command is not None:
-    os.execvp("sh", ["sh", "-c", command])
-
 keep_freed_memory(os.environ)
-
-
-def gpu_limit():
-    """The number in --resources gpu=N, or None."""
-    limit = workflow.global_resources.get("gpu")
-    limit = getattr(limit, "value", limit)
-    return None if limit is None else int(limit)
 
 
 def _allowed_gpus():
     """Number of the GPUs of this machine that the run may use."""
     present = len(visible_gpus())
-    return present if gpu_limit() is None else min(present, gpu_limit())
+    return present if invocation.gpu_limit is None else min(present, invocation.gpu_limit)
 
 
 def _given_gpus():
     """Number of the GPUs of this machine that the run may use, on which torch computes, and that have free memory."""
     from vidmem._base.machine.devices import hide_unusable_or_full
 
-    if not workflow.is_main_process or not workflow.local_exec:
+    if not invocation.is_main_process or not invocation.is_local:
         return 0
     if visible_gpus() and (fault := hide_unusable_or_full()):
         print(f"This audit is laid out without a GPU that is here, because {fault}", file=sys.stderr)
@@ -80,7 +48,7 @@ def _given_gpus():
 
 
 names, families, user_files, said = {}, {}, [], []
-if workflow.is_main_process:  # the process of a job reads a configuration that the main process has checked
+if invocation.is_main_process:  # the process of a job reads a configuration that the main process has checked
     from vidmem._models.families.records import family_pipelines
     from vidmem._workflow.registries import registered_names
 
@@ -93,34 +61,34 @@ try:
     for file in user_files:
         read_strictly(file)
     # Snakemake has read them already, and told nobody of a key that stands twice, or which file set a path.
-    given = [Origin(Path(file).absolute(), read_strictly(file) or {}) for file in workflow.configfiles]
-    keep_typed(config, workflow.config_settings.config_args or [], ("clip", "against", "collection", "unseen"))
+    given = [Origin(Path(file).absolute(), read_strictly(file) or {}) for file in invocation.configfiles()]
+    keep_typed(config, invocation.config_words, ("clip", "against", "collection", "unseen"))
     schema = load_schema(HOME / "rules/schemas/config.schema.yaml", names)
-    type_settings(config, workflow.config_settings.config, schema)
-    notices = resolve_paths(config, [*given, Origin(None, workflow.config_settings.config)], Path.cwd())
+    type_settings(config, invocation.config_values, schema)
+    notices = resolve_paths(config, [*given, Origin(None, invocation.config_values)], Path.cwd())
     notices += translate(config)
     # The jobs of a run take the checkpoints that its start found, though the training may go on.
     CHECKPOINTS = Path(".snakemake/checkpoints", f"{config.get('run')}.json")
-    trainings = place_trainings(config, {} if workflow.is_main_process else read_object(CHECKPOINTS))
+    trainings = place_trainings(config, {} if invocation.is_main_process else read_object(CHECKPOINTS))
     notices += trainings.notices
     _GPUS = gpu_layout.spread(config, _given_gpus)
     # A start that has jobs keeps what it said there, so that later starts of the run do not repeat it.
     NOTICES = Path(".snakemake/notices", f"{config.get('run')}.txt")
-    if workflow.is_main_process:
+    if invocation.is_main_process:
         said = NOTICES.read_text(encoding="utf-8").splitlines() if NOTICES.is_file() else []
         print(*(f"{notice}\n" for notice in notices if notice not in said), sep="", end="", file=sys.stderr)
     # The dictionary is changed in place, because Snakemake passes this object to the scripts.
     completed = complete_config(config, schema, families, official_call)
-    if workflow.is_main_process and (late := loose_notices(completed)):
+    if invocation.is_main_process and (late := loose_notices(completed)):
         print(*(f"{notice}\n" for notice in late if notice not in said), sep="", end="", file=sys.stderr)
         notices += late
-    if workflow.is_main_process and (departures := preset_notices(completed, schema)):
+    if invocation.is_main_process and (departures := preset_notices(completed, schema)):
         print(*departures, file=sys.stderr)  # at every start: the name of the preset promises other values
-    if workflow.is_main_process and (unmet := why_not_whole(completed)):
+    if invocation.is_main_process and (unmet := why_not_whole(completed)):
         print(f"The {unmet}.", file=sys.stderr)
     # As with checkpoints, the jobs of a run take what its start found.
     FOLDERS = Path(".snakemake/folders", f"{config.get('run')}.json")
-    folder_keys, _left_out = _sides.settle(completed) if workflow.is_main_process else (read_object(FOLDERS), [])
+    folder_keys, _left_out = _sides.settle(completed) if invocation.is_main_process else (read_object(FOLDERS), [])
     _sides.add_keys(completed, folder_keys)
     print(*(f"{notice}\n" for notice in _left_out), sep="", end="", file=sys.stderr)
     find_conversions(completed, [origin.content for origin in given], conversion_of)
@@ -147,7 +115,7 @@ os.environ.update({name: str(value) for name, value in _cache_variables.items() 
 CONTENTS = Path(audit.root, "inputs.json")
 CLIP_RANKS = range(1, PLAYED + 1)
 # Where no job can get a GPU, `--sdm conda` installs torch without CUDA. The nodes of a cluster may have GPUs.
-ON_THIS_MACHINE = workflow.local_exec and not workflow.remote_exec
+ON_THIS_MACHINE = invocation.is_local and not invocation.is_cluster_job
 NO_GPU = config["device"] == "cpu" or (ON_THIS_MACHINE and not visible_gpus())
 TORCH_ENVIRONMENT = "../envs/torch-cpu.yaml" if NO_GPU else "../envs/torch.yaml"
 DESCRIPTOR_ENVIRONMENT = TORCH_ENVIRONMENT if audit.descriptor_gpus else "../envs/media.yaml"  # ONNX needs no torch
@@ -194,7 +162,7 @@ def share_of_cores(jobs=config["shards"], gpus=0):
     Jobs that decode for a network on a GPU state their `gpus`. Only one of them runs on each GPU, so fewer share the cores.
     On a cluster that is one, unless set-threads says more: a job sees all cores of its node, but may not use them.
     """
-    cores = 1 if workflow.remote_exec else workflow.resource_settings.cores or 1
+    cores = 1 if invocation.is_cluster_job else invocation.cores or 1
     if gpus and config["device"] in ("auto", "cuda") and (allowed := _allowed_gpus()):
         jobs = min(jobs, allowed // gpus)
     return max(1, cores // max(1, jobs))
@@ -225,9 +193,9 @@ def _weights_mb(name, fetched):
     return gpu_layout.weights_mb(with_commits(audit.loaded[name], Path(audit.root, "models", f"{name}.json")))
 
 
-def keep_layout(dag):
+def keep_layout():
     """Keep the number of GPUs that a new audit was laid out for, once it makes data."""
-    made = (path for job in dag.needrun_jobs() for path in job.output)
+    made = (path for job in plan.due() for path in job.output)
     if _GPUS and not gpu_layout.layout_file(config).exists() and any(path.startswith(f"{audit.root}/data/") for path in made):
         from vidmem._base.store import save_json
 
@@ -257,7 +225,7 @@ def digest_of(script, *modules):
 
     Only the main process computes the digest, for its plan. The process of a job on a cluster takes PLANNED instead.
     """
-    return digest_script(SCRIPTS, script, *modules) if workflow.is_main_process else PLANNED
+    return digest_script(SCRIPTS, script, *modules) if invocation.is_main_process else PLANNED
 
 
 def digest_prompt_files(paths, columns=None):
@@ -275,7 +243,7 @@ def chosen_weights(name):
 
 def weights_of(name):
     """Path of fetched weights. The jobs of a run take the file that its start chose and noted."""
-    if workflow.is_main_process:
+    if invocation.is_main_process:
         return chosen_weights(name).file.as_posix()
     usual = f"results/weights/{name}"
     return next((path for path in read_object(CONTENTS) if path.startswith(f"{usual}-")), usual)

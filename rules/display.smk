@@ -13,6 +13,7 @@ from collections import Counter
 from pathlib import Path
 
 from vidmem._base.machine.system import WINDOWS, as_typed
+from vidmem._workflow.snakemake_internals.patches.progress_display import show_progress
 
 displays = []  # the display of this run, if it has one
 FEW = 20  # so many jobs are done before an estimate of them would help anybody
@@ -20,36 +21,32 @@ FEW = 20  # so many jobs are done before an estimate of them would help anybody
 
 def show_run():
     """Show the run in place of Snakemake's lines. `--quiet host` on the command line brings these back."""
-    quiet = {asked.name.lower() for asked in workflow.output_settings.quiet or ()}
-    before = next((handler for handler in logger.handlers if handler.name == "DefaultStreamHandler"), None)
-    if before is None or "rules" not in quiet or quiet & {"progress", "all"}:
-        return
+    patches.apply(show_progress, _make_display)
+
+
+def _make_display(before, files):
+    """The display of this run. `before` is the handler that writes Snakemake's lines, and `files` has the file of each rule."""
     from vidmem._workflow.progress.activities import activity
     from vidmem._workflow.progress.run_display import IGNORE_INTERRUPT, RunDisplay, screen_on
     from vidmem._workflow.progress.run_times import RunTimes
 
-    files = {rule.name: Path(rule.snakefile) for rule in workflow.rules}
     stages = {name: file.stem for name, file in files.items() if file.suffix == ".smk"}
-    counts = [
-        Counter(job.rule.name for job in jobs if job.rule.name in stages)
-        for jobs in (workflow.dag.jobs, workflow.dag.needrun_jobs())
-    ]
-    lanes = workflow.resource_settings.cores or workflow.resource_settings.nodes or 1
+    counts = [Counter(job.rule for job in jobs if job.rule in stages) for jobs in (plan.jobs(), plan.due())]
+    lanes = invocation.cores or invocation.nodes or 1
     times = RunTimes(counts[1], lanes, time.monotonic())
     if counts[1].total() > FEW:
         threading.Thread(target=estimate_times, args=(times, *counts), daemon=True).start()
     has_videos = any(corpus["frames"] > 1 for corpus in config["corpora"].values())
     words = functools.partial(activity, has_videos=has_videos) if os.environ.get(BRIEF) else None
     display = RunDisplay(before, times, stages, screen_on(before.stream), activity_of=words)
-    if set(workflow.dag_settings.targets) in ({"preflight"}, {"gate"}):
+    if invocation.targets in ({"preflight"}, {"gate"}):
         display.held = []  # the page says why it fails
-    logger.removeHandler(before)
-    logger.addHandler(display)
     displays.append(display)
     if threading.current_thread() is threading.main_thread():
-        if workflow.local_exec and not WINDOWS:
+        if invocation.is_local and not WINDOWS:
             shell.prefix(IGNORE_INTERRUPT)
-        signal.signal(signal.SIGINT, functools.partial(display.interrupt, local=workflow.local_exec))
+        signal.signal(signal.SIGINT, functools.partial(display.interrupt, local=invocation.is_local))
+    return display
 
 
 def estimate_times(times, jobs, to_do):
@@ -67,7 +64,7 @@ def end_display():
     """End the display of the run. Return what to tell a user who stopped it; '' for another end."""
     for display in displays:
         display.close()
-        if display.held and display.failed - set(workflow.dag_settings.targets):  # a job that the page waits for
+        if display.held and display.failed - invocation.targets:  # a job that the page waits for
             print("\n".join(display.held))
     if not any(display.interrupted for display in displays):
         return ""
@@ -79,6 +76,6 @@ def warn_of_cache():
     """Say once that the feature cache stopped in some jobs. They may run on other nodes, so only their logs tell."""
     from vidmem._base.logs import cache_warning
 
-    ran = (job for job in workflow.dag.jobs if workflow.dag.finished(job))
+    ran = (job for job in plan.jobs() if plan.has_run(job))
     if warning := cache_warning(log for job in ran for log in job.log):
         print(warning, file=sys.stderr)

@@ -18,7 +18,7 @@ rule estimate:
     params:
         # The Python that runs Snakemake, because Snakemake counts the jobs and the environment of a stage may not have it.
         python=sys.executable,
-        snakefile=str(workflow.main_snakefile),
+        snakefile=invocation.snakefile,
         config=config,
         destination=f"{audit.root}/estimate.json",
     script:

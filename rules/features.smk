@@ -94,7 +94,7 @@ rule compute_flow:
         frames=frames_of_shard,
         clips="results/{run}/data/{set}/{shard}.clips.parquet",
         flow_weights=[weights_of(name) for name in audit.flow_weights],
-        after=ancient(content_first),
+        after=only_after(content_first),
     output:
         flows="results/{run}/data/{set}/{shard}.flows.npy",
         pooled=windows_or_whole("results/{run}/data/{set}/{shard}.pooled.npy", []),

@@ -4,19 +4,14 @@ Snakemake knows a finished job by the parameters that it recorded, and by dates.
 job is finished, too, if its files state that they were made with the same parameters, or with these in the words of a release.
 """
 
-import base64
-import contextlib
 import functools
 import sys
 import time
 
-from snakemake.persistence import NO_PARAMS_CHANGE, ParamsChange
-
-from vidmem._base.file_dates import LONG_AGO_S
 from vidmem._compat.conversions import read_object
 from vidmem._compat.parameters import earlier_parameters
+from vidmem._workflow.snakemake_internals.patches.finished_jobs import record_finished_jobs
 
-COPIED_S = 0.2  # the date of a copy without dates is that of the copy, as the file system notes it, too
 CORRECTED = "CHANGELOG.md says what was corrected since, and docs/how-to/upgrade.md how to make it again."
 
 
@@ -28,7 +23,7 @@ def wordings(job, recorded=()):
     """
     stated = dict(job.params.items())
     yield stated
-    earlier = earlier_parameters(job.rule.name, stated)
+    earlier = earlier_parameters(job.rule, stated)
     if earlier is None or (recorded and "code" in earlier and repr(earlier["code"]) not in recorded):
         return
     try:
@@ -40,11 +35,11 @@ def wordings(job, recorded=()):
 
 def former_digests(job):
     """Digests of users' files in the parameters of a job, as they were when they covered less."""
-    if job.rule.name == "read_generated":
+    if job.rule == "read_generated":
         from vidmem._datasets.samples.listing import digest_made
 
         return {"files": digest_made(job.wildcards.model, config["models"][job.wildcards.model], named=False)}
-    if job.rule.name in ("read_corpus", "read_features"):
+    if job.rule in ("read_corpus", "read_features"):
         return {"listed": former_shards(job.wildcards.corpus)[int(job.wildcards.shard)]}
     return {}
 
@@ -62,25 +57,25 @@ def made_files(job):
     return [path for path in job.output if os.path.exists(path)]
 
 
-def _outlives_source(records, job):
+def _outlives_source(job):
     """Whether a job has read whole videos whose folder or list is gone now, and nothing else about it has changed."""
-    if job.rule.name == "read_videos":
+    if job.rule == "read_videos":
         paths = [source["path"] for source in config["corpora"][job.wildcards.corpus]["sources"] if not source["repository"]]
     else:
-        paths = [config["models"][job.wildcards.model]["path"]] if job.rule.name == "read_samples" else []
+        paths = [config["models"][job.wildcards.model]["path"]] if job.rule == "read_samples" else []
     if all(map(os.path.exists, paths)):
         return False
     stated = {repr(value) for name, value in job.params.items() if name not in ("listed", "files")}
-    return all(os.path.exists(path) and stated <= set(records.params(path) or ()) for path in job.output)
+    return all(os.path.exists(path) and stated <= set(plan.recorded_parameters(path) or ()) for path in job.output)
 
 
-def holds(records, job):
+def holds(job):
     """Whether the files of a job are what it would make now, whatever its parameters are called in the records."""
     from vidmem._base.job_recipes import digest_parameters, stated_recipes
 
-    if job.rule.name in TELLING:
-        return TELLING[job.rule.name](job)
-    known = {path: records.params(path) for path in made_files(job)}
+    if job.rule in TELLING:
+        return TELLING[job.rule](job)
+    known = {path: plan.recorded_parameters(path) for path in made_files(job)}
     recorded = {frozenset(one) for one in known.values() if one}
     if recorded and not any(recorded == {frozenset(map(repr, told.values()))} for told in wordings(job, min(recorded))):
         return False
@@ -89,7 +84,7 @@ def holds(records, job):
         stated = set(stated_recipes(copied).values())
     except VidmemError:  # check_results names the damage
         return True
-    return not copied or job.rule.name in HASHED or any(stated == {digest_parameters(told)} for told in wordings(job))
+    return not copied or job.rule in HASHED or any(stated == {digest_parameters(told)} for told in wordings(job))
 
 
 def same_model(job):
@@ -141,46 +136,20 @@ TELLING = {"fetch_model": same_model, "fetch_corpus": same_source, "list_shards"
 HASHED = ("convert_model", "fetch_weights")  # their files are checked by their hashes before they are used
 
 
-def know_finished_jobs(records):
-    """Let Snakemake's records ask `holds` of a job before they find that its parameters have changed."""
-    compare = records.params_changed
-
-    def params_changed(job, file=None):
-        change = compare(job, file)
-        copied = [path for path in made_files(job) if path.startswith(audit.root) and not records.metadata(path)]
-        if not (change or copied) or _outlives_source(records, job) or holds(records, job):
-            return NO_PARAMS_CHANGE
-        return change or ParamsChange(only_new={"as the files state"}, files=set(copied))
-
-    records.params_changed = params_changed
-    records.has_metadata = lambda job: bool(made_files(job))
+def _unrecorded_files(job):
+    """Outputs of a job that exist, but of which Snakemake has no record."""
+    return [path for path in made_files(job) if plan.recorded_parameters(path) is None]
 
 
-def are_copied(records):
-    """Whether results lie here of which Snakemake has no records, because they were made elsewhere."""
-    prefix, folder = f"{audit.root}/data/".encode(), getattr(records, "_metadata_path", None)
-    if folder is None:  # its records lie in a database
+def has_other_parameters(job):
+    """Whether the existing outputs of a job were made with parameters that give another result than today's."""
+    is_copied = any(path.startswith(audit.root) for path in _unrecorded_files(job))
+    if not is_copied and not plan.differs_from_record(job):
         return False
-    names = (name.lstrip("@") for name in os.listdir(folder))
-    recorded = any(base64.urlsafe_b64decode(name[: len(name) // 4 * 4]).startswith(prefix) for name in names)
-    return any(Path(audit.root, "data").glob("*/*.parquet")) and not recorded
+    return not _outlives_source(job) and not holds(job)
 
 
-def date_copied_results(records):
-    """Give files whose date a copy has lost one date. Otherwise it would depend on the order of the copy what is made again."""
-    if not are_copied(records):
-        return
-    from vidmem._base.file_dates import whole_files
-
-    states = [(path, path.stat()) for path in whole_files([Path(audit.root), Path("results/weights")])]
-    oldest = min(state.st_mtime_ns for _, state in states if state.st_mtime > LONG_AGO_S)
-    for path, state in states:
-        if abs(state.st_ctime - state.st_mtime) < COPIED_S:
-            with contextlib.suppress(PermissionError):
-                os.utime(path, ns=(oldest, oldest))
-
-
-def check_results(dag):
+def check_results():
     """Check before the first job for results of another recipe, and correct dates that a wrong clock gave.
 
     Outputs that will be made again are dated back. Lists of shards that will be made again are deleted: after a kill, a list
@@ -190,9 +159,9 @@ def check_results(dag):
     from vidmem._base import job_recipes, file_dates
     from vidmem._base.store import save_json
 
-    now, due = time.time(), set(dag.needrun_jobs())
-    kept = [job for job in dag.jobs if job not in due and not _outlives_source(workflow.persistence, job)]
-    expected = {path: (job.rule.name, map(job_recipes.digest_parameters, wordings(job))) for job in kept for path in job.output}
+    now, due = time.time(), plan.due()
+    kept = [job for job in plan.jobs() if job not in due and not _outlives_source(job)]
+    expected = {path: (job.rule, map(job_recipes.digest_parameters, wordings(job))) for job in kept for path in job.output}
     try:
         job_recipes.check_recipes(expected, called_as("all"))
     except VidmemError as error:
@@ -202,19 +171,17 @@ def check_results(dag):
         print(f"Its date lay in the future, is now: {path}", file=sys.stderr)
     file_dates.outdate(path for job in due for path in job.output)
     for job in due:
-        if job.rule.name == "list_shards":
+        if job.rule == "list_shards":
             Path(job.output[0]).unlink(missing_ok=True)
-    if workflow.executor_plugin.common_settings.non_local_exec:
+    if not invocation.is_local:
         planned = {str(job.log[0]): job_recipes.digest_parameters(job.params) for job in due if job.log}
         save_json(Path(audit.root) / "logs" / job_recipes.PLAN, planned)
 
 
 def record_finished(kept):
     """Record jobs that are taken over with their parameters of today, so that Snakemake sees when these change."""
-    records = workflow.persistence
-    others = [job for job in kept if any(records.params(path) != records._params(job) for path in made_files(job))]
-    taken = [job for job in others if holds(records, job)]  # not those that were due, but not asked for
-    for job in taken:
-        workflow.async_run(records.finished(job))
+    others = [job for job in kept if made_files(job) and (_unrecorded_files(job) or plan.differs_from_record(job))]
+    taken = [job for job in others if holds(job)]  # not those that were due, but not asked for
+    patches.apply(record_finished_jobs, taken)
     if any(path.startswith(audit.root) for job in taken for path in job.output):
         print(f"Results of {len(taken)} finished jobs are taken over. {CORRECTED}", file=sys.stderr)

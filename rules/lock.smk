@@ -1,11 +1,10 @@
 """The lock of a run: no other start makes files of the same results/<run>, or the same weights or reference models.
 
-Snakemake's own lock is that of the folder. Any run that ends removes it, and a killed one leaves it. So it is kept for files of
-other workflows only, which may use this one as a module.
+Snakemake's own lock is not enough, because any run that ends in the same folder removes it.
 """
 
+import atexit
 import contextlib
-import functools
 
 from vidmem._base.machine.file_locks import hold_locks
 
@@ -14,6 +13,7 @@ PLACES = (
     *map(weights_of, audit.all_weights),
     *(f"{config['train']['output']}/{kind}" for kind in config["train"]["models"]),
 )
+_locked_places = set()
 
 
 def place_of(path):
@@ -32,36 +32,26 @@ def hint_of(place):
     return f"{then}; if that process is gone: {called_as()} --unlock"
 
 
-def lock_runs(records):
-    """Let Snakemake's records lock the places that the run will write, and unlock them. Dry runs and --nolock lock nothing."""
-    unlock = records.cleanup_locks
+def take_locks():
+    """Lock the places that the run will write, unless it has done so. A preflight, which makes no file, locks none.
 
-    def cleanup_locks():
-        unlock()
-        for place in PLACES:
-            lock_of(place).unlink(missing_ok=True)
-
-    records.cleanup_locks = cleanup_locks
-    if "lock" not in vars(records):
-        made = records.all_outputfiles
-        records.lock = functools.partial(lock_places, records.lock, made)
-        for listed in ("all_inputfiles", "all_outputfiles"):
-            setattr(records, listed, functools.partial(files_of_others, getattr(records, listed)))
-
-
-def files_of_others(listed):
-    """Files that belong to another workflow, of those that Snakemake would lock."""
-    return [path for path in listed() if not place_of(path)]
-
-
-@contextlib.contextmanager
-def lock_places(lock_others, made):
-    """Hold the locks of the places of the files that will be made. A run that makes no file, such as a preflight, holds none."""
-    places = sorted({place_of(path) for path in made()} - {""})
-    with contextlib.ExitStack() as locks:
+    Returns:
+        A context whose end releases the locks. Otherwise they are held until the process ends.
+    """
+    locks = contextlib.ExitStack()
+    places = {place_of(path) for job in plan.due() for path in job.output} - {""} - _locked_places
+    if places and invocation.locks:
         try:
-            locks.enter_context(hold_locks({lock_of(place): hint_of(place) for place in places}))
+            locks.enter_context(hold_locks({lock_of(place): hint_of(place) for place in sorted(places)}))
         except VidmemError as error:
             raise WorkflowError(f"Directory cannot be locked: another run works in it.\n{error}") from None
-        locks.enter_context(lock_others())
-        yield
+        _locked_places.update(places)
+        locks.callback(_locked_places.difference_update, places)
+        atexit.register(locks.close)
+    return locks
+
+
+def remove_locks():
+    """Remove the lock files of this run's places, whoever holds them."""
+    for place in PLACES:
+        lock_of(place).unlink(missing_ok=True)

@@ -29,7 +29,7 @@ SHOWING = ("describe_regions", "sharpen_regions", "save_clips", "show_inversion"
 def check_index():
     """Stop the planning if FAISS does not know the configured index or its parameters. Without FAISS here, a job finds out."""
     search, plain = config["search"], {"index": "Flat", "parameters": ""}
-    if search | plain == search or not workflow.is_main_process or not importlib.util.find_spec("faiss"):
+    if search | plain == search or not invocation.is_main_process or not importlib.util.find_spec("faiss"):
         return
     from vidmem._search.faiss_index import check_factory
 
@@ -45,7 +45,7 @@ check_index()
 def check_folder():
     """Stop the planning if a file stands where the folder of the results must be. Snakemake itself would end in a traceback."""
     for folder in (Path("results"), Path(audit.root)):
-        if workflow.is_main_process and folder.is_file():
+        if invocation.is_main_process and folder.is_file():
             error = VidmemError("a folder for results", "a file", str(folder), "move it, or change config key run")
             raise WorkflowError(f"The results cannot be written.\n{error}")
 
@@ -53,12 +53,12 @@ def check_folder():
 check_folder()
 
 
-def check_needs(dag):
+def check_needs():
     """Check before the first job that the run has all it needs: the user's files, pinned commits, and fetched files."""
     from vidmem._base.cache import chosen_cache
 
-    made = {path for job in dag.jobs for path in job.output}
-    due = set(dag.needrun_jobs())
+    made = {path for job in plan.jobs() for path in job.output}
+    due = plan.due()
     records = {path for job in due for path in records_of(job)} - {path for job in due for path in job.output}
     errors = lost_records(records) | missing_subject(due) | empty_collection(due)
     for job in due:
@@ -76,12 +76,12 @@ def check_needs(dag):
         raise WorkflowError(f"What the run needs is not there; for everything see {called_as()} preflight\n{told}")
 
 
-def check_installed(dag):
+def check_installed():
     """Stop a run before its first job if it needs what the light install lacks. With conda, jobs bring their own."""
     from vidmem._base.machine.installed import require
 
-    due = {job.rule.name for job in dag.needrun_jobs()}
-    if workflow.deployment_settings.deployment_method:
+    due = plan.due_rules()
+    if invocation.deploys_software:
         return
     kinds = {source["kind"] for name in audit.read for source in config["corpora"][name]["sources"]}
     try:
@@ -97,9 +97,9 @@ def check_installed(dag):
         raise WorkflowError(f"What the run needs is not there.\n{error}") from None
 
 
-def show_inventory(dag):
+def show_inventory():
     """Say what was understood of the user's folders and prompts, if a job is to read them or a preflight is asked for."""
-    if {job.rule.name for job in dag.needrun_jobs()} & {*READING, *SAMPLE_READING, "list_prompts", "preflight"}:
+    if plan.due_rules() & {*READING, *SAMPLE_READING, "list_prompts", "preflight"}:
         from vidmem._workflow.setup.inventory import inventory
 
         print(*(f"{line}\n" for line in inventory(config)), sep="", end="", file=sys.stderr)
@@ -107,10 +107,10 @@ def show_inventory(dag):
 
 def records_of(job):
     """Paths of the records of the fetch stage whose files a job reads."""
-    if job.rule.name in SHOWING:
+    if job.rule in SHOWING:
         return [record for name in audit.read if name in audit.streamed for record in audit.fetched_sources(name)]
     folders = (f"{audit.root}/models/", f"{audit.root}/corpora/")
-    return [str(path) for path in job.input if path.startswith(folders)] if job.rule.name in LOADING else []
+    return [str(path) for path in job.input if path.startswith(folders)] if job.rule in LOADING else []
 
 
 def lost_records(records):
@@ -125,14 +125,14 @@ def lost_records(records):
 
 def missing_files(job):
     """An error for each file of the user that a job reads and that does not exist."""
-    files = audit.user_files(job.rule.name, job.wildcards_dict)
+    files = audit.user_files(job.rule, dict(job.wildcards.items()))
     missing = [path for path in files if not Path(path).exists()]
     return {path: VidmemError("a file that the configuration names", "nothing there", path) for path in missing}
 
 
 def missing_subject(due):
     """An error if a question is asked without the file or the folder that it is about."""
-    asked = {job.rule.name for job in due}
+    asked = {job.rule for job in due}
     if "hidden" in asked and not audit.mitigations:
         hint = "docs/how-to/mitigate.md has an example"
         return {"mitigations": VidmemError("a mitigation to look behind", "none", "config key mitigations", hint)}
@@ -145,7 +145,7 @@ def missing_subject(due):
 
 def empty_collection(due):
     """An error for a collection in which nothing might be a clip."""
-    if "collection" not in {job.rule.name for job in due}:
+    if "collection" not in {job.rule for job in due}:
         return {}
     from vidmem._datasets.own_clips import listed_clips
 
@@ -160,13 +160,13 @@ def empty_collection(due):
 
 def missing_model(job, made):
     """An error if the model of a job of the fetch stage has no pinned commit, or if its files do not exist."""
-    if job.rule.name not in ("fetch_model", "convert_model"):
+    if job.rule not in ("fetch_model", "convert_model"):
         return {}
     from vidmem._models.kept_conversions import kept_record
 
-    name = audit.conversions[job.wildcards.conversion] if job.rule.name == "convert_model" else job.wildcards.model
+    name = audit.conversions[job.wildcards.conversion] if job.rule == "convert_model" else job.wildcards.model
     model = audit.model(name)
-    if "checkpoint" in model and (job.rule.name == "fetch_model" or kept_record(model["checkpoint"], Path(model["path"]))):
+    if "checkpoint" in model and (job.rule == "fetch_model" or kept_record(model["checkpoint"], Path(model["path"]))):
         model = {key: value for key, value in model.items() if key != "checkpoint"}  # only a conversion reads it
     try:
         check_pinned(name, model)
@@ -178,7 +178,7 @@ def missing_model(job, made):
 
 def models_of(job):
     """Names of the models that a job loads."""
-    if job.rule.name not in MODEL_RULES:
+    if job.rule not in MODEL_RULES:
         return []
     named = {key: getattr(job.wildcards, key) for key in ("model", "inversion", "mitigation") if hasattr(job.wildcards, key)}
     return [config["mitigations"][name]["model"] if key == "mitigation" else name for key, name in named.items()]
@@ -207,14 +207,14 @@ def unfit_models(names):
     saved = {name: model for name, model in models.items() if here[name] and name not in made}
     needs = [*model_needs(config, saved, hub_cache(), called_as()), *setting_needs(config, models, hub_cache())]
     needs += inversion_needs({name: model for name, model in models.items() if name in config["inversions"]}, hub_cache())
-    if not workflow.local_exec:
+    if not invocation.is_local:
         needs = [need for need in needs if not need.name.endswith(".dtype")]
     return errors_of(needs, "a model that can be used")
 
 
 def unfit_weights(due):
     """An error for weights that would not be what the configuration says: the user's file, or an earlier copy of another."""
-    made = {path for job in due if job.rule.name == "fetch_weights" for path in job.output}
+    made = {path for job in due if job.rule == "fetch_weights" for path in job.output}
     used = made | {path for job in due for path in job.input if path.startswith("results/weights/")}
     if not used:
         return {}
@@ -231,7 +231,7 @@ def _file_of_need(need):
 
 def too_little(due):
     """An error for each stage that the corpora give too few clips, and for targets that they do not list."""
-    if not {job.rule.name for job in due} & set(COUNTING):
+    if not {job.rule for job in due} & set(COUNTING):
         return {}
     from vidmem._workflow.preflight.amount_needs import amount_needs
 
@@ -240,7 +240,7 @@ def too_little(due):
 
 def unreadable_lists(due):
     """An error for each list of the user that a job reads and that is not as it must be."""
-    rules = {job.rule.name for job in due}
+    rules = {job.rule for job in due}
     if not rules & {*LISTING, *SAMPLE_READING}:
         return {}
     from vidmem._workflow.preflight.data_needs import list_needs, made_needs
@@ -254,28 +254,28 @@ def wrong_corpora(due, errors):
     """An error for each corpus that a job reads and whose lists hold mistakes; none for sources that have an error already."""
     from vidmem._datasets.hub_datasets import FETCHED
 
-    read = {job.wildcards.corpus for job in due if job.rule.name in READING}
+    read = {job.wildcards.corpus for job in due if job.rule in READING}
     known = {name for name in read if errors.keys() & {source["path"] for source in config["corpora"][name]["sources"]}}
     found = {name: digests_of(name)[1] for name in sorted(read - known)}
     return {f"corpus {name}": error for name, error in found.items() if error and error.expected != FETCHED}
 
 
-def check_gpus(dag):
+def check_gpus():
     """Hide the GPUs that are full or of no use to torch from the jobs of a local run, and say why. Other jobs ask for themselves."""
     from vidmem._base.machine.devices import hide_unusable_or_full
 
-    if config["device"] == "cpu" or not workflow.local_exec or workflow.deployment_settings.deployment_method:
+    if config["device"] == "cpu" or not invocation.is_local or invocation.deploys_software:
         return
-    due = list(dag.needrun_jobs()) if visible_gpus() else []
+    due = plan.due() if visible_gpus() else []
     computes = any(job.resources.get("gpu", 0) for job in due)
-    if not (computes or any(job.rule.name in ("preflight", "estimate") for job in due)):
+    if not (computes or any(job.rule in ("preflight", "estimate") for job in due)):
         return
     if fault := hide_unusable_or_full():
         if computes and config["device"] == "cuda" and not visible_gpus():
             error = VidmemError("a GPU, as device: cuda asks", fault, "config key device", "device: auto takes the CPU")
             raise WorkflowError(f"What the run needs is not there.\n{error}")
         taken = "the other GPUs" if visible_gpus() else "the CPU" if config["device"] == "auto" else "no GPU"
-        logger.warning(f"This run takes {taken}, because {fault}")
+        invocation.warn(f"This run takes {taken}, because {fault}")
 
 
 def missing_gpu(due):
@@ -284,17 +284,17 @@ def missing_gpu(due):
 
     if config["device"] == "mps" and sys.platform != "darwin" and any(map(models_of, due)):
         return {"device": VidmemError("a Mac, as device: mps asks", sys.platform, "config key device", "device: auto")}
-    if config["device"] != "cuda" or not workflow.local_exec or gpu_memory():
+    if config["device"] != "cuda" or not invocation.is_local or gpu_memory():
         return {}
-    users = sorted({job.rule.name for job in due if models_of(job)})
+    users = sorted({job.rule for job in due if models_of(job)})
     return {"device": VidmemError("a GPU, as device: cuda asks", "none here", f"config key device ({', '.join(users)})",
                                   "device: cpu or auto")} if users else {}  # fmt: skip
 
 
 def missing_sources(job):
     """An error for each source of a corpus that a job reads and that does not exist."""
-    model = config["models"][job.wildcards.model] if job.rule.name == "generate_clips" else {}
-    if job.rule.name not in READING and not model.get("first_frame"):
+    model = config["models"][job.wildcards.model] if job.rule == "generate_clips" else {}
+    if job.rule not in READING and not model.get("first_frame"):
         return {}
     errors, corpus = {}, model.get("corpus") or job.wildcards.corpus
     size = config["corpora"][corpus]["size"]

@@ -19,7 +19,7 @@ rule preflight:
         config=config,
         command=called_as(),
         # If Snakemake makes an environment for each stage, the stages do not use the packages of the present environment.
-        packaged=not workflow.deployment_settings.deployment_method,
+        packaged=not invocation.deploys_software,
     script:
         "../workflow_scripts/preflight.py"
 

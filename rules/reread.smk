@@ -9,9 +9,9 @@ from vidmem._workflow import reread
 _TRIED = Path(".snakemake/readers", f"{audit.run}.json")
 
 
-def _reading_jobs(dag):
+def _reading_jobs():
     """Jobs of a plan that read the user's footage."""
-    return [job for job in dag.jobs if job.rule.name in (*READING, *SAMPLE_READING)]
+    return [job for job in plan.jobs() if job.rule in (*READING, *SAMPLE_READING)]
 
 
 @functools.cache
@@ -29,7 +29,7 @@ def _state_of(table):
 def _changes_of(job):
     """The last change to each folder that a job reads whole, as it was when this run was planned."""
     named = job.wildcards
-    sources = config["corpora"][named.corpus]["sources"] if job.rule.name in READING else [config["models"][named.model]]
+    sources = config["corpora"][named.corpus]["sources"] if job.rule in READING else [config["models"][named.model]]
     return [reread.last_change(one.get("path")) for one in sources if audit.whole and not one.get("repository")]
 
 
@@ -47,20 +47,20 @@ def _listing_of(corpus):
 
 def _files_of(job):
     """Files that a job may read, each with what is read of it."""
-    if job.rule.name in SAMPLE_READING:
+    if job.rule in SAMPLE_READING:
         return _sample_files(job.wildcards.model)
     corpus = job.wildcards.corpus
     return reread.corpus_files(config["corpora"][corpus], _listing_of(corpus).items(int(job.wildcards.shard)))
 
 
-def jobs_to_reread(dag):
+def jobs_to_reread():
     """Finished jobs with a file that is read differently now. Each table is tried once with each reader."""
     tried, again, settled = read_object(_TRIED), [], []
-    for job in _reading_jobs(dag):
+    for job in _reading_jobs():
         table, changes = str(job.output.clips), _changes_of(job)
         if not os.path.exists(table) or tried.get(table) == [_state_of(table), *changes]:
             continue
-        if workflow.persistence.params_changed(job):
+        if has_other_parameters(job):
             continue
         with contextlib.suppress(VidmemError):  # the checks before the first job say what is wrong with a table or a list
             is_tried = _state_of(table) in tried.get(table, ())
@@ -70,7 +70,7 @@ def jobs_to_reread(dag):
     _note_tried(settled)
     if again:
         shards = f"{len(again)} shards are" if again[1:] else "1 shard is"
-        logger.warning(f"{shards} read again: files were replaced, or are read differently with today's decoder and vidmem.")
+        invocation.warn(f"{shards} read again: files were replaced, or are read differently with today's decoder and vidmem.")
     return again
 
 
@@ -86,5 +86,5 @@ def _note_tried(jobs):
 
 def note_read():
     """Remember the reader of the shards that this run has read."""
-    if not workflow.touch:
-        _note_tried(job for job in _reading_jobs(workflow.dag) if workflow.dag.finished(job))
+    if invocation.executor != "touch":
+        _note_tried(job for job in _reading_jobs() if plan.has_run(job))

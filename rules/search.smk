@@ -12,14 +12,14 @@ include: "inputs/search.smk"
 # Only a search on a GPU needs a conda environment with torch.
 SEARCH_ENVIRONMENT = "../envs/search-gpu.yaml" if config["search"]["gpu"] else "../envs/search-cpu.yaml"
 # An index that nobody searches is built on the processor.
-_OWN_ENVIRONMENTS = bool(workflow.deployment_settings.deployment_method)
+_OWN_ENVIRONMENTS = invocation.deploys_software
 _ON_CPU = gpu_layout.why_on_cpu(config["search"], _OWN_ENVIRONMENTS)
 _SEARCH_GPUS = int(config["search"]["gpu"] and not _ON_CPU)
 INDEX_GPUS = int(_SEARCH_GPUS and config["search"]["method"] == "index")
 # The centres of the lists are found on a GPU, whatever the codes are.
 _TRAINING_GPUS = INDEX_GPUS or int(bool(_ON_CPU) and (_OWN_ENVIRONMENTS or not gpu_layout.has_faiss_for_cpus()))
 SEARCH = config["search"] | ({"gpu": False} if _ON_CPU else {})
-if _ON_CPU and workflow.is_main_process:
+if _ON_CPU and invocation.is_main_process:
     print(f"search.gpu: the index is searched on the CPU, and no GPU is reserved for that: {_ON_CPU}.", file=sys.stderr)
 
 

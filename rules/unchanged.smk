@@ -1,13 +1,15 @@
 """Inputs that count by their content, not by their date: weights, and the captions of a shard that is read again.
 
 Snakemake runs a job again if an input is newer, or will be made again. But weights with the same hash give the same descriptors.
-And a shard that is read again lists the same captions, so that its prompts and their samples stay. Such an edge of the graph is
-hidden while Snakemake decides what runs, and is there again when it orders the jobs.
+And a shard that is read again lists the same captions, so that its prompts and their samples stay.
+In turn, a file that was replaced outdates its results even if it has its old date.
 """
 
 import functools
 import math
 import time
+
+from vidmem._compat.conversions import to_correct
 
 _new_contents = {}
 _CAPTIONED = ("list_prompts", "list_negatives", *SAMPLE_READING)  # they take of a corpus only what its lists say
@@ -57,10 +59,10 @@ def _weights_since(path, expected, stated):
     return os.path.getmtime(path) if stated else 0.0
 
 
-def _same_weights(dag, known):
-    """Yield the edges from weights to the jobs that were finished with them. Jobs that had other weights are forced."""
+def _weight_edges(known):
+    """Yield a job that fetches weights, a finished job that took them, and whether it had the weights of today."""
     names = {weights_of(name): name for name in audit.all_weights}
-    for fetch in [job for job in dag.jobs if job.rule.name == "fetch_weights" and str(job.output[0]) in names]:
+    for fetch in [job for job in plan.jobs() if job.rule == "fetch_weights" and str(job.output[0]) in names]:
         path = str(fetch.output[0])
         name = names[path]
         if not (expected := chosen_weights(name).sha256):
@@ -70,13 +72,11 @@ def _same_weights(dag, known):
         if not noted or not _same_hash(noted["content"], expected):
             since = time.time() if noted else _weights_since(path, expected, set(stated.values()))
             noted = _new_contents[path] = {"content": expected, "since": since}
-        for job in dag.depending[fetch]:
+        for job in plan.consumers(fetch):
             if (made := _made_at(job)) is None:
                 continue
-            if made >= noted["since"] and all(_same_hash(stated.get(str(file), ""), expected) for file in job.output):
-                yield fetch, job
-            else:
-                dag.forcefiles.update(job.output)
+            has_same_hash = all(_same_hash(stated.get(str(file), ""), expected) for file in job.output)
+            yield fetch, job, made >= noted["since"] and has_same_hash
 
 
 def _listed_between(job, known):
@@ -86,57 +86,59 @@ def _listed_between(job, known):
     table = str(job.output.clips)
     if (noted := known.get(table)) and noted["content"] == digest_parameters(job.params):
         return noted["since"], noted["until"]
-    stays = os.path.exists(table) and not workflow.persistence.params_changed(job)
+    stays = os.path.exists(table) and not has_other_parameters(job)
     return os.path.getmtime(table) if stays else math.inf, math.inf
 
 
-def _same_captions(dag, known):
-    """Force the shards that are read again. Yield the edges from their lists to the jobs that only took their captions."""
+def _same_captions(known, read_again):
+    """Yield the edges from the lists of shards that are read again to the jobs that only took their captions."""
     from vidmem._base.job_recipes import digest_parameters
 
-    for job in jobs_to_reread(dag) if RerunTrigger.PARAMS in workflow.dag_settings.rerun_triggers else ():
-        dag.forcefiles.update(job.output)
-        if job.rule.name in READING:
+    for job in read_again:
+        if job.rule in READING:
             noted = {"content": digest_parameters(job.params), "since": _listed_between(job, known)[0], "until": time.time()}
             _new_contents[str(job.output.clips)] = noted
     known = known | _new_contents
-    for listing in [job for job in dag.jobs if job.rule.name == "list_shards" and job.wildcards.kind == "clips"]:
-        readers = [job for job in dag.dependencies[listing] if job.rule.name in READING]
+    for listing in [job for job in plan.jobs() if job.rule == "list_shards" and job.wildcards.kind == "clips"]:
+        readers = [job for job in plan.producers(listing) if job.rule in READING]
         if any(str(job.output.clips) in known for job in readers):
             since, until = zip(*(_listed_between(job, known) for job in readers))
-            for job in dag.depending[listing]:
-                if job.rule.name in _CAPTIONED and max(since) <= (_made_at(job) or -1) <= min(until):
+            for job in plan.consumers(listing):
+                if job.rule in _CAPTIONED and max(since) <= (_made_at(job) or -1) <= min(until):
                     yield listing, job
 
 
-def _orders_only(dag):
-    """Edges that only order two jobs. Behind one, Snakemake neither passes a rerun on nor looks for other reasons to run."""
-    edges = ((maker, job, files) for maker, later in dag.depending.items() for job, files in later.items())
-    return [(maker, job) for maker, job, files in edges if all(file.is_ancient and os.path.exists(file) for file in files)]
+@functools.cache
+def _compare_contents():
+    """The edges of the plan that bring nothing new, and the finished jobs whose inputs have another content now."""
+    known = _known_contents()
+    weights = list(_weight_edges(known))
+    read_again = jobs_to_reread() if invocation.compares_parameters else []
+    same_weights = [(fetch, job) for fetch, job, is_same in weights if is_same]
+    other_weights = [job for _, job, is_same in weights if not is_same]
+    return {*same_weights, *_same_captions(known, read_again)}, [*other_weights, *read_again]
 
 
-def plan_by_content(dag):
-    """Let Snakemake decide what runs without the edges that bring nothing new."""
-    decide = dag.update_needrun
+def unchanged_edges():
+    """Pairs of a producer and a finished consumer that need not run again because of it."""
+    edges, _ = _compare_contents()
+    return edges
 
-    @functools.cache
-    def unchanged():
-        known = _known_contents()
-        return [*_same_weights(dag, known), *_same_captions(dag, known)]
 
-    async def update_needrun(*args, **options):
-        edges = [*unchanged(), *_orders_only(dag)]
-        hidden = {(maker, job): dag.depending[maker].pop(job) for maker, job in edges if job in dag.depending[maker]}
-        for (_, job), files in hidden.items():
-            for file in (file for file in job.input if file in files):
-                file.flags["ancient"] = True
-        try:
-            await decide(*args, **options)
-        finally:
-            for (maker, job), files in hidden.items():
-                dag.depending[maker][job] = files
+@functools.cache
+def outdated_files():
+    """Outputs to make again although Snakemake sees no change: those of other contents, wrong conversions, failed figures."""
+    conversions, notice = to_correct(audit.loaded.values())
+    if notice:
+        invocation.warn(notice)
+    _, jobs = _compare_contents()
+    return {*conversions, *undrawn_figures(), *(path for job in jobs for path in job.output)}
 
-    dag.update_needrun = update_needrun
+
+def forget_comparison():
+    """Prepare for a new plan. With --report-after-run, one process makes two."""
+    _compare_contents.cache_clear()
+    outdated_files.cache_clear()
 
 
 def note_contents():

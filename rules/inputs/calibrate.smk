@@ -15,11 +15,11 @@ def digest_of_source_tables(wildcards):
     return digest_files(*(str(table) for dataset in datasets for table in tables_of(dataset)))
 
 
-def check_sources(dag):
+def check_sources():
     """Name the training sources that jobs will go by, and stop the run if the setting finds none."""
-    jobs = list(dag.needrun_jobs())
-    corpora = {job.wildcards.corpus for job in jobs if job.rule.name == "find_sources"}
-    corpora |= {DEDUPLICATED for job in jobs if job.rule.name == "split"}
+    jobs = plan.due()
+    corpora = {job.wildcards.corpus for job in jobs if job.rule == "find_sources"}
+    corpora |= {DEDUPLICATED for job in jobs if job.rule == "split"}
     for corpus in sorted(corpora):
         from vidmem._workflow.setup.training_sources import source_lines
 

@@ -29,7 +29,7 @@ def digest_shard(wildcards):
         with _listing:  # jobs start in threads
             return digests_of(wildcards.corpus)[0][int(wildcards.shard)]
 
-    return LaterText(find) if workflow.is_main_process else PLANNED
+    return LaterText(find) if invocation.is_main_process else PLANNED
 
 
 def corpus_footage(wildcards):

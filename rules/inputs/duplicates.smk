@@ -17,9 +17,9 @@ def digest_of_all_files(wildcards):
     return [SetFiles(source, list_source(source) if source["kind"] == "list" else []).digest(audit.root) for source in sources]
 
 
-def check_duplicates(dag):
+def check_duplicates():
     """Stop a run before its first job if its targets do not fit the configuration, or if the split has no folder."""
-    due = {job.rule.name for job in dag.needrun_jobs()}
+    due = plan.due_rules()
     try:
         if "search_duplicates" in due and not audit.whole:
             raise VidmemError(

@@ -50,6 +50,6 @@ def digest_generated(wildcards):
     from vidmem._datasets.samples.listing import digest_made
 
     try:
-        return digest_made(wildcards.model, config["models"][wildcards.model]) if workflow.is_main_process else PLANNED
+        return digest_made(wildcards.model, config["models"][wildcards.model]) if invocation.is_main_process else PLANNED
     except VidmemError:
         return ""

@@ -35,11 +35,6 @@ def test_environments_repeat_the_lock(root, name):
         assert pins[re.sub(r"[-_.]+", "-", package).lower()] == version, line
 
 
-def test_the_library_never_imports_snakemake(root):
-    for path in (root / "workflow_scripts/vidmem").rglob("*.py"):
-        assert not re.search(r"^\s*(import|from) snakemake", path.read_text(), re.M), path
-
-
 def test_no_pickle_is_loaded(root):
     for path in (root / "workflow_scripts").rglob("*.py"):
         text = path.read_text()

@@ -113,8 +113,8 @@ def test_an_audit_that_compared_nothing_ends_with_an_error_after_all_that_could_
     assert "has nothing to compare. tiny-text: no training item could be read" in result.text
     assert "is complete" not in result.text
     assert (finished / "results/smoke/report.html").exists()
-    again = run(finished, "-n", "--cores", "2", *SMOKE).text
-    assert "write_verdict" in again  # so the same command cannot end well because nothing is to be done
+    again = run(finished, "--cores", "2", *SMOKE, check=False)  # it must not end well because nothing is to be done
+    assert (again.returncode, "The audit has nothing to compare" in again.text) == (1, True)
 
 
 def test_a_preflight_that_finds_something_ends_with_its_page(finished, run):

@@ -24,6 +24,8 @@ from .._base.machine.system import WINDOWS, as_typed, relative
 from .._config.first_look import BRIEF
 from .._config.strict_yaml import read_strictly
 from .._workflow.setup.folder_options import OF_MODEL, READING
+from .._workflow.snakemake_internals.patches.brief_output import BRIEF_SNAKEMAKE
+from .._workflow.snakemake_internals.patching import are_switched_off
 from ..errors import VidmemError
 from .arguments import BEFORE_TRAINING, COPIES_FOUND, parse
 from .arguments import CONFIGURATIONS as CONFIGURATIONS
@@ -38,10 +40,6 @@ CORES = ("-c", "--cores", "-j", "--jobs", "--profile", "--workflow-profile", "--
 USAGE = "vidmem --help lists the commands, and vidmem COMMAND --help their options.\n"
 _DRY_RUN, _QUIET = re.compile(r"--dry(-?run)?|-[pkfFqt]*n\w*"), re.compile(r"--quiet(=.*)?|-[pkfFt]*q\w*")
 """Options with which somebody asks for what Snakemake has to say; short ones also joined, as in -np."""
-_WITHOUT_PROFILE_LINE = """import snakemake.cli as cli
-cli.print = lambda *words, **how: str(words[:1]).endswith("default command line arguments.',)") or print(*words, **how)
-cli.main()"""
-"""Snakemake names its profile before it reads anything of ours that could keep it quiet."""
 
 
 def main() -> int:
@@ -76,7 +74,8 @@ def _run(given: Namespace) -> int:
     stream = sys.stderr if as_json else sys.stdout
     if shown:
         print("$", as_typed(["snakemake", *call]), file=stream, flush=True)
-    command = [sys.executable, *(("-m", "snakemake") if shown else ("-c", _WITHOUT_PROFILE_LINE)), *call]
+    program = ("-m", "snakemake") if shown or are_switched_off() else BRIEF_SNAKEMAKE
+    command = [sys.executable, *program, *call]
     environment = {"PYTHONUTF8": "1"} if WINDOWS else {}  # Snakemake reads rules and writes logs in the system's encoding
     environment |= os.environ | {BRIEF: "" if shown else "1"}
     status = subprocess.call(command, env=environment, **({"stdout": 2} if as_json else {}))  # type: ignore[arg-type]

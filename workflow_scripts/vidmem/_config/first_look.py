@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-import logging
-import os
-import re
 import sys
 from collections.abc import Sequence
 from itertools import takewhile
@@ -18,28 +15,12 @@ JOB = "--target-jobs"
 """Option that only the process of a job has."""
 BRIEF = "VIDMEM_BRIEF"
 """Variable with which the command `vidmem` asks for progress and the answer only; it is empty with --verbose."""
-_ROUTINE = (
-    "Using workflow specific profile", "Using profile", "Assuming unrestricted", "Building DAG", "Using shell", "Provided ",
-    "Rules claiming more threads", "Conda environments: ignored", "Job stats:", "Complete log(s)", "Elapsed time",
-)  # fmt: skip
-"""How the lines begin that Snakemake prints in every run."""
-_FRAME = re.compile(r'\AWorkflowError in file "[^\n]*\.smk", line \d+:\n(.*?)(\n  File "[^\n]*)*\s*\Z', re.DOTALL)
-"""An error of the rules, between the lines in which Snakemake says where in them it was raised."""
-
-
-def _shorten(record: logging.LogRecord) -> bool:
-    """Take Snakemake's frame off an error; return whether the record is to be shown."""
-    if framed := _FRAME.match(str(record.msg)):
-        record.msg = framed[1]
-    return not str(record.msg).startswith(_ROUTINE)
 
 
 def check(words: Sequence[str]) -> None:
     """End the process with a message if a configuration of a command line of Snakemake cannot be read."""
     if JOB in words:
         return  # the main process has looked at them
-    if os.environ.get(BRIEF):
-        logging.getLogger("snakemake.logging").addFilter(_shorten)
     try:
         for path in configurations(words):
             content = read_strictly(path)

@@ -8,6 +8,19 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable
+from typing import Any
+
+from ..patching import patch
+
+
+@patch(
+    uses={"snakemake.scheduling.job_scheduler:JobScheduler": ["_open_jobs", "_schedule_reevalutation(self, delay)"]},
+    without="The main process takes more CPU time in a run with many jobs.",
+)
+def pace_scheduler(workflow: Any) -> None:
+    """Let the scheduler look for jobs once a second, however many are done. The spelling is Snakemake's."""
+    scheduler = workflow.scheduler
+    scheduler._schedule_reevalutation = single_timer(scheduler._open_jobs.release)
 
 
 def single_timer(wake: Callable[[], object]) -> Callable[[float], None]:

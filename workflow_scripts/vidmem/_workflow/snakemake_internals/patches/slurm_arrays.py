@@ -11,15 +11,38 @@ from __future__ import annotations
 import sys
 import zlib
 from collections.abc import Iterator, Sequence
-from functools import partial
 from itertools import groupby
 from operator import attrgetter
 from typing import Any
 
-from .slurm_gpu_models import with_hyphens
+from ..patching import patch
+from ..versions import SLURM_PLUGIN
 
 LONGEST = 120_000
 """Bytes for the commands of an array. Linux allows an argument 131,071, of which the options of sbatch need some."""
+
+
+@patch(
+    uses={
+        "snakemake.workflow:Workflow": ["executor_settings"],
+        "snakemake_executor_plugin_slurm": ["pending_jobs_for_rule(dag, rule_name)"],
+        "snakemake_executor_plugin_slurm:Executor": ["format_job_exec(self, job)", "max_array_size", "run_jobs(self, jobs)"],
+        "snakemake_executor_plugin_slurm:ExecutorSettings": ["array_jobs"],
+    },
+    without="Jobs are submitted one by one.",
+    package=SLURM_PLUGIN,
+    tested_only=True,  # no signature shows how the plugin packs the commands of an array
+)
+def submit_job_arrays(workflow: Any) -> None:
+    """Submit the jobs that are ready as arrays, also those of rules that an earlier profile does not name."""
+    submit_parts()
+    workflow.executor_settings.array_jobs = with_whole_videos(workflow.executor_settings.array_jobs)
+
+
+@patch(uses={"snakemake.workflow:Workflow": ["executor_settings"]}, without="Add --slurm-array-jobs none.")
+def submit_single_jobs(workflow: Any) -> None:
+    """Ignore the job arrays of the profile. They are not safe without submit_job_arrays."""
+    workflow.executor_settings.array_jobs = None
 
 
 def submit_parts() -> None:
@@ -33,8 +56,6 @@ def submit_parts() -> None:
 
         executor.Executor.run_jobs = submit_arrays
         vars(executor)["pending_jobs_for_rule"] = lambda dag, rule: 0
-        if own := vars(executor).get("set_gres_string"):
-            vars(executor)["set_gres_string"] = partial(with_hyphens, own)
 
 
 def arrays_of(executor: Any, jobs: Sequence[Any]) -> Iterator[list[Any]]:
@@ -59,10 +80,15 @@ def tasks_that_fit(commands: Sequence[bytes]) -> int:
 
 
 _REPLACED = {
-    "read_videos": "read_features", "read_samples": "read_generated", "flow_videos": "compute_flow",
-    "search_videos": "search_content", "search_negatives": "search_content", "verify_matches": "search_content",
-    "read_training_frames": "read_corpus", "search_duplicates": "search_content",
-}  # fmt: skip
+    "read_videos": "read_features",
+    "read_samples": "read_generated",
+    "flow_videos": "compute_flow",
+    "search_videos": "search_content",
+    "search_negatives": "search_content",
+    "verify_matches": "search_content",
+    "read_training_frames": "read_corpus",
+    "search_duplicates": "search_content",
+}
 """Rule that releases did not have -> the rule that it replaces or follows."""
 
 

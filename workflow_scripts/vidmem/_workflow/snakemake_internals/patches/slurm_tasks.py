@@ -10,12 +10,28 @@ from __future__ import annotations
 
 import base64
 import json
+import os
+import sys
 import zlib
 from collections.abc import Mapping, Sequence
+from typing import Any
 
 from ....errors import VidmemError
+from ..patching import patch
+from ..versions import SLURM_PLUGIN
 
 OPTION = "--slurm-jobstep-array-execs"
+
+
+@patch(uses={}, without="Job arrays cannot be used.", package=SLURM_PLUGIN)
+def become_own_job(workflow: Any) -> None:
+    """In a task of a job array, replace this process by that of the task's own job.
+
+    Raises:
+        VidmemError: see own_command.
+    """
+    if command := own_command(sys.argv, os.environ):
+        os.execvp("sh", ["sh", "-c", command])  # noqa: S606, S607 (the executor wrote this command for a shell)
 
 
 def own_command(arguments: Sequence[str], environment: Mapping[str, str]) -> str | None:
@@ -38,7 +54,7 @@ def own_command(arguments: Sequence[str], environment: Mapping[str, str]) -> str
     try:
         return zlib.decompress(bytes.fromhex(json.loads(base64.b64decode(given.strip("'\"")))[task])).decode()
     except (ValueError, KeyError, TypeError, zlib.error) as error:
-        hint = "another version of snakemake-executor-plugin-slurm? docs/reference/cluster.md says which one is meant"
+        hint = "another version of snakemake-executor-plugin-slurm? docs/reference/snakemake.md says which one is meant"
         got = f"{type(error).__name__}: {error}"
         raise VidmemError(f"the command of task {task} in {OPTION}", got, "job array", hint) from error
 

@@ -1,0 +1,111 @@
+"""What protects a run whose patches are off, or whose version of Snakemake was not tested.
+
+Snakemake alone may keep a result that is out of date, or repeat one that holds. The hook `onstart` cannot change the plan.
+So it stops the run before any result is touched, and says how to go on.
+"""
+
+import contextlib
+import graphlib
+import os
+from collections import Counter
+
+from vidmem._base.machine.system import as_typed
+from vidmem._base.file_dates import LONG_AGO_S
+from vidmem._workflow.snakemake_internals.patching import how_to_turn_on
+from vidmem._workflow.snakemake_internals.versions import SNAKEMAKE, is_tested
+
+_REPEAT = "VIDMEM_REPEAT"
+_COSTLY = {name for name in (*RECIPES, *READING) if not name.startswith("list_")}
+# Snakemake runs no hook if it finds nothing to be done. Where it may be wrong about that, the targets ask for a temporary file.
+CHECKED = f".snakemake/checked/{audit.run}"
+CHECKS = [] if plans_with(keep_finished_jobs, plan_by_content) else [CHECKED]
+
+
+def checks_of_audit(wildcards):
+    """CHECKS for the whole audit. One that compared nothing must fail again, and not end well with nothing to be done."""
+    with contextlib.suppress(OSError, ValueError, KeyError, TypeError, AttributeError):  # see repeated_answer
+        if why_verdict_is_empty():
+            return [CHECKED]
+    return CHECKS
+
+
+def only_after(files):
+    """Inputs that only put a job after others.
+
+    While the producer of an ancient input is due, Snakemake alone overlooks other reasons to run its consumer. So without the
+    patch they are ordinary inputs.
+    """
+    return ancient(files) if plans_with(plan_by_content) else files
+
+
+def check_job_arrays():
+    """Stop a run that would submit job arrays without their patch. It could wait for ever, or lose the outputs of tasks."""
+    if invocation.array_rules & {"all", *plan.due_rules()} and not plans_with(submit_job_arrays):
+        hint = "add --slurm-array-jobs none, which submits the jobs one by one"
+        error = VidmemError("no job arrays while their patch is off", "some", "slurm-array-jobs in the profile", hint)
+        raise WorkflowError(f"The jobs cannot be submitted.\n{error}")
+
+
+def check_plan():
+    """Stop a run that would keep outdated results or repeat costly ones. With an untested version, a patch may be idle."""
+    if is_tested(SNAKEMAKE) and plans_with(keep_finished_jobs, plan_by_content, date_copied_results, set_rerun_triggers):
+        return
+    due = plan.due()
+    outdated = set(filter(_is_outdated, plan.jobs()))
+    if overlooked := outdated - due:
+        hint = f"{how_to_turn_on()}; or add {as_typed(['--forcerun', *_names_of(overlooked)])}"
+        error = VidmemError("results of today's files and settings", f"others of {_counted(overlooked)}", audit.root, hint)
+        raise WorkflowError(f"Snakemake would keep results that are out of date.\n{error}")
+    if invocation.forces_all or os.environ.get(_REPEAT) == "yes":
+        return
+    if repeated := [job for job in due - _necessary(due, outdated) if job.rule in _COSTLY]:
+        hint = f"to keep their results, {how_to_turn_on()}; to compute them again, set {_REPEAT}=yes"
+        error = VidmemError("no job that was finished with the same settings", _counted(repeated), audit.root, hint)
+        raise WorkflowError(f"Snakemake would repeat costly work. No result has been changed.\n{error}")
+
+
+def _is_outdated(job):
+    """Whether a job has outputs that it would make differently now."""
+    files = made_files(job)
+    if not outdated_files().isdisjoint(files):
+        return True
+    return bool(files) and invocation.compares_parameters and has_other_parameters(job)
+
+
+def _is_unfinished(job, wanted):
+    """Whether a job has no outputs, lacks one of the wanted paths, or was due in a run that was killed."""
+    files = made_files(job)
+    lacking = set(job.output) - set(files)
+    return not files or bool(lacking & wanted) or any(os.path.getmtime(path) <= LONG_AGO_S for path in files)
+
+
+def _necessary(due, outdated):
+    """The due jobs that would also run with all patches: outdated, forced or unfinished ones, and those that follow them."""
+    wanted = invocation.targets | {path for job in due for path in job.input}
+    forced = invocation.forced
+    causes = {job: [producer for producer in plan.producers(job) if _passes_changes(producer, job)] for job in due}
+    necessary = set(outdated)
+    for job in graphlib.TopologicalSorter(causes).static_order():
+        if job not in due:
+            continue
+        if forced & {job.rule, *job.output} or _is_unfinished(job, wanted) or necessary.intersection(causes[job]):
+            necessary.add(job)
+    return necessary
+
+
+def _passes_changes(producer, job):
+    """Whether a job must run again when its producer does. The input `after` is the one that only_after gives."""
+    only_orders = any(path in producer.output for path in job.input.get("after") or ())
+    return not only_orders and (producer, job) not in unchanged_edges()
+
+
+def _counted(jobs):
+    """The rules of jobs with their numbers, such as 'compute_flow (4), generate_clips (2)'."""
+    counts = Counter(job.rule for job in jobs)
+    return ", ".join(f"{name} ({count})" for name, count in sorted(counts.items()))
+
+
+def _names_of(jobs):
+    """Names for --forcerun that select just these jobs: a rule if all its jobs are meant, and otherwise an output of each."""
+    partly_meant = {job.rule for job in plan.jobs() if job not in jobs}
+    return sorted({str(job.output[0]) if job.rule in partly_meant else job.rule for job in jobs})

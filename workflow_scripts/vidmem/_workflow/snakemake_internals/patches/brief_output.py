@@ -1,0 +1,51 @@
+"""Snakemake without the lines that it prints in every run, for the command `vidmem`. Without this patch, they are shown.
+
+Some come before Snakemake reads any rule, so this file is run in place of `python -m snakemake`. It imports nothing of vidmem,
+because the rules choose which copy of the library they use. If the words of a line change, that line is shown.
+"""
+
+from __future__ import annotations
+
+import logging
+import re
+from typing import Any
+
+BRIEF_SNAKEMAKE = ("-c", f"import runpy; runpy.run_path({__file__!r}, run_name='__main__')")
+"""Arguments of Python that run this file, with the same `sys.path` as `-m snakemake` has."""
+_ROUTINE = (
+    "Using workflow specific profile",
+    "Using profile",
+    "Assuming unrestricted",
+    "Building DAG",
+    "Using shell",
+    "Provided ",
+    "Rules claiming more threads",
+    "Conda environments: ignored",
+    "Job stats:",
+    "Complete log(s)",
+    "Elapsed time",
+)
+"""How the lines begin that Snakemake prints in every run."""
+_FRAME = re.compile(r'\AWorkflowError in file "[^\n]*\.smk", line \d+:\n(.*?)(\n  File "[^\n]*)*\s*\Z', re.DOTALL)
+"""An error of the rules, between the lines in which Snakemake says where in them it was raised."""
+
+
+def _shorten(record: logging.LogRecord) -> bool:
+    """Take Snakemake's frame off an error; return whether the record is to be shown."""
+    if framed := _FRAME.match(str(record.msg)):
+        record.msg = framed[1]
+    return not str(record.msg).startswith(_ROUTINE)
+
+
+def _print_unless_routine(*words: object, **options: Any) -> None:
+    """Replaces `print` where Snakemake names its profile."""
+    if not (words and str(words[0]).endswith("default command line arguments.")):
+        print(*words, **options)
+
+
+if __name__ == "__main__":
+    from snakemake import cli
+
+    cli.print = _print_unless_routine
+    logging.getLogger("snakemake.logging").addFilter(_shorten)
+    cli.main()
