@@ -147,6 +147,18 @@ def test_the_shards_of_a_corpus_are_read_as_one_array(cluster, project, run):
     assert "Nothing to be done" in run(folder, "-n", "--cores", "1", *arguments, "--", *targets).text
 
 
+def test_without_patches_arrays_are_refused_and_single_jobs_run(cluster, project):
+    folder = project()
+    targets = [f"results/smoke/data/corpus-tiny/{shard}.clips.parquet" for shard in range(2)]
+    arguments = (*targets, *changed(folder, "shards", 2))
+    refused = Run(cluster, folder, *arguments, VIDMEM_PATCHES="off")
+    assert (refused.wait(), refused.jobs()) == (1, [])
+    assert "add --slurm-array-jobs none" in refused.text()
+    single = Run(cluster, folder, *arguments, "--slurm-array-jobs", "none", VIDMEM_PATCHES="off")
+    assert single.wait() == 0, single.text()[-6000:]
+    assert ["_" in job["id"] for job in single.jobs()] == [False, False]
+
+
 def test_duplicates_are_found_across_shards_as_on_one_machine(cluster, project):
     folder, quick = project(), ["--config", "shards=2", "descriptors={preset: sscd-distilled-160}"]
     for name, span in {"early": ("one", 0, 4), "late": ("one", 2, 6), "whole": ("two", 0, 3), "cut": ("two", 0.5, 2.5)}.items():

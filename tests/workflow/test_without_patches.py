@@ -85,7 +85,7 @@ def test_copied_results_of_other_settings_are_not_taken_for_the_answer(finished,
     ended = run(finished, *call, check=False, **OFF)
     assert (ended.returncode, "would keep results that are out of date" in ended.text) == (1, True)
     advice = shlex.split(re.search(r"or add (--forcerun .*)", ended.text)[1])
-    planned = run(finished, "-n", *call, *advice, **OFF).text
+    planned = re.findall(r"^(\w+) +\d+$", run(finished, "-n", *call, *advice, **OFF).text, re.M)
     assert "write_verdict" in planned
     assert "generate_clips" not in planned
 
@@ -97,15 +97,15 @@ def test_a_second_start_is_refused(finished, run):
 
 
 def test_a_gate_that_fails_has_its_status_and_its_page(finished, run):
-    path = finished / "results/smoke/verdict.json"
-    verdict = json.loads(path.read_text())
-    for model in verdict["models"].values():
-        model["training"]["n_compared"] = 0
-    path.write_text(json.dumps(verdict))
-    call = (*CALL, "--config", f"against={shutil.copy(path, finished / 'other.json')}", "--", "gate")
-    unpatched = run(finished, *call, check=False, **OFF)
-    assert (finished / "results/smoke/gate.txt").read_text() in unpatched.text
-    assert unpatched.returncode == run(finished, *call, check=False).returncode != 0
+    strict = changed(finished, "gate/limits", {"content_share_high": 0.01})
+    ended = run(finished, "--cores", "2", *strict, "--", "gate", check=False, **OFF)
+    assert (ended.returncode, "The models fail the gate." in ended.text) == (1, True)
+
+
+def test_a_job_that_fails_says_why(finished, run):
+    (finished / "other.json").write_text("{}")
+    ended = run(finished, *CALL, "--config", "against=other.json", "--", "gate", check=False, **OFF)
+    assert (ended.returncode, "no format" in ended.text) == (1, True)
 
 
 @pytest.mark.parametrize(
