@@ -79,11 +79,11 @@ FOUND = {
 """Calls whose open default is now found in the file: it is the former one wherever the file has it."""
 NAMESAKES = {
     ("COLUMNS", "calibration"),
-    ("COLUMNS", "samples"),
+    ("COLUMNS", "listing"),
     ("COLUMNS", "validation"),
     ("Row", "published_layouts"),
     ("WORDS", "validation"),
-    ("copies_found", "findings"),
+    ("copies_found", "table_summaries"),
     ("percent", "table_files"),
 }
 """Names that several modules behind a former one have with different values, each with the module whose value is right."""
