@@ -19,9 +19,20 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from ..._base.folder_walk import ATTRIBUTES, Entry
 from ..._video.headers import is_animated
 from ...errors import ClipError
-from ..formats.archives import JOINED_TARS, UNREAD_ARCHIVES
 from ..items.guesses import Guesses, spread
-from ..items.item import IMAGE_SUFFIXES, UNREAD, USUAL_IMAGES, USUAL_VIDEOS, VIDEO_SUFFIXES, Item, Place, make_item, readable
+from ..items.item import (
+    IMAGE_SUFFIXES,
+    JOINED_TARS,
+    UNREAD,
+    UNREAD_ARCHIVES,
+    USUAL_IMAGES,
+    USUAL_VIDEOS,
+    VIDEO_SUFFIXES,
+    Item,
+    Place,
+    make_item,
+    readable,
+)
 from ..items.places import ARRAY, FRAMES, numbered, parse_part, part_text
 from .captions import Caption, FolderCaptions
 from .folder_segments import FolderSegments

@@ -194,9 +194,3 @@ def _tar(path: Path, most_gb: float) -> Archive:
     if damage == NO_END or not whole:
         return Archive(members, "the rest of a tar that is damaged or ends too early")
     return Archive(members, damage and f"a damaged tar: {damage}")
-
-
-JOINED_TARS = "joined_tars"
-"""Mark of the items behind the first end mark of a tar, in Item.read_as."""
-UNREAD_ARCHIVES = "unread_archives"
-"""Mark of the item that stands for an archive, or for a part of it, that is not read."""

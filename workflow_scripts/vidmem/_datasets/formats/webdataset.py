@@ -22,8 +22,18 @@ from ..._base.lists.list_files import cell_text, open_list
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._video.files import check_file
 from ...errors import ClipError, VidmemError
-from ..items.item import DOWNLOAD_COLUMNS, HASHES, IMAGE_SUFFIXES, UNREAD, VIDEO_SUFFIXES, Item, make_item, readable
-from .archives import JOINED_TARS, UNREAD_ARCHIVES
+from ..items.item import (
+    DOWNLOAD_COLUMNS,
+    HASHES,
+    IMAGE_SUFFIXES,
+    JOINED_TARS,
+    UNREAD,
+    UNREAD_ARCHIVES,
+    VIDEO_SUFFIXES,
+    Item,
+    make_item,
+    readable,
+)
 from .published_layouts import download_hashes, download_problem, list_parts
 from .tars import MAX_MEMBERS, TOO_MANY, ZEROS, TarMember, list_tar
 

@@ -267,3 +267,7 @@ def file_state(item: Item) -> str:
 
 UNREAD = "not read, and it may hold images or videos"
 """How the problem of a file begins that counts against coverage."""
+JOINED_TARS = "joined_tars"
+"""Mark of the items behind the first end mark of a tar, in Item.read_as."""
+UNREAD_ARCHIVES = "unread_archives"
+"""Mark of the item that stands for an archive, or for a part of it, that is not read."""
