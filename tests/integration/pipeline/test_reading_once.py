@@ -1,7 +1,6 @@
 """A video is decoded once, by any number of threads, and every later step gets the frames that decoding would give."""
 
 import tarfile
-import threading
 import time
 from collections import Counter
 from dataclasses import replace
@@ -13,7 +12,7 @@ import pytest
 
 from long_videos import FPS, corpus_of, film, seconds, write
 from vidmem._base.cache import Cache, Entry, using
-from vidmem._base.machine.threads import in_order, while_awaited
+from vidmem._base.machine.threads import in_order
 from vidmem._datasets.formats import archives
 from vidmem._datasets.items.item import Item, Place
 from vidmem._datasets.reading import Wanted, read_clips, read_item
@@ -130,24 +129,6 @@ def test_threads_unpack_an_archive_once(listed, tmp_path, monkeypatch):
     assert len({*in_order(lambda _: archives.read_member(archive, "one.mp4"), range(8), 8)}) == len(calls) == 1
 
 
-def test_threads_stop_when_their_caller_does():
-    begun, stopped = threading.Event(), threading.Event()
-
-    def work(steps):
-        try:
-            for _ in while_awaited(range(steps)):
-                begun.set()
-                time.sleep(0.01)
-        except KeyboardInterrupt:
-            stopped.set()
-
-    results = in_order(work, [0, 3000], 2)
-    next(results)
-    begun.wait(10)
-    results.close()
-    assert stopped.wait(10)
-
-
 @pytest.mark.parametrize("seed", range(8))
 def test_frames_that_nothing_needs_are_left_out_and_the_others_stay_the_same(tmp_path, decoded, seed):
     stream = np.random.default_rng(seed)
@@ -178,13 +159,6 @@ def test_a_file_that_is_replaced_after_its_first_window_is_opened_anew(tmp_path)
         write(tmp_path / "b.mp4", seconds("two", 0, 3)).replace(tmp_path / "a.mp4")
         found = [*Recording.of_item(item, WANTED).pictures(range(24))]
     np.testing.assert_equal(found, [*Recording.of_item(item, WANTED).pictures(range(24))])
-
-
-def test_threads_pass_on_an_error_and_take_few_items_ahead():
-    items = iter(range(-5, 1000))
-    with pytest.raises(ZeroDivisionError):
-        list(in_order(lambda number: 1 / number, items, 2))
-    assert next(items) <= 4
 
 
 def test_the_shipped_descriptors_of_plain_images_are_those_of_the_network(weights):

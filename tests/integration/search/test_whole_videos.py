@@ -9,10 +9,8 @@ import pytest
 from PIL import Image
 
 from long_videos import EDITS, FPS, corpus_of, film, resized, seconds, write
-from vidmem._align.in_time import best_paths
-from vidmem._base.clip_table import clip_row, clip_table
-from vidmem._calibrate.calibration import by_negative
-from vidmem._calibrate.negatives import choose_excerpts, excerpt_of
+from vidmem._base.clip_table import clip_row
+from vidmem._calibrate.negatives import excerpt_of
 from vidmem._datasets.items.item import Item, Place
 from vidmem._datasets.reading import Wanted, read_item
 from vidmem._datasets.recording import Recording
@@ -24,8 +22,6 @@ from vidmem._pipeline.records import Queries, Settings
 from vidmem._pipeline.search import search
 from vidmem._search import motion_matches
 from vidmem._search.references import OpenReferences
-from vidmem._search.segments import Segment, joined_segments
-from vidmem._video.keyframes import keyframes, spacing
 
 WANTED = Wanted(16, (96, 96), 8, "crop", max_damaged=0.25)
 
@@ -93,11 +89,6 @@ def test_a_copy_that_runs_backwards_is_placed(look_up, tmp_path, speed):
     assert segments["speed"][0] == pytest.approx(-speed, rel=0.1)
 
 
-def test_two_forward_segments_never_join_to_a_backward_one():
-    slow, slower = Segment("a", "b", 0.9, 0, 10, 0, 10, 4, 0.5, fit=0.9), Segment("a", "b", 0.9, 4, 9, 4, 9, 3, 0.25, fit=0.9)
-    assert [one.speed for one in joined_segments([slow, slower], 8, 8)] == [0.5]
-
-
 def test_a_ping_pong_is_a_segment_in_each_direction(look_up, tmp_path):
     segments = look_up(write(tmp_path / "a.mp4", np.concatenate([seconds("one", 3.5, 5.5), seconds("one", 3.5, 5.5)[::-1]])))()
     assert places(segments) == pytest.approx(np.array([[0, 3.5, 2], [2, 5.5, 2]]), abs=0.26)
@@ -108,12 +99,6 @@ def test_a_slow_change_in_reverse_gets_no_span_that_runs_forwards(look_up, tmp_p
     slow = np.stack([cv2.addWeighted(film("one")[0], 1 - part, film("one")[8], part, 0) for part in np.linspace(0, 1, 48)])
     segments = look_up(write(tmp_path / "a.mp4", slow[::-1]), write(tmp_path / "b.mp4", slow))()
     assert (segments["score"].max() > 0.9, (segments.loc[segments["fit"] > 0, "speed"] < 0).all()) == (True, True)
-
-
-def test_what_is_not_aligned_lengthens_no_segment():
-    aligned = Segment("a", "b", 0.7, 2, 12, 0, 10, 8, fit=0.9)
-    (joined,) = joined_segments([aligned, Segment("a", "b", 0.8, 12, 22, 8, 18, 9)], 8, 8)
-    assert (joined.query_first, joined.frames, joined.score, joined.query_frame) == (0, 8, 0.8, 12)
 
 
 def test_two_seconds_inside_twenty_are_found(look_up, tmp_path):
@@ -144,30 +129,6 @@ def test_a_changed_source_is_not_refined_and_says_so(look_up, tmp_path):
     assert (best["score"] > 0.6, best["note"]) == (True, "not refined: the file has changed since it was searched")
 
 
-@pytest.mark.parametrize("seed", range(5))
-def test_every_shot_has_a_keyframe_and_no_second_lacks_one(seed):
-    stream = np.random.default_rng(seed)
-    shots = np.repeat(np.arange(12), stream.integers(2, 30, 12))
-    pictures = [np.full((32, 32, 3), 60 + 120 * (shot % 2), np.uint8) for shot in shots]
-    chosen = [number for number, _ in keyframes(enumerate(pictures), spacing(8))]
-    assert set(shots[chosen]) == set(range(12))
-    assert np.diff(chosen).max() <= 10
-
-
-@pytest.mark.parametrize("frames", [4, 7, 16, 33, 160])
-def test_a_sample_has_a_keyframe_a_second_and_at_least_four(frames):
-    chosen = list(keyframes(enumerate(np.zeros((frames, 8, 8, 3), np.uint8)), spacing(8, frames)))
-    assert len(chosen) >= max(4, frames // 8)
-
-
-@pytest.mark.parametrize("speed", [0.5, 1.0, 2.0, -1.0, -2.0])
-def test_a_planted_path_is_found(stream, speed):
-    similar, own = stream.uniform(0, 0.4, (30, 80)), np.arange(6, 26)
-    similar[own, (40 + (own - 6) * speed).astype(int)] = 0.98
-    (path,) = best_paths(similar)
-    assert (path.speed, path.rows.tolist(), path.columns[0]) == (speed, own.tolist(), 40)
-
-
 def seconds_stated(path, describe, longest_s=100.0):
     row = clip_row({}, clip_id="a", **read_item(item_of(path), **vars(WANTED)).fields())
     ((found, _),) = indexed_rows([(row, item_of(path), WANTED)], describe, False, longest_s)
@@ -187,19 +148,6 @@ def test_a_video_that_breaks_off_is_named_with_the_seconds_that_were_read(descri
     assert (found["present"], found["compared"] + found["lost"]) == (pytest.approx(15, abs=0.2),) * 2
     assert 2 < found["compared"] < 13
     assert "breaks off" in found["why"]
-
-
-@pytest.mark.parametrize(("video_s", "sample_s", "negatives"), [(60, 2, 12), (60, 20, 12), (2, 8, 4), (2, 100, 1)])
-def test_negatives_are_as_long_as_the_samples_and_count_each_video_once(video_s, sample_s, negatives):
-    stated = {"recording": Recording("a", "", "folder", 8, (96, 96), frames=8 * video_s).stated()}
-    clips = clip_table(clip_row(stated, clip_id=f"v{number}", split="member") for number in range(12))
-    excerpts = choose_excerpts(clips, [np.array([1.0]), np.full(5, sample_s)], 100, 0.5, 0)
-    lengths = excerpts.groupby("group")["seconds"].sum()
-    assert (len(lengths), excerpts["clip_id"].is_unique) == (negatives, True)
-    assert lengths.between(min(0.75 * sample_s, 12 * video_s), sample_s).all()
-    scores = pd.DataFrame({"clip_id": excerpts["clip_id"], "value": np.arange(len(excerpts))})
-    best = by_negative(scores, excerpts).set_index("clip_id")["value"].to_dict()
-    assert best == scores.groupby(excerpts["group"])["value"].max().to_dict()
 
 
 @pytest.mark.parametrize(("count", "n_keyframes"), [(1, 1), (16, 4), (48, 6)])

@@ -1,37 +1,22 @@
 """Verification by pixels: copies verify, and what many training items share does not."""
 
 from dataclasses import replace
-from functools import cache
 from itertools import pairwise
 
 import cv2
 import numpy as np
 import pytest
-import skimage.data
 from PIL import Image, ImageDraw, ImageFont
 
 from long_videos import EDITS, corpus_of, resized, seconds
-from vidmem._align.images import Image as Registrable
-from vidmem._align.in_space import overlay
+from photographs import photograph
 from vidmem._datasets.recording import Recording
 from vidmem._extract.indexing import Describer, index_video
 from vidmem._pipeline.records import Queries, Search, Settings
 from vidmem._pipeline.search import search
 from vidmem._pipeline.verify import verify
-from vidmem._verify.copies import Finding
-from vidmem._verify.footage import Footage
 from vidmem._verify.grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT
-from vidmem._verify.queries import Query, verify_query
-from vidmem._verify.verifier import Verifier
 from vidmem.errors import ClipError
-
-NAMES = ("astronaut", "coffee", "chelsea", "rocket", "camera", "coins", "immunohistochemistry", "hubble_deep_field")
-
-
-@cache
-def photograph(number, side=128):
-    whole = np.atleast_3d(getattr(skimage.data, NAMES[number])())
-    return cv2.resize(np.broadcast_to(whole, (*whole.shape[:2], 3)).copy(), (side, side), interpolation=cv2.INTER_AREA)
 
 
 def compressed(picture, quality=40):
@@ -110,14 +95,6 @@ def test_edited_copies_verify_and_other_pictures_do_not(findings):
     found = findings(samples | {"new": photograph(6), "other": photograph(7)}, {str(one): photograph(one) for one in range(6)})
     assert verified(found) == {name: name[-1] for name in samples}
     assert found.groupby("query")["counted"].sum().eq(1).all()
-
-
-def test_matching_points_are_found_in_a_mirror_as_in_the_mirror_image():
-    turned = cv2.warpAffine(photograph(0, 200), cv2.getRotationMatrix2D((100, 100), 20, 1.3), (200, 200))
-    plain, mirrored = (overlay(Registrable(one), Registrable(photograph(0, 200))) for one in (turned, turned[:, ::-1]))
-    assert mirrored.inliers == pytest.approx(plain.inliers, rel=0.25)
-    assert plain.inliers > 40
-    assert np.linalg.det(mirrored.warp[:, :2]) == pytest.approx(-1 / 1.3**2, abs=0.02)
 
 
 def test_duplicates_are_one_training_item_and_do_not_hide_a_copy(findings):
@@ -315,20 +292,6 @@ def test_duplicates_and_windows_do_not_take_the_places_of_rivals(findings, name)
 def test_a_cropped_frame_of_a_video_that_is_held_as_images_is_no_template(findings):
     frames = {str(one): before_backdrop(1, 30 + 2 * one) for one in range(8)}
     assert not findings({"crop": cv2.resize(frames["3"][14:114, 14:114], (128, 128))}, frames)["shared"].any()
-
-
-def test_a_match_just_beside_a_template_has_its_finding(monkeypatch):
-    def segment(frame, first, frames, score):
-        places = {"query_frame": frame, "reference_frame": frame, "query_first": first, "frames": frames}
-        return {"query": "x", "reference": "a", "score": score, **places}
-
-    video = Recording.of_frames(np.zeros((40, 8, 8, 3), np.uint8), 8, (8, 8))
-    footage = Footage(lambda _: {"x": video}, lambda _: {"a": video})
-    pairs = [segment(12, 8, 28, 0.7), segment(20, 20, 4, 0.65), segment(7, 4, 4, 0.6), segment(0, 0, 3, 0.55)]
-    footage.prefetch(pairs)
-    monkeypatch.setattr(Verifier, "judge", lambda _, pair, *rest: Finding(False, 5 if pair["query_frame"] == 12 else 0))
-    found = verify_query(Query("x", pairs), Verifier(footage, None, None), lambda *_: False)
-    assert [(row["query_frame"], row["shared"]) for row in found] == [(12, 5), (0, 0), (7, 5)]
 
 
 def test_a_card_that_many_videos_of_lettering_share_is_a_template(findings):

@@ -4,66 +4,24 @@ import math
 import re
 from dataclasses import replace
 
-import numpy as np
 import pandas as pd
 import pytest
 
+from stated_findings import BENCHMARK, FOUND, answer_on, held_out, rows_of
 from vidmem._base.clip_table import clip_row, clip_table
 from vidmem._base.statistics import IntervalRule
 from vidmem._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS
-from vidmem._decide.evidence import MEMORIZED, Copies, Evidence, Rate, clustered_interval
+from vidmem._decide.evidence import MEMORIZED, Copies, Evidence
 from vidmem._decide.rules import RULES, Circumstances, answer, nothing_found
 from vidmem._decide.samples import Searched, sample_findings
-from vidmem._decide.table import FROM_HELD_OUT, FROM_TRAINING, LEAK, findings_from
-from vidmem._verify.grades import HELD_OUT, LEFT_OUT
-
-FOUND = {
-    "copy": {"score": 0.9, "reaches_threshold": True, "tested": True, "pixels_show_copy": True},
-    "flagged": {"score": 0.6, "reaches_threshold": True, "tested": True},
-    "high": {"score": 0.99, "reaches_threshold": True, "tested": True},
-    "scene": {"score": 0.45, "tested": True, "pixels_show_scene": True},
-    "template": {"score": 0.8, "reaches_threshold": True, "tested": True, "template": 9},
-    "untested": {"score": 0.6, "reaches_threshold": True, "why_untested": "the file has changed"},
-    "rare": {"score": 0.6, "reaches_threshold": True, "tested": True, "scene_is": "rare"},
-    "common": {"score": 0.6, "reaches_threshold": True, "tested": True, "scene_is": "common"},
-    "unscored": {"source": ""},
-    "unrelated": {"score": 0.1},
-}
-
-
-def rows_of(total, kind="content", per_prompt=1, **counts):
-    """Counted rows for `total` samples, of which some have the evidence that FOUND names. The others are unrelated."""
-    names = [name for name, count in counts.items() for _ in range(count)]
-    names += ["unrelated"] * (total - len(names))
-    return [
-        {"kind": kind, "sample": f"s{number}", "prompt_id": f"p{number // per_prompt}", "source": f"t{number}", "counted": True}
-        | {"training_source": f"t{number // per_prompt if per_prompt < total else number}"}
-        | FOUND[name]
-        for number, name in enumerate(names)
-    ]
-
-
-def held_out(total, copies=0, kind="content", **counts):
-    """Rows of held-out items. `copies` of them are leaks: the verifier's test has them, and the baseline has not."""
-    tests = [row | {"counted": False} for row in rows_of(total, kind, copy=copies)]
-    counted = [row | {"sample": f"real {row['sample']}"} for row in rows_of(total - copies, kind, **counts)]
-    tests = [*tests[:copies], *(row | {"counted": False} for row in counted)]
-    return [row | {"role": HELD_OUT} for row in (*counted, *tests)] + [row | {"role": LEAK} for row in tests[:copies]]
+from vidmem._decide.table import FROM_HELD_OUT, FROM_TRAINING, findings_from
+from vidmem._verify.grades import LEFT_OUT
 
 
 def given_frames(rows, started_from, **more):
     return [row | {"sample": started_from + row["sample"], "started_from": started_from, **more} for row in rows]
 
 
-def answer_on(samples, real=(), kind="content", **circumstances):
-    if kind == "content" and (scores := [row["score"] for row in real if row["counted"] and "score" in row]):
-        above_all = {"memorized_from": max(scores) + 1e-6}
-        samples, real = ([row | above_all for row in rows] for rows in (samples, real))
-    evidence = Evidence(kind, findings_from(samples), findings_from(real), IntervalRule(), is_verified=kind == "content")
-    return answer(evidence, Circumstances(**circumstances))
-
-
-BENCHMARK = Rate(0, 300, IntervalRule().share(0, 300))
 CASES = [
     ("no_score", UNDEFINED, rows_of(3, unscored=3), held_out(30), {}),
     ("verified_copies", REPLAYS, rows_of(1, copy=1), [], {}),
@@ -157,30 +115,6 @@ def test_memorized_comes_with_the_rate_that_it_rests_on(counts, rests_on, count)
     assert found.grounds.reason.startswith(f"{count} of 12 samples")
 
 
-@pytest.mark.parametrize("seed", range(40))
-def test_one_more_copy_never_makes_the_answer_milder(seed):
-    """The copy is a further sample. Unless held-out items verify too, it may also be any sample that was none before."""
-    stream, severity = np.random.default_rng(seed), {UNDEFINED: 0, NO_EVIDENCE: 0, INCONCLUSIVE: 1, REPLAYS: 2}
-
-    def counts(total):
-        weights = stream.dirichlet([0.3] * len(FOUND))
-        return dict(zip(FOUND, stream.multinomial(total, weights)))
-
-    total, n_real, leaks = stream.integers(1, 60), stream.integers(0, 60), stream.choice([0, 0, 1, 5])
-    samples = rows_of(total, per_prompt=stream.choice([1, 4]), **counts(total))
-    real = held_out(n_real + leaks, leaks, **counts(n_real) | ({} if seed % 3 == 0 else {"copy": 0}))
-    options = {"missing": "half is missing", "doubt": "noise", "unread": "a file", "margin": 0.1, "benchmark": BENCHMARK}
-    circumstances = {name: value for name, value in options.items() if stream.random() < 0.15}
-    before = answer_on(samples, real, **circumstances)
-    place = stream.integers(total)
-    with_copy = [[*samples, samples[place] | {"sample": "new", "source": "t"} | FOUND["copy"]]]
-    if samples[place]["source"] == "" or not any(row.get("pixels_show_copy") for row in real):
-        with_copy.append([row | {"source": "t"} | FOUND["copy"] if row is samples[place] else row for row in samples])
-    for changed in with_copy:
-        after = answer_on(changed, real, **circumstances)
-        assert severity[after.word] >= max(severity[before.word], 1), (before, after)
-
-
 def test_the_docs_print_the_rules_in_their_order(root):
     page = (root / "docs/reference/methods/answer.md").read_text(encoding="utf-8")
     printed = re.findall(r"^\| `(\w+)` \| .+ \| ([a-z ]+) \|$", page, re.M)
@@ -240,25 +174,3 @@ def test_the_exact_test_and_the_bound_are_those_of_their_formulas():
     tail = sum(math.comb(200, count) * math.comb(100, 9 - count) for count in range(6, 10)) / math.comb(300, 9)
     assert Copies(6, 200, 3, 100).p == pytest.approx(tail)
     assert Copies(0, 1000).bound(0.95) == pytest.approx(1 - 0.05 ** (1 / 1000))
-
-
-@pytest.mark.parametrize("method", ["wilson", "exact"])
-@pytest.mark.parametrize("alike", [0.05, 1, 50])
-def test_clustered_intervals_hold_the_true_rate(method, alike):
-    stream, prompts, rule = np.random.default_rng(0), pd.Series(np.arange(480) // 8), IntervalRule(method=method)
-    drawn = (stream.random(480) < np.repeat(stream.beta(alike, 4 * alike, 60), 8) for _ in range(200))
-    ends = [clustered_interval(pd.Series(flags), prompts, rule) for flags in drawn]
-    assert np.mean([one.low <= 0.2 <= one.high for one in ends]) >= 0.91
-    assert np.mean([one.high - one.low for one in ends]) < (0.1 if alike == 50 else 0.23)
-
-
-@pytest.mark.parametrize(("kind", "more"), [("motion", 0), ("content", 1)])
-def test_more_samples_of_a_prompt_need_hardly_more_memorized_prompts(kind, more):
-    """By content, two tests share the level."""
-
-    def fewest(samples):
-        real = held_out(300, kind=kind, flagged=2)
-        answers = (answer_on(rows_of(200 * samples, kind, samples, high=count * samples), real, kind) for count in range(10))
-        return [found.word for found in answers].index(REPLAYS)
-
-    assert fewest(1) <= fewest(16) <= fewest(1) + more

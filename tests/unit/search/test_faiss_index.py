@@ -2,21 +2,16 @@
 
 from __future__ import annotations
 
-import shutil
-
 import numpy as np
 import pytest
 
+from built_indexes import brute, built
 from vidmem._extract.descriptors import normalise
 from vidmem._search.faiss_index import (
-    add_vectors,
     check_factory,
-    merge_indexes,
-    open_for_search,
     open_index,
     rescored,
     sample_ids,
-    save_index,
     search_index,
     shards_and_rows,
     train_index,
@@ -24,44 +19,6 @@ from vidmem._search.faiss_index import (
     vector_ids,
 )
 from vidmem.errors import VidmemError
-
-FACTORIES = ["Flat", "IVF8,Flat", "OPQ8,IVF8,PQ8x4", "SQ8", "OPQ8,PQ8x4", "IVF8_HNSW4,SQfp16", "IVF8,PQ8x4", "RR16,IVF8,PQ8x4"]
-
-
-def brute(queries, references, k):
-    products = queries.astype(np.float64) @ references.astype(np.float64).T
-    rows = np.argsort(-products, axis=1, kind="stable")[:, :k]
-    return np.take_along_axis(products, rows, axis=1), rows
-
-
-def built(folder, vectors, factory, shards=3, parameters=""):
-    """An index made as the workflow makes it: trained, filled by shard from disk, merged, opened elsewhere."""
-    folder.mkdir()
-    save_index(folder / "trained", train_index(vectors.shape[1], factory, vectors, parameters))
-    parts, cuts = [], np.array_split(np.arange(len(vectors)), shards)
-    for shard, rows in enumerate(cuts):
-        index = open_index(folder / "trained")
-        add_vectors(index, vectors[rows], vector_ids(shard, np.arange(len(rows))))
-        parts.append(folder / f"{shard}.part")
-        save_index(parts[-1], index)
-    count = merge_indexes(open_index(folder / "trained", parameters), parts, folder / "x.faiss")
-    assert count == len(vectors)
-    assert sorted(path.name for path in folder.iterdir() if path not in parts) == ["trained", "x.faiss", "x.lists"]
-    moved = folder.with_name(folder.name + "-moved")
-    shutil.move(folder, moved)
-    return open_for_search(moved / "x.faiss", parameters), [vectors[rows].astype(np.float16) for rows in cuts]
-
-
-@pytest.mark.parametrize("factory", FACTORIES)
-def test_an_index_looked_through_whole_is_exact_after_rescoring(stream, tmp_path, factory):
-    vectors = normalise(stream.normal(size=(600, 16))).astype(np.float16).astype(np.float32)
-    queries = normalise(stream.normal(size=(20, 16)))
-    index, arrays = built(tmp_path / "i", vectors, factory, parameters="nprobe=8" if "IVF" in factory else "")
-    found = rescored(queries, search_index(index, queries, 200, batch=7), arrays.__getitem__)
-    scores, rows = brute(queries, vectors, 5)
-    shards, places = shards_and_rows(found.rows[:, :5])
-    assert np.array_equal(np.array([0, 200, 400])[shards] + places, rows)
-    assert np.allclose(found.scores[:, :5], scores, atol=1e-6)
 
 
 def test_parameters_decide_how_much_is_looked_through(stream, tmp_path):
