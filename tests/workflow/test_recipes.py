@@ -25,7 +25,9 @@ COMPUTED = 5e-3
 DECODED = 2e-2
 """For lossy video, whose conversion to RGB differs by about a grey level between CPUs and versions of FFmpeg."""
 OPTIMIZED = 2e-2
-"""For optical flow and gradient descent, in which each iteration amplifies the rounding of the last."""
+"""For gradient descent, in which each step amplifies the rounding of the last."""
+FLOW = 6e-2
+"""For optical flow and what is made of it. It moved by 2 % when OpenCV ran without IPP and AVX2."""
 
 
 class Stage(NamedTuple):
@@ -49,13 +51,13 @@ STAGES = {
         "audit", OPTIMIZED, [f"data/mitigated-less/0.{kind}.*" for kind in ("frames", "clips", "guidance", "adjusted")]
     ),
     "read_generated": Stage("windows", COMPUTED, ["data/generated-supplied/0.*"]),
-    "read_features": Stage("windows", OPTIMIZED, ["data/corpus-streamed/0.*"]),
+    "read_features": Stage("windows", FLOW, ["data/corpus-streamed/0.*"]),
     "describe_frames": Stage("windows", COMPUTED, ["data/corpus-tiny/0.descriptors.*"]),
-    "compute_flow": Stage("windows", OPTIMIZED, ["data/corpus-tiny/0.flows.*", "data/corpus-tiny/0.pooled.npy"]),
-    "measure_flow": Stage("windows", OPTIMIZED, ["data/corpus-tiny/0.measured.*"]),
-    "train_index": Stage("windows", OPTIMIZED, ["index/tiny/*.trained"]),
-    "fill_index": Stage("windows", OPTIMIZED, ["index/tiny/*.part"]),
-    "merge_index": Stage("windows", OPTIMIZED, ["index/tiny/*.faiss", "index/tiny/*.json"]),
+    "compute_flow": Stage("windows", FLOW, ["data/corpus-tiny/0.flows.*", "data/corpus-tiny/0.pooled.npy"]),
+    "measure_flow": Stage("windows", FLOW, ["data/corpus-tiny/0.measured.*"]),
+    "train_index": Stage("windows", FLOW, ["index/tiny/*.trained"]),
+    "fill_index": Stage("windows", FLOW, ["index/tiny/*.part"]),
+    "merge_index": Stage("windows", FLOW, ["index/tiny/*.faiss", "index/tiny/*.json"]),
     "convert_model": Stage("windows", COPIED, ["converted/*/unet/*.safetensors"]),
     "invert_images": Stage("windows", OPTIMIZED, ["inversion/stills/0.*"]),
     "probe_model": Stage("windows", OPTIMIZED, ["inversion/stills/membership.parquet", "inversion/stills/chance.parquet"]),
@@ -63,7 +65,7 @@ STAGES = {
     "train_model": Stage("windows", OPTIMIZED, ["trained/*/unet/*.safetensors"]),
     "read_videos": Stage("whole", COMPUTED, ["data/corpus-tiny/0.clips.parquet", "data/corpus-tiny/0.descriptors.*"]),
     "read_samples": Stage("whole", COMPUTED, ["data/generated-*/0.clips.parquet", "data/generated-*/0.descriptors.*"]),
-    "flow_videos": Stage("whole", OPTIMIZED, ["data/*/0.flows.*"]),
+    "flow_videos": Stage("whole", FLOW, ["data/*/0.flows.*"]),
 }
 
 

@@ -60,7 +60,7 @@ RECIPES: dict[str, int | str] = {
 """Recipes (versions) of the stages that take hours, and of the stages that feed them.
 
 A finished result stays valid while its recipe stays. Somebody changes a recipe by hand when a change of the code alters the
-result. A test asks for that decision whenever the code of such a stage changes. Every other stage states a digest of its code
+result. A test compares the output of each such stage with that of its recipe. Every other stage states a digest of its code
 instead, and runs again by itself when its code changes. The fetch stage states neither: hashes and commits pin what it brings.
 
 The recipes that look like digests are digests of the code at the time they became recipes: results of that time stay valid.
