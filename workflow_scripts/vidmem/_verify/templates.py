@@ -189,7 +189,7 @@ class _TrainingVideos:
         offsets_from_end = offsets_from_start - offsets_from_start[-1, -1]
         is_aligned = np.minimum(np.abs(offsets_from_start), np.abs(offsets_from_end)) <= MAX_TEMPLATE_OFFSET_FRAMES
         is_same = scores >= SAME_FRAME_SCORE
-        return _SharedFrames(is_same.any(axis=1), (is_same & is_aligned).any(axis=1))
+        return _SharedFrames(scores.max(axis=1) >= SAME_FRAME_SCORE, (is_same & is_aligned).any(axis=1))
 
 
 def _has_distinct_frames(descriptors: np.ndarray, scores: np.ndarray) -> bool:
