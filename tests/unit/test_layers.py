@@ -138,7 +138,7 @@ def test_only_families_and_former_modules_are_imported_by_name(root):
         "_base/lazy_names",
         "_models/families/records",
         "_compat/saved_names",
-        "_models/loading",
+        "_models/pipeline_classes",
         "_compat/forwarding/former_module",
         "_compat/forwarding/hook",
     }
