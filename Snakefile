@@ -124,7 +124,7 @@ rule train_reference:
 # A target that takes this file always has a job to do, so that Snakemake runs the hooks below; see rules/safeguards.smk.
 rule run_checks:
     output:
-        temp(touch(CHECKED)),
+        touch(CHECKED),
     localrule: True
 
 
@@ -152,6 +152,7 @@ onstart:
 
 
 onsuccess:
+    Path(CHECKED).unlink(missing_ok=True)
     note_read()
     note_downloaded_network()
     end_display()
@@ -163,6 +164,7 @@ onsuccess:
 
 
 onerror:
+    Path(CHECKED).unlink(missing_ok=True)
     note_read()
     note_downloaded_network()
     print(end_display() or page_of(invocation.targets) or unread_files())

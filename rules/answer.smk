@@ -143,8 +143,8 @@ def closing_message(targets):
     if page := page_of(targets):
         return page
     # A training, an estimate or a single table also ends here. A verdict that was not looked at may be out of date.
-    if all(job.rule != "write_verdict" for job in plan.jobs()):
-        shown = any(job.rule.startswith("show_") for job in plan.jobs())
+    if all(job.rule_name != "write_verdict" for job in plan.jobs()):
+        shown = any(job.rule_name.startswith("show_") for job in plan.jobs())
         older = here([f"{audit.root}/verdict.json", f"{audit.root}/report.html"]) if shown else []
         return f"\n{' and '.join(older)} may be older: {called_as('all')} makes the whole audit." if older else ""
     root = relative(audit.root, invocation.start_folder)
@@ -197,12 +197,12 @@ def repeated_answer():
     return f"{path} {why}. Hint: add --forcerun write_verdict"
 
 
-def answer_after(rule):
+def answer_after(rule_name):
     """What to say when a job of a rule has finished and the run goes on; '' for most rules."""
     with contextlib.suppress(OSError, ValueError):  # such as a verdict that another machine does not see whole yet
-        if rule == "write_verdict":
+        if rule_name == "write_verdict":
             return early_answer()
-        if rule == "write_content" and invocation.targets != {"content"}:
+        if rule_name == "write_content" and invocation.targets != {"content"}:
             text = Path(audit.root, "content.txt").read_text(encoding="utf-8")
             if os.environ.get(BRIEF):
                 return f"The answer on content is already in {audit.root}/content.txt."

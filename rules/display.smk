@@ -31,7 +31,7 @@ def _make_display(before, files):
     from vidmem._workflow.progress.run_times import RunTimes
 
     stages = {name: file.stem for name, file in files.items() if file.suffix == ".smk"}
-    counts = [Counter(job.rule for job in jobs if job.rule in stages) for jobs in (plan.jobs(), plan.due())]
+    counts = [Counter(job.rule_name for job in jobs if job.rule_name in stages) for jobs in (plan.jobs(), plan.due())]
     lanes = invocation.cores or invocation.nodes or 1
     times = RunTimes(counts[1], lanes, time.monotonic())
     if counts[1].total() > FEW:

@@ -23,7 +23,7 @@ def wordings(job, recorded=()):
     """
     stated = dict(job.params.items())
     yield stated
-    earlier = earlier_parameters(job.rule, stated)
+    earlier = earlier_parameters(job.rule_name, stated)
     if earlier is None or (recorded and "code" in earlier and repr(earlier["code"]) not in recorded):
         return
     try:
@@ -35,11 +35,11 @@ def wordings(job, recorded=()):
 
 def former_digests(job):
     """Digests of users' files in the parameters of a job, as they were when they covered less."""
-    if job.rule == "read_generated":
+    if job.rule_name == "read_generated":
         from vidmem._datasets.samples.listing import digest_made
 
         return {"files": digest_made(job.wildcards.model, config["models"][job.wildcards.model], named=False)}
-    if job.rule in ("read_corpus", "read_features"):
+    if job.rule_name in ("read_corpus", "read_features"):
         return {"listed": former_shards(job.wildcards.corpus)[int(job.wildcards.shard)]}
     return {}
 
@@ -59,10 +59,10 @@ def made_files(job):
 
 def _outlives_source(job):
     """Whether a job has read whole videos whose folder or list is gone now, and nothing else about it has changed."""
-    if job.rule == "read_videos":
+    if job.rule_name == "read_videos":
         paths = [source["path"] for source in config["corpora"][job.wildcards.corpus]["sources"] if not source["repository"]]
     else:
-        paths = [config["models"][job.wildcards.model]["path"]] if job.rule == "read_samples" else []
+        paths = [config["models"][job.wildcards.model]["path"]] if job.rule_name == "read_samples" else []
     if all(map(os.path.exists, paths)):
         return False
     stated = {repr(value) for name, value in job.params.items() if name not in ("listed", "files")}
@@ -73,8 +73,8 @@ def holds(job):
     """Whether the files of a job are what it would make now, whatever its parameters are called in the records."""
     from vidmem._base.job_recipes import digest_parameters, stated_recipes
 
-    if job.rule in TELLING:
-        return TELLING[job.rule](job)
+    if job.rule_name in TELLING:
+        return TELLING[job.rule_name](job)
     known = {path: plan.recorded_parameters(path) for path in made_files(job)}
     recorded = {frozenset(one) for one in known.values() if one}
     if recorded and not any(recorded == {frozenset(map(repr, told.values()))} for told in wordings(job, min(recorded))):
@@ -84,7 +84,7 @@ def holds(job):
         stated = set(stated_recipes(copied).values())
     except VidmemError:  # check_results names the damage
         return True
-    return not copied or job.rule in HASHED or any(stated == {digest_parameters(told)} for told in wordings(job))
+    return not copied or job.rule_name in HASHED or any(stated == {digest_parameters(told)} for told in wordings(job))
 
 
 def same_model(job):
@@ -161,7 +161,7 @@ def check_results():
 
     now, due = time.time(), plan.due()
     kept = [job for job in plan.jobs() if job not in due and not _outlives_source(job)]
-    expected = {path: (job.rule, map(job_recipes.digest_parameters, wordings(job))) for job in kept for path in job.output}
+    expected = {path: (job.rule_name, map(job_recipes.digest_parameters, wordings(job))) for job in kept for path in job.output}
     try:
         job_recipes.check_recipes(expected, called_as("all"))
     except VidmemError as error:
@@ -171,7 +171,7 @@ def check_results():
         print(f"Its date lay in the future, is now: {path}", file=sys.stderr)
     file_dates.outdate(path for job in due for path in job.output)
     for job in due:
-        if job.rule == "list_shards":
+        if job.rule_name == "list_shards":
             Path(job.output[0]).unlink(missing_ok=True)
     if not invocation.is_local:
         planned = {str(job.log[0]): job_recipes.digest_parameters(job.params) for job in due if job.log}

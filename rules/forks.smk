@@ -10,8 +10,8 @@ from vidmem._workflow.snakemake_internals.patches.forked_scripts import fork_scr
 def run_scripts_in_forks():
     """Use forks where they save time. A job with an environment of its own needs other libraries than this process has."""
     due = plan.due()
-    networks = any(job.rule in MODEL_RULES for job in due)
-    draws = any(job.rule.startswith("show_") for job in due)
+    networks = any(job.rule_name in MODEL_RULES for job in due)
+    draws = any(job.rule_name.startswith("show_") for job in due)
     if invocation.is_local and not invocation.deploys_software and forks_pay(len(due), networks):
         start_forks = functools.partial(ScriptForks.started, SCRIPTS, os.environ, networks, draws)
         patches.apply(fork_scripts, start_forks, interruptible=not displays)

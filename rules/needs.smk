@@ -107,10 +107,10 @@ def show_inventory():
 
 def records_of(job):
     """Paths of the records of the fetch stage whose files a job reads."""
-    if job.rule in SHOWING:
+    if job.rule_name in SHOWING:
         return [record for name in audit.read if name in audit.streamed for record in audit.fetched_sources(name)]
     folders = (f"{audit.root}/models/", f"{audit.root}/corpora/")
-    return [str(path) for path in job.input if path.startswith(folders)] if job.rule in LOADING else []
+    return [str(path) for path in job.input if path.startswith(folders)] if job.rule_name in LOADING else []
 
 
 def lost_records(records):
@@ -125,14 +125,14 @@ def lost_records(records):
 
 def missing_files(job):
     """An error for each file of the user that a job reads and that does not exist."""
-    files = audit.user_files(job.rule, dict(job.wildcards.items()))
+    files = audit.user_files(job.rule_name, dict(job.wildcards.items()))
     missing = [path for path in files if not Path(path).exists()]
     return {path: VidmemError("a file that the configuration names", "nothing there", path) for path in missing}
 
 
 def missing_subject(due):
     """An error if a question is asked without the file or the folder that it is about."""
-    asked = {job.rule for job in due}
+    asked = {job.rule_name for job in due}
     if "hidden" in asked and not audit.mitigations:
         hint = "docs/how-to/mitigate.md has an example"
         return {"mitigations": VidmemError("a mitigation to look behind", "none", "config key mitigations", hint)}
@@ -145,7 +145,7 @@ def missing_subject(due):
 
 def empty_collection(due):
     """An error for a collection in which nothing might be a clip."""
-    if "collection" not in {job.rule for job in due}:
+    if "collection" not in {job.rule_name for job in due}:
         return {}
     from vidmem._datasets.own_clips import listed_clips
 
@@ -160,13 +160,13 @@ def empty_collection(due):
 
 def missing_model(job, made):
     """An error if the model of a job of the fetch stage has no pinned commit, or if its files do not exist."""
-    if job.rule not in ("fetch_model", "convert_model"):
+    if job.rule_name not in ("fetch_model", "convert_model"):
         return {}
     from vidmem._models.kept_conversions import kept_record
 
-    name = audit.conversions[job.wildcards.conversion] if job.rule == "convert_model" else job.wildcards.model
+    name = audit.conversions[job.wildcards.conversion] if job.rule_name == "convert_model" else job.wildcards.model
     model = audit.model(name)
-    if "checkpoint" in model and (job.rule == "fetch_model" or kept_record(model["checkpoint"], Path(model["path"]))):
+    if "checkpoint" in model and (job.rule_name == "fetch_model" or kept_record(model["checkpoint"], Path(model["path"]))):
         model = {key: value for key, value in model.items() if key != "checkpoint"}  # only a conversion reads it
     try:
         check_pinned(name, model)
@@ -178,7 +178,7 @@ def missing_model(job, made):
 
 def models_of(job):
     """Names of the models that a job loads."""
-    if job.rule not in MODEL_RULES:
+    if job.rule_name not in MODEL_RULES:
         return []
     named = {key: getattr(job.wildcards, key) for key in ("model", "inversion", "mitigation") if hasattr(job.wildcards, key)}
     return [config["mitigations"][name]["model"] if key == "mitigation" else name for key, name in named.items()]
@@ -214,7 +214,7 @@ def unfit_models(names):
 
 def unfit_weights(due):
     """An error for weights that would not be what the configuration says: the user's file, or an earlier copy of another."""
-    made = {path for job in due if job.rule == "fetch_weights" for path in job.output}
+    made = {path for job in due if job.rule_name == "fetch_weights" for path in job.output}
     used = made | {path for job in due for path in job.input if path.startswith("results/weights/")}
     if not used:
         return {}
@@ -231,7 +231,7 @@ def _file_of_need(need):
 
 def too_little(due):
     """An error for each stage that the corpora give too few clips, and for targets that they do not list."""
-    if not {job.rule for job in due} & set(COUNTING):
+    if not {job.rule_name for job in due} & set(COUNTING):
         return {}
     from vidmem._workflow.preflight.amount_needs import amount_needs
 
@@ -240,7 +240,7 @@ def too_little(due):
 
 def unreadable_lists(due):
     """An error for each list of the user that a job reads and that is not as it must be."""
-    rules = {job.rule for job in due}
+    rules = {job.rule_name for job in due}
     if not rules & {*LISTING, *SAMPLE_READING}:
         return {}
     from vidmem._workflow.preflight.data_needs import list_needs, made_needs
@@ -254,7 +254,7 @@ def wrong_corpora(due, errors):
     """An error for each corpus that a job reads and whose lists hold mistakes; none for sources that have an error already."""
     from vidmem._datasets.hub_datasets import FETCHED
 
-    read = {job.wildcards.corpus for job in due if job.rule in READING}
+    read = {job.wildcards.corpus for job in due if job.rule_name in READING}
     known = {name for name in read if errors.keys() & {source["path"] for source in config["corpora"][name]["sources"]}}
     found = {name: digests_of(name)[1] for name in sorted(read - known)}
     return {f"corpus {name}": error for name, error in found.items() if error and error.expected != FETCHED}
@@ -268,7 +268,7 @@ def check_gpus():
         return
     due = plan.due() if visible_gpus() else []
     computes = any(job.resources.get("gpu", 0) for job in due)
-    if not (computes or any(job.rule in ("preflight", "estimate") for job in due)):
+    if not (computes or any(job.rule_name in ("preflight", "estimate") for job in due)):
         return
     if fault := hide_unusable_or_full():
         if computes and config["device"] == "cuda" and not visible_gpus():
@@ -286,15 +286,15 @@ def missing_gpu(due):
         return {"device": VidmemError("a Mac, as device: mps asks", sys.platform, "config key device", "device: auto")}
     if config["device"] != "cuda" or not invocation.is_local or gpu_memory():
         return {}
-    users = sorted({job.rule for job in due if models_of(job)})
+    users = sorted({job.rule_name for job in due if models_of(job)})
     return {"device": VidmemError("a GPU, as device: cuda asks", "none here", f"config key device ({', '.join(users)})",
                                   "device: cpu or auto")} if users else {}  # fmt: skip
 
 
 def missing_sources(job):
     """An error for each source of a corpus that a job reads and that does not exist."""
-    model = config["models"][job.wildcards.model] if job.rule == "generate_clips" else {}
-    if job.rule not in READING and not model.get("first_frame"):
+    model = config["models"][job.wildcards.model] if job.rule_name == "generate_clips" else {}
+    if job.rule_name not in READING and not model.get("first_frame"):
         return {}
     errors, corpus = {}, model.get("corpus") or job.wildcards.corpus
     size = config["corpora"][corpus]["size"]

@@ -11,7 +11,7 @@ _TRIED = Path(".snakemake/readers", f"{audit.run}.json")
 
 def _reading_jobs():
     """Jobs of a plan that read the user's footage."""
-    return [job for job in plan.jobs() if job.rule in (*READING, *SAMPLE_READING)]
+    return [job for job in plan.jobs() if job.rule_name in (*READING, *SAMPLE_READING)]
 
 
 @functools.cache
@@ -29,7 +29,7 @@ def _state_of(table):
 def _changes_of(job):
     """The last change to each folder that a job reads whole, as it was when this run was planned."""
     named = job.wildcards
-    sources = config["corpora"][named.corpus]["sources"] if job.rule in READING else [config["models"][named.model]]
+    sources = config["corpora"][named.corpus]["sources"] if job.rule_name in READING else [config["models"][named.model]]
     return [reread.last_change(one.get("path")) for one in sources if audit.whole and not one.get("repository")]
 
 
@@ -47,7 +47,7 @@ def _listing_of(corpus):
 
 def _files_of(job):
     """Files that a job may read, each with what is read of it."""
-    if job.rule in SAMPLE_READING:
+    if job.rule_name in SAMPLE_READING:
         return _sample_files(job.wildcards.model)
     corpus = job.wildcards.corpus
     return reread.corpus_files(config["corpora"][corpus], _listing_of(corpus).items(int(job.wildcards.shard)))

@@ -7,6 +7,7 @@ So it stops the run before any result is touched, and says how to go on.
 import contextlib
 import graphlib
 import os
+import uuid
 from collections import Counter
 
 from vidmem._base.machine.system import as_typed
@@ -16,8 +17,8 @@ from vidmem._workflow.snakemake_internals.versions import SNAKEMAKE, is_tested
 
 _REPEAT = "VIDMEM_REPEAT"
 _COSTLY = {name for name in (*RECIPES, *READING) if not name.startswith("list_")}
-# Snakemake runs no hook if it finds nothing to be done. Where it may be wrong about that, the targets ask for a temporary file.
-CHECKED = f".snakemake/checked/{audit.run}"
+# Snakemake runs no hook if it finds nothing to be done. Where it may be wrong about that, the targets ask for a new file.
+CHECKED = f".snakemake/checked/{uuid.uuid4().hex}"
 CHECKS = [] if plans_with(keep_finished_jobs, plan_by_content) else [CHECKED]
 
 
@@ -58,7 +59,7 @@ def check_plan():
         raise WorkflowError(f"Snakemake would keep results that are out of date.\n{error}")
     if invocation.forces_all or os.environ.get(_REPEAT) == "yes":
         return
-    if repeated := [job for job in due - _necessary(due, outdated) if job.rule in _COSTLY]:
+    if repeated := [job for job in due - _necessary(due, outdated) if job.rule_name in _COSTLY]:
         hint = f"to keep their results, {how_to_turn_on()}; to compute them again, set {_REPEAT}=yes"
         error = VidmemError("no job that was finished with the same settings", _counted(repeated), audit.root, hint)
         raise WorkflowError(f"Snakemake would repeat costly work. No result has been changed.\n{error}")
@@ -88,7 +89,7 @@ def _necessary(due, outdated):
     for job in graphlib.TopologicalSorter(causes).static_order():
         if job not in due:
             continue
-        if forced & {job.rule, *job.output} or _is_unfinished(job, wanted) or necessary.intersection(causes[job]):
+        if forced & {job.rule_name, *job.output} or _is_unfinished(job, wanted) or necessary.intersection(causes[job]):
             necessary.add(job)
     return necessary
 
@@ -101,11 +102,11 @@ def _passes_changes(producer, job):
 
 def _counted(jobs):
     """The rules of jobs with their numbers, such as 'compute_flow (4), generate_clips (2)'."""
-    counts = Counter(job.rule for job in jobs)
+    counts = Counter(job.rule_name for job in jobs)
     return ", ".join(f"{name} ({count})" for name, count in sorted(counts.items()))
 
 
 def _names_of(jobs):
     """Names for --forcerun that select just these jobs: a rule if all its jobs are meant, and otherwise an output of each."""
-    partly_meant = {job.rule for job in plan.jobs() if job not in jobs}
-    return sorted({str(job.output[0]) if job.rule in partly_meant else job.rule for job in jobs})
+    partly_meant = {job.rule_name for job in plan.jobs() if job not in jobs}
+    return sorted({str(job.output[0]) if job.rule_name in partly_meant else job.rule_name for job in jobs})

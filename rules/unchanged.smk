@@ -62,7 +62,7 @@ def _weights_since(path, expected, stated):
 def _weight_edges(known):
     """Yield a job that fetches weights, a finished job that took them, and whether it had the weights of today."""
     names = {weights_of(name): name for name in audit.all_weights}
-    for fetch in [job for job in plan.jobs() if job.rule == "fetch_weights" and str(job.output[0]) in names]:
+    for fetch in [job for job in plan.jobs() if job.rule_name == "fetch_weights" and str(job.output[0]) in names]:
         path = str(fetch.output[0])
         name = names[path]
         if not (expected := chosen_weights(name).sha256):
@@ -95,16 +95,16 @@ def _same_captions(known, read_again):
     from vidmem._base.job_recipes import digest_parameters
 
     for job in read_again:
-        if job.rule in READING:
+        if job.rule_name in READING:
             noted = {"content": digest_parameters(job.params), "since": _listed_between(job, known)[0], "until": time.time()}
             _new_contents[str(job.output.clips)] = noted
     known = known | _new_contents
-    for listing in [job for job in plan.jobs() if job.rule == "list_shards" and job.wildcards.kind == "clips"]:
-        readers = [job for job in plan.producers(listing) if job.rule in READING]
+    for listing in [job for job in plan.jobs() if job.rule_name == "list_shards" and job.wildcards.kind == "clips"]:
+        readers = [job for job in plan.producers(listing) if job.rule_name in READING]
         if any(str(job.output.clips) in known for job in readers):
             since, until = zip(*(_listed_between(job, known) for job in readers))
             for job in plan.consumers(listing):
-                if job.rule in _CAPTIONED and max(since) <= (_made_at(job) or -1) <= min(until):
+                if job.rule_name in _CAPTIONED and max(since) <= (_made_at(job) or -1) <= min(until):
                     yield listing, job
 
 

@@ -18,8 +18,8 @@ def digest_of_source_tables(wildcards):
 def check_sources():
     """Name the training sources that jobs will go by, and stop the run if the setting finds none."""
     jobs = plan.due()
-    corpora = {job.wildcards.corpus for job in jobs if job.rule == "find_sources"}
-    corpora |= {DEDUPLICATED for job in jobs if job.rule == "split"}
+    corpora = {job.wildcards.corpus for job in jobs if job.rule_name == "find_sources"}
+    corpora |= {DEDUPLICATED for job in jobs if job.rule_name == "split"}
     for corpus in sorted(corpora):
         from vidmem._workflow.setup.training_sources import source_lines
 

@@ -22,7 +22,7 @@ READS: Names = {
 
 @dataclass(frozen=True)
 class Job:
-    """A planned job. Its properties are those of the object `snakemake` in its script.
+    """A planned job. Its files, parameters, resources and wildcards have the form in which its script gets them.
 
     Attributes:
         original: Snakemake's own object, for this package only.
@@ -31,7 +31,7 @@ class Job:
     original: Any
 
     @property
-    def rule(self) -> str:
+    def rule_name(self) -> str:
         return self.original.name
 
     @property
@@ -76,7 +76,7 @@ class Plan:
 
     def due_rules(self) -> set[str]:
         """Names of the rules of those jobs."""
-        return {job.rule for job in self.due()}
+        return {job.rule_name for job in self.due()}
 
     def has_run(self, job: Job) -> bool:
         """Whether this run has finished a job."""

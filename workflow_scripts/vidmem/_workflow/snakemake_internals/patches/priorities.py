@@ -22,7 +22,7 @@ def prioritize(workflow: Any, rules: Sequence[str]) -> None:
     due = plan.due()
     awaited: set[Job] = set()
     for rank, rule in enumerate(rules):
-        reached = {job for job in due if job.rule == rule}
+        reached = {job for job in due if job.rule_name == rule}
         while reached:
             awaited |= reached
             reached = {producer for job in reached for producer in plan.producers(job)} - awaited
