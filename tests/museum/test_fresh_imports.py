@@ -1,6 +1,8 @@
 """What holds in a process that has imported nothing of the library yet."""
 
 import json
+import subprocess
+import sys
 
 import pytest
 
@@ -87,3 +89,14 @@ def test_old_names_stand_beside_todays_modules(code):
 def test_a_name_that_never_was_is_an_error():
     for code in ("import vidmem.nothing", "from vidmem.motion import nothing", "import vidmem.features as f\nf.nothing"):
         assert not succeeds(code)
+
+
+def test_a_pipeline_that_a_release_saved_finds_its_modules_in_a_fresh_process(root):
+    """diffusers looks only among the imported modules, and a job that is no fork has imported no former one."""
+    program = (
+        "import sys\n"
+        "from vidmem._models.pipeline_classes import import_families\n"
+        "import_families({'vae': ['vidmem.models.autoencoder', 'PatchAutoencoder']})\n"
+        "assert 'vidmem.models.autoencoder' in sys.modules"
+    )
+    subprocess.run([sys.executable, "-c", program], cwd=root / "workflow_scripts", check=True)

@@ -22,3 +22,8 @@ def use_saved_name(module: str) -> None:
         if isinstance(value, type) and value.__module__ == module:
             value.__module__ = saved
     import_module(saved)
+
+
+def import_former_modules() -> None:
+    """Import the modules that earlier pipelines state, such as `vidmem.models.autoencoder`. Their package brings them along."""
+    import_module("vidmem.models")

@@ -11,6 +11,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from .._compat.saved_names import import_former_modules
 from ..errors import VidmemError
 from .families.records import FAMILIES
 from .generation_spec import GenerationSpec
@@ -58,6 +59,7 @@ def import_families(index: Mapping[str, object]) -> None:
         index: content of model_index.json.
     """
     named = {entry[0] for entry in index.values() if isinstance(entry, list) and entry}
+    import_former_modules()
     for family in FAMILIES.values():
         for name, module in family.modules().items():
             if name in named:
