@@ -74,13 +74,19 @@ def table_parts(path: Path) -> Parts:
     table = pd.read_parquet(path)
     for name in table.columns.difference(list(MACHINE_DEPENDENT)):
         if name == "provenance":
-            rows = [json.loads(text or "{}") for text in table[name]]
-            yield name, [dict(flattened(row)) for row in rows]
+            yield from provenance_parts(table[name])
         elif name == "value" and "quantity" in table:  # large quantities would hide a change of small ones
             for quantity, values in table.groupby("quantity")[name]:
                 yield f"value of {quantity}", values
         else:
             yield name, table[name]
+
+
+def provenance_parts(column: pd.Series) -> Parts:
+    """The entries of a column of JSON. Its floats are apart from the rest, because some of them are computed."""
+    entries = [entry for text in column for entry in flattened(json.loads(text or "{}"))]
+    yield "provenance", [f"{key}={value}" for key, value in entries if not isinstance(value, float)]
+    yield "floats of provenance", [value for _, value in entries if isinstance(value, float)]
 
 
 def flattened(record: dict, prefix: str = "") -> Parts:

@@ -17,7 +17,9 @@ outputs:
     information:
       float64 9: [5.35306, 12.2163, 8.85359, -2.64353, 0.202858]
     prompt_id: 9 values, sha256 ed153b03ee1f
-    provenance: 9 values, sha256 4ed8d745464d
+    provenance: 126 values, sha256 a9f0a86c9779
+    floats of provenance:
+      float64 18: [8.95126, 26.1648, 2.89406, -19.3637, -11.634]
     reason: '["", "", "", "", "", "", "", "", ""]'
     seed: 9 values, sha256 447905baca70
     set: 9 values, sha256 e5b83798356e
@@ -36,7 +38,9 @@ outputs:
     information:
       float64 2: [4.80619, 5.11587, 4.47513]
     prompt_id: '["u-000000", "u-000001"]'
-    provenance: 2 values, sha256 baa672902805
+    provenance: 28 values, sha256 b26b839da07e
+    floats of provenance:
+      float64 4: [10.3078, 12.5, 7.5, 12.5, 7.5]
     reason: '["", ""]'
     seed: '[4290343910799712220, 409588496848657747]'
     set: '["generated-tiny-unconditional", "generated-tiny-unconditional"]'

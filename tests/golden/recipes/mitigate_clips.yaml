@@ -14,7 +14,9 @@ outputs:
     information:
       float64 2: [5.08657, 5.39721, 4.75567]
     prompt_id: '["p-film-bigbuckbunny-ed94b6f8", "p-gameplay-turmoil"]'
-    provenance: 2 values, sha256 b3aa666953f0
+    provenance: 40 values, sha256 71570e25e1e4
+    floats of provenance:
+      float64 10: [15.7697, 28.0223, -0.438444, 23.6481, -4.88804]
     reason: '["", ""]'
     seed: '[1800864244989207313, 8502241223994595473]'
     set: '["mitigated-less", "mitigated-less"]'

@@ -14,7 +14,9 @@ outputs:
     information:
       float64 9: [4.61311, 9.71866, 6.76621, -2.37626, 1.22984]
     prompt_id: '["", "", "", "", "", "", "", "", ""]'
-    provenance: 9 values, sha256 1c288a85faef
+    provenance: 27 values, sha256 c628cbf669ff
+    floats of provenance:
+      float64 9: [1.6, 0.640252, 0.23047, -1.36655, 2.45245]
     reason: 9 values, sha256 a2e8e20e756e
     seed: '[-1, -1, -1, -1, -1, -1, -1, -1, -1]'
     set: 9 values, sha256 f425b656be3d

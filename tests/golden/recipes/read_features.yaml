@@ -11,7 +11,9 @@ outputs:
     information:
       float64 4: [5.20596, 4.99628, 5.22697, 5.339, 5.25538]
     prompt_id: '["", "", "", ""]'
-    provenance: 4 values, sha256 b37d78cf0a26
+    provenance: 12 values, sha256 8d7a0175e5dc
+    floats of provenance:
+      float64 4: [0.0, 0.0, 0.0, 0.0, 0.0]
     reason: '["", "", "", ""]'
     seed: '[-1, -1, -1, -1]'
     set: '["corpus-streamed", "corpus-streamed", "corpus-streamed", "corpus-streamed"]'

@@ -11,7 +11,8 @@ outputs:
     information:
       float64 1: [5.12693, 5.12693]
     prompt_id: '["f-a-red-ball-9bc68b58-903025cd"]'
-    provenance: '[{"file": "4.mkv", "kind": "files"}]'
+    provenance: '["file=4.mkv", "kind=files"]'
+    floats of provenance: '[]'
     reason: '[""]'
     seed: '[-1]'
     set: '["generated-supplied"]'

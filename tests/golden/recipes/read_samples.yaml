@@ -11,7 +11,9 @@ outputs:
     information:
       float64 1: [5.11413, 5.11413]
     prompt_id: '["f-a-red-ball-9bc68b58-903025cd"]'
-    provenance: 1 values, sha256 4caeae6c7bef
+    provenance: 12 values, sha256 3874b45f4306
+    floats of provenance:
+      float64 1: [0.0, 0.0]
     reason: '[""]'
     seed: '[-1]'
     set: '["generated-supplied"]'

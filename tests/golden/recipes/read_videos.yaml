@@ -11,7 +11,9 @@ outputs:
     information:
       float64 4: [5.2103, 5.00502, 5.23606, 5.31967, 5.27481]
     prompt_id: '["", "", "", ""]'
-    provenance: 4 values, sha256 51bffb62d1ae
+    provenance: 52 values, sha256 dc2a8f04f18a
+    floats of provenance:
+      float64 8: [0.0, 0.0, 0.0, 0.0, 0.0]
     reason: '["", "", "", ""]'
     seed: '[-1, -1, -1, -1]'
     set: '["corpus-tiny", "corpus-tiny", "corpus-tiny", "corpus-tiny"]'
