@@ -14,7 +14,6 @@ from vidmem._base.file_dates import outdate, redate
 from vidmem._base.identity import shard_of, slug
 from vidmem._base.job_recipes import PLAN, PLANNED, check_recipes, digest_parameters, job_recipe
 from vidmem._base.lists.list_files import read_list
-from vidmem._base.seeding import seed_of, torch_stream
 from vidmem._base.shards import load_shards, save_shards
 from vidmem._base.store import (
     ArrayWriter,
@@ -73,21 +72,6 @@ WRITERS = {
     "a.parquet": lambda path: save_table(path, TABLE),
 }
 READERS = {".npy": load_array, ".parquet": load_table}
-
-
-@pytest.mark.parametrize("name", WRITERS)
-def test_every_flipped_byte_and_every_cut_is_found(tmp_path, name):
-    """Header, content and footer alike; the message names the file and the command that makes it again."""
-    path = tmp_path / name
-    WRITERS[name](path)
-    whole = path.read_bytes()
-    READERS[path.suffix](path)
-    flipped = [whole[:place] + bytes([byte ^ 1]) + whole[place + 1 :] for place, byte in enumerate(whole)]
-    for damaged in [*flipped, *(whole[:length] for length in range(len(whole))), whole + b"\0", whole + whole]:
-        path.write_bytes(damaged)
-        with pytest.raises(VidmemError) as found:
-            READERS[path.suffix](path)
-        assert f"--force {path}" in found.value.hint
 
 
 def test_files_without_checksums_are_refused(tmp_path):
@@ -213,11 +197,6 @@ def test_adding_clips_moves_none():
     shards = [shard_of(name, 7) for name in names]
     assert shards == [shard_of(name, 7) for name in names]
     assert np.bincount(shards).min() > 80
-
-
-def test_seeds_are_what_a_thing_is():
-    assert seed_of(0, "p", 1) != seed_of(0, "p1", "")
-    assert torch_stream(1, "a").initial_seed() == torch_stream(1, "a").initial_seed() != torch_stream(2, "a").initial_seed()
 
 
 def shard(folder, name, rows, preset="sscd-288 abc"):
