@@ -24,8 +24,8 @@ COMPUTED = 5e-3
 """For floats that CPUs add in different orders. Rounding them to float16 or to grey levels enlarges the difference."""
 DECODED = 2e-2
 """For lossy video, whose conversion to RGB differs by about a grey level between CPUs and versions of FFmpeg."""
-OPTIMIZED = 2e-2
-"""For gradient descent, in which each step amplifies the rounding of the last."""
+INVERTED = 1e-2
+"""For inversion, whose best similarity moved by 0.1 % when torch ran without AVX-512."""
 FLOW = 6e-2
 """For optical flow and what is made of it. It moved by 2 % when OpenCV ran without IPP and AVX2."""
 
@@ -48,7 +48,7 @@ STAGES = {
     "probe_guidance": Stage("audit", COMPUTED, ["data/generated-tiny-text/0.probe.parquet"]),
     "fit_detectors": Stage("audit", COMPUTED, ["detection/tiny-text.*"]),
     "mitigate_clips": Stage(
-        "audit", OPTIMIZED, [f"data/mitigated-less/0.{kind}.*" for kind in ("frames", "clips", "guidance", "adjusted")]
+        "audit", COMPUTED, [f"data/mitigated-less/0.{kind}.*" for kind in ("frames", "clips", "guidance", "adjusted")]
     ),
     "read_generated": Stage("windows", COMPUTED, ["data/generated-supplied/0.*"]),
     "read_features": Stage("windows", FLOW, ["data/corpus-streamed/0.*"]),
@@ -59,10 +59,10 @@ STAGES = {
     "fill_index": Stage("windows", FLOW, ["index/tiny/*.part"]),
     "merge_index": Stage("windows", FLOW, ["index/tiny/*.faiss", "index/tiny/*.json"]),
     "convert_model": Stage("windows", COPIED, ["converted/*/unet/*.safetensors"]),
-    "invert_images": Stage("windows", OPTIMIZED, ["inversion/stills/0.*"]),
-    "probe_model": Stage("windows", OPTIMIZED, ["inversion/stills/membership.parquet", "inversion/stills/chance.parquet"]),
+    "invert_images": Stage("windows", INVERTED, ["inversion/stills/0.*"]),
+    "probe_model": Stage("windows", COMPUTED, ["inversion/stills/membership.parquet", "inversion/stills/chance.parquet"]),
     "train_autoencoder": Stage("windows", COMPUTED, ["train/autoencoder/*"]),
-    "train_model": Stage("windows", OPTIMIZED, ["trained/*/unet/*.safetensors"]),
+    "train_model": Stage("windows", COMPUTED, ["trained/*/unet/*.safetensors"]),
     "read_videos": Stage("whole", COMPUTED, ["data/corpus-tiny/0.clips.parquet", "data/corpus-tiny/0.descriptors.*"]),
     "read_samples": Stage("whole", COMPUTED, ["data/generated-*/0.clips.parquet", "data/generated-*/0.descriptors.*"]),
     "flow_videos": Stage("whole", FLOW, ["data/*/0.flows.*"]),
