@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-__all__ = ["STATUSES", "USABLE", "ClipError", "VidmemError"]
+__all__ = ["FORCED", "STATUSES", "USABLE", "ClipError", "VidmemError", "fetch_command"]
 
 STATUSES = ("ok", "recovered", "undecodable", "missing", "gone", "mismatch", "failed", "skipped", "not_defined")
 """Values of the column `status` in a table of clips."""
