@@ -7,6 +7,7 @@ import ast
 import re
 import subprocess
 import sys
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -40,6 +41,7 @@ def modules_of(library: Path) -> dict[str, Path]:
     return {path.relative_to(library).with_suffix("").as_posix(): path for path in library.rglob("*.py")}
 
 
+@cache
 def arrows_of(library: Path) -> set[tuple[str, str]]:
     """Pairs of a module and a module that it imports, anywhere in it."""
     modules, found = modules_of(library), set()
@@ -90,6 +92,19 @@ def test_imports_run_downwards(root):
 
 def test_no_module_imports_itself_in_the_end(root):
     assert circles(arrows_of(root / "workflow_scripts/vidmem")) == set()
+
+
+def test_no_two_folders_import_each_other(root):
+    pairs = {(Path(one).parent, Path(other).parent) for one, other in arrows_of(root / "workflow_scripts/vidmem")}
+    between = {(str(one), str(other)) for one, other in pairs if one != other and one.parts[:1] == other.parts[:1]}
+    assert circles(between) == set()
+
+
+def test_contributors_are_shown_these_layers(root):
+    table = (root / "CONTRIBUTING.md").read_text().partition("### The packages")[2].partition("###")[0]
+    shown = [tuple(re.findall(r"`(\w+)`", cell)) for cell in re.findall(r"^\| (`.*?) \|", table, re.MULTILINE)]
+    layers = [tuple(package for package in layer if package not in APART) for layer in LAYERS[:-1]]
+    assert shown == [layer for layer in reversed(layers) if layer]
 
 
 def test_the_library_imports_itself_by_relative_names(root):

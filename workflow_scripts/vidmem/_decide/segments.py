@@ -123,7 +123,7 @@ def _distinct(segments: Sequence[Segment], margin: float) -> Iterator[Segment]:
     """Choose among ranked segments those that show different parts of the sample.
 
     The first is always chosen. A further one must be a match by itself, and lie mostly outside the chosen ones.
-    Of the segments that show a template, only the first is chosen, wherever it lies.
+    Only the first segment that shows a template is chosen, wherever it lies.
     """
     covered: set[int] = set()
     is_template_listed = False
