@@ -20,6 +20,14 @@ _COSTLY = {name for name in (*RECIPES, *READING) if not name.startswith("list_")
 # Snakemake runs no hook if it finds nothing to be done. Where it may be wrong about that, the targets ask for a new file.
 CHECKED = f".snakemake/checked/{uuid.uuid4().hex}"
 CHECKS = [] if plans_with(keep_finished_jobs, plan_by_content) else [CHECKED]
+_HAS_PLANNING_PATCHES = plans_with(keep_finished_jobs, plan_by_content, date_copied_results, set_rerun_triggers)
+_IS_MODULE = Path(invocation.snakefile).resolve() != (HOME / "Snakefile").resolve()
+
+if _IS_MODULE and invocation.is_main_process and not _HAS_PLANNING_PATCHES:
+    invocation.warn(
+        "Snakemake runs no hooks of a module, so vidmem cannot check this plan: it may repeat costly work, or keep outdated "
+        f"results. Add --rerun-triggers input mtime params, and read a dry run first; or {how_to_turn_on()}."
+    )
 
 
 def checks_of_audit(wildcards):
@@ -49,7 +57,7 @@ def check_job_arrays():
 
 def check_plan():
     """Stop a run that would keep outdated results or repeat costly ones. With an untested version, a patch may be idle."""
-    if is_tested(SNAKEMAKE) and plans_with(keep_finished_jobs, plan_by_content, date_copied_results, set_rerun_triggers):
+    if is_tested(SNAKEMAKE) and _HAS_PLANNING_PATCHES:
         return
     due = plan.due()
     outdated = set(filter(_is_outdated, plan.jobs()))
@@ -89,9 +97,17 @@ def _necessary(due, outdated):
     for job in graphlib.TopologicalSorter(causes).static_order():
         if job not in due:
             continue
-        if forced & {job.rule_name, *job.output} or _is_unfinished(job, wanted) or necessary.intersection(causes[job]):
+        has_new_input = any(producer in necessary or _was_made_after(producer, job) for producer in causes[job])
+        if has_new_input or forced & {job.rule_name, *job.output} or _is_unfinished(job, wanted):
             necessary.add(job)
     return necessary
+
+
+def _was_made_after(producer, job):
+    """Whether an earlier run has made an input of a job again, and ended before the job. Copied files have no record."""
+    made_at = min(map(os.path.getmtime, made_files(job)), default=0)
+    inputs = [path for path in made_files(producer) if path in job.input]
+    return any(os.path.getmtime(path) > made_at and plan.recorded_parameters(path) is not None for path in inputs)
 
 
 def _passes_changes(producer, job):

@@ -17,6 +17,7 @@ from workflow_helpers import SMOKE, changed, exhibits
 OFF = {"VIDMEM_PATCHES": "off"}
 CALL = ("--cores", "2", *SMOKE)
 THRESHOLDS = "results/smoke/thresholds.json"
+UNCHECKED = "vidmem cannot check this plan"
 REPEATS = "Snakemake would repeat costly work"
 
 
@@ -73,10 +74,21 @@ def test_weights_with_a_new_date_repeat_work_only_on_demand(finished, weights, r
 
 
 def test_another_setting_is_no_repetition(finished, run):
-    target = "results/smoke/data/generated-tiny-unconditional/0.clips.parquet"
-    before = os.path.getmtime(finished / target)
-    run(finished, "--cores", "2", *changed(finished, "seed", 7), "--", target, **OFF)
-    assert os.path.getmtime(finished / target) > before
+    """Nor is the job that follows, if it runs only at the next start."""
+    call = ("--cores", "2", *changed(finished, "seed", 7))
+    for name in ("0.clips.parquet", "0.descriptors.npy"):
+        target = f"results/smoke/data/generated-tiny-unconditional/{name}"
+        before = os.path.getmtime(finished / target)
+        assert UNCHECKED not in run(finished, *call, "--", target, **OFF).text
+        assert os.path.getmtime(finished / target) > before
+
+
+def test_a_workflow_that_uses_the_audit_as_a_module_is_warned(finished, run):
+    module = 'module vidmem:\n    snakefile: "Snakefile"\n    config: config\nuse rule * from vidmem as vidmem_*\n'
+    (finished / "outer.smk").write_text(module)
+    call = ("-n", "--snakefile", "outer.smk", *CALL, "--", THRESHOLDS)
+    assert UNCHECKED in run(finished, *call, **OFF).text
+    assert UNCHECKED not in run(finished, *call).text
 
 
 def test_copied_results_of_other_settings_are_not_taken_for_the_answer(finished, run):

@@ -53,7 +53,7 @@ def test_a_module_declares_the_internals_that_it_uses(module):
 
 @pytest.mark.parametrize("patch", patches_of(*MODULES), ids=lambda patch: patch.change.__name__)
 def test_a_patch_fits_the_installed_version_and_is_documented(root, patch):
-    assert why_unfit(patch) == ""
+    assert first_lacking(patch.uses) == ""
     assert f"`{patch.change.__name__}`" in (root / "docs/reference/snakemake.md").read_text()
 
 
