@@ -2,7 +2,8 @@
 
 Stored results stay valid as long as the recipe of their stage stays (RECIPES). A change of the code that alters the output
 must therefore change the recipe. A refactoring needs nothing. The inputs are tiny: a change that only affects other settings,
-models or file formats passes here, and still needs a new recipe.
+models or file formats passes here, and still needs a new recipe. So does a change of the default int8 network, whose kernels
+differ between CPUs.
 """
 
 from pathlib import Path
@@ -100,8 +101,10 @@ def differences(found: dict[str, dict], recorded: dict[str, dict], tolerance: fl
     for file in sorted(found | recorded):
         now = found.get(file, {})
         before = recorded.get(file, {})
+        is_of_content = Path(file).match("content.*") or Path(file).match("*.descriptors.*")
+        allowed = min(tolerance, COMPUTED) if is_of_content else tolerance  # also in a stage that computes flow
         for part in sorted(now | before):
-            if distance(now.get(part), before.get(part)) > tolerance:
+            if distance(now.get(part), before.get(part)) > allowed:
                 lines.append(f"  {file}, {part}: expected {before.get(part)}, got {now.get(part)}")
     return lines
 
