@@ -115,6 +115,14 @@ def interval_rule(interval: Mapping[str, Any]) -> Any:
     return IntervalRule(**interval)
 
 
+def _submit_parts(now: Any) -> None:
+    """Make the two changes to the SLURM plugin that were once a single one."""
+    from ..._workflow.snakemake_internals.patches.slurm_gpu_models import allow_gpu_models
+
+    now.submit_parts()
+    allow_gpu_models.change(None)
+
+
 SECTIONS: dict[str, Callable[[Any], Any]] = {
     "content": verdict_rule,
     "interval": interval_rule,
@@ -316,6 +324,7 @@ CALLS: dict[str, Callable[..., Any]] = {
     "approximate.motion_candidates": lambda index, queries, references, motion, search: ...,
     "approximate.motion_sample": lambda references, most, seed, motion, grid: ...,
     "approximate.motion_vectors": lambda features, clip_ids, number, motion, grid: ...,
+    "base.slurm.submit_parts": _submit_parts,
     "calibration.calibration_scores": lambda now, clips, corpus, controls, calibration, search, motion, seed: (
         now.calibration_scores(clips, corpus, controls, calibration, search["block"], comparison(**motion), seed)
     ),
