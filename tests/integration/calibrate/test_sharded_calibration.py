@@ -4,6 +4,7 @@ import pandas as pd
 
 from scored_corpus import scored, small_corpus
 from vidmem._extract import clip_features
+from vidmem._metrics.registry import metrics_of
 from vidmem._search.references import ReferenceShards
 
 
@@ -38,6 +39,5 @@ def test_the_preset_is_stated_wherever_the_looked_up_clips_lie(tmp_path):
     clips, controls = small_corpus()
     members = [clip for clip in clips if clip["split"] != "heldout"]
     scores = scored(tmp_path, members, controls, shards=30, negatives=1)
-    assert dict(scores.groupby("metric")["preset"].unique().map(list)) == {
-        "gsscd": ["preset 1"], "vsscd": ["preset 1"], "ofs_k": ["estimator"],
-    }  # fmt: skip
+    expected = {metric.name: ["preset 1"] for metric in metrics_of("content")} | {"ofs_k": ["estimator"]}
+    assert dict(scores.groupby("metric")["preset"].unique().map(list)) == expected

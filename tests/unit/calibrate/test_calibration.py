@@ -9,7 +9,7 @@ from vidmem._calibrate.scenes import same_scene
 from vidmem._calibrate.threshold_choice import choose_thresholds, negatives_of
 from vidmem._calibrate.thresholds import choose_in_force, save_in_force, shown_thresholds, thresholds_of
 from vidmem._metrics.content import vsscd
-from vidmem._metrics.registry import METRICS
+from vidmem._metrics.registry import METRICS, metric_of
 from vidmem.errors import VidmemError
 
 
@@ -20,6 +20,8 @@ def slow_score(metric, first, second):
         return max(float(x @ y) for x in a for y in b)
     if metric == "vsscd":
         return vsscd(first["vectors"], second["vectors"])
+    if metric_of(metric).kind == "content":  # a metric that is added later is held to its own function
+        return metric_of(metric).pair(first["vectors"], second["vectors"]).score
     a, b = first["flows"].astype(float), second["flows"].astype(float)
     if min(len(a), len(b)) < 2:
         return None

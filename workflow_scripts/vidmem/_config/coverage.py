@@ -13,9 +13,7 @@ def why_not_whole(config: Mapping[str, Any]) -> str:
     """Why an audit reads windows although it asks for whole videos; '' if it does not ask, or gets them."""
     others = ["regions.use"] * bool(config["regions"]["use"]) + ["content.metric"] * (config["content"]["metric"] != "gsscd")
     return (
-        f"key {others[0]} needs windows, so coverage: whole does not hold"
-        if others and config.get("coverage") == "whole"
-        else ""
+        f"key {others[0]} limits the audit to one window of each video" if others and config.get("coverage") == "whole" else ""
     )
 
 

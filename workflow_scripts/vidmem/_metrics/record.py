@@ -30,7 +30,8 @@ class Metric:
         name: name in the configuration and in the tables.
         kind: 'content', 'motion' or 'regions'. The kind says which features are compared. It also names the section of the
             configuration that states the threshold and how many samples must reach it.
-        pair: function that compares two clips. For content or regions it takes their descriptors, float [T, d] and [U, d]
+        pair: function that compares a sample with a training clip, in this order. It need not be symmetric.
+            For content or regions it takes their descriptors, float [T, d] and [U, d]
             of unit norm or zero, and returns a FrameMatch. For motion it takes their flows and a MotionRule, and must agree
             with the search, which compares by `encoder`. So it is `ofs_by_rule`, or returns an Alignment if the encoder aligns.
         search: how candidates are found. 'pairs' calls `pair` on every pair of clips: it is exact for every content metric,

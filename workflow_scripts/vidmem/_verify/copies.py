@@ -36,6 +36,7 @@ def judge_pair(
     """A sample is a copy if it agrees with its source, and no other take of the scene explains it nearly as well.
 
     Any other pair is the same scene, a template such as a watermark, or unrelated.
+    Blank samples, such as a title card, do not come here: queries.py compares their lettering instead.
 
     Args:
         score: GSSCD of the pair.
