@@ -61,7 +61,7 @@ def page_of(targets):
     more = ""
     if name == "duplicates":  # these lists have the held-out files of a split, too
         more += f"\nFiles to keep: {audit.root}/keep-all.txt (keep.txt has only the videos and images)"
-        more += f"\nSafe to delete: {audit.root}/delete.txt"
+        more += f"\nFiles to delete: {audit.root}/delete.txt"
         if Path(audit.root, "kept-lists").is_dir():
             more += f"\nYour lists without the dropped rows: {audit.root}/kept-lists"
     more += f"\nThe page: {audit.root}/duplicates.html" * (name in ("duplicates", "split"))

@@ -69,7 +69,8 @@ def check_plan():
         return
     if repeated := [job for job in due - _necessary(due, outdated) if job.rule_name in _COSTLY]:
         hint = f"to keep their results, {how_to_turn_on()}; to compute them again, set {_REPEAT}=yes"
-        error = VidmemError("no job that was finished with the same settings", _counted(repeated), audit.root, hint)
+        got = f"a plan that repeats {_counted(repeated)}"
+        error = VidmemError("that finished jobs are kept while their settings stay", got, audit.root, hint)
         raise WorkflowError(f"Snakemake would repeat costly work. No result has been changed.\n{error}")
 
 
