@@ -8,15 +8,15 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ..._metrics.cofs import COFS
 from ..._metrics.motion_rule import MotionRule
+from ..._metrics.registry import metric_of
 
 _check = MotionRule.__post_init__
 
 
 def _choose_encoder(rule: MotionRule) -> None:
     if rule.cosine == "compensated" and rule.encoder is None:
-        object.__setattr__(rule, "encoder", COFS.encoder)
+        object.__setattr__(rule, "encoder", metric_of("cofs").encoder)
     _check(rule)
 
 
