@@ -9,6 +9,7 @@ from pathlib import Path
 from vidmem._base.machine.system import as_typed, relative
 from vidmem._config.first_look import BRIEF
 from vidmem._base.identity import hash_text
+from vidmem._report.empty_audit import nothing_compared
 from vidmem._report.exhibits.undrawn import is_drawn
 from vidmem._compat.wrong_models import wrong_samples
 from vidmem._compat.formats import current_verdict
@@ -75,19 +76,6 @@ def end_with_answer(targets):
         sys.exit(status)
 
 
-def nothing_compared(verdict):
-    """Why an audit compared nothing at all; '' if some model was compared."""
-    why, verdict = [], current_verdict(verdict)
-    for name, model in verdict["models"].items():
-        if model["training"] and not model["training"]["n_compared"]:
-            why.append(f"{name}: no training item could be read")
-        elif model["n_failed"] >= model["n_prompts"]:
-            noise = name in audit.prompted and "is noise" in model["content"]["reason"]
-            hint = ". Try more steps, or the scheduler DDIMScheduler (--steps, --sampler)" if noise else ""
-            why.append(f"{name}: no sample is usable{hint}")
-    return "; ".join(why) if len(why) == len(verdict["models"]) else ""
-
-
 def unread_files():
     """After a job has failed: the files that could not be read. Too few clips are the cause of many later errors."""
     from vidmem._report.clip_counts import unread_so_far
@@ -103,13 +91,13 @@ def early_answer():
     verdict = current_verdict(json.loads(Path(audit.root, "verdict.json").read_text(encoding="utf-8")))
     page = ", and the page comes after them" if "write_report" in left else ""
     lines = ["", f"The verdict is there. The inversions are still to be done{page}.", "", *verdict["summary"], ""]
-    return "" if nothing_compared(verdict) else "\n".join(lines)
+    return "" if nothing_compared(verdict, audit.prompted) else "\n".join(lines)
 
 
 def why_verdict_is_empty():
     """Why the stored verdict compared nothing; '' if it compared something, or if there is none."""
     verdict = Path(audit.root, "verdict.json")
-    return nothing_compared(json.loads(verdict.read_text(encoding="utf-8"))) if verdict.exists() else ""
+    return nothing_compared(json.loads(verdict.read_text(encoding="utf-8")), audit.prompted) if verdict.exists() else ""
 
 
 def check_compared(targets):
@@ -150,7 +138,8 @@ def closing_message(targets):
     root = relative(audit.root, invocation.start_folder)
     left_out = [f"  left out {root}/tables/not_done.csv  (models generated elsewhere: detection, inversion)"]
     verdict = current_verdict(json.loads(Path(audit.root, "verdict.json").read_text(encoding="utf-8")))
-    why, but = nothing_compared(verdict), ", but for figures that could not be drawn" if failed_figures() else ""
+    why = nothing_compared(verdict, audit.prompted)
+    but = ", but for figures that could not be drawn" if failed_figures() else ""
     told = [f"\n{line}" for line in wrong_samples(config, called_as("all"))]
     if os.environ.get(BRIEF) and not but:
         files = [("Report:", "report.html"), ("Matches:", "tables/matches.csv"), ("Verdict:", "verdict.json")]

@@ -7,6 +7,7 @@ import sys
 from pathlib import Path
 
 from vidmem._config.audit import LISTED_SHARDS, MODEL_RULES, PLAYED, Audit, generation_keys, inversion_keys, probe_keys
+from vidmem._config.audit import audited_keys
 from vidmem._config.typed_settings import type_settings
 from vidmem._base.machine.allocation import keep_freed_memory
 from vidmem._base.code_digest import PLANNED, digest_files, digest_script
@@ -99,10 +100,7 @@ except VidmemError as error:
     raise WorkflowError(f"The configuration does not hold.\n{error}") from None
 
 audit = Audit(config)
-# Hints, the cache, and what find and gate are asked for, are not part of what was audited.
-AUDITED = {key: value for key, value in config.items() if key not in ("estimate", "obtain", "clip", "against", "cache")}
-# Nor is the place of the file that --weights names: results state the hash of their weights.
-AUDITED["weights"] = {name: given for name, given in config["weights"].items() if name != "descriptors"}
+AUDITED = audited_keys(config)
 # Every job finds the feature cache by these variables. They are no parameters, because the cache changes no result.
 _cache = config.get("cache", {})
 _cache_variables = {

@@ -10,6 +10,7 @@ import math
 import time
 
 from vidmem._compat.conversions import to_correct
+from vidmem._workflow.followed_files import followed_files
 
 _new_contents = {}
 _CAPTIONED = ("list_prompts", "list_negatives", *SAMPLE_READING)  # they take of a corpus only what its lists say
@@ -127,12 +128,15 @@ def unchanged_edges():
 
 @functools.cache
 def outdated_files():
-    """Outputs to make again although Snakemake sees no change: those of other contents, wrong conversions, failed figures."""
+    """Outputs to make again although Snakemake sees no change.
+
+    These are the outputs of other contents, wrong conversions, failed figures, and what `--follow` has written.
+    """
     conversions, notice = to_correct(audit.loaded.values())
     if notice:
         invocation.warn(notice)
     _, jobs = _compare_contents()
-    return {*conversions, *undrawn_figures(), *(path for job in jobs for path in job.output)}
+    return {*conversions, *undrawn_figures(), *followed_files(Path(audit.root)), *(path for job in jobs for path in job.output)}
 
 
 def forget_comparison():

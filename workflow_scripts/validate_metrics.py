@@ -4,30 +4,22 @@ from pathlib import Path
 
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_table
-from vidmem._calibrate.control_sets import apart
-from vidmem._calibrate.validation import RegionPairs, pair_scores, sample_clips
-from vidmem._extract.clip_features import listed_clips, listed_features
 from vidmem._metrics.motion_comparison import MotionComparison
+from vidmem._pipeline.validation import validation_scores
 
 
 def validate_metrics(
     inputs, motion: dict, both: bool, moving: float, seed: int, destination: Path, whole: bool = False
 ) -> None:
     """`both` says whether regions are compared with regions, not with whole frames."""
-    sampled = sample_clips(listed_clips(inputs.corpus_content, ["clip_id", "status"]), seed)
-    controls = listed_features(inputs.controls_content, "content")
-    chosen = {*sampled, *controls.clips["origin"], *controls.clips["picture"]}
-    descriptors = listed_features(inputs.corpus_content, "content", chosen), controls
-    flows = listed_features(inputs.corpus_motion, "motion", chosen), listed_features(inputs.controls_motion, "motion")
-    if whole:  # an excerpt stands for each video
-        descriptors, flows = apart(controls), apart(flows[1])
-        sampled = sample_clips(descriptors[0].clips, seed)
-    regions = None
+    lists = {
+        "content": (inputs.corpus_content, inputs.controls_content),
+        "motion": (inputs.corpus_motion, inputs.controls_motion),
+    }
     if inputs.corpus_regions:
-        asked = listed_features(*inputs.corpus_regions, "content", chosen), listed_features(*inputs.controls_regions, "content")
-        regions = RegionPairs(asked, asked if both else descriptors)
+        lists["regions"] = (inputs.corpus_regions[0], inputs.controls_regions[0])
     comparison = MotionComparison.of(motion, inputs.background)
-    save_table(destination, pair_scores(sampled, descriptors, flows, regions, comparison, moving, seed))
+    save_table(destination, validation_scores(lists, comparison, moving, seed, whole, both))
 
 
 if "snakemake" in globals():

@@ -28,6 +28,7 @@ LAYERS = (
     ("_detection",),
     ("_report", "_workflow"),
     ("_api",),
+    ("_follow",),
     ("_cli", "extend", "metrics"),
     ("_compat/forwarding",),
     ("__init__", "__main__"),

@@ -21,6 +21,7 @@ from .._report.phrases import match_sentence
 from .._report.verdict_file import read_verdict
 from .._verify.grades import SCENE
 from .._weights.pinned import weights_in
+from .._workflow.followed_files import WORKING_FOLDER
 from ..errors import ClipError, VidmemError
 
 PAIRS, HEIGHT = 8, 160
@@ -141,7 +142,8 @@ def _frame(root: Path, name: str, clip_id: str, second: float) -> np.ndarray:
     Args:
         name: its set, or a pattern of sets: the first release did not name a model's corpus.
     """
-    for table in map(str, sorted(root.glob(f"data/{name}/*.clips.parquet"))):
+    tables = [table for folder in (root, root / WORKING_FOLDER) for table in folder.glob(f"data/{name}/*.clips.parquet")]
+    for table in map(str, sorted(tables, key=lambda table: -table.stat().st_mtime)):
         for clip in (clips := load_tables([table]))[clips["clip_id"] == clip_id].itertuples():
             start = json.loads(clip.provenance).get("start_s") or 0
             number = max(0, int(np.nan_to_num((second - start) * clip.fps)))

@@ -6,6 +6,7 @@ This module uses the standard library only.
 from __future__ import annotations
 
 import subprocess
+from functools import cache
 from pathlib import Path
 
 
@@ -22,6 +23,7 @@ def workflow_folder() -> Path:
     return packaged if packaged.is_dir() else library.parents[1]
 
 
+@cache
 def code_commit(folder: Path) -> str | None:
     """Commit that a folder is checked out at, with '-dirty' if tracked files differ from it; None outside a git checkout."""
     command = ["git", "-C", str(folder), "describe", "--always", "--abbrev=40", "--exclude=*", "--dirty"]

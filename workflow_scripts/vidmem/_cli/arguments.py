@@ -107,6 +107,10 @@ def parser() -> Parser:
                 action="store_true",
                 help=f"exit with {COPIES_FOUND} if the answer on content is memorized",
             )
+        if name == "audit":
+            own.add_argument(
+                "--follow", action="store_true", help="audit each new sample of --generated while a training runs, until Ctrl-C"
+            )
         if name == "gate":
             own.add_argument("--fail-on-memorized", action="store_true", help="also fail if a training source is newly exposed")
         if name in ("audit", "content", "gate", *BEFORE_TRAINING):
@@ -145,6 +149,8 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
         raise VidmemError(
             f"only the arguments of vidmem {given.command}", " ".join(rest), "vidmem", f"vidmem {given.command} --help"
         )
+    if "--follow" in rest:
+        raise VidmemError("vidmem audit with --follow", f"vidmem {given.command}", "vidmem", "vidmem audit --help")
     _check_options(rest, given)
     if given.command in BEFORE_TRAINING and rest and os.path.isdir(rest[0]):
         raise VidmemError("one folder", f"also {rest[0]}", "vidmem", "vidmem duplicates FOLDER --against OTHER")

@@ -23,6 +23,7 @@ from .._base.machine.faults import MachineError
 from .._base.machine.system import WINDOWS, as_typed, relative
 from .._config.first_look import BRIEF
 from .._config.strict_yaml import read_strictly
+from .._follow.stopping import Stop
 from .._workflow.setup.folder_options import OF_MODEL, READING
 from .._workflow.snakemake_internals.patches.brief_output import BRIEF_SNAKEMAKE
 from .._workflow.snakemake_internals.patching import are_switched_off
@@ -30,6 +31,7 @@ from ..errors import VidmemError
 from .arguments import BEFORE_TRAINING, COPIES_FOUND, parse
 from .arguments import CONFIGURATIONS as CONFIGURATIONS
 from .cache_command import run_cache_command
+from .follow_options import check_follow, threads_of
 
 ASKED = {"find": "clip", "gate": "against", "collection": "collection"}
 """Command that asks for a file or a folder -> key of the configuration that names it."""
@@ -53,6 +55,8 @@ def main() -> int:
             return write_example(Path(given.file))
         if given.command == "cache":
             return run_cache_command(given)
+        if getattr(given, "follow", False):
+            return _follow(given)
         return _compare(given) if given.command == "compare" else _run(given)
     except VidmemError as error:
         print(error, file=sys.stderr)
@@ -87,9 +91,38 @@ def _run(given: Namespace) -> int:
         answer = json.loads((_results_of(call) / f"{given.command}.json").read_text(encoding="utf-8"))
         has_copies = answer["leaks"] or any(answer.get("duplicates", answer)[key] for key in ("n_duplicates", "n_leaks"))
         return _end(given, answer, has_copies) or COPIES_FOUND * bool(given.fail_on_leaks and answer["leaks"])
-    root = _results_of(call)
-    status = _end(given, *_answer(root, given.command, as_json))
-    return COPIES_FOUND if given.fail_on_memorized and _is_memorized(root, given.command) else status
+    return _end_audit(given, _results_of(call))
+
+
+def _follow(given: Namespace) -> int:
+    check_follow(given)
+    os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # between small products, further threads only spin
+    stop = Stop()
+    with stop.listening():
+        gc.disable()  # the imported modules hold no garbage, and every update would search them for it
+        from .._follow.loop import Follower
+
+        gc.freeze()
+        gc.enable()
+        follower = Follower(given, threads_of(given), stop)
+        has_compared = follower.run(lambda: _has_failed(given, follower.root))
+        if not has_compared:
+            return 1 if follower.verdict else 130
+        return _end_audit(given, follower.root)
+
+
+def _end_audit(given: Namespace, root: Path) -> int:
+    """Print the result of a finished audit if --json asks for it, and return the exit status."""
+    if given.json:
+        result, _ = _answer(root, given.command, as_json=True)
+        print(json.dumps(result, indent=2))
+    return COPIES_FOUND if _has_failed(given, root) else 0
+
+
+def _has_failed(given: Namespace, root: Path) -> bool:
+    """Whether an audit has found what --fail-on-copies or --fail-on-memorized asks about."""
+    _, has_copies = _answer(root, given.command, as_json=False)
+    return (given.fail_on_copies and has_copies) or (given.fail_on_memorized and _is_memorized(root, given.command))
 
 
 def _is_memorized(root: Path, command: str) -> bool:

@@ -378,6 +378,16 @@ class Audit:
         return files.get(rule, [])
 
 
+def audited_keys(config: Config) -> Config:
+    """The keys that say what was audited, whose hash a verdict states.
+
+    Hints, the cache, and what find and gate are asked for, are left out. So is the place of the file that --weights names,
+    because results state the hash of their weights.
+    """
+    audited = {key: value for key, value in config.items() if key not in ("estimate", "obtain", "clip", "against", "cache")}
+    return audited | {"weights": {name: given for name, given in config["weights"].items() if name != "descriptors"}}
+
+
 def described(name: str, model: Config) -> Config:
     """What exhibits say about a model: its label, its corpus, and whether it takes a prompt."""
     trained = {"trained_steps": model["trained_steps"]} if model.get("trained_steps") is not None else {}

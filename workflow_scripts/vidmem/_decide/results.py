@@ -75,6 +75,10 @@ class Results:
 
     # What earlier stages made. A set of clips is named as its folder: 'generated-<model>', 'corpus-<corpus>'.
 
+    def declare(self, files: Iterable[Path | str]) -> None:
+        """Let further files be opened, which this process has made in the meantime."""
+        self._files |= {relative(path, self.root): str(path) for path in files}
+
     def file(self, name: str) -> str:
         """Path of a file by its name below the folder of the run.
 

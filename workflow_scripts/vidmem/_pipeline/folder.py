@@ -28,6 +28,7 @@ from .files import as_queries
 from .records import Baseline, Corpus, GivenFrames, Matches, Negatives, Queries, Settings, Video
 from .score import best_scores, limits_of
 from .sources import find_sources
+from .validation import validation_scores
 
 
 class RunFolder:
@@ -55,9 +56,10 @@ class RunFolder:
         queries = as_queries(found, self._settings, self.root / "data" / name, size)
         if role == "controls" and queries.clips.empty:  # without a row, the table lacks the columns that controls have
             clips = clip_table([], CONTROL_COLUMNS)
+            self._save(f"data/{name}/0.clips", clips)
             by_kind = {kind: replace(features, clips=clips) for kind, features in queries.features.items()}
             queries = replace(queries, features=by_kind)
-        for kind in ("frames", *KINDS):
+        for kind in ("clips", "frames", *KINDS):
             save_shards(self._shard_list(role, kind), self._audit.listed_shards(name, kind))
         if role == "generated":
             frame_lists = [self._shard_list("generated", "frames"), self._shard_list("corpus", "frames")]
@@ -103,6 +105,14 @@ class RunFolder:
             whole=whole,
         )
         return (Video(row, frames) for row, frames in controls)
+
+    def save_validation(self, corpus: Corpus) -> None:
+        """Save the scores of the pairs with a known answer, once the controls are saved. Only the page needs them."""
+        assert corpus.comparison is not None
+        lists = {kind: (self._shard_list("corpus", kind), self._shard_list("controls", kind)) for kind in KINDS}
+        moving = self._audit.config["controls"]["moving"]
+        scores = validation_scores(lists, corpus.comparison, moving, self._settings.seed, self._settings.whole)
+        self._save(f"scores/validation-{self._corpus}", scores)
 
     def save_matches(self, matches: Matches, thresholds: Mapping[str, Threshold]) -> None:
         """Save the matches of the samples, and the thresholds in force."""

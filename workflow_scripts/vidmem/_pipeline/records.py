@@ -25,6 +25,7 @@ from .._search.references import ReferenceShards
 
 if TYPE_CHECKING:
     from .._search.index_recall import CertifiedIndex
+    from .._verify.layout import LayoutMatcher
 
 
 class Flow(NamedTuple):
@@ -72,6 +73,7 @@ class Settings:
         threads: videos that are worked on at once.
         shards: the number of jobs that read one set. They share the cache's space for its frames.
         flow_follows: whether a later job will ask for the flow of the videos that are read.
+        layouts: a matcher that stays loaded between calls of `verify`. Without one, each call loads and frees its own.
     """
 
     whole: bool = False
@@ -91,6 +93,7 @@ class Settings:
     threads: int = 1
     shards: int = 1
     flow_follows: bool = False
+    layouts: LayoutMatcher | None = None
 
     def with_top_k(self, top_k: int) -> Settings:
         """The same settings for a search that keeps so many matches of each query."""

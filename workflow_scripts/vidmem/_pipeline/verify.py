@@ -38,7 +38,7 @@ def verify(matches: Matches, settings: Settings, are_duplicates: Callable[[str, 
     pairs, templates = _candidates(matches)
     queries = _queries(pairs, matches)
     weights = settings.describe.layout_weights
-    layouts = LayoutMatcher(weights) if weights else None
+    layouts = settings.layouts or (LayoutMatcher(weights) if weights else None)
 
     rows = []
     for first in progress(range(0, len(queries), QUERIES_PER_FETCH), "verify", unit=f"x {QUERIES_PER_FETCH} samples"):

@@ -29,11 +29,11 @@ def differ_in_shape(sides: Iterable[Sequence[Item]], sizes: Iterable[Sequence[in
         sides: the images of the training data, and those of each folder of samples.
         sizes: height and width of the samples that are yet to be generated.
     """
-    aspects = [*(width / height for height, width in sizes), *(one for side in sides for one in _aspects(side))]
+    aspects = [*(width / height for height, width in sizes), *(one for side in sides for one in aspect_ratios(side))]
     return bool(aspects) and max(aspects) > SAME_SHAPE * min(aspects)
 
 
-def _aspects(images: Sequence[Item]) -> Iterator[float]:
+def aspect_ratios(images: Sequence[Item]) -> Iterator[float]:
     """Width / height of upright images. One that cannot be opened is left to the job that reads it, which says why."""
     for item in spread(images, OPENED):
         with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file

@@ -65,25 +65,50 @@ def write_audit(words: Sequence[str]) -> tuple[Path, list[str]]:
 
 def write_configuration(given: argparse.Namespace, others: Sequence[str]) -> Path:
     """See write_audit. A stored audit keeps the keys that say how its folders are read."""
-    from .folder_options import READING
+    file, stored = stored_configuration(given)
+    save_configuration(file, configuration_of(given, others, file, stored))
+    return file
 
+
+def save_configuration(file: Path, settings: _Keys) -> None:
+    """Write what configuration_of gives."""
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
+
+
+def _loaded_labels(given: argparse.Namespace) -> list[str]:
+    """The label of the model after --model; none without that option."""
+    if not given.model:
+        return []
+    return ["-".join([Path(given.model).resolve().name, *(Path(one).stem for one in given.adapter or ())])]
+
+
+def stored_configuration(given: argparse.Namespace) -> tuple[Path, _Keys]:
+    """The configuration file that some options stand for, and what it holds; {} if it is new. Errors: see write_audit."""
     _check_given(given)
     generated = given.generated or []
     labels = labels_of(generated)
-    loaded = (
-        ["-".join([Path(given.model).resolve().name, *(Path(one).stem for one in given.adapter or ())])] if given.model else []
-    )
+    loaded = _loaded_labels(given)
     if len({*map(name_of, labels)} | {*map(name_of, loaded)}) < len({folder.resolve() for folder in generated}) + len(loaded):
         raise VidmemError("models of different names", ", ".join([*labels, *loaded]), "vidmem audit", "rename a folder")
     file = Path("results", name_of(given.name or "-".join([*labels, *loaded])), "audit.yaml")
     stored = yaml.safe_load(file.read_text(encoding="utf-8")) if file.is_file() else {}
+    return file, stored
+
+
+def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Path, stored: _Keys) -> _Keys:
+    """The content of that file for the folders as they are now; see write_audit."""
+    from .folder_options import READING
+
+    generated = given.generated or []
+    labels = labels_of(generated)
     former = {source["name"]: source for source in stored.get("corpora", {}).get("training", {}).get("sources", ())}
     folders = {name: folder for name, folder in (("training", given.training), ("held-out", given.held_out)) if folder}
     sources = {name: reading_keys(folder, given, former.get(name, {})) for name, folder in folders.items()}
     known = stored.get("models", {})
     models = {label: reading_keys(folder, given, known.get(name_of(label), {})) for label, folder in zip(labels, generated)}
     settings = with_source_keys(file.parent.name, sources, models)
-    for label in loaded:
+    for label in _loaded_labels(given):
         from ..._base.machine.installed import require
         from .saved_model import model_entry
 
@@ -102,9 +127,7 @@ def write_configuration(given: argparse.Namespace, others: Sequence[str]) -> Pat
         print(f"These keys of {file} still hold: {', '.join(kept)}. Delete them there to have them guessed.", file=sys.stderr)
     settings |= labels_section(given, stored, file) | training_sources(given, stored)
     settings |= {"gpus": "all"} if not stored or "gpus" in stored else {}
-    file.parent.mkdir(parents=True, exist_ok=True)
-    file.write_text(yaml.safe_dump(settings, sort_keys=False), encoding="utf-8")
-    return file
+    return settings
 
 
 def checked_labels(path: Path | str) -> str:
@@ -154,8 +177,9 @@ def _check_given(given: argparse.Namespace) -> None:
         raise VidmemError("--training, with --generated or --model", got, "vidmem audit", "vidmem audit --help")
     if stated := [] if given.model else [key for key in OF_MODEL if getattr(given, key)]:
         raise VidmemError(f"--model with --{stated[0]}", "no --model", "vidmem audit")
-    for folder in filter(None, (given.training, *(given.generated or ()), given.held_out)):
-        if not (is_folder(folder) if folder in (given.generated or ()) else is_dataset(folder)):
+    samples = [] if getattr(given, "follow", False) else given.generated or []  # a followed folder may come later
+    for folder in filter(None, (given.training, *samples, given.held_out)):
+        if not (is_folder(folder) if folder in samples else is_dataset(folder)):
             raise VidmemError(
                 "a folder of videos or images",
                 f"{folder}, which {'is a file' if folder.exists() else 'does not exist'}",
@@ -256,7 +280,8 @@ def _follow_folders(settings: _Keys, stored: _Keys, asked: str) -> _Keys:
     corpus, made, training = settings["corpora"]["training"], list[Item](), _training_items(settings)
     for name, model in settings["models"].items():
         if model["kind"] == "files":
-            made += (own := footage_of(as_source(name, model)))
+            own = footage_of(as_source(name, model)) if os.path.exists(model["path"]) else []
+            made += own
             if stored.get("models", {}).get(name, {}).get("captions") != "sidecar" and not any(item.caption for item in own):
                 model["captions"] = "none"
         elif "limit" in model.get("prompts", {}) and "first_frame" not in model and not any(item.caption for item in training):
