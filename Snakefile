@@ -134,6 +134,7 @@ onstart:
     if invocation.executor != "touch":  # which runs no job
         check_installed()
         check_gpus()
+        check_name_pattern()
         show_inventory()
         check_duplicates()
         check_needs()

@@ -97,9 +97,21 @@ def check_installed():
         raise WorkflowError(f"What the run needs is not there.\n{error}") from None
 
 
+def check_name_pattern():
+    """Stop a run before its first job if the pattern for the names of samples is malformed, or matches none."""
+    if "sample_names" in config:
+        from vidmem._workflow.setup.training_steps import check_sample_names
+
+        try:
+            check_sample_names(config)
+        except VidmemError as error:
+            raise WorkflowError(f"The configuration does not hold.\n{error}") from None
+
+
 def show_inventory():
     """Say what was understood of the user's folders and prompts, if a job is to read them or a preflight is asked for."""
-    if plan.due_rules() & {*READING, *SAMPLE_READING, "list_prompts", "preflight"}:
+    reads_names = "sample_names" in config and "write_verdict" in plan.due_rules()
+    if reads_names or plan.due_rules() & {*READING, *SAMPLE_READING, "list_prompts", "preflight"}:
         from vidmem._workflow.setup.inventory import inventory
 
         print(*(f"{line}\n" for line in inventory(config)), sep="", end="", file=sys.stderr)

@@ -33,6 +33,13 @@ properties:
       recognizes common names. The other values are files, folders, scenes, the name of a column, or a regular expression.
     type: string
     minLength: 1
+  sample_names:
+    expert: true
+    description: >-
+      Where the names of samples have their training step (docs/reference/trainers.md). auto, the default, recognizes common
+      trainers. The other values are none, a template with fields in braces, or a regular expression with named groups.
+    type: string
+    minLength: 1
   longest_video_s:
     expert: true
     description: Maximum seconds read per video, 14400 by default. Longer videos are reported.

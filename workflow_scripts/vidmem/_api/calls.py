@@ -45,6 +45,7 @@ from .._workflow.setup.folder_audit import audit_of, checked_labels, completed_c
 from .._workflow.setup.inventory import inventory
 from .._workflow.setup.sides import add_keys, settle
 from .._workflow.setup.training_sources import source_lines
+from .._workflow.setup.training_steps import check_sample_names, sample_names_key
 from ..errors import VidmemError
 from .inputs import many_items, one_item, real_items
 from .results import Comparison, Result, load_results
@@ -103,7 +104,7 @@ def scan(
     motion_threshold: float | None = None, fps: float | None = None, descriptors: str | None = None, progress: bool = True,
     cache: Path | str | bool | None = None, device: str = "auto", labels: Path | str | None = None,
     weights: Path | str | None = None, sources: str = AUTO, content_metric: str | None = None,
-    motion_metric: str | None = None, **reading: Any,
+    motion_metric: str | None = None, sample_names: str = AUTO, **reading: Any,
 ) -> Result:  # fmt: skip
     """Audit samples against training data, as `vidmem audit --training --generated` does, without figures.
 
@@ -120,6 +121,8 @@ def scan(
         labels: file with the decisions that a report page saved. The answer follows them.
         sources: which training files are of one recording, person or episode: 'auto' for common names, 'files', 'folders',
             'scenes', the name of a column, or a regular expression. See docs/reference/methods/sources.md.
+        sample_names: where the names of samples have their training step: 'auto' for common trainers, 'none', a template
+            such as '{run}_{step}_{prompt}', or a regular expression with such groups. See docs/reference/trainers.md.
         content_metric, motion_metric: names of other metrics than those of `vidmem audit`, such as your own; see vidmem.extend.
             Only gsscd searches whole videos. With another content metric, the first 16 frames that are read stand for a video.
         progress: whether the inventory of the folders and progress bars are shown.
@@ -143,7 +146,8 @@ def scan(
     audit.config["labels"] |= labels_setting(labels)
     added, notices = settle(audit.config)
     add_keys(audit.config, added)
-    audit.config.update(training_sources(sources))
+    audit.config.update(training_sources(sources) | sample_names_key(sample_names))
+    check_sample_names(audit.config)
     recognized = source_lines(audit.config, "training")
     for line in (*notices, *([*inventory(audit.config), *recognized] if progress else ())):
         print(line, file=sys.stderr)

@@ -233,9 +233,11 @@ def _call(given: Namespace) -> list[str]:
     files = configurations or [_only_audit(folder) if command in ASKED else _seen(folder / "config.yaml")]
     if getattr(given, "labels", None):
         asked += _with_labels(given, Path(files[0]))
-    if getattr(given, "sources", None) and read_strictly(Path(files[0])).get("training_sources", "auto") != given.sources:
-        # Without the blanks, Snakemake would strip the quotes before it reads the value as YAML.
-        asked.append(f"training_sources= {json.dumps(given.sources, ensure_ascii=False)} ")
+    for option, key in (("sources", "training_sources"), ("sample_names", "sample_names")):
+        value = getattr(given, option, None)
+        if value is not None and read_strictly(Path(files[0])).get(key, "auto") != value:
+            # Without the blanks, Snakemake would strip the quotes before it reads the value as YAML.
+            asked.append(f"{key}= {json.dumps(value, ensure_ascii=False)} ")
     if command == "gate" and given.fail_on_memorized:
         asked.append("gate={new_sources: 0}")
     rest = [_shipped(word, "profiles/") for word in rest]

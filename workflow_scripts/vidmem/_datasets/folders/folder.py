@@ -34,6 +34,9 @@ from ..items.item import (
     readable,
 )
 from ..items.places import ARRAY, FRAMES, numbered, parse_part, part_text
+from ..trainers.other_trainers import OTHER_TRAINER
+from ..trainers.sample_names import read_paths
+from ..trainers.saved_inputs import saved_inputs
 from .captions import Caption, FolderCaptions
 from .folder_segments import FolderSegments
 from .lerobot import LEFTOVER, UNKNOWN_EPISODES, Episodes
@@ -67,7 +70,8 @@ FORKED = "macOS keeps attributes of a file in it"
 """Problem of a file such as ._clip.mp4, which copies from a Mac have beside clip.mp4."""
 PREVIEW = "the preview of"
 """How the problem of a picture begins that lies beside a video of its name."""
-SIDE_FILES = (NO_FOOTAGE, FORKED, PREVIEW, HIDDEN, MASK, LEFTOVER)
+SAVED_INPUT = "an input that a trainer saved beside its samples"
+SIDE_FILES = (NO_FOOTAGE, FORKED, PREVIEW, HIDDEN, MASK, LEFTOVER, SAVED_INPUT)
 """How the problems of files begin that are no images or videos of their own."""
 PROBED = 50
 """If so many arrays beside images are caches, the others are not opened."""
@@ -122,6 +126,10 @@ class Folder:
         described = loose if moves and not source.get("of_samples") else []
         self._episodes = Episodes(source, self.tree, described)
         visible = [path for path in visible if path not in self._episodes.leftovers]
+        self._of_trainer = read_paths([*map(self.tree.name, visible)]) if source.get("of_samples") else {}
+        inputs = {name for name in saved_inputs(self._of_trainer) if not self.tree.included(name)}
+        self._saved_inputs = {path for path in visible if self.tree.name(path) in inputs} if inputs else set()
+        visible = [path for path in visible if path not in self._saved_inputs]
         self._segments = FolderSegments(described)
         self._kept_apart = dict[Path, str]()
         with Guesses("folder", self.tree.root / Path(source["path"]).name) as guesses:
@@ -208,6 +216,8 @@ class Folder:
             )
         if path in self._episodes.leftovers:
             return LEFTOVER
+        if path in self._saved_inputs:
+            return SAVED_INPUT
         if video := self._video_of.get(path):
             return f"{PREVIEW} {readable(video.name)}"
         return HIDDEN if hidden else MASK if path in self._masks else ""
@@ -238,6 +248,8 @@ class Folder:
             apart = paths[0].parent in self._repeats or 2 * sum(map(self.captions.has_own, paths)) > len(paths)
             if not forced and (apart or not 0 < step <= LARGEST_STEP or OF_TRAINING.search(_numbered(paths[0])[0][0])):
                 continue
+            if not forced and self._are_samples_of_trainer(paths):
+                continue
             places = [self.tree.place(path) for path in paths]
             question, files = f"frames {forced} {places[0].part} {len(paths)}", dict.fromkeys(place.file for place in places)
             how = guesses.of(question, files, lambda: self._continuity(paths, forced))  # noqa: B023
@@ -245,6 +257,11 @@ class Folder:
                 self._kept_apart |= dict.fromkeys(paths, KEPT_APART[how])
             elif how:
                 yield Frames(paths, rate_of(self.source, len(paths), step, how))
+
+    def _are_samples_of_trainer(self, paths: Sequence[Path]) -> bool:
+        """Whether numbered images are of several checkpoints, or of a trainer that is known to write no single frames."""
+        named = [parts for path in paths if (parts := self._of_trainer.get(self.tree.name(path)))]
+        return len({(parts.step, parts.epoch) for parts in named}) > 1 or any(parts.trainer != OTHER_TRAINER for parts in named)
 
     def _by_prompt(self, paths: list[Path]) -> list[list[Path]]:
         """ComfyUI numbers the frames of all its runs in a row. The prompts in their metadata tell the runs apart."""

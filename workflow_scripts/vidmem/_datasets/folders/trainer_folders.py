@@ -13,6 +13,7 @@ from functools import cache
 import yaml
 
 from ..._base.lists.caption_text import decode_text
+from ..trainers.conventions import is_named_by_trainer
 from .folder import REPEATED
 from .roles import ending_of, folders_above
 from .set_files import SetFiles
@@ -26,8 +27,6 @@ REGULARIZATION_FOLDER = re.compile(
 )
 SAMPLE_FOLDER = re.compile(r"samples?([-_ ](images|videos))?|validation[-_](images|videos)", re.I)
 OUTPUT_FOLDER = re.compile(r"models?|outputs?|logs?|workspace|checkpoints?|runs?", re.I)
-SAMPLE_NAME = re.compile(r"_e?\d{6}_\d\d_\d{14}|\d{14}_e?\d{6}_\d\d|^\d{13}_+\d{9}_\d|-training-sample-|^step_\d+_")
-"""How sd-scripts, musubi-tuner, ai-toolkit, OneTrainer and SimpleTuner name their samples."""
 WEIGHTS = (".safetensors", ".ckpt", ".pt", ".pth", ".gguf", ".onnx")
 
 FOLDER_KEYS = ("image_dir", "folder_path", "instance_data_dir", "path")
@@ -73,7 +72,7 @@ class TrainerFolders:
                 if folder in self._regularization:
                     found[clip_id] = REGULARIZATION
                 elif SAMPLE_FOLDER.fullmatch(posixpath.basename(folder)) and not self._files.is_list:
-                    if is_of_trainer(folder) or SAMPLE_NAME.search(posixpath.basename(name)):
+                    if is_of_trainer(folder) or is_named_by_trainer(name):
                         found[clip_id] = SAMPLE
         return found if len(found) < len(self._files.items) else {}
 

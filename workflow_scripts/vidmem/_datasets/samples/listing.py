@@ -25,6 +25,7 @@ from ..folders.tree import is_hidden, is_packed, matcher
 from ..items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, file_state, parse_place, readable
 from ..listing import LISTED_FILES
 from ..own_layouts import PATH, list_folder
+from .comparisons import generated_panels
 from .tiles import Tile, tiles_of
 
 NOTED = ("model", "version", "created", "settings")
@@ -82,7 +83,9 @@ def list_made(name: str, model: dict) -> list[Made]:
 
     made = list(each_made(rows, make, model["path"]))
     unsplit = matcher(model.get("unsplit", ()))
-    tiles = tiles_of([one.item.place for one in made if not one.item.problem and not unsplit(one.file)], model)
+    places = {one.file: one.item.place for one in made if not one.item.problem and not unsplit(one.file)}
+    tiles = generated_panels(places, model)
+    tiles |= tiles_of([place for place in places.values() if place not in tiles], model)
     made = [part for one in made for part in _split(one, tiles.get(one.item.place, []), samples)]
     if not made:
         stray = stray_files(name, model)

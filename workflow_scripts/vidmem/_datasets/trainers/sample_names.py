@@ -1,39 +1,90 @@
-"""Read the run, step, epoch and prompt of each sample from the name that its trainer gave it. Standard library only."""
+"""Read the run, step, epoch and prompt of each sample from the name that its trainer gave it.
+
+A name is read by the user's pattern, or else by the convention of a known trainer, or else by its words. runs.py then tells
+the runs apart. Standard library only.
+"""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from typing import Any
+
+from .conventions import SIMPLE_TUNER, read_by_convention
+from .name_parts import EMA, NameParts, split_tile
+from .other_trainers import read_by_words
+from .runs import Run, runs_of
+from .saved_inputs import saved_inputs
+from .user_pattern import read_by_pattern
 
 AUTO = "auto"
 NONE = "none"
-_SD_SCRIPTS = re.compile(r"(?:(?P<run>.+)_)?(?:e(?P<epoch>\d{6})|(?P<step>\d{6}))_(?P<prompt>\d\d+)_\d{14}(?:_\d+)?\.")
+"""Values of the setting. Any other value is a pattern."""
 
 
 @dataclass(frozen=True)
 class SampleName:
-    """What the name of a sample says. It has a step, an epoch or both."""
+    """What the name of a sample says. It has a step, an epoch or both. Its texts are untrusted.
+
+    Attributes:
+        run: a label that only the samples of its run have; '' if there is one run, and that has no name.
+        step: 0 for the base model. Epoch 0 alone does not say so, because many trainers call their first epoch 0.
+        prompt: a label that is the same for one prompt at all steps; '' if the name has none.
+        origin: where and when its run took place, which leads to the weights.
+    """
 
     trainer: str
     run: str
     step: int | None
     epoch: int | None
     prompt: str
+    origin: Run | None = field(default=None, compare=False, repr=False)
 
 
 def names_setting(config: Mapping[str, Any]) -> str:
-    """What a configuration states about the names of samples: auto, none or a pattern."""
+    """What a configuration states about the names of samples: AUTO, NONE or a pattern."""
     return config.get("sample_names", AUTO)
 
 
 def read_sample_names(files: Sequence[str], setting: str = AUTO) -> dict[str, SampleName]:
-    """File -> what its name says. A file without a step or an epoch is absent."""
-    names = {}
-    for file in [] if setting == NONE else files:
-        if match := _SD_SCRIPTS.match(file.rpartition("/")[2]):
-            step = int(match["step"]) if match["step"] else None
-            epoch = int(match["epoch"]) if match["epoch"] else None
-            names[file] = SampleName("sd-scripts", match["run"] or "", step, epoch, f"prompt {int(match['prompt'])}")
-    return names
+    """File -> what its name says. A file without a step or an epoch is absent.
+
+    Args:
+        files: the relative paths of all samples of a model, as Made.file has them. Names are judged together.
+
+    Raises:
+        VidmemError: the setting is a malformed pattern.
+
+    >>> read_sample_names(["cat_000250_01_20260101120000_42.png", "ComfyUI_00250_.png"]).popitem()[1]
+    SampleName(trainer='sd-scripts', run='cat', step=250, epoch=None, prompt='prompt 1')
+    """
+    tiles = {file: split_tile(file) for file in files}
+    of_paths = read_paths(sorted({path for path, _ in tiles.values()}), setting)
+    for path in saved_inputs(of_paths):  # a list, or the key `include`, may have them audited
+        del of_paths[path]
+    parts = {file: _of_tile(of_paths[path], position) for file, (path, position) in tiles.items() if path in of_paths}
+    runs = runs_of(parts)
+    return {
+        file: SampleName(own.trainer, runs[file].label, own.step, own.epoch, own.prompt, runs[file])
+        for file, own in parts.items()
+        if file in runs
+    }
+
+
+def read_paths(paths: Collection[str], setting: str = AUTO) -> dict[str, NameParts]:
+    """Relative path of a whole file -> what it states. A path without a step or an epoch is absent."""
+    if setting == NONE:
+        return {}
+    if setting != AUTO:
+        return read_by_pattern(paths, setting)
+    known = {path: parts for path in paths if (parts := read_by_convention(path))}
+    return known | read_by_words(path for path in paths if path not in known)
+
+
+def _of_tile(parts: NameParts, position: str) -> NameParts:
+    """Each tile of a grid has a prompt or a seed of its own. The panels of a comparison share theirs."""
+    if position.endswith(EMA):
+        return replace(parts, variant=EMA)
+    if not position or parts.trainer == SIMPLE_TUNER:
+        return parts
+    return replace(parts, prompt=f"{parts.prompt}, {position}" if parts.prompt else position)

@@ -24,6 +24,7 @@ from ..._datasets.layouts import LAYOUTS, is_still
 from ..._datasets.samples.listing import as_source
 from ...errors import VidmemError
 from .given_paths import is_dataset, is_folder, is_list
+from .training_steps import sample_names_key
 
 FEW_FILES = 200
 """Training clips up to which one job of each kind reads and describes them all: more would cost more than they save."""
@@ -125,7 +126,7 @@ def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Pat
     _check_same(file, stored, settings)
     if kept := sorted({key for keys in own for key in keys.keys() & READING if getattr(given, key) is None}):
         print(f"These keys of {file} still hold: {', '.join(kept)}. Delete them there to have them guessed.", file=sys.stderr)
-    settings |= labels_section(given, stored, file) | training_sources(given, stored)
+    settings |= labels_section(given, stored, file) | training_sources(given, stored) | _sample_names(given, stored)
     settings |= {"gpus": "all"} if not stored or "gpus" in stored else {}
     return settings
 
@@ -155,6 +156,14 @@ def training_sources(given: argparse.Namespace, stored: _Keys) -> _Keys:
     if setting is None and (setting := stored.get("training_sources")):
         print(f"--sources {setting} of the last run still holds; --sources auto drops it.", file=sys.stderr)
     return {} if setting in (None, "auto") else {"training_sources": setting}
+
+
+def _sample_names(given: argparse.Namespace, stored: _Keys) -> _Keys:
+    """The key `sample_names` of a configuration file. It holds until another value is given."""
+    setting = getattr(given, "sample_names", None)
+    if setting is None and (setting := stored.get("sample_names")):
+        print(f"--sample-names {setting} of the last run still holds; --sample-names auto drops it.", file=sys.stderr)
+    return {} if setting is None else sample_names_key(setting)
 
 
 def seen_from(results: Path, folder: str) -> str:

@@ -105,6 +105,12 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     )
     data.add_argument("--held-out", type=Path, action=_Last, metavar="FOLDER", help="real data that no model saw: the baseline")
     _add_sources(data)
+    data.add_argument(
+        "--sample-names",
+        metavar="PATTERN",
+        help="where the names of samples have their training step: a template such as '{run}_{step}_{prompt}', a regular "
+        "expression with such groups, none, or auto (the names of common trainers; the default)",
+    )
     data.add_argument("--name", help="results go to results/NAME; default: the name of the samples or the model")
     for title, options in (("with --model", OF_MODEL), ("overriding what the inventory says was guessed", READING)):
         group = parser.add_argument_group(title)

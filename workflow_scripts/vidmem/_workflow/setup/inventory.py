@@ -13,7 +13,7 @@ from pathlib import Path
 from ..._base.machine.faults import suppress_file_faults
 from ..._base.text import on_one_line, short_name, some
 from ..._config.schema import Config
-from ..._datasets.folders.folder import FORKED, NO_FOOTAGE, PREVIEW, SIDE_FILES
+from ..._datasets.folders.folder import FORKED, NO_FOOTAGE, PREVIEW, SAVED_INPUT, SIDE_FILES
 from ..._datasets.folders.lerobot import EPISODES, LEFTOVER, UNKNOWN_EPISODES
 from ..._datasets.folders.media_tables import MASK_COLUMNS, TABLES, TEST_TABLES
 from ..._datasets.folders.sequences import FEW_IMAGES, PHOTOGRAPHS
@@ -28,10 +28,12 @@ from ..._datasets.listing import LISTED_FILES, listed_items
 from ..._datasets.reading import Wanted
 from ..._datasets.recording import Recording
 from ..._datasets.samples.listing import as_source, is_folder, list_made
+from ..._datasets.trainers.sample_names import names_setting
 from ..._video.decode import read_image
 from ..._video.files import check_file
 from ..._video.images import COMPOSITED, SCALED, Look
 from ...errors import ClipError, VidmemError
+from .training_steps import step_lines
 
 TIMED, OPENED, NAMED = 100, 24, 3
 """Most videos of a folder that are asked for their length, most images that are decoded, and most files that a line names."""
@@ -39,7 +41,13 @@ CAPTIONS = {
     "caption_files": "from .caption or .json files (caption_extension)", "caption_lines": "of several lines (caption_lines)",
     "caption_lists": "from lists", "embedded_prompts": "from image metadata",
 }  # fmt: skip
-IGNORED = {MASK: "mask", PREVIEW: "video preview", HIDDEN: "hidden image", LEFTOVER: "leftover LeRobot frame"}
+IGNORED = {
+    MASK: "mask",
+    PREVIEW: "video preview",
+    HIDDEN: "hidden image",
+    LEFTOVER: "leftover LeRobot frame",
+    SAVED_INPUT: "saved input",
+}
 
 
 def inventory(config: Config) -> list[str]:
@@ -61,6 +69,7 @@ def inventory(config: Config) -> list[str]:
                 side = [item for item in listed_items(as_source(name, model)) if item.problem] if is_folder(model) else []
                 made = [replace(one.item, name=one.file) for one in list_made(name, model) if not one.item.problem]
                 lines += _folder("Samples", model, made + side, "prompt")
+                lines += step_lines([item.name for item in made], names_setting(config))
             continue
         from ..._models.prompts.sample_prompts import n_changed
 

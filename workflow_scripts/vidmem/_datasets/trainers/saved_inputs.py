@@ -1,0 +1,98 @@
+"""Find the real images and videos that a trainer saves beside its samples, and names like them.
+
+They are often training data, so each would count as a copy. Standard library only.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Mapping
+
+from ..items.item import IMAGE_SUFFIXES
+from .conventions import FINETRAINERS, WANDB
+from .name_parts import SAMPLE_WORD, NameParts, without_suffix
+from .other_trainers import OTHER_TRAINER
+
+_ROLE = (
+    r"(?:inputs?|recon|reconstructions?|cond|condition|conditioning|control|gt|ground[-_ ]?truth|reals?|ref|reference"
+    r"|targets?|source|orig|original|diffusion_row)(?:[-_ ](?:image|img|video)s?)?"
+)
+_ROLE_IN_NAME = re.compile(rf"(?:^|(?<=[/\d]))[-_ ]?{_ROLE}(?![a-z])|(?<![a-z]){_ROLE}(?=[-_ ]?(?:$|/|\d))")
+"""A role stands at an end of a name or beside a number. Between other words it is a part of a prompt."""
+
+
+def saved_inputs(parts: Mapping[str, NameParts]) -> set[str]:
+    """The paths that are no output of the model, among the recognized files of a folder."""
+    groups = defaultdict[tuple[str, str], dict[str, NameParts]](dict)
+    for path, own in parts.items():
+        groups[own.trainer, "" if own.trainer == OTHER_TRAINER else own.folder][path] = own
+    inputs = set[str]()
+    for (trainer, _), group in groups.items():
+        if trainer == FINETRAINERS:
+            inputs.update(_by_index(group))
+        if trainer == WANDB:
+            inputs.update(_never_changing(group))
+        if trainer in (WANDB, OTHER_TRAINER):
+            inputs.update(_by_role(group))
+    return inputs
+
+
+def first_frames(parts: Mapping[str, NameParts]) -> dict[str, str]:
+    """Path of a video of finetrainers -> that of the image from which it was generated."""
+
+    def stem(path: str) -> str:
+        """The path without its index and its time. Prompts that begin alike share it."""
+        return re.sub(r"((?:validation|final)-\d+-\d+)-\d-([^/]*?)(-\d{10})?$", r"\1-\2", without_suffix(path))
+
+    own = {path: one for path, one in parts.items() if one.trainer == FINETRAINERS}
+    inputs = saved_inputs(own)
+    latest = {}
+    frames = {}
+    for path in sorted(own, key=lambda path: (own[path].time or 0, own[path].index or 0)):
+        if path in inputs and own[path].index == 0:
+            latest[stem(path)] = path
+        elif path not in inputs and not _is_image(path) and stem(path) in latest:
+            frames[path] = latest.pop(stem(path))
+    return frames
+
+
+def _is_image(path: str) -> bool:
+    return posixpath.splitext(path)[1].lower() in IMAGE_SUFFIXES
+
+
+def _by_index(parts: Mapping[str, NameParts]) -> list[str]:
+    """In finetrainers, 0 is the input image and 1 the input video. Its control trainer adds a control image and video."""
+    indices = {path: own.index for path, own in parts.items() if own.index is not None}
+    first_output = 4 if 4 in indices.values() else 2
+    inputs = [path for path, index in indices.items() if index < first_output]
+    # Forks number their files in other ways. Outputs can be missing only while the first step is written.
+    is_numbered_so = all(_is_image(path) == (indices[path] % 2 == 0) for path in inputs)
+    lacks_outputs = len(inputs) == len(indices) and len({own.step for own in parts.values()}) > 1
+    return inputs if is_numbered_so and not lacks_outputs else []
+
+
+def _never_changing(parts: Mapping[str, NameParts]) -> list[str]:
+    """Diffusers' ControlNet examples log the conditioning under the key of the samples. Its hash is the same at every step."""
+    steps = defaultdict[str, set[int | None]](set)
+    for own in parts.values():
+        steps[own.digest].add(own.step)
+    # Other keys, such as the final test, may repeat the samples of the last step.
+    n_steps = len({own.step for own in parts.values()})
+    is_one_key_repeated = len({(own.prompt, own.step) for own in parts.values()}) > len({own.prompt for own in parts.values()})
+    constant = [path for path, own in parts.items() if len(steps[own.digest]) == n_steps]
+    has_output_at_each_step = len({own.step for own in parts.values() if len(steps[own.digest]) < n_steps}) == n_steps
+    return constant if is_one_key_repeated and has_output_at_each_step else []
+
+
+def _by_role(parts: Mapping[str, NameParts]) -> Iterator[str]:
+    """Files whose names differ from that of a sample only by a role, as `inputs_gs-000500` from `samples_gs-000500`."""
+
+    def other_words(text: str) -> frozenset[str]:
+        words = re.findall(r"[^\W\d_]+", _ROLE_IN_NAME.sub(" ", text))
+        return frozenset(word for word in words if not SAMPLE_WORD.fullmatch(word) and word not in ("cfg", "scale"))
+
+    texts = {path: without_suffix(path).removesuffix(own.digest).lower() for path, own in parts.items()}
+    of_samples = {other_words(text) for text in texts.values() if not _ROLE_IN_NAME.search(text)}
+    return (path for path, text in texts.items() if _ROLE_IN_NAME.search(text) and other_words(text) in of_samples)
