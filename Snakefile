@@ -66,6 +66,7 @@ rule all:
         collect("results/{run}/index/{corpus}/{kind}.faiss", run=audit.run, corpus=audit.audited, kind=INDEXED),
         [f"{audit.root}/content.txt"] if audit.whole else [],
         f"{audit.root}/verdict.json",
+        CHECKPOINT_TABLE,
         f"{audit.root}/report.html",
         collect("results/{run}/tables/{table}.csv", run=audit.run, table=INVERSION_TABLES),
         collect("results/{run}/figures/{figure}.png", run=audit.run, figure=INVERSION_FIGURES),

@@ -143,6 +143,8 @@ def closing_message(targets):
     told = [f"\n{line}" for line in wrong_samples(config, called_as("all"))]
     if os.environ.get(BRIEF) and not but:
         files = [("Report:", "report.html"), ("Matches:", "tables/matches.csv"), ("Verdict:", "verdict.json")]
+        if any("checkpoints" in model for model in verdict["models"].values()):
+            files.insert(1, ("Steps:", "tables/checkpoints.csv"))
         places = [f"{what:8} {root}/{name}" for what, name in files if Path(audit.root, name).exists()]
         return "\n".join(["", *verdict["summary"], *told, "", *places])
     return "\n".join(

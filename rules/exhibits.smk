@@ -131,6 +131,7 @@ rule write_verdict:
             labels={"exhibit": "Verdict", "what": "machine-readable: rates, thresholds, worst matches, provenance"},
         ),
         f"{audit.root}/statement.md",
+        CHECKPOINT_TABLE,
     log:
         f"{audit.root}/logs/write_verdict.log",
     priority: 3  # people wait for it

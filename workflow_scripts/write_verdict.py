@@ -8,4 +8,4 @@ from vidmem._report.statement import save_verdict
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
-    save_verdict(Results(Path(snakemake.output[0]).parent, snakemake.input, snakemake.params.settings), *snakemake.output)
+    save_verdict(Results(Path(snakemake.output[0]).parent, snakemake.input, snakemake.params.settings), *snakemake.output[:2])

@@ -23,6 +23,7 @@ def parts_of(folder, sets, *endings, parts=audit.sample_shards):
     return below(*(f"{folder}/{name}/{part}.{ending}" for name in sets for part in parts for ending in endings))
 
 
+CHECKPOINT_TABLE = below("tables/checkpoints.csv") if audit.from_files else []
 THRESHOLDS = below("thresholds.json")
 BACKGROUNDS = below(*(f"background/{corpus}.parquet" for corpus in audit.audited))
 VALIDATED = scores_of(*(f"validation-{corpus}" for corpus in audit.audited))

@@ -7,7 +7,8 @@ properties:
   format: {const: 2, description: Number of this layout; docs/reference/formats.md.}
   run: {type: string}
   summary:
-    description: The answer as printed at the end of a run, in lines of at most 80 characters. Labels are untrusted.
+    description: >-
+      The answer as printed at the end of a run. Only a line with a path or a command has over 80 characters. Labels are untrusted.
     type: array
     items: {type: string}
   compared:
@@ -90,6 +91,63 @@ properties:
             found_by: {type: string, description: How they were found. It is empty if each file counts as one because none is known.}
             n_held_out_takes: {type: integer, minimum: 0, description: Held-out items whose source is in the training data.}
             can_be_scenes: {type: boolean, description: Whether no scene holds more than a tenth of the files.}
+        checkpoints:
+          description: A row for each step of each training run, in order. Present if the names of the samples state steps.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [run, unit, label, step, epoch, samples, compared, copies, new_copies, memorized, new_memorized,
+                       mean_similarity, max_similarity, p_value, closer, chosen, weights]
+            properties:
+              run: {type: string, description: "Name of the run, untrusted. With `unit` it identifies one of training_runs."}
+              unit: {enum: [step, epoch]}
+              label: {type: string, description: Such as 'step 500'.}
+              step: {type: [integer, "null"], description: Step 0 is the base model.}
+              epoch: {type: [integer, "null"]}
+              samples: {type: integer, minimum: 1}
+              compared: {type: integer, minimum: 0}
+              copies: {type: integer, minimum: 0, description: Samples that are verified copies.}
+              new_copies: {type: integer, minimum: 0, description: Those of sources that the base model does not copy.}
+              memorized: {type: integer, minimum: 0, description: "Memorized samples, the copies included."}
+              new_memorized: {type: integer, minimum: 0}
+              mean_similarity: {type: [number, "null"], description: Of the samples to their nearest training items.}
+              max_similarity: {type: [number, "null"]}
+              p_value: {type: [number, "null"], description: Of the test that they are closer than real items; null if too few.}
+              closer: {type: boolean, description: Whether this test and all later ones are significant.}
+              chosen: {type: boolean, description: Whether the answer names this checkpoint.}
+              weights: {type: [string, "null"], description: "Path of its weights, untrusted."}
+        training_runs:
+          description: The answer on each training run; see docs/reference/methods/checkpoints.md. Numbers count in `unit`.
+          type: array
+          items:
+            type: object
+            additionalProperties: false
+            required: [run, trainer, unit, chosen, first_copy, last_without_copy, closer_from, weights, baseline, answer, notes,
+                       command]
+            properties:
+              run: {type: string}
+              trainer: {type: string, description: Whose pattern the names of the files follow.}
+              unit: {enum: [step, epoch]}
+              chosen: {type: [integer, "null"], description: The checkpoint that the answer names.}
+              first_copy: {type: [integer, "null"]}
+              last_without_copy: {type: [integer, "null"], description: The last trained checkpoint before first_copy.}
+              closer_from: {type: [integer, "null"]}
+              weights: {type: [string, "null"], description: Path of the weights of the chosen checkpoint.}
+              baseline:
+                description: The similarities of n real items, with their 5th and 95th percentile.
+                type: [object, "null"]
+                additionalProperties: false
+                required: [n, label, mean, low, high]
+                properties:
+                  n: {type: integer, minimum: 1}
+                  label: {type: string}
+                  mean: {type: number}
+                  low: {type: number}
+                  high: {type: number}
+              answer: {type: string, minLength: 1}
+              notes: {type: array, items: {type: string, minLength: 1}, description: The last one introduces the command.}
+              command: {type: [string, "null"], description: The audit that would settle the choice. Show it after the notes.}
         label: {type: string, description: Display name of the model.}
         corpus: {type: string, description: Name of the corpus that it is compared with.}
         prompted: {type: boolean, description: "Whether the model takes a prompt. If not, every sample counts as a prompt."}

@@ -16,6 +16,7 @@ import pandas as pd
 
 from .._base.store import CheckedArray, load_csv, load_tables
 from .._datasets.recording import Recording
+from .._report.checkpoints import checkpoints_table
 from .._report.match_rows import COLUMNS, NUMBERS, TEXTS
 from .._report.phrases import match_sentence
 from .._report.verdict_file import read_verdict
@@ -109,6 +110,11 @@ class Result:
     def memorized(self) -> pd.DataFrame:
         """The rows of `matches` that are copies or come closer to a training source than real items do, the strongest first."""
         return strongest_first(self.matches[self.matches["memorized"]]).reset_index(drop=True)
+
+    @property
+    def checkpoints(self) -> pd.DataFrame:
+        """A row for each training step, with the columns of tables/checkpoints.csv. It is empty if no file name states one."""
+        return checkpoints_table(self.verdict)
 
     def __repr__(self) -> str:
         return "\n".join(self.verdict["summary"])

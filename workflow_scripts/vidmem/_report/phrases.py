@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import textwrap
 from collections.abc import Mapping
 from typing import Any
 
@@ -11,8 +12,17 @@ from .._verify.grades import SCENE
 
 SIDES = {"training": "training videos", "generated": "samples"}
 HELD = {"training": "training data", "generated": "samples"}
+WIDTH = 80
+"""Columns of the terminal."""
 MOMENT_S = 0.3
 """A match that is shorter than this, in seconds, is a frame or two. It is told as a moment."""
+
+
+def wrapped(text: str, first: str = "", further: str = "  ") -> list[str]:
+    """A text in lines of at most WIDTH letters, with the indents `first` and `further`."""
+    unbroken = text.replace(" %", "\N{NO-BREAK SPACE}%")  # a number keeps its unit
+    lines = textwrap.wrap(unbroken, WIDTH, initial_indent=first, subsequent_indent=further, break_on_hyphens=False)
+    return [line.replace("\N{NO-BREAK SPACE}%", " %") for line in lines]
 
 
 def ends(found: Mapping[str, Any]) -> str:

@@ -12,12 +12,13 @@ import pandas as pd
 
 from .._base.clip_table import REFERENCE_SPLITS
 from .._base.code_location import workflow_folder
-from .._base.store import save_json, save_text
+from .._base.store import save_csv, save_json, save_text
 from .._base.text import on_one_line, percent
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
 from .._decide.results import Results
 from .._metrics.registry import KINDS
 from .calibrated_thresholds import copies_found
+from .checkpoints import checkpoints_table
 from .notes import Model
 from .phrases import match_sentence, things
 from .rate_tables import shares
@@ -33,10 +34,16 @@ SAYS = {
 
 
 def save_verdict(run: Results, verdict_path: Path | str, statement_path: Path | str) -> None:
-    """Write the verdict of a run as JSON, and its statement. Raises VidmemError if the verdict does not fit its schema."""
+    """Write the verdict of a run as JSON, and its statement. With supplied samples, also write tables/checkpoints.csv.
+
+    Raises:
+        VidmemError: the verdict does not fit its schema.
+    """
     verdict = verdict_of(run)
     check_verdict(verdict, workflow_folder() / "rules/schemas/verdict.schema.yaml")
     save_text(statement_path, statement_of(verdict, run.settings, copies_of(run), asked_with(run, shares(run))))
+    if any(model["kind"] == "files" for model in run.settings["models"].values()):
+        save_csv(Path(verdict_path).parent / "tables/checkpoints.csv", checkpoints_table(verdict))
     save_json(verdict_path, verdict)
 
 
@@ -79,7 +86,7 @@ def statement_of(
     parts = [f"# Have these models memorized their training data? Audit “{plain(verdict['run'])}”"]
     for name, model in verdict["models"].items():
         about = _about(model, config.get("models", {}).get(name, {}).get("kind") == "files")
-        parts += [f"## {plain(model['label'])}", *_answers(model, level), *_strongest(model)]
+        parts += [f"## {plain(model['label'])}", *_checkpoints(model), *_answers(model, level), *_strongest(model)]
         parts += [" ".join([*about, *asked.get(name, ())]), *_rates_by_score(model, level), *_limits(model)]
     parts += ["## Method", *_method(verdict, copies), "## Safeguards", *_safeguards(config), "## Versions"]
     return "\n\n".join([*parts, _versions(verdict)]) + "\n"
@@ -103,6 +110,14 @@ def _about(model: Model, supplied: bool) -> Iterator[str]:
     parts = "".join(f", with {plain(name)} of {plain(one['path'])}" for name, one in files.get("components", {}).items())
     yield (f"The model ({plain(files['path'])}{revision}{parts}) was audited with {asked}, against {training['n_compared']} of "
            f"{training['n_clips']} training items of the corpus {plain(model['corpus'])}.")  # fmt: skip
+
+
+def _checkpoints(model: Model) -> Iterator[str]:
+    """The answer on each training run. Without it, a reader would take the pooled rates for those of one model."""
+    for run in model.get("training_runs", ()):
+        yield plain(f"Run {run['run']}: {run['answer']}" if run["run"] else run["answer"], 1000)
+    if "checkpoints" in model:
+        yield "All that follows is about the samples of all steps together."
 
 
 def _answers(model: Model, level: float) -> Iterator[str]:

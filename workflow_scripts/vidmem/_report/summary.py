@@ -12,13 +12,14 @@ from .._base.statistics import Interval
 from .._base.text import on_one_line, percent, sentence, some
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS, difference_interval
 from .._metrics.registry import KINDS, REGIONS
+from .checkpoint_lines import checkpoint_paragraphs
 from .notes import DETAIL, Model, notes_on, rare_scenes_in_words
-from .phrases import ends, match_sentence
+from .phrases import ends, match_sentence, wrapped
 
 SHOWN = {"content": "content", "motion": "motion", REGIONS: "regions"}
 """Kind of a verdict -> what people see of it."""
-WIDTH, LABEL, CELL = 80, 23, 27
-"""Columns of the terminal, and in the table of several models those of a name and of an answer."""
+LABEL, CELL = 23, 27
+"""Columns of a name and of an answer, in the table of several models."""
 LONGEST = 64
 """Letters of a clip's name in the summary; a longer one is cut in its middle."""
 _MOST_PAIRS, _MOST_NOTES = 5, 3
@@ -29,7 +30,7 @@ _MOST_MODELS = 2
 
 
 def summary_lines(models: Sequence[Model], level: float) -> list[str]:
-    """The answer as the end of a run prints it, in lines of at most WIDTH letters. The first paragraph has the answers.
+    """The answer as the end of a run prints it, in lines that fit a terminal. The first paragraph has the answers.
 
     Args:
         level: not read; the page and the statement give the intervals.
@@ -40,7 +41,7 @@ def summary_lines(models: Sequence[Model], level: float) -> list[str]:
 def summary_of_audit(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
     answers = answer_sentences if len(models) <= _MOST_MODELS else _answer_table
     paragraphs = [answers(models, kinds), _pairs(models, kinds), _note_lines(models, kinds, _MOST_NOTES)]
-    return [line for paragraph in paragraphs if paragraph for line in ("", *paragraph)][1:]
+    return [line for paragraph in checkpoint_paragraphs(models) + paragraphs if paragraph for line in ("", *paragraph)][1:]
 
 
 def _answered(model: Model, kinds: Sequence[str]) -> list[str]:
@@ -60,9 +61,10 @@ def answer_text(found: Mapping[str, Any]) -> str:
 def answer_sentences(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
     lines = []
     for model in models:
+        pooled = " (all steps together)" if "checkpoints" in model else ""
         for kind in _answered(model, kinds):
-            head = f"{on_one_line(model['label'])}, {SHOWN[kind]}: {WORDS[model[kind]['answer']]}."
-            lines += _wrapped(f"{head} {on_one_line(answer_text(model[kind]), 1000)}")
+            head = f"{on_one_line(model['label'])}{pooled}, {SHOWN[kind]}: {WORDS[model[kind]['answer']]}."
+            lines += wrapped(f"{head} {on_one_line(answer_text(model[kind]), 1000)}")
     return lines
 
 
@@ -82,7 +84,7 @@ def _answer_table(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
                 reasons.setdefault(text, []).append(on_one_line(model["label"]))
         if model["content"]["answer"] != REPLAYS and (rare := rare_scenes_in_words(model)):
             reasons.setdefault(f"content: {rare} The report names them.", []).append(on_one_line(model["label"]))
-    return lines + [line for text, labels in reasons.items() for line in _wrapped(f"{', '.join(labels)}, {text}")]
+    return lines + [line for text, labels in reasons.items() for line in wrapped(f"{', '.join(labels)}, {text}")]
 
 
 def _table_line(label: str, cells: Sequence[str]) -> str:
@@ -133,14 +135,14 @@ def _by_sources(model: Model, with_label: bool) -> list[str]:
     lines = []
     for key, heading in headings.items():
         if (samples := model["content"].get("memorized", {}).get(key)) and samples["n"]:
-            lines += _wrapped(heading, further="")
+            lines += wrapped(heading, further="")
             lines += [line for match in samples["worst"][:_MOST_NAMED] for line in _pair_lines(model, match, with_label)]
             if samples["n"] > _MOST_NAMED:
                 lines.append(f"  and {samples['n'] - _MOST_NAMED:,} more in the CSV file of matches")
     if is_memorized and lines and model["training_sources"]["found_by"]:  # else the pairs have named them
         names = [on_one_line(source["name"], 40) for source in model["content"]["memorized"]["sources"]]
         more = f" and {len(names) - _MOST_NAMED:,} more" * (len(names) > _MOST_NAMED)
-        lines += _wrapped(f"Exposed sources: {', '.join(names[:_MOST_NAMED])}{more}")
+        lines += wrapped(f"Exposed sources: {', '.join(names[:_MOST_NAMED])}{more}")
     return lines
 
 
@@ -178,7 +180,7 @@ def _pair_lines(model: Model, match: Mapping[str, Any], with_label: bool) -> lis
         text = match_sentence(match)
     score = f"{match['score']:.2f}" if match["score"] else " n/a"  # lettering verifies without a score
     label = f"{on_one_line(model['label'])}: " if with_label else ""
-    return _wrapped(f"{score}  {label}{text}", "  ", " " * 8)
+    return wrapped(f"{score}  {label}{text}", "  ", " " * 8)
 
 
 def _note_lines(models: Sequence[Model], kinds: Sequence[str], most: int | None) -> list[str]:
@@ -191,7 +193,7 @@ def _note_lines(models: Sequence[Model], kinds: Sequence[str], most: int | None)
     lines = []
     for priority, text in notes[:most]:
         whose = labels[priority, text]
-        lines += _wrapped(text if len(whose) >= len(models) else f"{', '.join(whose)}: {text}", "  * ", "    ")
+        lines += wrapped(text if len(whose) >= len(models) else f"{', '.join(whose)}: {text}", "  * ", "    ")
     if most is not None and len(notes) > most:
         lines.append(f"  and {some(len(notes) - most, 'more note')} in the report and in verdict.json")
     return ["Notes:", *lines] if lines else []
@@ -201,13 +203,7 @@ def verbose_lines(models: Sequence[Model]) -> list[str]:
     """The summary as --verbose prints it."""
     kinds = [*SHOWN]
     paragraphs = [answer_sentences(models, kinds), _pairs(models, kinds), _note_lines(models, kinds, None)]
-    return [line for paragraph in paragraphs if paragraph for line in ("", *paragraph)][1:]
-
-
-def _wrapped(text: str, first: str = "", further: str = "  ") -> list[str]:
-    unbroken = text.replace(" %", "\N{NO-BREAK SPACE}%")  # a number keeps its unit
-    lines = textwrap.wrap(unbroken, WIDTH, initial_indent=first, subsequent_indent=further, break_on_hyphens=False)
-    return [line.replace("\N{NO-BREAK SPACE}%", " %") for line in lines]
+    return [line for paragraph in checkpoint_paragraphs(models) + paragraphs if paragraph for line in ("", *paragraph)][1:]
 
 
 def notes_of(model: Model) -> list[str]:

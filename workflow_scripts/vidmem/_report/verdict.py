@@ -23,6 +23,7 @@ from .._pipeline.decide import findings_of
 from .._weights.pinned import weights_in
 from ..errors import VidmemError
 from .calibrated_thresholds import calibrated_thresholds
+from .checkpoints import checkpoint_keys
 from .coverage import add_reading, coverage_of
 from .match_rows import names_part
 from .model_verdict import ModelResults, digest_of_corpora, model_verdict
@@ -73,6 +74,7 @@ def models_of(run: Results) -> dict[str, dict]:
         model = models[name] = model_verdict(results, files.get(name)) | shared_key(*shared[name])
         add_reading(model, run, name)
         model |= names_part(run, name, model) | _wrong_samples_key(run, name)
+        model |= checkpoint_keys(run, name, model["content"]["answer"])
         if n_decisions:
             model |= reviewed_key(results.findings, n_decisions, results.samples_by_id, results.training_by_id)
     if any(model.get("reviewed", {}).get("n") for model in models.values()):  # else each says that the file is of other clips

@@ -1,0 +1,193 @@
+"""Which checkpoint of a training run to keep, from the findings on the samples that its trainer wrote.
+
+docs/reference/methods/checkpoints.md explains the rule and the test.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import takewhile
+
+import numpy as np
+import pandas as pd
+import scipy
+
+MAX_EXACT_PAIRS = 2000
+"""Pairs of a sample and a real item up to which the rank test is exact. The exact test's cost grows with their square."""
+
+
+@dataclass(frozen=True)
+class Checkpoint:
+    """What the samples of one step show.
+
+    Attributes:
+        step, epoch: as the names of the files state them. One of them may be unknown.
+        compared: how many of its samples could be compared with the training data.
+        copies, memorized: how many are verified copies, and how many are memorized. Every copy is memorized.
+        new_copies, new_memorized: the same, without those of training sources that the base model already reproduces.
+        mean_similarity, max_similarity: of the samples to their nearest training items, by the content metric.
+        p_value: of the test that they are closer than real items; None if there are too few to ever be significant.
+    """
+
+    step: int | None
+    epoch: int | None
+    samples: int
+    compared: int
+    copies: int
+    memorized: int
+    new_copies: int
+    new_memorized: int
+    mean_similarity: float | None
+    max_similarity: float | None
+    p_value: float | None
+
+    @property
+    def is_base_model(self) -> bool:
+        """Whether its samples were made before the training began."""
+        return self.step == 0
+
+
+@dataclass(frozen=True)
+class TrainingRun:
+    """The checkpoints of one training, and what follows from them.
+
+    Attributes:
+        checkpoints: in the order of the training.
+        significance: the p-value up to which a test is significant, such as 0.05.
+        is_memorized: whether the answer on all samples together is 'memorized'.
+    """
+
+    checkpoints: Sequence[Checkpoint]
+    significance: float
+    is_memorized: bool
+
+    @cached_property
+    def trained(self) -> list[Checkpoint]:
+        """The checkpoints that can be judged: all but the base model and those of which no sample was compared."""
+        return [checkpoint for checkpoint in self.checkpoints if checkpoint.compared and not checkpoint.is_base_model]
+
+    @property
+    def base_model(self) -> Checkpoint | None:
+        """Step 0, if any of its samples was compared."""
+        return next((checkpoint for checkpoint in self.checkpoints if checkpoint.compared and checkpoint.is_base_model), None)
+
+    @property
+    def first_copy(self) -> Checkpoint | None:
+        """The first checkpoint that copies a training source which the base model does not copy."""
+        return next((checkpoint for checkpoint in self.trained if checkpoint.new_copies), None)
+
+    @property
+    def first_memorized(self) -> Checkpoint | None:
+        """The same for memorized samples, whether they are copies or not."""
+        return next((checkpoint for checkpoint in self.trained if checkpoint.new_memorized), None)
+
+    @property
+    def first_rejected(self) -> Checkpoint | None:
+        """The first checkpoint that should not be kept.
+
+        A memorized sample that is no copy may be a false positive. So such samples decide only in a run without a copy,
+        and only if the answer on all samples is 'memorized'.
+        """
+        if self.first_copy or not self.is_memorized:
+            return self.first_copy
+        return self.first_memorized
+
+    @property
+    def chosen(self) -> Checkpoint | None:
+        """The checkpoint that the answer names; None if the very first one is rejected."""
+        return self.last_before(self.first_rejected)
+
+    def before(self, limit: Checkpoint | None) -> list[Checkpoint]:
+        """The trained checkpoints before one of them, or all of them for None."""
+        return list(takewhile(lambda checkpoint: checkpoint is not limit, self.trained))
+
+    def last_before(self, limit: Checkpoint | None) -> Checkpoint | None:
+        """The last of `before`, if there is one."""
+        return next(reversed(self.before(limit)), None)
+
+    def is_significant(self, checkpoint: Checkpoint) -> bool:
+        """Whether the test of one checkpoint is significant by itself, without regard to how many were tested."""
+        return checkpoint.p_value is not None and checkpoint.p_value <= self.significance
+
+    @cached_property
+    def closer(self) -> list[Checkpoint]:
+        """The last checkpoints, as far back as the samples of each are significantly closer than real items.
+
+        Testing backwards until the first failure is a fixed-sequence test. Its false-positive rate does not grow with the
+        number of checkpoints, and it holds although a trainer repeats its prompts and seeds at every step.
+        """
+        tested = [checkpoint for checkpoint in self.checkpoints if checkpoint.p_value is not None]
+        return list(takewhile(self.is_significant, reversed(tested)))[::-1]
+
+
+def judge_checkpoints(samples: pd.DataFrame, unit: str, real: np.ndarray, significance: float) -> list[Checkpoint]:
+    """Count and test the samples of one training run, checkpoint by checkpoint.
+
+    Args:
+        samples: a row for each, with step, epoch, training_source, similarity (NaN if not compared), copy and memorized.
+        unit: 'step' or 'epoch'; the column that every sample has a value in.
+        real: float [N], the similarities of real items; see real_similarities.
+        significance: see TrainingRun.
+    """
+    of_base_model = samples[samples["step"].eq(0).fillna(False)]
+    for finding in ("copy", "memorized"):
+        known_sources = of_base_model.loc[of_base_model[finding], "training_source"]
+        is_new = samples[finding] & ~samples["training_source"].isin(known_sources)
+        samples = samples.assign(**{f"new_{finding}": is_new})
+    return [_checkpoint(rows, real, significance) for _, rows in samples.groupby(unit)]
+
+
+def _checkpoint(samples: pd.DataFrame, real: np.ndarray, significance: float) -> Checkpoint:
+    similarities = samples["similarity"].dropna().to_numpy(float)
+    return Checkpoint(
+        step=_largest(samples["step"]),
+        epoch=_largest(samples["epoch"]),
+        samples=len(samples),
+        compared=len(similarities),
+        copies=int(samples["copy"].sum()),
+        memorized=int(samples["memorized"].sum()),
+        new_copies=int(samples["new_copy"].sum()),
+        new_memorized=int(samples["new_memorized"].sum()),
+        mean_similarity=round(float(similarities.mean()), 6) if len(similarities) else None,
+        max_similarity=round(float(similarities.max()), 6) if len(similarities) else None,
+        p_value=p_of_closer(similarities, real, significance),
+    )
+
+
+def _largest(numbers: pd.Series) -> int | None:
+    return int(numbers.max()) if numbers.notna().any() else None
+
+
+def p_of_closer(samples: np.ndarray, real: np.ndarray, significance: float) -> float | None:
+    """The one-sided Mann-Whitney test that samples come closer to the training data than real items do.
+
+    Returns:
+        Its p-value; None if even the most extreme order of these many similarities would not be significant.
+
+    >>> p_of_closer(np.array([0.7, 0.8, 0.9]), np.array([0.1, 0.2, 0.3]), 0.05)
+    0.05
+    >>> p_of_closer(np.array([0.8, 0.9]), np.array([0.1, 0.2, 0.3]), 0.05) is None
+    True
+    """
+    n_orders = math.comb(len(samples) + len(real), len(samples))
+    if 1 / n_orders > significance:
+        return None
+    method = "exact" if len(samples) * len(real) <= MAX_EXACT_PAIRS else "asymptotic"
+    p_value = scipy.stats.mannwhitneyu(samples, real, alternative="greater", method=method).pvalue
+    return float(f"{p_value:.6g}")
+
+
+def real_similarities(real: pd.DataFrame) -> np.ndarray:
+    """How close real items come to the nearest training item of another source: float [N], one for each pair of sources.
+
+    Two items that are each other's nearest neighbour give the same score twice, and so do the takes of one source, nearly.
+    Counting them once keeps the test from taking them for independent evidence.
+
+    Args:
+        real: findings on real items, with own_source, training_source and score.
+    """
+    pairs = [frozenset(pair) for pair in zip(real["own_source"], real["training_source"], strict=True)]
+    return real["score"].groupby(pd.Series(pairs, real.index, object), sort=False).median().to_numpy(float)
