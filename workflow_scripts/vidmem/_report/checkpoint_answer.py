@@ -174,5 +174,7 @@ class RunAnswer:
 
     def command(self) -> str | None:
         """The audit that compares the candidates, given a folder of samples for each."""
-        folders = [f"{self.unit}-{self.number(checkpoint)}/" for checkpoint in self._candidates()]
-        return as_typed(["vidmem", "audit", "--training", self.training_folder, "--generated", *folders]) if folders else None
+        options = []
+        for checkpoint in self._candidates():
+            options += ["--generated", f"{self.unit}-{self.number(checkpoint)}/"]
+        return as_typed(["vidmem", "audit", "--training", self.training_folder, *options]) if options else None
