@@ -6,7 +6,7 @@ import io
 import math
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from functools import partial
+from functools import cache, partial
 from typing import Any, NamedTuple
 
 import cv2
@@ -83,12 +83,7 @@ def previews(pairs: Iterable[Shown], count: int, address: Address, room: int, th
 
     def made(pair: Shown) -> tuple[Shown, Any]:
         try:
-            sides = [
-                (side.video.key, side.start_s, side.speed, side.flows, partial(encoder_key, side.encoder))
-                for side in pair.sides
-            ]
-            key = sides, pair[2:], share // 10_000
-            return pair, Entry(*key, "preview", are_frames=True).get(lambda: _media(pair, share))
+            return pair, _media(pair, share)
         except (ClipError, VidmemError) as error:
             return pair, getattr(error, "reason", str(error))
 
@@ -108,7 +103,26 @@ def _files(media: dict[str, Any]) -> list[dict[str, Any]]:
 
 
 def _media(pair: Shown, most: int) -> dict[str, Any]:
-    """The previews of a pair in about so many bytes of base64, around the middle of the match."""
+    """The previews of a pair in about so many bytes of base64.
+
+    The cache keeps them by their size in pixels, because the bytes that a pair may take change with every further pair.
+    """
+    sides = [(side.video.key, side.start_s, side.speed, side.flows, partial(encoder_key, side.encoder)) for side in pair.sides]
+    read_once = cache(partial(_around_match, pair))
+
+    def at_size(pixels: int) -> dict[str, Any]:
+        spans, frames, warp = read_once()
+        return {"warp": warp, "sides": [_preview(*own, pixels) for own in zip(pair.sides, spans, frames)]}
+
+    for pixels in SIDES[pair.glimpse :]:
+        media = Entry(sides, pair[2:], pixels, "preview", are_frames=True).get(partial(at_size, pixels))
+        if sum(len(file["bytes"]) * 4 / 3 + 200 for file in _files(media)) <= most:
+            break
+    return media
+
+
+def _around_match(pair: Shown) -> tuple[list[range], list[list[np.ndarray]], list[float] | None]:
+    """The numbers and the frames of each side around the middle of the match, and the _warp of the pair there."""
     middle, half = pair.length_s / 2, MARGIN_S if pair.glimpse else min(SHOWN_S / 2, max(1.0, pair.length_s / 2 + MARGIN_S))
     spans = [
         range(min(ends), max(ends) + 1)
@@ -117,12 +131,7 @@ def _media(pair: Shown, most: int) -> dict[str, Any]:
     ]
     frames = [_frames(side.video, span) for side, span in zip(pair.sides, spans)]
     matched = [own[side.frame_at(middle) - span.start] for side, span, own in zip(pair.sides, spans, frames)]
-    media: dict[str, Any] = {"warp": _warp(matched[1], matched[0])}
-    for pixels in SIDES[pair.glimpse :]:
-        media["sides"] = [_preview(*own, pixels) for own in zip(pair.sides, spans, frames)]
-        if sum(len(file["bytes"]) * 4 / 3 + 200 for file in _files(media)) <= most:
-            break
-    return media
+    return spans, frames, _warp(matched[1], matched[0])
 
 
 def _frames(video: Recording, span: range) -> list[np.ndarray]:
