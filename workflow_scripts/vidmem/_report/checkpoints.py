@@ -100,7 +100,7 @@ def checkpoint_keys(run: Results, model: str, content_answer: str) -> dict[str, 
     unnamed = findings[~findings["sample"].isin(samples["sample"])]
 
     keys: dict[str, Any] = {"checkpoints": [], "training_runs": []}
-    for name, unit, of_run in _series(samples):
+    for name, unit, of_run in samples_by_run(samples):
         checkpoints = judge_checkpoints(of_run, unit, real, significance)
         answer = RunAnswer(
             training=TrainingRun(checkpoints, significance, is_memorized=content_answer == REPLAYS),
@@ -123,7 +123,7 @@ def _names_of(samples: pd.DataFrame) -> list[SampleName]:
     return [SampleName(**row, prompt="") for row in stated.to_dict("records")]
 
 
-def _series(samples: pd.DataFrame) -> Iterator[tuple[str, str, pd.DataFrame]]:
+def samples_by_run(samples: pd.DataFrame) -> Iterator[tuple[str, str, pd.DataFrame]]:
     """Yield the name, the unit and the samples of each run. A run that counts partly in steps, partly in epochs gives two."""
     for name, of_run in samples.groupby("run"):
         has_step = of_run["step"].notna()

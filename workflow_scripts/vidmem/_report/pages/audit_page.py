@@ -22,6 +22,7 @@ from ..exhibits.sample_names import sample_names, training_with_names, verdict_w
 from ..match_rows import NUMBERS, TEXTS
 from ..summary import chance_of
 from . import page_rows, rendering
+from .checkpoint_section import checkpoint_parts
 from .page_matches import add_files, add_places, add_wofs, in_review_order, shown_pairs, timelines
 from .previews import ROOM, previews
 from .table_summaries import findings
@@ -88,6 +89,7 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
         "sheets": {name: sheet and address(f"sheet-{name}.jpg", sheet) for name, sheet in sheets.items()},
         "pictures": {what: address(f"{what}.png", Path(path).read_bytes()) for what, path in pictures.items()},
     }  # fmt: skip
+    parts |= checkpoint_parts(run, verdict, rows, address, threads)
     taken = len(rendering.render_page(parts | {"videos": {}}).encode())
     videos = dict(previews(shown_pairs(run, pairs), len(pairs), address, max(LEAST, ROOM - taken), threads))
     lost = {f"{video.file}: {why}" for key, why in run.frames.lost.items() if (video := run.frames.recording(*key))}

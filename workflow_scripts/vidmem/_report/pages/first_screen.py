@@ -24,6 +24,8 @@ def answer_of(model: Model) -> tuple[str, str]:
     """The answer word that leads, and the answer on a model in a few sentences."""
     content, motion = model["content"], model["motion"]
     name = f"“{model['label']}”"
+    if "training_runs" in model:
+        name += ", over all steps,"
     if content["answer"] == REPLAYS:
         return REPLAYS, f"{name} has memorized training data. {answer_text(content)}"
     if motion["answer"] == REPLAYS:
@@ -66,7 +68,7 @@ def rates_of(models: Sequence[Model]) -> tuple[list[str], list[tuple[str, bool, 
             found = [_flagged(model["content"])]
         return found + [_flagged(model["motion"])] * has_motion
 
-    rows = [(model["label"], False, [rate for rate, _ in cells(model)]) for model in models]
+    rows = [(pooled_label(model), False, [rate for rate, _ in cells(model)]) for model in models]
     for corpus, model in (corpora := {model["corpus"]: model for model in models}).items():
         if any(real := [baseline for _, baseline in cells(model)]):
             things = "images" if model["content"].get("verified", {}).get("stills") else "videos"
@@ -75,6 +77,11 @@ def rates_of(models: Sequence[Model]) -> tuple[list[str], list[tuple[str, bool, 
             rows.append((f"Real {things} ({f'{corpus}; ' * (len(corpora) > 1)}{whose})", True, real))
     by_content = ["Memorized", "Copies"] if has_memorized else ["Copies", "Same scene"] if has_copies else ["Content"]
     return [*by_content, *["Motion"] * has_motion], rows
+
+
+def pooled_label(model: Model) -> str:
+    """The label of a model beside a result on all its samples, which may be those of many checkpoints."""
+    return f"{model['label']} (all steps together)" if "training_runs" in model else model["label"]
 
 
 def _memorized(memorized: Mapping[str, Any]) -> tuple[Any, Any]:
@@ -102,13 +109,16 @@ def advice(models: Sequence[Model], to_fix: Sequence[Mapping[str, Any]]) -> list
     if any(found["answer"] == REPLAYS for found in answers):
         duplicated = [*dict.fromkeys(row["file"] or row["clip_id"] for row in to_fix if row["action"] in (KEEP_ONE, MERGE))]
         check = "Check the pairs below, and hold the model back."
-        others = "an earlier checkpoint, or train with fewer repeats or more data."
+        others = "take an earlier checkpoint, or train with fewer repeats or more data."
+        if all("training_runs" in model for model in models):
+            check = "Check the marked pairs in the grid, and go by the answer above it."
+            others = "use fewer repeats or more data in the next training."
         if not duplicated:
-            return [check, f"Take {others}"]
+            return [check, others.capitalize()]
         named = ", ".join(short_name(name, 40) for name in duplicated[:NAMED])
         more = f" and {len(duplicated) - NAMED:,} more" * (len(duplicated) > NAMED)
         remove = f"The training data repeats {named}{more}: keep one file of each group of duplicates, and train again."
-        return [check, remove, *[f"For the other items, take {others}"] * (len(to_fix) > len(duplicated))]
+        return [check, remove, *[f"For the other items, {others}"] * (len(to_fix) > len(duplicated))]
     if remedies := [
         found.get("remedy", "Look at the closest pairs below.") for found in answers if found["answer"] == INCONCLUSIVE
     ]:

@@ -5,19 +5,20 @@ from __future__ import annotations
 import base64
 import gzip
 from collections.abc import Mapping
+from functools import cache
 from pathlib import Path
 from typing import Any
 
 import jinja2
 from jinja2.utils import htmlsafe_json_dumps
 
-from ..._base.text import clock, percent
+from ..._base.text import clock, percent, short_name
 from ..._metrics.registry import METRICS
 from ..notes import notes_on
 from ..phrases import match_sentence
 from ..summary import answer_text, region_sentence
 from .browser_trials import browser_trials
-from .first_screen import advice, answer_of, over_training, rates_of, to_review
+from .first_screen import advice, answer_of, over_training, pooled_label, rates_of, to_review
 
 PAGE = Path(__file__).parent / "page"
 HEIGHT = 64
@@ -47,16 +48,21 @@ def _packed(value: Any) -> str:
 
 def render_page(parts: Mapping[str, Any], template: str = "report.html.j2") -> str:
     """A page. Everything that comes from prompts, captions and file names is escaped by the template."""
+    return _environment().get_template(template).render({"registered_metrics": METRICS.values(), **parts}) + "\n"
+
+
+@cache
+def _environment() -> jinja2.Environment:
+    """The templates with their filters. A process compiles each only once, which takes longer than rendering it."""
     loader = jinja2.FileSystemLoader(PAGE)
     environment = jinja2.Environment(
         loader=loader, autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
     )
     environment.filters |= {"percent": percent, "region_sentence": region_sentence, "clock": clock, "place": match_sentence}
-    environment.filters["to_review"] = to_review
+    environment.filters |= {"to_review": to_review, "short_name": short_name, "pooled_label": pooled_label}
     environment.filters |= {"answer": answer_of, "rates": rates_of, "advice": advice, "over_training": over_training}
     environment.filters |= {"answer_text": answer_text, "notes": notes_on, "packed": _packed}
     environment.filters["counted"] = lambda prompted: "prompts" if prompted else "samples"
     environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))
     environment.globals["browser_trials"] = _trials_for_viewer
-    environment.globals["registered_metrics"] = METRICS.values()
-    return environment.get_template(template).render(parts) + "\n"
+    return environment

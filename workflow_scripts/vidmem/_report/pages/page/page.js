@@ -51,10 +51,16 @@ withData((data) => {
     };
   };
   const pairs = data.rows.flatMap((row) => [...KINDS.filter((kind) => row[kind]).map((kind) => pairOf(row, kind, row[kind])), ...(row.more || []).map((match) => pairOf(row, match.kind, match))]);
-  const byKey = new Map(pairs.map((pair) => [pair.key, pair])), view = startViewer(pairs, data.videos, data.labels);
+  const byKey = new Map(pairs.map((pair) => [pair.key, pair]));
+  const pairOfRow = (row, kind) => byKey.get([row.model, row.id, row[kind].match, kind].join("/"));
+  const pairOfCell = (button) => pairOfRow(rowOf.get(button.dataset.row), "content");
+  const hasGrids = Boolean(byId("thumbnails"));
+  if (hasGrids) fillGrids(pairOfCell);
+  const view = startViewer(pairs, data.videos, data.labels);
+  if (hasGrids) connectGrids(pairOfCell, view);
   const openRow = (row, kind) => {
     const by = row[kind] ? kind : KINDS.find((name) => row[name]);
-    if (by) view(byKey.get([row.model, row.id, row[by].match, by].join("/")));
+    if (by) view(pairOfRow(row, by));
   };
 
   // All prompts.

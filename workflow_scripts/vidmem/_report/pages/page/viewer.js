@@ -11,6 +11,7 @@ const withData = (then) => {
 // A pair has: key, rank, kind, score, finding, title, words, model, span, perhaps further_spans, and two or three sides.
 // A span has the seconds at which a match begins on the left and on the right, its length on the right, and the speed of the left.
 // A side has: name, role, caption, note, content, perhaps the file that a saved decision names, and what source_files.py says.
+// It may have a `still`, which stands in for a missing preview.
 // `videos` has the previews by key; see previews.py. `stem` begins the name of a file of saved decisions.
 const startViewer = (pairs, videos, labels, stem = "decisions") => {
   const MODES = {1: "side", 2: "flicker", 3: "difference", 4: "flow"};
@@ -112,18 +113,19 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
     if (state.time > state.range[1]) state.time = state.range[0];
   };
   const follow = () => {
-    const runs = state.playing && !playsBySeeking();
+    const runs = state.playing && state.seen && !playsBySeeking();
     const places = positions();
     state.players.forEach((player, place) => player.follow(places[place].second, runs ? places[place].speed : 0));
   };
   const tick = (now) => {
     const isBusy = () => state.players.some((player) => player.isBusy);
-    if (state.seen && (state.playing || state.dirty || state.mode === "flicker")) {
+    // Off the screen, a pair is drawn once, so that a print has it.
+    if (state.dirty || (state.seen && (state.playing || state.mode === "flicker"))) {
       follow();
       state.dirty = isBusy();
       scrubber.value = state.time;
       draw(now, state.dirty);
-      if (state.playing && !state.dirty) {
+      if (state.playing && state.seen && !state.dirty) {
         advance(now);
         follow();
       }
@@ -197,7 +199,7 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
     if (state.mode === "flow" && !previews.some((one) => one.flow)) state.mode = "side";
     Object.assign(state, {pair, players: [], time: isNew ? pair.span[2] / 2 : time});
     for (const canvas of isNew ? root.querySelectorAll("canvas") : []) canvas.width += 0;  // which clears it
-    state.players = pair.sides.slice(0, previews.length > 2 ? 3 : 2).map((side, place) => newPlayer(side, previews[place], place));
+    state.players = pair.sides.slice(0, previews.length > 2 ? 3 : 2).map((side, place) => newPlayer(side, previews[place] || side.still, place));
     // Without a preview nobody has tested whether a video flashes.
     play(isNew ? !calm && previews.length > 0 && !previews.some((one) => one.flickers) : state.playing);
   };
@@ -259,7 +261,7 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
     }
     return true;
   };
-  root.addEventListener("click", (event) => { const button = event.target.closest("button"); if (button) press(button.dataset.key); });
+  root.addEventListener("click", (event) => { const button = event.target.closest("button[data-key]"); if (button) press(button.dataset.key); });
   scrubber.addEventListener("input", () => { state.time = scrubber.valueAsNumber; play(false); });
   addEventListener("keydown", (event) => {
     const key = event.key.length > 1 ? event.key : event.key.toLowerCase(), at = event.target;
