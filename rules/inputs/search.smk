@@ -1,5 +1,7 @@
 """What the rules of search.smk take: functions of their wildcards."""
 
+from functools import cache
+
 
 def background_of_index(wildcards):
     """Path of the background by which an index of motion compares; [] for an index of content."""
@@ -65,10 +67,18 @@ def searched_motion(wildcards):
     return searched_files(wildcards, "motion") | {"background": background_of_set(wildcards), "excerpts": excerpts}
 
 
+@cache
+def samples_may_have_inputs(name):
+    """Whether a set of samples that were generated elsewhere may name inputs. Its folder is walked once for all shards."""
+    from vidmem._datasets.samples.inputs import may_have_inputs
+
+    return may_have_inputs(config["models"][name.removeprefix("generated-")])
+
+
 def given_frame_lists(wildcards):
     """Lists of the frames of a set of samples and of its corpus, if the model may have been given frames; else []."""
     model = config["models"].get(wildcards.set.removeprefix("generated-"), {}) if wildcards.set.startswith("generated-") else {}
-    given = model.get("first_frame") or (model.get("kind") == "files" and Path(model["path"]).is_file())
+    given = model.get("first_frame") or (model.get("kind") == "files" and samples_may_have_inputs(wildcards.set))
     return audit.lists("frames", [wildcards.set, f"corpus-{model['corpus']}"]) if given else []
 
 

@@ -60,6 +60,14 @@ properties:
             required: [kind, priority, numbers, text]
             properties: {kind: {type: string}, priority: {enum: [1, 2, 3]}, numbers: {type: object}, text: {type: string}}
         doubt: {type: string, description: Warning that the samples are all alike and may be degenerate. A low rate is then uninformative.}
+        first_frame_matches:
+          description: >-
+            Flagged samples without an input that match a training video best at its first frame, out of all flagged samples
+            without an input. Present if they are at least a third. The model may have been given these frames.
+          type: object
+          additionalProperties: false
+          required: [n, of]
+          properties: {n: {type: integer, minimum: 1}, of: {type: integer, minimum: 1}}
         shared:
           description: >-
             Samples that match several training items by content, out of those that match any. Present if they are the

@@ -224,6 +224,10 @@ $defs:
           sample 3 of its prompt. Lists use a column.
         enum: [sidecar, filename, none]
         default: sidecar
+      first_frames:
+        description: Folder of the images that image-to-video samples start from. Names or pixels match them to the samples.
+        type: string
+        minLength: 1
       frames:
         expert: true
         description: Frames read per sample. Defaults to the corpus's.

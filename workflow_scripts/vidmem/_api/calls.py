@@ -30,6 +30,7 @@ from .._config.coverage import why_not_whole
 from .._datasets.items.places import parse_part
 from .._datasets.layouts import is_still
 from .._datasets.listing import list_corpus
+from .._datasets.samples.first_frames import checked_folder
 from .._datasets.samples.listing import list_made
 from .._datasets.samples.skipped_stages import not_done_for_files
 from .._datasets.source_names import AUTO, CHOICES
@@ -104,7 +105,7 @@ def scan(
     motion_threshold: float | None = None, fps: float | None = None, descriptors: str | None = None, progress: bool = True,
     cache: Path | str | bool | None = None, device: str = "auto", labels: Path | str | None = None,
     weights: Path | str | None = None, sources: str = AUTO, content_metric: str | None = None,
-    motion_metric: str | None = None, sample_names: str = AUTO, **reading: Any,
+    motion_metric: str | None = None, sample_names: str = AUTO, first_frames: Path | str | None = None, **reading: Any,
 ) -> Result:  # fmt: skip
     """Audit samples against training data, as `vidmem audit --training --generated` does, without figures.
 
@@ -125,6 +126,8 @@ def scan(
             such as '{run}_{step}_{prompt}', or a regular expression with such groups. See docs/reference/trainers.md.
         content_metric, motion_metric: names of other metrics than those of `vidmem audit`, such as your own; see vidmem.extend.
             Only gsscd searches whole videos. With another content metric, the first 16 frames that are read stand for a video.
+        first_frames: folder of the images that image-to-video samples start from. A sample then counts only by what it
+            shows beyond its image. See docs/reference/folders.md.
         progress: whether the inventory of the folders and progress bars are shown.
         reading: keys that say how folders are read, such as ``grid="1x3"`` or ``exclude=["*.7z"]``.
 
@@ -140,6 +143,8 @@ def scan(
     for name, value in given.items():
         keys_of = many_items if name == "generated" else real_items
         sides[name] = keys_of(value, Path(owner.name, name)) | reading
+    if first_frames is not None:
+        sides["generated"]["first_frames"] = os.path.abspath(checked_folder(first_frames))
     audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold, metrics=metrics)
     if unmet := why_not_whole(audit.config):
         print(f"The {unmet}.", file=sys.stderr)

@@ -220,7 +220,7 @@ def _call(given: Namespace) -> list[str]:
         configurations.insert(0, _duplicates_configuration(given))
     elif any(
         getattr(given, name, None) is not None
-        for name in ("training", "generated", "model", "held_out", "name", *READING, *OF_MODEL)
+        for name in ("training", "generated", "model", "held_out", "first_frames", "name", *READING, *OF_MODEL)
     ):
         from .._workflow.setup.folder_audit import write_configuration
 

@@ -6,13 +6,13 @@ regressed out of both the sample and the truth. What is left of the two is corre
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from itertools import product
+from collections.abc import Iterable, Iterator
 
 import cv2
 import numpy as np
 
 from .._base.machine.faults import suppress_file_faults
+from .._video.crops import WHOLE, Box, cropped, likeness
 
 SIDE = 64
 """Pictures are compared at this size."""
@@ -21,16 +21,9 @@ NOISE = 2.0
 _UNTIL = (cv2.TERM_CRITERIA_COUNT | cv2.TERM_CRITERIA_EPS, 40, 1e-4)
 
 
-def small(frames: np.ndarray) -> np.ndarray:
-    """Frames uint8 [T, H, W, 3] as float32 [T, SIDE, SIDE, 3]."""
-    how = cv2.INTER_AREA if min(frames.shape[1:3]) >= SIDE else cv2.INTER_LINEAR
-    return np.stack([cv2.resize(frame, (SIDE, SIDE), interpolation=how) for frame in frames]).astype(np.float32)
-
-
-def likeness(one: np.ndarray, other: np.ndarray) -> float:
-    """Correlation of two small pictures, -1..1."""
-    one, other = (picture - picture.mean(axis=(0, 1)) for picture in (one, other))
-    return float((one * other).sum() / max(np.sqrt((one**2).sum() * (other**2).sum()), 1e-6))
+def small(frames: Iterable[np.ndarray], box: Box = WHOLE) -> np.ndarray:
+    """Frames uint8 [H, W, 3], or one box of them, as float32 [T, SIDE, SIDE, 3]."""
+    return cropped(frames, box, SIDE)
 
 
 def _warped(picture: np.ndarray, warp: np.ndarray, border: int = cv2.BORDER_REPLICATE) -> np.ndarray:
@@ -48,29 +41,6 @@ def cameras(given: np.ndarray, frames: np.ndarray) -> Iterator[np.ndarray]:
                 tries.append(cv2.findTransformECC(frame.mean(axis=2), grey, start.copy(), cv2.MOTION_AFFINE, _UNTIL)[1])
         warp = min(tries, key=lambda one: np.nan_to_num(np.abs(_warped(given, one) - frame).mean(), nan=np.inf))
         yield warp
-
-
-def framing(given: np.ndarray, frame: np.ndarray) -> np.ndarray:
-    """The affine map, float32 [2, 3], to the middle part of a small given picture that a small frame shows.
-
-    Pipelines crop their input to their own aspect ratio. Without clear signs of that, it is the whole picture.
-    """
-
-    def error(warp: np.ndarray) -> float:
-        return float(np.abs(_warped(given, warp) - frame).mean())
-
-    shares, half = np.linspace(1, 0.4, 16), (SIDE - 1) / 2
-    tries = [np.array([[x, 0, half * (1 - x)], [0, y, half * (1 - y)]], np.float32) for x, y in product(shares, shares)]
-    best = min(tries, key=error)
-    with suppress_file_faults(cv2.error):
-        finer = cv2.findTransformECC(frame.mean(axis=2), given.mean(axis=2), best.copy(), cv2.MOTION_AFFINE, _UNTIL)[1]
-        best = min(best, finer, key=error)
-    return best if error(best) < error(tries[0]) / 2 else tries[0]
-
-
-def framed(frames: np.ndarray, warp: np.ndarray) -> np.ndarray:
-    """Small frames under a map of `framing`."""
-    return np.array([_warped(frame, warp) for frame in frames], np.float32)
 
 
 def shows_input(given: np.ndarray, frame: np.ndarray) -> float:

@@ -25,6 +25,7 @@ from .._search.scores import VerdictRule, prompt_verdicts
 from . import verdict_keys as keys
 from .calibrated_thresholds import Calibrated
 from .clip_counts import clips_to_compare, count_unusable, is_clip
+from .first_frame_matches import first_frame_key
 from .phrases import lost_seconds, unread
 from .rate_tables import HELD_OUT
 
@@ -124,6 +125,7 @@ def model_verdict(results: ModelResults, files: Mapping[str, Any] | None) -> dic
         **{key: value for key, value in optional.items() if value},
         **keys.sources_key(results.sources),
         **keys.leaks_key(results.real_findings),
+        **(first_frame_key(results.findings, results.clips, results.training) if settings.get("kind") == "files" else {}),
         "generated_sha256": digest_of_clips(results.clips),
         "model": files or {"path": settings["path"], "revision": None, "files": {}},
     }

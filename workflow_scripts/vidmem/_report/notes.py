@@ -36,7 +36,7 @@ class Note(NamedTuple):
 
 def notes_on(model: Model, kinds: tuple[str, ...] = (*KINDS, REGIONS)) -> list[Note]:
     """The notes on a model, the most important first. `kinds` are the kinds of memorization that they may be about."""
-    notes = [*_not_compared(model), *review_notes(model), *_sources(model), *_verification(model)]
+    notes = [*_not_compared(model), *_first_frames(model), *review_notes(model), *_sources(model), *_verification(model)]
     for kind in kinds:
         if kind in model and model[kind]["share"] is not None:
             notes += [*_threshold(model, kind), *_matches(model, kind)]
@@ -59,6 +59,17 @@ def _not_compared(model: Model) -> Iterator[Note]:
         failed = "produced no sample" if model["prompted"] else "were not generated"
         text = f"{model['n_failed']} of {model['n_prompts']} {things(model)} {failed}."
         yield Note("failed_prompts", NOT_COMPARED, {"n": model["n_failed"], "of": model["n_prompts"]}, text)
+
+
+def _first_frames(model: Model) -> Iterator[Note]:
+    if found := model.get("first_frame_matches"):
+        verb = "matches" if found["n"] == 1 else "match"
+        text = (
+            f"{found['n']:,} of {some(found['of'], 'flagged sample')} {verb} a training video best at its first frame. "
+            "If the model was given that frame, this is no memorization: name the folder of the given images with "
+            "--first-frames, or with first_frames= in Python."
+        )
+        yield Note("first_frames", NOT_COMPARED, dict(found), text)
 
 
 def unusable_notes(unusable: Mapping[str, Mapping[str, Any]]) -> Iterator[Note]:

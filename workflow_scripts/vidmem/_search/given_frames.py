@@ -4,9 +4,6 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
-from functools import cached_property
-from pathlib import Path
 from typing import Any
 
 import numpy as np
@@ -17,23 +14,16 @@ from .._base.logs import progress
 from .._base.store import stacked
 from .._datasets.at_model_size import sources_at
 from .._datasets.clip_frames import Frames
-from .._datasets.items.item import Item, Place
-from .._datasets.reading import wanted_of
 from .._datasets.recording import Recording
 from .._extract.clip_features import ClipFeatures
-from .._metrics.continuation import beyond_input, framed, framing, likeness, shows_input, small
 from .._metrics.registry import CONTINUATION, OWN
 from .._video.resizing import SOURCE_FRAME, has_aspect_of
-from ..errors import ClipError, VidmemError
+from .conditioned_sample import conditioned_sample
 
 BEYOND = 0.5
 """Score from which a sample reproduces a continuation. Below it no pair verifies."""
 LEAST = 0.3
 """Matches below this score are left as they are."""
-RELATED = 0.6
-"""Likeness from which a frame shows the scene of the input."""
-COMPARED, SEARCHED = 64, 4096
-"""Most frames of a sample that are compared, and of a target in which the input is looked for."""
 READ_SIDE = 128
 """Shorter side in pixels at which a source is read for a comparison, twice that of the frames that are compared."""
 
@@ -42,87 +32,6 @@ def is_conditioned(provenance: str) -> bool:
     """Whether a sample was made from an image or a video."""
     about = json.loads(provenance)
     return bool(about.get("first_frame") or about.get("input"))
-
-
-def _read(video: Recording, first: int, last: int) -> np.ndarray:
-    pictures = [video.fitted(picture) for _, picture, _ in video.pictures(range(max(0, first), last))]
-    return np.concatenate([small(picture[None]) for picture in pictures]) if pictures else np.zeros(0)
-
-
-@dataclass
-class _Sample:
-    """A sample with its input.
-
-    Attributes:
-        frames, given: its small frames, and the last one that it was given.
-        n_given: frames of the input.
-        starts: the places of its first generated frame that are possible, the likeliest first.
-        of_target: whether the input is the beginning of its target.
-    """
-
-    video: Recording
-    frames: np.ndarray
-    given: np.ndarray
-    n_given: int
-    starts: tuple[int, ...]
-    of_target: bool
-
-    @cached_property
-    def view(self) -> np.ndarray:
-        """The part of its input that it shows; see framing."""
-        return framing(self.given, self.frames[np.clip(self.starts[0] - 1, 0, len(self.frames) - 1)])
-
-    def beyond(self, truth: Recording, place: int) -> float:
-        """The score against the frames after `place`, frame by frame or second by second, whichever is higher."""
-        steps = {1.0, truth.fps / self.video.fps if self.video.fps else 1.0}
-        after, scores = _read(truth, place + 1, place + 2 + round(len(self.frames) * max(steps))), [0.0]
-        after, given = framed(after, self.view), framed(self.given[None], self.view)[0]
-        for start, step in ((start, step) for start in self.starts for step in steps):
-            own = np.arange(max(0, start), len(self.frames))
-            theirs = np.rint((own - start + 1) * step).astype(int) - 1
-            known = (theirs >= 0) & (theirs < len(after))
-            scores.append(beyond_input(self.frames[own[known]], after[theirs[known]], given))
-        return max(scores)
-
-    def located(self, truth: Recording, first: int, last: int) -> tuple[int, float]:
-        """The frame of a range that is most like the input, and its likeness."""
-        frames = _read(truth, first, last)
-        found = [likeness(self.given, frame) for frame in frames]
-        return max(0, first) + int(np.argmax(found or [0])), max(found, default=0.0)
-
-    def of_own(self, target: Recording) -> float:
-        """The score against its target."""
-        return self.beyond(target, self.n_given - 1 if self.of_target else self.located(target, 0, SEARCHED)[0])
-
-    def of_other(self, reference: Recording, frame: int, theirs: int) -> float:
-        """The score against another clip that it matches at two frames; 1 if the input has no part in that match."""
-        reach = 2 * max(len(self.frames), frame)
-        place, found = self.located(reference, theirs - reach, theirs + reach)
-        related = max(found, shows_input(self.given, _read(self.video, frame, frame + 1)[0])) >= RELATED
-        return self.beyond(reference, place) if related else 1.0
-
-
-def _sample_of(provenance: str, video: Recording, target: Recording | None, corpus: Mapping[str, Any]) -> _Sample:
-    about = json.loads(provenance)
-    if about.get("first_frame") and target:
-        count = about.get("given_frames", 1)
-        start = count - about.get("drop_frames", 0)
-        return _Sample(
-            video, _read(video, 0, COMPARED + max(0, start)), _read(target, count - 1, count)[0], count, (start,), True
-        )
-    fits = [source["fit"] for source in corpus["sources"]]
-    wanted = wanted_of(dict(corpus), {"fps": video.fps or 8, "fit": max(fits, key=fits.count)})
-    try:
-        given = _read(Recording.of_item(Item("", "", "folder", Place(about["input"])), wanted), 0, SEARCHED)
-    except ClipError as error:
-        raise VidmemError(
-            "an image or a video as input", error.reason, Path(about["input"]).name, "correct the list"
-        ) from error
-    frames = _read(video, 0, COMPARED + len(given))
-    # A file may begin with its input, or after it.
-    begin, end = (shows_input(framed(one[None], framing(one, frames[0]))[0], frames[0]) for one in given[[0, -1]])
-    starts = (len(given), 0) if begin >= end - 0.01 and len(frames) > len(given) else (0, len(given))
-    return _Sample(video, frames, given[-1], len(given), starts, False)
 
 
 def beyond_inputs(
@@ -145,6 +54,7 @@ def beyond_inputs(
     known, caps, rows = set(usable(frames.clips[frames.clips["set"] == f"corpus-{name}"])["clip_id"]), {}, []
     pairs = stacked([table[["query", "reference", "score", "query_frame", "reference_frame"]] for table in tables])
     pairs = pairs[(pairs["score"] >= LEAST) & (pairs["query_frame"] >= 0)].sort_values("score", ascending=False, kind="stable")
+    speeds = _speeds(tables[1:])
     sources = _as_the_model_saw_them(clips, {*pairs["reference"], *clips["target"]}, frames, name, corpus)
     for clip in progress(clips.itertuples(), "inputs", len(clips), "clip"):
         others = pairs[(pairs["query"] == clip.clip_id) & (pairs["reference"] != clip.target)].drop_duplicates("reference")
@@ -152,15 +62,23 @@ def beyond_inputs(
         real = {one: sources[one] for one in needed & sources.keys() if json.loads(clip.provenance).get(SOURCE_FRAME)}
         real |= frames.recordings(f"corpus-{name}", needed - real.keys())
         video, target = frames.recordings(clip.set, [clip.clip_id])[clip.clip_id], real.get(clip.target)
-        sample = _sample_of(clip.provenance, video, target, corpus)
+        sample = conditioned_sample(clip.provenance, video, target, corpus)
         caps[clip.clip_id, clip.target] = own = sample.of_own(target) if target else np.nan
         rows.append({"query": clip.clip_id, "reference": clip.target, "score": own, "query_frame": max(0, sample.starts[0])})
         for one in others.itertuples():
-            caps[clip.clip_id, one.reference] = sample.of_other(real[one.reference], one.query_frame, one.reference_frame)
+            caps[clip.clip_id, one.reference] = sample.of_other(
+                real[one.reference], one.query_frame, one.reference_frame, speeds.get((clip.clip_id, one.reference))
+            )
     capped = [_capped(table, caps) for table in tables]
     blank = dict.fromkeys(("natural", "preset", "view", "query_box", "reference_box"), "") | {"search": "pair", "given": False}
     own_rows = pd.DataFrame(rows).assign(metric=CONTINUATION, rank=1, reference_frame=-1, **blank)
     return [stacked([capped[0], own_rows]), *capped[1:]]
+
+
+def _speeds(segments: Sequence[pd.DataFrame]) -> dict[tuple[str, str], float]:
+    """Ids of a sample and a training video -> the speed of their longest segment."""
+    rows = (row for table in segments for row in table.sort_values("frames", kind="stable").itertuples())
+    return {(row.query, row.reference): row.speed for row in rows}
 
 
 def _as_the_model_saw_them(

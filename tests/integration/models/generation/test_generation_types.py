@@ -11,7 +11,7 @@ from long_videos import seconds
 from refusals import refused
 from sampling import samples_of
 from vidmem._calibrate.controls import reencode
-from vidmem._metrics.continuation import beyond_input, framed, framing, small
+from vidmem._metrics.continuation import beyond_input, small
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.generation_spec import GenerationSpec
 from vidmem._workflow.preflight.model_needs import input_needs
@@ -80,14 +80,6 @@ def test_only_the_true_continuation_scores_beyond_its_input(start):
     moves = [{}, {"zoom": 0.02}, {"right": -1 / 224, "down": -2 / 96}, {"right": 0.03, "border": cv2.BORDER_CONSTANT}]
     faded = np.stack([cv2.GaussianBlur(first, (0, 0), 1 + step) for step in range(count)])
     assert max(map(score, [faded, *(reencode(camera(first, count, **move), 23) for move in moves)])) < 0.3
-
-
-@pytest.mark.parametrize("part", [np.s_[:, 20:76], np.s_[:, :, 64:160]])
-def test_a_sample_that_shows_the_middle_of_its_input_is_compared_with_the_middle_of_the_truth(part):
-    truth = seconds("one", 0.5, 1.5)
-    copy, frozen = (small(np.ascontiguousarray(frames[part])) for frames in (truth, truth[[0] * len(truth)]))
-    truth = framed(small(truth), framing(small(truth)[0], copy[0]))
-    assert beyond_input(frozen[1:], truth[1:], truth[0]) < 0.3 < 0.7 < beyond_input(copy[1:], truth[1:], truth[0])
 
 
 @pytest.mark.parametrize(("first_frame", "splits", "remedies"), [

@@ -26,6 +26,8 @@ from ..items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, file_state, parse
 from ..listing import LISTED_FILES
 from ..own_layouts import PATH, list_folder
 from .comparisons import generated_panels
+from .first_frames import OPTION
+from .inputs import Inputs
 from .tiles import Tile, tiles_of
 
 NOTED = ("model", "version", "created", "settings")
@@ -47,7 +49,7 @@ class Made:
         prompt_id: made of the prompt and the target; without a prompt of the file; without a file of the line in the list.
         target: clip id of the corpus clip that the prompt belongs to, or ''.
         seed: seed that the list states; -1 for none.
-        noted: cells of the columns NOTED that are not empty.
+        noted: cells of the columns NOTED that are not empty, and under `input` the file that the model was given.
         where: where the clip is listed: list and line, or file in the folder.
     """
 
@@ -64,7 +66,7 @@ def list_made(name: str, model: dict) -> list[Made]:
     """All clips of a model of kind 'files', in the order of its list, or sorted by name if it has a folder.
 
     Files of the folder that stray_files names are left out. A folder inside it that may not be entered counts as one clip that
-    cannot be read. A grid, or a video of several panels, gives a clip for each tile.
+    cannot be read. A grid, or a video of several panels, gives a clip for each tile. The inputs of the model are no clips.
 
     Args:
         name: name of the model.
@@ -73,9 +75,10 @@ def list_made(name: str, model: dict) -> list[Made]:
 
     Raises:
         VidmemError: no such list or folder, no clip, unknown columns, a cell that is no whole number, or a sample that is
-            listed twice.
+            listed twice. An input is missing, or no sample starts from an image of the folder of first frames.
     """
-    rows = _folder_rows(name, model) if is_folder(model) else _list_rows(Path(model["path"]), model.get("exclude", ()))
+    inputs = Inputs(model)
+    rows = _folder_rows(name, model, inputs) if is_folder(model) else _list_rows(Path(model["path"]), model.get("exclude", ()))
     samples: dict[str, dict[int, str]] = {}
 
     def make(listed: tuple[str, dict[str, str], Item]) -> Made:
@@ -92,6 +95,23 @@ def list_made(name: str, model: dict) -> list[Made]:
         got = f"none, but {len(stray):,} other files such as {stray[0]}" if stray else "none"
         hint = f"clips end in {' '.join(sorted(VIDEO_SUFFIXES | IMAGE_SUFFIXES))}" if stray else "put the samples there"
         raise VidmemError("at least one sample", got, model["path"], hint)
+    return _with_inputs(made, inputs, model)
+
+
+def _with_inputs(made: list[Made], inputs: Inputs, model: Mapping[str, Any]) -> list[Made]:
+    """The clips with their inputs. One that a list of samples has named stays."""
+    asked = [one for one in made if not one.item.problem and "input" not in one.noted]
+    samples = [(one.file.rpartition(" (")[0] if one.item.crop else one.file, one.item) for one in asked]
+    completed = {
+        one.item.clip_id: replace(one, noted={**one.noted, "input": path})
+        for one, path in zip(asked, inputs.of_samples(samples))
+        if path
+    }
+    made = [completed.get(one.item.clip_id, one) for one in made]
+    if "first_frames" in model and asked and not any("input" in one.noted for one in made):
+        expected = f"samples that start from the images in {model['first_frames']}"
+        hint = "name each image as its sample, or name it in the column input of metadata.csv"
+        raise VidmemError(expected, f"none in {model['path']}", OPTION, hint)
     return made
 
 
@@ -204,10 +224,10 @@ def _list_rows(path: Path, exclude: Iterable[str] = ()) -> Iterator[tuple[str, d
         yield f"{path}, line {line}", cells | {"line": str(line)}, item
 
 
-def _folder_rows(name: str, model: dict) -> Iterator[tuple[str, dict[str, str], Item]]:
+def _folder_rows(name: str, model: dict, inputs: Inputs) -> Iterator[tuple[str, dict[str, str], Item]]:
     """Yield path, cells and file of each clip in a folder. If names are prompts, 'a red ball-3.mp4' is sample 3."""
     for place, item in _folder_items(name, model):
-        if _is_stray(place, item):
+        if _is_stray(place, item) or inputs.is_input(place, item):
             continue
         prompt, sample = item.caption, ""
         numbered = re.fullmatch(r"(.+)-(\d{1,6})", prompt) if model["captions"] == "filename" else None

@@ -21,6 +21,7 @@ from ..._config.completion import complete_config
 from ..._config.schema import Config, load_schema
 from ..._datasets.items.item import VIDEO_SUFFIXES, Item, readable
 from ..._datasets.layouts import LAYOUTS, is_still
+from ..._datasets.samples.first_frames import checked_folder
 from ..._datasets.samples.listing import as_source
 from ...errors import VidmemError
 from .given_paths import is_dataset, is_folder, is_list
@@ -124,6 +125,8 @@ def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Pat
     for keys in own:
         keys["path"] = seen_from(file.parent, keys["path"])
     _check_same(file, stored, settings)
+    for name in map(name_of, labels):
+        settings["models"][name] |= _first_frames(given, known.get(name, {}), file)
     if kept := sorted({key for keys in own for key in keys.keys() & READING if getattr(given, key) is None}):
         print(f"These keys of {file} still hold: {', '.join(kept)}. Delete them there to have them guessed.", file=sys.stderr)
     settings |= labels_section(given, stored, file) | training_sources(given, stored) | _sample_names(given, stored)
@@ -148,6 +151,16 @@ def labels_section(given: argparse.Namespace, stored: _Keys, file: Path) -> _Key
     if kept := stored.get("labels", {}).get("file"):
         print(f"The labels in {os.path.normpath(file.parent / kept)} still hold; --labels none drops them.", file=sys.stderr)
     return {"labels": stored["labels"]} if kept else {}
+
+
+def _first_frames(given: argparse.Namespace, stored: _Keys, file: Path) -> _Keys:
+    """The key `first_frames` of a model in a configuration file. It holds until another folder is named."""
+    if named := getattr(given, "first_frames", None):
+        return {} if named == "none" else {"first_frames": seen_from(file.parent, checked_folder(named))}
+    if kept := stored.get("first_frames"):
+        folder = os.path.normpath(file.parent / kept)
+        print(f"The first frames in {folder} still hold; --first-frames none drops them.", file=sys.stderr)
+    return {"first_frames": kept} if kept else {}
 
 
 def training_sources(given: argparse.Namespace, stored: _Keys) -> _Keys:
@@ -186,6 +199,9 @@ def _check_given(given: argparse.Namespace) -> None:
         raise VidmemError("--training, with --generated or --model", got, "vidmem audit", "vidmem audit --help")
     if stated := [] if given.model else [key for key in OF_MODEL if getattr(given, key)]:
         raise VidmemError(f"--model with --{stated[0]}", "no --model", "vidmem audit")
+    if getattr(given, "first_frames", None) and not given.generated:
+        hint = "a model that runs here starts from the first frames of the training videos"
+        raise VidmemError("--generated with --first-frames", "no --generated", "vidmem audit", hint)
     samples = [] if getattr(given, "follow", False) else given.generated or []  # a followed folder may come later
     for folder in filter(None, (given.training, *samples, given.held_out)):
         if not (is_folder(folder) if folder in samples else is_dataset(folder)):

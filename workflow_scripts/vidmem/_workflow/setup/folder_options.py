@@ -104,6 +104,9 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         "--model", action=_Last, metavar="FOLDER_OR_REPO", help="a diffusers pipeline that generates the samples here"
     )
     data.add_argument("--held-out", type=Path, action=_Last, metavar="FOLDER", help="real data that no model saw: the baseline")
+    data.add_argument(
+        "--first-frames", action=_Last, metavar="FOLDER", help="the images that image-to-video samples start from"
+    )
     _add_sources(data)
     data.add_argument(
         "--sample-names",

@@ -27,7 +27,7 @@ from ..._datasets.layouts import is_still
 from ..._datasets.listing import LISTED_FILES, listed_items
 from ..._datasets.reading import Wanted
 from ..._datasets.recording import Recording
-from ..._datasets.samples.listing import as_source, is_folder, list_made
+from ..._datasets.samples.listing import Made, as_source, is_folder, list_made
 from ..._datasets.trainers.sample_names import names_setting
 from ..._video.decode import read_image
 from ..._video.files import check_file
@@ -67,8 +67,10 @@ def inventory(config: Config) -> list[str]:
         if model["kind"] == "files":
             with suppress(VidmemError):
                 side = [item for item in listed_items(as_source(name, model)) if item.problem] if is_folder(model) else []
-                made = [replace(one.item, name=one.file) for one in list_made(name, model) if not one.item.problem]
+                samples = [one for one in list_made(name, model) if not one.item.problem]
+                made = [replace(one.item, name=one.file) for one in samples]
                 lines += _folder("Samples", model, made + side, "prompt")
+                lines += _inputs(samples)
                 lines += step_lines([item.name for item in made], names_setting(config))
             continue
         from ..._models.prompts.sample_prompts import n_changed
@@ -76,6 +78,19 @@ def inventory(config: Config) -> list[str]:
         if changed := n_changed(model["prompts"]["file"], model["prompts"]["columns"]):
             told = f"comments and options such as --n and --w are left out of {some(changed, 'line')} (prompts.columns)"
             lines.append(f"Prompts {_path(model['prompts']['file'])}: {told}")
+    return lines
+
+
+def _inputs(samples: Sequence[Made]) -> list[str]:
+    """Lines on how many samples have an input, and which have none. There are no lines if no sample has one."""
+    given = [one for one in samples if "input" in one.noted]
+    if not given:
+        return []
+    example = f"{_path(os.path.basename(given[0].noted['input']))} for {_path(given[0].file)}"
+    verb = "has" if len(given) == 1 else "have"
+    lines = [f"  inputs: {len(given):,} of {some(len(samples), 'sample')} {verb} an input, such as {example}"]
+    if others := [_path(one.file) for one in samples if "input" not in one.noted]:
+        lines.append(f"  without an input, so every frame counts: {', '.join(_first(others))}")
     return lines
 
 

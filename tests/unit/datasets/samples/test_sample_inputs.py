@@ -1,0 +1,109 @@
+"""Image-to-video samples in a folder, and the images that they start from."""
+
+import json
+
+import cv2
+import numpy as np
+import pytest
+from PIL import Image
+
+from long_videos import write
+from vidmem._datasets.samples.inputs import may_have_inputs
+from vidmem._datasets.samples.listing import digest_made, list_made
+from vidmem._workflow.setup.inventory import inventory
+from vidmem.errors import VidmemError
+
+
+def scene(seed):
+    colours = np.random.default_rng(seed).integers(0, 256, (6, 8, 3), np.uint8)
+    return cv2.resize(colours, (96, 64), interpolation=cv2.INTER_CUBIC)
+
+
+def save(path, pixels):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    if path.suffix == ".mp4":
+        write(path, np.stack([pixels] * 2))
+    else:
+        Image.fromarray(pixels).save(path)
+
+
+def model_of(folder, **keys):
+    return {"kind": "files", "corpus": "own", "path": str(folder), "captions": "sidecar", "grid": "none"} | keys
+
+
+def inputs_of(folder, **keys):
+    return {one.file: one.noted.get("input", "").rpartition("/")[2] for one in list_made("m", model_of(folder, **keys))}
+
+
+@pytest.fixture
+def folder(tmp_path):
+    save(tmp_path / "a.mp4", scene(0))
+    save(tmp_path / "b.mp4", scene(1))
+    save(tmp_path / "first/cat.jpg", scene(0))
+    return tmp_path
+
+
+@pytest.mark.parametrize(
+    ("name", "text"),
+    [
+        ("metadata.csv", "file_name,text,input\na.mp4,a cat,first/cat.jpg\nb.mp4,a dog,\ngone.mp4,a cow,gone.jpg"),
+        ("metadata.csv", "Video Path;Image\n/elsewhere/a.mp4;first\\cat.jpg"),
+        ("metadata.jsonl", json.dumps({"video": "a.mp4", "input": "a cat", "first_frame": "first/cat.jpg"})),
+    ],
+)
+def test_metadata_names_inputs_which_are_no_samples(folder, name, text):
+    assert not may_have_inputs(model_of(folder))
+    (folder / name).write_text(text)
+    assert may_have_inputs(model_of(folder))
+    assert inputs_of(folder) == {"a.mp4": "cat.jpg", "b.mp4": ""}
+
+
+def test_columns_of_other_meanings_name_no_inputs(folder):
+    (folder / "metadata.csv").write_text("file_name,input,start_frame,image_path\nfirst/cat.jpg,a cat,12,/old/cat.jpg")
+    assert inputs_of(folder) == {"a.mp4": "", "b.mp4": "", "first/cat.jpg": ""}
+
+
+def test_a_sample_may_be_the_input_of_the_next(folder):
+    (folder / "metadata.csv").write_text("file_name,input\na.mp4,first/cat.jpg\nb.mp4,a.mp4")
+    assert inputs_of(folder) == {"a.mp4": "cat.jpg", "b.mp4": "a.mp4"}
+
+
+@pytest.mark.parametrize(
+    ("rows", "words"),
+    [("a.mp4,gone.png", "does not exist"), ("a.mp4,bad.png", "cannot be read"), ("a.mp4,x.png\na.mp4,y.png", "one input")],
+)
+def test_a_wrong_input_is_an_error(folder, rows, words):
+    (folder / "bad.png").write_text("no image")
+    (folder / "metadata.csv").write_text(f"file_name,input\n{rows}")
+    with pytest.raises(VidmemError, match=words):
+        inputs_of(folder)
+
+
+def test_first_frames_are_matched_by_name_or_by_pixels_but_never_by_a_step(folder):
+    save(folder / "first/500.png", scene(2))
+    save(folder / "500_01.mp4", scene(0)[8:, 30:])
+    for name in ("500_02.mp4", "cat.mp4", "cat_seed7.mp4"):
+        save(folder / name, scene(3))
+    expected = dict.fromkeys(["500_01.mp4", "a.mp4", "cat.mp4", "cat_seed7.mp4"], "cat.jpg") | {"500_02.mp4": "", "b.mp4": ""}
+    assert inputs_of(folder, first_frames=str(folder / "first")) == expected
+
+
+@pytest.mark.parametrize(("name", "words"), [("gone", "does not exist"), ("empty", "images in"), ("other", "that start from")])
+def test_a_wrong_folder_of_first_frames_is_an_error(folder, name, words):
+    (folder / "empty").mkdir()
+    save(folder / "other/cow.png", scene(5))
+    with pytest.raises(VidmemError, match=words):
+        inputs_of(folder, first_frames=str(folder / name))
+
+
+def test_a_changed_input_changes_the_digest(folder):
+    model = model_of(folder, first_frames=str(folder / "first"))
+    before = digest_made("m", model)
+    save(folder / "first/cat.jpg", scene(0)[:, 8:])
+    assert digest_made("m", model) != before
+
+
+def test_the_inventory_names_the_samples_without_an_input(folder):
+    lines = inventory({"corpora": {}, "inversions": {}, "models": {"m": model_of(folder, first_frames=str(folder / "first"))}})
+    assert "  inputs: 1 of 2 samples has an input, such as cat.jpg for a.mp4" in lines
+    assert "  without an input, so every frame counts: b.mp4" in lines

@@ -1,0 +1,176 @@
+"""The inputs of samples: the images or videos that a model was given to start from.
+
+A folder of samples names them in its metadata, or the key `first_frames` names a folder of them.
+This module uses the standard library only, until a file has to be opened.
+"""
+
+from __future__ import annotations
+
+import os
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path, PurePosixPath
+from typing import Any, NamedTuple
+
+from ..._base.folder_walk import walk_folder
+from ..._base.lists.list_columns import find_columns
+from ..._base.lists.list_faults import each_made
+from ...errors import VidmemError
+from ..folders.caption_lists import ENDINGS, FILES, key_of
+from ..folders.tree import is_hidden, matcher
+from ..items.guesses import Guesses
+from ..items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place
+from .first_frames import OPTION, FirstFrames
+
+SAMPLE_COLUMN = f"file_name|video_file_name|video|video_path|video_file|path|filename|file|output|output_path|{FILES}"
+"""Names of the column of the samples. Those of videos come first, because a column `image` beside them has the inputs."""
+INPUT_NAMES = (
+    "input", "input_image", "input_video", "input_frame", "first_frame", "first_frame_image", "start_frame", "start_image",
+    "init_image", "conditioning_image", "condition_image", "cond_image", "conditioning_frame", "source_image",
+    "reference_image", "ref_image", "image", "img",
+)  # fmt: skip
+INPUT_COLUMNS = [name + ending for name in INPUT_NAMES for ending in ("", "_path", "_file", "_file_name")]
+"""Names of the columns of inputs. In each row, the first one that is filled counts."""
+
+
+class _Row(NamedTuple):
+    """A row of a metadata list: the list, the line, and the sample and its input as they are written there."""
+
+    file: Path
+    line: int
+    sample: str
+    given: str
+
+    @property
+    def where(self) -> str:
+        return f"{self.file}, line {self.line}"
+
+
+def may_have_inputs(model: Mapping[str, Any]) -> bool:
+    """Whether samples of a model of kind 'files' may have inputs. No sample is opened."""
+    try:
+        return "first_frames" in model or os.path.isfile(model["path"]) or any(_metadata_rows(model))
+    except VidmemError:  # the checks before the first job say what is wrong
+        return True
+
+
+class Inputs:
+    """The inputs that the metadata of a model's folder and its key `first_frames` name.
+
+    Raises:
+        VidmemError: the metadata has mistakes, or there is no folder of first frames.
+    """
+
+    def __init__(self, model: Mapping[str, Any]) -> None:
+        self._model = model
+        self._first_frames = FirstFrames(model) if "first_frames" in model else None
+        rows = list(_metadata_rows(model))
+        self._rows = defaultdict[str, list[_Row]](list)
+        for row in rows:
+            path = row.file.parent / row.sample
+            # A path of another machine counts by its name.
+            self._rows[_key(path) if os.path.exists(path) else key_of(path.name)].append(row)
+        files = [self._file_of(row) for row in rows]
+        files += self._first_frames.images.values() if self._first_frames else []
+        self._files = {_key(file) for file in files}
+
+    def is_input(self, name: str, item: Item) -> bool:
+        """Whether an item of the folder of samples is only an input. A sample may also be the input of the next one."""
+        if not self._files or _key(Path(item.place.file)) not in self._files:
+            return False
+        return _key(Path(self._model["path"], name)) not in self._rows
+
+    def of_samples(self, samples: Sequence[tuple[str, Item]]) -> list[str]:
+        """The path of each sample's input; '' for none. A sample is given by its path in the folder, and its item.
+
+        Raises:
+            VidmemError: inputs are missing or cannot be read, or a sample has two.
+        """
+        if not self._files:
+            return [""] * len(samples)
+        with Guesses("inputs", self._model["path"]) as guesses:
+            return list(each_made(samples, lambda sample: self._of_sample(*sample, guesses), self._model["path"]))
+
+    def _of_sample(self, name: str, item: Item, guesses: Guesses) -> str:
+        path = Path(self._model["path"], name)
+        rows = self._rows.get(_key(path)) or self._rows.get(key_of(path.name)) or self._rows.get(key_of(path.stem))
+        if rows:
+            for row in rows[1:]:
+                if row.given != rows[0].given:
+                    raise VidmemError(f"one input for {name}", f"{rows[0].given} and {row.given}", row.where, "remove one row")
+            return _checked(self._file_of(rows[0]), rows[0].where, guesses)
+        image = self._first_frames.of_sample(name, item, guesses) if self._first_frames else None
+        return _checked(image, OPTION, guesses) if image else ""
+
+    def _file_of(self, row: _Row) -> Path:
+        """The input of a row. If it is not where the row says, the folder of first frames may have it."""
+        path = row.file.parent / row.given
+        if self._first_frames and not os.path.isfile(path) and path.suffix.lower() in IMAGE_SUFFIXES:
+            return self._first_frames.with_name(row.given) or path
+        return path
+
+
+def _key(path: Path) -> str:
+    """One spelling of a file's path. Only folders are resolved, because two links to one file are two samples."""
+    return key_of(Path(os.path.realpath(path.parent), path.name))
+
+
+def _checked(path: Path, where: str, guesses: Guesses) -> str:
+    """The path of an input. Raises VidmemError if it is missing or cannot be decoded."""
+
+    def is_readable() -> bool:
+        from ..formats.contents import glimpses
+
+        return bool(glimpses(Place(str(path))))
+
+    expected = "the image or video that the model was given"
+    if not os.path.isfile(path):
+        hint = f"paths are relative to the metadata; correct them, or name the folder of the images with {OPTION}"
+        raise VidmemError(expected, f"{path}, which does not exist", where, hint)
+    if not guesses.of("readable", [path], is_readable):
+        raise VidmemError(expected, f"{path}, which cannot be read", where, "save or copy it again")
+    return str(path)
+
+
+def _metadata_rows(model: Mapping[str, Any]) -> Iterator[_Row]:
+    """The rows that name an input, of all lists such as metadata.csv below the folder of a model."""
+    folder = Path(model["path"])
+    is_excluded = matcher(model.get("exclude", ()))
+    for entry in walk_folder(folder) if os.path.isdir(folder) else ():
+        if entry.path.stem.lower() == "metadata" and entry.path.suffix.lower() in ENDINGS and not entry.problem:
+            name = entry.path.relative_to(folder).as_posix()
+            if not is_hidden(name) and not is_excluded(name):
+                yield from _rows_of(entry.path)
+
+
+def _rows_of(file: Path) -> Iterator[_Row]:
+    from ..._base.lists.list_files import open_list, own_reader
+
+    try:
+        names, read = open_list(file, reader=own_reader(file))
+    except VidmemError:  # a side file of some tool
+        return
+    samples = find_columns(names, [SAMPLE_COLUMN]).get("file_name")
+    columns = [*find_columns([name for name in names if name != samples], INPUT_COLUMNS).values()]
+    if not samples or not columns:
+        return
+    rows = list(read([samples, *columns]))
+    # Other tools keep a prompt under `input`, or the number of a frame under `start_frame`.
+    columns = [column for column in columns if any(_names_footage(_path_in(row.get(column))) for _, row in rows)]
+    for line, row in rows:
+        sample = _path_in(row.get(samples))
+        for column in columns:
+            given = _path_in(row.get(column))
+            repeats_sample = column.lower().startswith(("image", "img")) and Path(given).name == Path(sample).name
+            if sample and given and not repeats_sample:
+                yield _Row(file, line, sample, given)
+                break
+
+
+def _path_in(cell: object) -> str:
+    """A cell as a path with forward slashes; '' if it has no text. No file's name has a null character."""
+    return cell.strip().replace("\\", "/").replace("\0", "\ufffd") if isinstance(cell, str) else ""
+
+
+def _names_footage(path: str) -> bool:
+    return PurePosixPath(path).suffix.lower() in IMAGE_SUFFIXES | VIDEO_SUFFIXES
