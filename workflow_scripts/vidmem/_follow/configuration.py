@@ -21,6 +21,7 @@ from .._config.schema import Config, load_schema
 from .._datasets.items.item import Item, file_state, parse_place
 from .._datasets.items.places import files_of
 from .._datasets.layouts import is_still
+from .._datasets.samples.inputs import Inputs
 from .._datasets.samples.listing import Made, as_source, list_made
 from .._workflow.gpus import layout_file
 from .._workflow.setup.aspects import aspect_ratios
@@ -104,7 +105,8 @@ class Configuration:
         try:
             listed = list_made(name, model)
         except VidmemError:
-            if footage_of(as_source(name, model)):
+            inputs = Inputs(model)
+            if any(not inputs.is_input(item.name, item) for item in footage_of(as_source(name, model))):
                 raise
             return {}
         samples = {}
