@@ -107,15 +107,17 @@ def read_columns(path: Path | str, content: bytes, columns: Iterable[str] | None
     Raises:
         VidmemError: a later state wrote the table in a format that this one does not know.
     """
-    import pandas as pd
+    import pyarrow as arrow
     import pyarrow.parquet as parquet
 
-    chosen, kind = None if columns is None else list(columns), _of(path, NUMBERED, "")
+    chosen = None if columns is None else list(columns)
+    kind = _of(path, NUMBERED, "")
+    file = parquet.ParquetFile(arrow.BufferReader(content))  # pandas would set up a dataset and threads for each small table
+    if kind:
+        check_format(kind, int((file.schema_arrow.metadata or {}).get(NUMBER, 1)), str(path))
+    table = file.read(None if kind else chosen, use_threads=False).to_pandas(use_threads=False)
     if not kind:
-        return pd.read_parquet(io.BytesIO(content), columns=chosen)
-    metadata = parquet.read_schema(io.BytesIO(content)).metadata or {}
-    check_format(kind, int(metadata.get(NUMBER, 1)), str(path))
-    table = pd.read_parquet(io.BytesIO(content))
+        return table if chosen is None else table[chosen]
     for former, (name, words) in _of(path, COLUMNS, {}).items():
         if former in table and name not in table:
             table[name] = table[former].replace({past: today for today, past in words.items()})

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import math
+import re
 from collections.abc import Callable, Hashable, Iterable, Mapping
-from fnmatch import fnmatch
+from fnmatch import translate
 from functools import cached_property, partial
 from pathlib import Path
-from typing import Any
+from typing import Any, TypeVar
 
 import pandas as pd
 
@@ -26,6 +27,7 @@ from .._verify.grades import verification_table
 from ..errors import VidmemError
 from .review import decided_pairs, with_decisions
 
+_Value = TypeVar("_Value")
 _USER_TEXTS = [
     *("model", "corpus", "source", "file", "caption", "prompt", "generated_file", "training_file", "training_source"),
     *(f"{kind}_{name}" for kind in ("content", "motion") for name in ("model", "generated_file", "prompt")),
@@ -39,6 +41,7 @@ class Results:
     Attributes:
         root: folder of the run.
         settings: sections of the completed configuration that the job declares.
+        of_real_items: what once_for_real_items has kept. Results with the same corpora and baseline may share it.
     """
 
     def __init__(self, root: Path | str, files: Iterable[Path | str], settings: Mapping[str, Any]):
@@ -46,7 +49,7 @@ class Results:
         self.settings = settings
         self._files = {relative(path, root): str(path) for path in files}
         self._read: dict[Hashable, pd.DataFrame] = {}
-        self._read_sources: dict[str, Sources] = {}
+        self.of_real_items: dict[Hashable, Any] = {}
         self._decisions: dict[tuple[str, str], Mapping[tuple[str, str, str], str]] = {}
 
     # What the configuration says.
@@ -91,7 +94,8 @@ class Results:
 
     def files(self, pattern: str) -> list[str]:
         """Paths of the files whose names fit a pattern, in the order in which the job declares them."""
-        return [path for name, path in self._files.items() if fnmatch(name, pattern)]
+        fits = re.compile(translate(pattern)).match
+        return [path for name, path in self._files.items() if fits(name)]
 
     def lists(self, kind: str) -> dict[str, str]:
         """Set of clips -> path of the list of its shards, of one kind."""
@@ -166,10 +170,8 @@ class Results:
 
     def sources(self, corpus: str) -> Sources:
         """The training sources of a corpus. Without a table of them, as in `compare`, each video is a source by itself."""
-        if corpus not in self._read_sources:
-            paths = self.files(f"data/corpus-{corpus}/sources.parquet")
-            self._read_sources[corpus] = Sources(load_table(paths[0]) if paths else None)
-        return self._read_sources[corpus]
+        paths = self.files(f"data/corpus-{corpus}/sources.parquet")
+        return self.once_for_real_items(lambda: Sources(load_table(paths[0]) if paths else None), ("sources", corpus))
 
     def thresholds(self, corpus: str) -> dict[str, float]:
         """Metric -> threshold in force on a corpus; NaN if the calibration had too few negatives."""
@@ -199,6 +201,12 @@ class Results:
         if isinstance(dtype, dict):
             dtype = dict.fromkeys(_USER_TEXTS, str) | dtype
         return load_csv(self.file(f"tables/{name}.csv"), dtype=dtype, **options)
+
+    def once_for_real_items(self, compute: Callable[[], _Value], key: Hashable) -> _Value:
+        """As read_once, for a value that no sample changes. `--follow` keeps these from one update to the next."""
+        if key not in self.of_real_items:
+            self.of_real_items[key] = compute()
+        return self.of_real_items[key]
 
     def read_once(self, read: Callable[[], pd.DataFrame], key: Hashable) -> pd.DataFrame:
         """The table that `read` gives. It is kept in memory under `key`, so callers must not change it."""

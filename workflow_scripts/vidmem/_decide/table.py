@@ -95,9 +95,8 @@ def findings_from(rows: Iterable[Mapping[str, Any]] | pd.DataFrame) -> pd.DataFr
     given = rows.reset_index(drop=True) if isinstance(rows, pd.DataFrame) else pd.DataFrame(list(rows))
     columns = {}
     for name, default in defaults.items():
-        values = given[name] if name in given else pd.Series(default, given.index)
-        dtype = "str" if isinstance(default, str) else type(default)
-        columns[name] = values.where(values.notna(), default).astype(dtype)
+        values = given[name].to_numpy(object, na_value=default) if name in given else np.full(len(given), default, object)
+        columns[name] = pd.Series(values, dtype="str") if isinstance(default, str) else values.astype(type(default))
     return judged(pd.DataFrame(columns))
 
 

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import shutil
+from collections.abc import Hashable
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import pandas as pd
 
@@ -44,7 +46,7 @@ class GrowingAudit:
 
     Attributes:
         samples: those that have been audited.
-        n_calibrations: how often the baseline has been computed.
+        of_real_items: see Results. It starts empty with each new baseline.
     """
 
     def __init__(self, config: Config, folder: Path, weights: Path, threads: int) -> None:
@@ -70,7 +72,7 @@ class GrowingAudit:
         self._matches = Matches(Queries({}), self._corpus)
         self._excerpts: pd.DataFrame | None = None
         self.samples: Samples = {}
-        self.n_calibrations = 0
+        self.of_real_items: dict[Hashable, Any] = {}
 
     def holds_for(self, config: Config) -> bool:
         """Whether the work so far is valid under a configuration. The first video among images changes the method."""
@@ -91,7 +93,9 @@ class GrowingAudit:
         self._calibrate(queries)
         self._run.save_matches(self._matches, self._thresholds)
         self._run.save_scores(self._matches, self._held_out, self._thresholds)
-        self._run.save_findings(decide(self._run.results()))
+        results = self._run.results()
+        results.of_real_items = self.of_real_items
+        self._run.save_findings(decide(results))
 
     def _match(self, new: list[Made]) -> Matches:
         work = [(made, "", 0) for made in new]  # no sample of a folder has a target
@@ -110,7 +114,7 @@ class GrowingAudit:
         self._thresholds = choose_in_force(settings.thresholds, baseline.thresholds, settings.calibration.otherwise)
         self._run.save_baseline(negatives, self._held_out, baseline)
         self._excerpts = excerpts
-        self.n_calibrations += 1
+        self.of_real_items = {}
 
 
 def _joined(earlier: pd.DataFrame | None, kept: Names, new: pd.DataFrame | None) -> pd.DataFrame | None:

@@ -63,7 +63,6 @@ class Follower:
         self._outputs = Outputs(self.root, threads, stop)
         self._news = News(self.root, sys.stderr if given.json else sys.stdout)
         self._audit: GrowingAudit | None = None
-        self._n_reported_calibrations = 0
         self._reported: Samples = {}
         self._seen = Snapshot()
         self._obstacle = ""
@@ -157,14 +156,11 @@ class Follower:
             again = " again, because a new kind of sample needs another search" if self._audit else ""
             self._news.event(f"Reading the training data{again}.")
             self._audit = None  # its files are about to be deleted
-            self._n_reported_calibrations = 0
             self._audit = GrowingAudit(config, self._outputs.working, self._weights.file, self._threads)
         self._cache.claims.clear()  # the frames of new samples may displace those of old ones
         if samples != self._reported or not self._audit.samples:
             self._audit.update(samples)
-        has_new_baseline = self._audit.n_calibrations != self._n_reported_calibrations
-        self.verdict = self._outputs.renew(config, has_new_baseline, with_figures)
-        self._n_reported_calibrations = self._audit.n_calibrations
+        self.verdict = self._outputs.renew(config, self._audit.of_real_items, with_figures)
         self._reported = samples
         self._news.update(samples, self.verdict)
         gc.collect()  # cycles would keep the tables and the mapped files of this update while nothing else happens

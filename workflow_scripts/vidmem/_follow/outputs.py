@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from functools import partial
 from importlib import import_module
 from pathlib import Path
 from typing import Any
@@ -11,7 +12,7 @@ from .._base.store import save_table, writing
 from .._config.audit import Audit, audited_keys
 from .._config.schema import Config
 from .._datasets.samples.skipped_stages import not_done_for_files
-from .._report.exhibits import corpus
+from .._report.exhibits import calibration, corpus, detection
 from .._report.exhibits.catalogue import FIGURES, PAGE_FIGURES, TABLES, why_empty
 from .._report.exhibits.run import Run
 from .._report.pages.audit_page import write_report
@@ -31,25 +32,22 @@ class Outputs:
         self._stop = stop
         self._published: dict[Path, tuple[int, ...]] = {}
 
-    def renew(self, config: Config, has_new_baseline: bool, with_figures: bool) -> dict[str, Any]:
+    def renew(self, config: Config, of_real_items: dict, with_figures: bool) -> dict[str, Any]:
         """Renew all outputs from the saved findings, and return the verdict.
 
         Args:
+            of_real_items: see Results.
             with_figures: whether the page gets the figures of its details, which cost more than all else together.
         """
         empty = why_empty(Audit(config))
         figures = [name for name in PAGE_FIGURES.values() if with_figures and name not in empty]
         names = [*(f"tables/{name}.csv" for name in TABLES), *(f"figures/{name}.png" for name in figures)]
         made = [self.working / name for name in names]
-        subjects = {"memorization", *(FIGURES[name].subject for name in figures)}
-        if has_new_baseline:  # the page needs these tables, too, but no sample changes them
-            subjects |= {"calibration", "detection"}
-            corpus.make(Run(self.working, self.working.glob("data/corpus-*/*"), made, config))
-            save_table(self.working / "detection/tables/not_done.parquet", not_done_for_files(config["models"]))
-
         run = Run(self.working, self._files(), made, audited_keys(config))
+        run.of_real_items = of_real_items
+        run.once_for_real_items(partial(_save_fixed_tables, run), "tables")
         save_verdict(run, self.working / "verdict.json", self.working / "statement.md")
-        for subject in sorted(subjects):
+        for subject in sorted({"memorization", *(FIGURES[name].subject for name in figures)}):
             import_module(f"vidmem._report.exhibits.{subject}").make(run)
 
         run.declare(self._files())
@@ -78,3 +76,13 @@ class Outputs:
                     file.write(source.read_bytes())
                 self._published[destination] = state_of(source)
         note_followed(self.root, sources)
+
+
+def _save_fixed_tables(run: Run) -> None:
+    """Save the tables that the verdict and the page need, and that no sample changes."""
+    not_done = run.root / "detection/tables/not_done.parquet"
+    save_table(not_done, not_done_for_files(run.settings["models"]))
+    run.declare([not_done])
+    corpus.make(Run(run.root, run.files("data/corpus-*"), run.outputs.values(), run.settings))
+    calibration.make(run)
+    detection.make(run)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 import pandas as pd
@@ -22,7 +23,9 @@ FINDINGS = "findings.parquet"
 
 def decide(run: Results) -> pd.DataFrame:
     """The table of findings of a whole run. Its column `set` names the samples of a model, or the real items of a corpus."""
-    real = {corpus: real_findings(run, corpus) for corpus in run.corpora}
+    real = {
+        corpus: run.once_for_real_items(partial(real_findings, run, corpus), ("findings", corpus)) for corpus in run.corpora
+    }
     tables = []
     for model, about in run.models.items():
         findings = _model_findings(run, model, real[about["corpus"]])
@@ -40,7 +43,8 @@ def findings_of(run: Results, name: str) -> pd.DataFrame:
     if not run.files(FINDINGS):
         return run.read_once(lambda: _decide_set(run, name), ("findings", name))
     table = run.read_once(lambda: load_table(run.file(FINDINGS)), FINDINGS)
-    return table[table["set"] == name].drop(columns="set").reset_index(drop=True)
+    of_set = run.read_once(lambda: table[table["set"] == name].drop(columns="set"), (FINDINGS, name))
+    return of_set.reset_index(drop=True)
 
 
 def _decide_set(run: Results, name: str) -> pd.DataFrame:
@@ -80,7 +84,8 @@ def _model_findings(run: Results, model: str, real: pd.DataFrame | None) -> pd.D
     # A sample that is no copy is still memorized if it comes closer to a training source than real items do.
     sources = run.sources(corpus)
     is_held_out = bool((counted_rows(real, "content")["role"] == HELD_OUT).any())
-    return ranked_samples(with_sources(findings, sources), real_scores(run, corpus, real), sources, is_held_out)
+    baseline = run.once_for_real_items(partial(real_scores, run, corpus, real), ("scores", corpus))
+    return ranked_samples(with_sources(findings, sources), baseline, sources, is_held_out)
 
 
 def _searched(run: Results, model: str, kind: str, scores: pd.DataFrame) -> Searched:

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
+import numpy as np
 import pandas as pd
 
 from .._base.clip_table import REFERENCE_SPLITS, is_usable, usable
@@ -233,9 +234,11 @@ def _place_of_region(match: Mapping[str, Any], results: ModelResults) -> dict[st
 
 def rows_of_table2(name: str, shares: pd.DataFrame) -> tuple[pd.Series, pd.Series | None]:
     """The rows on all prompts of a model, and on the real items of its corpus; None without any."""
-    row = shares[(shares["model"] == name) & (shares["kind"] == "all")].iloc[0]
-    real = shares[(shares["model"] == HELD_OUT) & (shares["corpus"] == row["corpus"])]
-    return row, real.iloc[0] if len(real) and real.iloc[0]["n_prompts"] else None
+    models = shares["model"].to_numpy()
+    row = shares.iloc[np.flatnonzero((models == name) & (shares["kind"].to_numpy() == "all"))[0]]
+    real_rows = np.flatnonzero((models == HELD_OUT) & (shares["corpus"].to_numpy() == row["corpus"]))
+    real = shares.iloc[real_rows[0]] if len(real_rows) else None
+    return row, real if real is not None and real["n_prompts"] else None
 
 
 def _rate_by_score(kind: str, name: str, shares: pd.DataFrame) -> dict[str, Any]:
@@ -291,6 +294,8 @@ def _without_dismissed(evidence: Evidence, results: ModelResults) -> dict[str, A
     """The key `dismissed`: the rate by score without the matches that a label has dismissed; {} if none was."""
     findings, scores = evidence.findings, results.scores
     dismissed = findings[(findings["kind"] == evidence.kind) & findings["dismissed"]]
+    if dismissed.empty:
+        return {}
     is_dismissed = pd.MultiIndex.from_frame(scores[["clip_id", "match"]]).isin([*zip(dismissed["sample"], dismissed["source"])])
     left = _flagged_by_score(evidence.kind, results, scores.assign(verdict=scores["verdict"] & ~is_dismissed))
     if not (gone := len(_flagged_by_score(evidence.kind, results, scores)) - len(left)):
