@@ -12,13 +12,16 @@ import resource
 import shutil
 import subprocess
 import sys
+import time
 from collections.abc import Sequence
 from pathlib import Path
 
+import psutil
 from PIL import Image, ImageOps
 
 CLONE = Path(__file__).resolve().parents[1]
 SCAN = ("-c", "import vidmem; print(vidmem.scan(generated='generated', training='training'))")
+IDLE_S = 20
 AUDIT = ("-m", "vidmem", "audit", "--training", "training", "--generated", "generated")
 
 
@@ -49,6 +52,33 @@ def add_sample(work: Path) -> None:
         ImageOps.mirror(image).save(first.with_stem(f"{first.stem}-mirrored"))
 
 
+def followed_seconds(work: Path) -> tuple[float, float]:
+    """The CPU time that `--follow` takes for one more sample, and that which it takes in IDLE_S seconds without any."""
+    verdict = work / "results/generated/verdict.json"
+    with open(work / "log.txt", "a") as log:
+        process = psutil.Popen([sys.executable, *AUDIT, "--follow"], cwd=work, env=environment(work), stdout=log, stderr=log)
+
+    def seconds_after_update(former_date: float) -> float:
+        while not verdict.exists() or verdict.stat().st_mtime == former_date:
+            if process.poll() is not None:
+                sys.exit(f"--follow has ended; see {work / 'log.txt'}")
+            time.sleep(0.2)
+        time.sleep(3)  # the update goes on for a moment after its verdict
+        return sum(process.cpu_times()[:4])
+
+    try:
+        before = seconds_after_update(0)
+        date = verdict.stat().st_mtime
+        add_sample(work)
+        after = seconds_after_update(date)
+        time.sleep(IDLE_S)
+        return after - before, sum(process.cpu_times()[:4]) - after
+    finally:
+        if process.poll() is None:
+            process.terminate()
+        process.wait()
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("set", type=Path)
@@ -67,6 +97,10 @@ def main() -> None:
     add_sample(work)
     again = cpu_seconds(AUDIT, work)
     print(f"the command again, with one more sample: {again / first:.2f} of the first audit ({again:.1f} s)", flush=True)
+
+    more, idle = followed_seconds(copy_set(given.set, given.work.resolve() / "follow"))
+    print(f"--follow, one more sample: {more / first:.3f} of the first audit ({more:.1f} s)")
+    print(f"--follow, idle: {idle / IDLE_S:.2%} of a core")
 
 
 if __name__ == "__main__":

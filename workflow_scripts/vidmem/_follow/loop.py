@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import cv2
+import pandas as pd
 from tqdm import tqdm
 
 from .._base.cache import chosen_cache, using
@@ -77,6 +78,7 @@ class Follower:
             VidmemError: another run works in results/<run>, or a step fails.
         """
         cv2.setNumThreads(1)  # its threads would spin while the network needs the cores
+        pd.set_option("mode.string_storage", "python")  # on small tables, Arrow's strings take longer
         BAR.set(partial(tqdm, leave=False, delay=2, disable=None))
         lock = {Path(f"{self.root}.lock"): "wait for it, end it, or add --name NAME"}
         with hold_locks(lock), using(self._cache), naming_machine_faults():
@@ -116,32 +118,33 @@ class Follower:
             self._hold(f"The folder cannot be read now, and will be tried again.\n{error}")
             return None
 
-    def _take(self, snapshot: Snapshot) -> bool:
+    def _take(self, snapshot: Snapshot, is_last: bool = False) -> bool:
         """Audit the samples of a snapshot. Return whether the outputs have changed."""
         self._seen = snapshot
         try:
             samples = self._configuration.samples_in(snapshot)
-        except VidmemError as error:
-            if not self.verdict and not self._has_changed(snapshot):
+        except (VidmemError, MachineError, OSError) as error:
+            if not self.verdict and (is_last or not (snapshot.is_busy or self._has_changed(snapshot))):
                 raise
             return self._hold(f"The samples cannot be listed, so the audit stays as it is until the folder changes.\n{error}")
         if not samples:
             return self._hold("The folder has no sample now, so the audit stays as it is." if self.verdict else "")
         self._obstacle = ""
-        if samples == self._reported:
+        if samples == self._reported and not is_last:
             return False
         try:
-            self._update(samples, with_figures=False)
+            self._update(samples, with_figures=is_last)
         except (VidmemError, ClipError, MachineError, OSError):
             if not self._has_changed(snapshot):
                 raise
-            self._reported = {}  # a file was replaced or deleted while it was read, and the next snapshot has that
-            return False
+            self._reported = {}
+            self._seen = Snapshot()  # so that the next look tries again
+            return self._hold("A file changed while it was read, so the audit stays as it is for now.")
         return True
 
     def _has_changed(self, snapshot: Snapshot) -> bool:
-        """Whether the folder was still written to at a snapshot, or has been since."""
-        return snapshot.is_busy or self._arrivals.look() != snapshot
+        """Whether a file of a snapshot has been replaced or deleted since. That explains an error, which will then pass."""
+        return not snapshot.complete.items() <= self._arrivals.look().complete.items()
 
     def _hold(self, obstacle: str) -> bool:
         """Say once why the outputs stay as they are."""
@@ -172,5 +175,4 @@ class Follower:
         snapshot = self._arrivals.look(is_last=True)
         if n_unfinished := sum(map(may_become_sample, snapshot.unfinished)):
             self._news.event(f"Left out: {some(n_unfinished, 'file')} that another program is still writing.")
-        if samples := self._configuration.samples_in(snapshot):
-            self._update(samples, with_figures=True)
+        self._take(snapshot, is_last=True)
