@@ -303,8 +303,11 @@ def load_csv(path: Path | str, **options: Any) -> pd.DataFrame:
 
 
 def _each_text(table: pd.DataFrame, change: Callable[[str], str]) -> pd.DataFrame:
-    texts = table.select_dtypes(exclude=["number", "bool"])
-    changed = {name: texts[name].map(lambda cell: change(cell) if isinstance(cell, str) else cell) for name in texts}
+    changed = {}
+    for name, column in table.select_dtypes(exclude=["number", "bool"]).items():
+        is_plain = all(isinstance(cell, str) and change(cell) == cell for cell in column.tolist())
+        if not is_plain:  # most columns stay as they are, and replacing one takes far longer than this test
+            changed[name] = column.map(lambda cell: change(cell) if isinstance(cell, str) else cell)
     return table.assign(**changed)
 
 

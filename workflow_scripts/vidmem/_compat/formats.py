@@ -6,7 +6,6 @@ The page docs/reference/formats.md says which release wrote which number.
 
 from __future__ import annotations
 
-import io
 from collections.abc import Iterable, Mapping
 from copy import deepcopy
 from fnmatch import filter as fitting

@@ -41,10 +41,10 @@ def clustered_interval(flags: pd.Series, clusters: pd.Series, rule: IntervalRule
     >>> [round(end, 2) for end in clustered_interval(flags, prompts, IntervalRule())]
     [0.1, 0.02, 0.4]
     """
-    sums = flags.astype(int).groupby(clusters.to_numpy()).agg(["sum", "size"])
-    n_clusters = len(sums)
+    n_clusters = clusters.nunique()
     if n_clusters == len(flags):
         return rule.share(int(flags.sum()), len(flags))
+    sums = flags.astype(int).groupby(clusters.to_numpy()).agg(["sum", "size"])
     rate = float(flags.mean())
     residuals = sums["sum"] - rate * sums["size"]
     variance = (residuals**2).sum() / len(flags) ** 2 * n_clusters / max(1, n_clusters - 1)
@@ -251,8 +251,10 @@ class Evidence:
 
     def rate_of_copies(self, samples: pd.DataFrame) -> Comparison | None:
         """The rate of verified copies among some samples. Its baseline includes the leaks, as in `copies_among`."""
+        if self.held_out_tests.empty:
+            return self.compare(COPIES, samples, self.real)
         held_out = self.held_out_tests.groupby("sample", as_index=False).agg({"verified": "any", "own_source": "first"})
-        return self.compare(COPIES, samples, held_out if len(held_out) else self.real)
+        return self.compare(COPIES, samples, held_out)
 
     def copies_among(self, samples: pd.DataFrame) -> Copies:
         """The verified copies among some samples, and those among the held-out items."""

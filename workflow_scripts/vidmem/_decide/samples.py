@@ -58,7 +58,8 @@ Opinion = Callable[[str, str], Mapping[str, Any]]
 def sample_findings(searched: Searched, opinion: Opinion = lambda *_: {}) -> pd.DataFrame:
     """The table of findings for some samples, by one kind."""
     tests = _by_key(_verification(searched), "query")
-    segments = _judged_segments(searched, tests, opinion)
+    kept = _kept_pairs(searched)
+    segments = _judged_segments(searched, kept, tests, opinion)
     matches = searched.matches[searched.matches["metric"] == searched.metric]
     how_found = matches.drop_duplicates("query").set_index("query")[["preset", "search", "natural"]].to_dict("index")
     has_videos = "count" not in searched.sources or (searched.sources["count"] > 1).any()
@@ -77,7 +78,7 @@ def sample_findings(searched: Searched, opinion: Opinion = lambda *_: {}) -> pd.
                 note = "nothing to compare"
             found = [{"counted": True, "listed": True, "note": note}]
         rows += [row | about for row in found]
-    rows += _other_pairs(searched, rows, opinion)
+    rows += _other_pairs(searched, kept, rows, opinion)
     return findings_from(pd.DataFrame(rows).assign(kind=searched.kind, role=SAMPLE, threshold=searched.threshold))
 
 
@@ -113,11 +114,13 @@ def _segment_table(searched: Searched) -> pd.DataFrame:
     return table.sort_values(["score", "source"], ascending=[False, True], kind="stable")
 
 
-def _judged_segments(searched: Searched, tests: Mapping[str, list[Segment]], opinion: Opinion) -> dict[str, list[Segment]]:
+def _judged_segments(
+    searched: Searched, kept: Sequence[Segment], tests: Mapping[str, list[Segment]], opinion: Opinion
+) -> dict[str, list[Segment]]:
     """Sample -> all its segments, each with its evidence and its finding."""
     is_aligned = searched.segments is not None
     found = _by_key(_segment_table(searched), "sample")
-    for pair in _kept_pairs(searched):  # the page also offers pairs for a decision that have no segment
+    for pair in kept:  # the page also offers pairs for a decision that have no segment
         if opinion(pair["sample"], pair["source"]).get("decision"):
             segments = found.setdefault(pair["sample"], [])
             if all(segment["source"] != pair["source"] for segment in segments):
@@ -132,6 +135,8 @@ def _judged_segments(searched: Searched, tests: Mapping[str, list[Segment]], opi
             duplicates = [name for name in segment.get("duplicates", "").split() if _may_be_copied(opinion(sample, name))]
             evidence = {"reaches_threshold": segment["score"] >= searched.threshold, "duplicates": " ".join(duplicates)}
             rows.append(segment | evidence | {"sample": sample, "kind": searched.kind, **opinion(sample, segment["source"])})
+    if not rows:
+        return {}
     table = findings_from(rows)
     table["fit"] = [row.get("fit", 1.0) for row in rows]
     table["is_preferred"] = [row.get("is_preferred", False) for row in rows]
@@ -185,7 +190,7 @@ def _kept_pairs(searched: Searched) -> list[Segment]:
     return pairs.sort_values("score", ascending=False, kind="stable").drop_duplicates(["sample", "source"]).to_dict("records")
 
 
-def _other_pairs(searched: Searched, rows: Sequence[Segment], opinion: Opinion) -> list[Segment]:
+def _other_pairs(searched: Searched, kept: Sequence[Segment], rows: Sequence[Segment], opinion: Opinion) -> list[Segment]:
     """Rows for the other pairs that the search has kept. They are needed to name the closest samples of each training item.
 
     A copy also counts for the duplicates of its source. If a sample shows a template, all these pairs are put down to it.
@@ -194,7 +199,7 @@ def _other_pairs(searched: Searched, rows: Sequence[Segment], opinion: Opinion) 
     known = {(row["sample"], row.get("source")) for row in rows} - copied
     templates = {row["sample"]: row.get("largest_template", 0) for row in rows if row["counted"]}
     found = []
-    for pair in _kept_pairs(searched):
+    for pair in kept:
         names = pair["sample"], pair["source"]
         if names not in known:
             evidence = {

@@ -152,8 +152,7 @@ def counted_rows(findings: pd.DataFrame, kind: str) -> pd.DataFrame:
 
 def scored_rows(findings: pd.DataFrame, kind: str) -> pd.DataFrame:
     """The counted rows that have a score. Only these samples could have matched, so they are the denominator of a rate."""
-    rows = counted_rows(findings, kind)
-    return rows[rows["score"].notna()]
+    return findings[findings["counted"] & (findings["kind"] == kind) & findings["score"].notna()]
 
 
 def at_threshold(findings: pd.DataFrame, threshold: float) -> pd.DataFrame:

@@ -148,6 +148,8 @@ def worst_matches(evidence: Evidence, clips: pd.DataFrame, training: pd.DataFram
 
 
 def _strongest(rows: pd.DataFrame, evidence: Evidence, clips: pd.DataFrame, training: pd.DataFrame) -> list[dict[str, Any]]:
+    if rows.empty:
+        return []
     order = ["verified", "memorized", "flagged", "score"]
     rows = rows.sort_values([*order, "sample"], ascending=[False] * len(order) + [True]).head(WORST)
     found = []

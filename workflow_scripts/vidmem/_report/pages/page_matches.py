@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from functools import cache
+from functools import cache, lru_cache
 from pathlib import Path
 from typing import Any
 
@@ -27,6 +27,8 @@ from .source_files import SourceFiles
 
 VIDEOS, SEGMENTS = 50, 200
 """Most timelines, and most segments of one."""
+OPEN_RECORDINGS = 32
+"""Recordings that stay open while previews are made. A training item is in the pairs of many samples."""
 Row = dict[str, Any]
 
 
@@ -127,12 +129,23 @@ def shown_pairs(run: Run, pairs: Sequence[tuple[Row, str, Row]]) -> Iterator[Sho
     encoder = metric_of(run.settings["motion"]["metric"]).encoder
 
     @cache
-    def searched(model: str, kind: str) -> pd.DataFrame:
-        table = run.parts(f"matches/generated-{model}/*.{kind}.parquet")
-        return table[(table["metric"] == run.settings[kind]["metric"]) & table["score"].notna()]
+    def searched(model: str, kind: str) -> dict[str, list[Any]]:
+        """Sample -> its matches, the best first."""
+        table = run.parts_once(f"matches/generated-{model}/*.{kind}.parquet")
+        table = table[(table["metric"] == run.settings[kind]["metric"]) & table["score"].notna()]
+        table = table[table["query"].isin({row["id"] for row, _, _ in pairs})]
+        found: dict[str, list[Any]] = {}
+        for match in table.sort_values("score", ascending=False, kind="stable").itertuples():
+            found.setdefault(match.query, []).append(match)
+        return found
+
+    @lru_cache(OPEN_RECORDINGS)
+    def recording(name: str, clip_id: str) -> Recording:
+        return run.frames.recordings(name, [clip_id])[clip_id]
 
     def side(name: str, clip_id: str, start_s: float, speed: float, with_flow: bool = False) -> Side:
-        video, flows = run.frames.recordings(name, [clip_id])[clip_id], None
+        video = recording(name, clip_id)
+        flows = None
         if with_flow and clip_id in (features := run.features(name, "motion", [clip_id])).spans:
             flows = np.asarray(features.of(clip_id))
         return Side(video, start_s, speed, flows, encoder if with_flow else None)
@@ -146,8 +159,8 @@ def shown_pairs(run: Run, pairs: Sequence[tuple[Row, str, Row]]) -> Iterator[Sho
             if left.video.held is not None:  # a window, whose frames begin where it does in its file
                 left = left._replace(video=replace(left.video, start_s=float(starts.get(match["match"]) or 0)))
             sides = [left, side(sets[1], row["id"], sample_s, 1.0, kind == "motion")]
-            own = (table := searched(row["model"], kind))[table["query"] == row["id"]].sort_values("score", ascending=False)
-            for other in own[own["reference"].map(video_of) != video_of(match["match"])].head(1).itertuples():
+            ranked = searched(row["model"], kind).get(row["id"], ())
+            if other := next((one for one in ranked if video_of(one.reference) != video_of(match["match"])), None):
                 match["other"] = [other.reference, round(other.score, 3)]
                 video = side(sets[0], other.reference, 0, 0).video
                 sides.append(Side(video, video.start_s + other.reference_frame / (video.fps or 1), 0.0))
