@@ -79,7 +79,8 @@ def test_it_ends_at_the_first_copy(folder):
 
 
 @pytest.mark.slow
-def test_ctrl_c_leaves_the_numbers_of_a_plain_audit(folder):
+def test_ctrl_c_leaves_the_numbers_of_a_plain_audit(folder, monkeypatch):
+    monkeypatch.setenv("VIDMEM_CACHE", str(folder / "cache"))
     write(folder / "clips/one.mp4", seconds("one", 0, 4))
     write(folder / "clips/two.mp4", seconds("two", 0, 3))
     write(folder / "unseen/other.mp4", seconds("other", 2, 4))

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 from functools import partial
-from importlib import import_module
 from pathlib import Path
 from typing import Any
 
@@ -12,8 +11,8 @@ from .._base.store import save_table, writing
 from .._config.audit import Audit, audited_keys
 from .._config.schema import Config
 from .._datasets.samples.skipped_stages import not_done_for_files
-from .._report.exhibits import calibration, corpus, detection
-from .._report.exhibits.catalogue import FIGURES, PAGE_FIGURES, TABLES, why_empty
+from .._report.exhibits import calibration, corpus, detection, matches, memorization
+from .._report.exhibits.catalogue import PAGE_FIGURES, TABLES, why_empty
 from .._report.exhibits.run import Run
 from .._report.pages.audit_page import write_report
 from .._report.statement import save_verdict
@@ -47,8 +46,10 @@ class Outputs:
         run.of_real_items = of_real_items
         run.once_for_real_items(partial(_save_fixed_tables, run), "tables")
         save_verdict(run, self.working / "verdict.json", self.working / "statement.md")
-        for subject in sorted({"memorization", *(FIGURES[name].subject for name in figures)}):
-            import_module(f"vidmem._report.exhibits.{subject}").make(run)
+        memorization.make(run)
+        if with_figures:
+            calibration.make(run)
+            matches.make(run)
 
         run.declare(self._files())
         draft = self.root / ".report.html"  # the page links to the user's files from its own folder
