@@ -67,10 +67,15 @@ def checkpoint_samples(run: Results, model: str) -> pd.DataFrame:
     return run.read_once(lambda: _named_samples(run, model), ("checkpoint samples", model))
 
 
-def _named_samples(run: Results, model: str) -> pd.DataFrame:
+def _files_and_names(run: Results, model: str) -> tuple[dict[str, str], dict[str, SampleName]]:
+    """Clip id of each sample -> its file, and file -> what its name says."""
     clips = run.clips(f"generated-{model}")
     files = dict(zip(clips["clip_id"], map(file_of, clips["provenance"]), strict=True))
-    names = read_sample_names(sorted(filter(None, files.values())), names_setting(run.settings))
+    return files, read_sample_names(sorted(filter(None, files.values())), names_setting(run.settings))
+
+
+def _named_samples(run: Results, model: str) -> pd.DataFrame:
+    files, names = _files_and_names(run, model)
     rows = [{"sample": sample, "file": file, **vars(names[file])} for sample, file in files.items() if file in names]
     named = pd.DataFrame(rows, columns=["sample", "file", "trainer", "run", "step", "epoch", "prompt"])
     named = named.astype({"sample": "str", "step": "Int64", "epoch": "Int64"})
@@ -96,7 +101,8 @@ def checkpoint_keys(run: Results, model: str, content_answer: str) -> dict[str, 
     is_conditioned = bool((findings["started_from"] != "").any())
     real, baseline = (np.empty(0), None) if is_conditioned else _baseline(run, settings["corpus"])
     significance = round(1 - run.interval.level, 9)
-    weights = find_weights(Path(settings["path"]), _names_of(samples))
+    _, names = _files_and_names(run, model)
+    weights = find_weights(Path(settings["path"]), names.values())
     unnamed = findings[~findings["sample"].isin(samples["sample"])]
 
     keys: dict[str, Any] = {"checkpoints": [], "training_runs": []}
@@ -116,11 +122,6 @@ def checkpoint_keys(run: Results, model: str, content_answer: str) -> dict[str, 
         keys["checkpoints"] += [{"run": name} | row for row in _rows(answer)]
         keys["training_runs"].append({"run": name, "trainer": of_run["trainer"].iloc[0]} | _answer_keys(answer))
     return keys
-
-
-def _names_of(samples: pd.DataFrame) -> list[SampleName]:
-    stated = samples[["trainer", "run", "step", "epoch"]].drop_duplicates()
-    return [SampleName(**row, prompt="") for row in stated.to_dict("records")]
 
 
 def samples_by_run(samples: pd.DataFrame) -> Iterator[tuple[str, str, pd.DataFrame]]:

@@ -49,7 +49,7 @@ def generated_panels(files: Mapping[str, Place], model: Mapping[str, Any]) -> di
                 panels = guesses.of(place.part, files_of(*place)[:1], partial(_panels, file, place))
                 if len(panels) > 1:
                     prompts[parts.folder, parts.prompt, _stated_size(file), len(panels)][place] = panels
-    tiles = {}
+    tiles: dict[Place, list[Tile]] = {}
     for steps in prompts.values():
         generated = _generated(list(steps.values()))
         tiles |= {place: _tiles(panels, generated) for place, panels in steps.items()}
