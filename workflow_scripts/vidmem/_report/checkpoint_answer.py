@@ -138,7 +138,7 @@ class RunAnswer:
             return f"The samples of {self.label(single[0])} are closer than real items. That does not last, and may be chance."
         if all(checkpoint.p_value is None for checkpoint in training.checkpoints):
             return "There are too few samples or real items to test the similarity. Add prompts, or use --held-out."
-        return f"At no {self.unit} are the samples {closer}."
+        return f"At no {self.unit} are the samples, taken together, {closer}."
 
     def _base_model(self) -> Iterator[str]:
         if base := self.training.base_model:
