@@ -93,6 +93,13 @@ def test_inputs_are_told_from_samples(inputs, samples):
     assert saved_inputs(read_paths(inputs + samples)) == set(inputs)
 
 
+def test_a_video_of_finetrainers_starts_from_the_saved_image(tmp_path):
+    given = str(tmp_path / "validation-5-0-0-a-1767268800.png")
+    cv2.imwrite(given, image(0))
+    touch(tmp_path, "validation-5-0-2-a-1767268801.mp4", "validation-5-0-2-b-1767268809.mp4")
+    assert [one.noted.get("input") for one in list_made("m", model(tmp_path, grid="none"))] == [given, None]
+
+
 def test_inputs_are_no_samples_unless_they_are_asked_for(tmp_path):
     for index in (0, 2):
         cv2.imwrite(str(tmp_path / f"validation-5-0-{index}-a.png"), image(index))

@@ -20,6 +20,7 @@ from ..folders.caption_lists import ENDINGS, FILES, key_of
 from ..folders.tree import is_hidden, matcher
 from ..items.guesses import Guesses
 from ..items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, Place
+from ..trainers.saved_inputs import saved_first_frames
 from .first_frames import OPTION, FirstFrames
 
 SAMPLE_COLUMN = f"file_name|video_file_name|video|video_path|video_file|path|filename|file|output|output_path|{FILES}"
@@ -49,13 +50,16 @@ class _Row(NamedTuple):
 def may_have_inputs(model: Mapping[str, Any]) -> bool:
     """Whether samples of a model of kind 'files' may have inputs. No sample is opened."""
     try:
-        return "first_frames" in model or os.path.isfile(model["path"]) or any(_metadata_rows(model))
+        if "first_frames" in model or os.path.isfile(model["path"]):
+            return True
+        files = _visible_files(model)
+        return any(_metadata_rows(files)) or bool(saved_first_frames(files))
     except VidmemError:  # the checks before the first job say what is wrong
         return True
 
 
 class Inputs:
-    """The inputs that the metadata of a model's folder and its key `first_frames` name.
+    """The inputs that the metadata of a model's folder and its key `first_frames` name, or that a trainer saved there.
 
     Raises:
         VidmemError: the metadata has mistakes, or there is no folder of first frames.
@@ -64,7 +68,9 @@ class Inputs:
     def __init__(self, model: Mapping[str, Any]) -> None:
         self._model = model
         self._first_frames = FirstFrames(model) if "first_frames" in model else None
-        rows = list(_metadata_rows(model))
+        visible = _visible_files(model)
+        self._saved = {sample: visible[image] for sample, image in saved_first_frames(visible).items()}
+        rows = list(_metadata_rows(visible))
         self._rows = defaultdict[str, list[_Row]](list)
         for row in rows:
             path = row.file.parent / row.sample
@@ -86,7 +92,7 @@ class Inputs:
         Raises:
             VidmemError: inputs are missing or cannot be read, or a sample has two.
         """
-        if not self._files:
+        if not self._files and not self._saved:
             return [""] * len(samples)
         with Guesses("inputs", self._model["path"]) as guesses:
             return list(each_made(samples, lambda sample: self._of_sample(*sample, guesses), self._model["path"]))
@@ -99,6 +105,8 @@ class Inputs:
                 if row.given != rows[0].given:
                     raise VidmemError(f"one input for {name}", f"{rows[0].given} and {row.given}", row.where, "remove one row")
             return _checked(self._file_of(rows[0]), rows[0].where, guesses)
+        if name in self._saved:
+            return _checked(self._saved[name], self._model["path"], guesses)
         image = self._first_frames.of_sample(name, item, guesses) if self._first_frames else None
         return _checked(image, OPTION, guesses) if image else ""
 
@@ -132,15 +140,20 @@ def _checked(path: Path, where: str, guesses: Guesses) -> str:
     return str(path)
 
 
-def _metadata_rows(model: Mapping[str, Any]) -> Iterator[_Row]:
-    """The rows that name an input, of all lists such as metadata.csv below the folder of a model."""
+def _visible_files(model: Mapping[str, Any]) -> dict[str, Path]:
+    """The files below the folder of a model that are neither hidden nor excluded, by their relative paths."""
     folder = Path(model["path"])
     is_excluded = matcher(model.get("exclude", ()))
-    for entry in walk_folder(folder) if os.path.isdir(folder) else ():
-        if entry.path.stem.lower() == "metadata" and entry.path.suffix.lower() in ENDINGS and not entry.problem:
-            name = entry.path.relative_to(folder).as_posix()
-            if not is_hidden(name) and not is_excluded(name):
-                yield from _rows_of(entry.path)
+    entries = walk_folder(folder) if os.path.isdir(folder) else ()
+    files = {"/".join(entry.path.parts[len(folder.parts) :]): entry.path for entry in entries if not entry.problem}
+    return {name: path for name, path in files.items() if not is_hidden(name) and not is_excluded(name)}
+
+
+def _metadata_rows(files: Mapping[str, Path]) -> Iterator[_Row]:
+    """The rows that name an input, of all lists such as metadata.csv among the files of a model."""
+    for path in files.values():
+        if path.stem.lower() == "metadata" and path.suffix.lower() in ENDINGS:
+            yield from _rows_of(path)
 
 
 def _rows_of(file: Path) -> Iterator[_Row]:

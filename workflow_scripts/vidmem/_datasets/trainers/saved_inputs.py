@@ -8,10 +8,10 @@ from __future__ import annotations
 import posixpath
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 
 from ..items.item import IMAGE_SUFFIXES
-from .conventions import FINETRAINERS, WANDB
+from .conventions import FINETRAINERS, WANDB, read_by_convention
 from .name_parts import SAMPLE_WORD, NameParts, without_suffix
 from .other_trainers import OTHER_TRAINER
 
@@ -39,14 +39,15 @@ def saved_inputs(parts: Mapping[str, NameParts]) -> set[str]:
     return inputs
 
 
-def first_frames(parts: Mapping[str, NameParts]) -> dict[str, str]:
+def saved_first_frames(paths: Iterable[str]) -> dict[str, str]:
     """Path of a video of finetrainers -> that of the image from which it was generated."""
 
     def stem(path: str) -> str:
         """The path without its index and its time. Prompts that begin alike share it."""
         return re.sub(r"((?:validation|final)-\d+-\d+)-\d-([^/]*?)(-\d{10})?$", r"\1-\2", without_suffix(path))
 
-    own = {path: one for path, one in parts.items() if one.trainer == FINETRAINERS}
+    parts = {path: read_by_convention(path) for path in paths if without_suffix(path) != path}
+    own = {path: one for path, one in parts.items() if one and one.trainer == FINETRAINERS}
     inputs = saved_inputs(own)
     latest = {}
     frames = {}
