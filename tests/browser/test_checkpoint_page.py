@@ -11,6 +11,7 @@ import pytest
 import yaml
 from PIL import Image
 from skimage import data
+from viewing import eventually
 
 from vidmem._base.cache import chosen_cache, using
 from vidmem._decide.results import Results
@@ -78,7 +79,7 @@ def test_on_a_phone_the_page_leads_with_the_verdict_and_shows_every_sample(opene
     assert page.inner_text("#run-2 th.chosen .name") == "step 250"
     assert "all steps together" in page.inner_text(".rates")
     assert "hold the model back" not in page.inner_text("#advice")
-    assert n_loaded_images(page) == 2 * len(SAMPLES)
+    assert eventually(lambda: n_loaded_images(page), 2 * len(SAMPLES)) == 2 * len(SAMPLES)
     assert [page.locator(f".grid .{kind}").count() for kind in ("copy", "no-sample", "not-compared")] == [1, 1, 1]
     assert page.evaluate("document.documentElement.scrollWidth") == 360
 
@@ -95,11 +96,11 @@ def test_a_click_or_enter_opens_a_pair_and_escape_leads_back(opened, results):
 
 
 def test_a_page_short_of_room_says_what_it_leaves_out_and_shows_thumbnails(opened, write_again, monkeypatch, tmp_path):
-    monkeypatch.setattr(checkpoint_section, "THUMBNAIL_ROOM", 1000)
+    monkeypatch.setattr(audit_page, "_room_beside", lambda _: 1000)
     monkeypatch.setattr(audit_page, "add_files", lambda *_: None)  # as on another machine, without the source files
     page = opened(write_again(beside=str(tmp_path / "report"), pairs=0))
     assert "2 of 5 samples" in page.inner_text(".left-out")
-    assert n_loaded_images(page) == 6
+    assert eventually(lambda: n_loaded_images(page), 6) == 6
     page.click(".grid .copy")
     assert "no preview" not in page.inner_text("#stage")
 

@@ -51,6 +51,11 @@ def _as_scores(findings: pd.DataFrame, metrics: Mapping[str, str]) -> pd.DataFra
     return rows.rename(columns=names | {"sample_frame": "query_frame", "source_frame": "reference_frame"})
 
 
+def _room_beside(parts: Mapping[str, object]) -> int:
+    """Bytes that a page of these parts has left for thumbnails and previews."""
+    return max(LEAST, ROOM - len(rendering.render_page({**parts, "videos": {}}).encode()))
+
+
 def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     """The settings of the run are its whole configuration. Without a folder, all is in the page."""
     config = run.settings
@@ -89,9 +94,11 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
         "sheets": {name: sheet and address(f"sheet-{name}.jpg", sheet) for name, sheet in sheets.items()},
         "pictures": {what: address(f"{what}.png", Path(path).read_bytes()) for what, path in pictures.items()},
     }  # fmt: skip
-    parts |= checkpoint_parts(run, verdict, rows, address, threads)
-    taken = len(rendering.render_page(parts | {"videos": {}}).encode())
-    videos = dict(previews(shown_pairs(run, pairs), len(pairs), address, max(LEAST, ROOM - taken), threads))
+    room = _room_beside(parts)
+    if by_checkpoint := checkpoint_parts(run, verdict, rows, address, room // 2, threads):
+        parts |= by_checkpoint
+        room = _room_beside(parts)
+    videos = dict(previews(shown_pairs(run, pairs), len(pairs), address, room, threads))
     lost = {f"{video.file}: {why}" for key, why in run.frames.lost.items() if (video := run.frames.recording(*key))}
     lost |= {why for why in videos.values() if isinstance(why, str)}
     save_text(page, rendering.render_page(parts | {"videos": videos, "lost": sorted(lost)}))

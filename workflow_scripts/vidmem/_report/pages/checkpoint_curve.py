@@ -9,7 +9,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from itertools import groupby, pairwise
+from itertools import count, groupby, pairwise
 from typing import Any
 
 import numpy as np
@@ -87,13 +87,13 @@ def _axes(numbers: Sequence[int], similarities: Iterable[float], baseline: Row |
 
 
 def _x_ticks(numbers: Sequence[int], axes: Axes) -> list[int]:
-    """The checkpoints whose numbers have room below the axis."""
-    room = LETTER_WIDTH * (len(str(numbers[-1])) + 2)
-    ticks = [numbers[0]]
-    for number in numbers[1:]:
-        if axes.x(number) - axes.x(ticks[-1]) >= room:
-            ticks.append(number)
-    return ticks
+    """The numbers below the axis: those of all checkpoints if they have room, and otherwise round ones."""
+    room = LETTER_WIDTH * (len(str(numbers[-1])) + 1.5)
+    if all(axes.x(later) - axes.x(earlier) >= room for earlier, later in pairwise(numbers)):
+        return list(numbers)
+    spacings = (factor * 10**power for power in count() for factor in (1, 2, 5))
+    spacing = next(spacing for spacing in spacings if axes.x(axes.first + spacing) - axes.x(axes.first) >= room)
+    return list(range(math.ceil(axes.first / spacing) * spacing, axes.last + 1, spacing))
 
 
 def _y_ticks(axes: Axes) -> list[float]:

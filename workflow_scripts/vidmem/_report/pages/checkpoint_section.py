@@ -18,14 +18,12 @@ from ..checkpoints import checkpoint_samples, samples_by_run
 from ..verdict_file import read_verdict
 from .checkpoint_curve import curve_of, finding_of
 from .checkpoint_grid import Grid
-from .previews import ROOM, Address
+from .previews import Address
 from .rendering import render_page
 from .thumbnails import FrameId, thumbnails_of
 
 MAX_CELLS = 1200
 """Cells of all grids of a page together. 20 prompts at 60 checkpoints fit."""
-THUMBNAIL_ROOM = ROOM // 2
-"""Bytes of all thumbnails as base64. The viewer's previews get what is left of the page."""
 THUMBNAIL_SIDES = {100: 224, 400: 128}
 SMALLEST_SIDE = 80
 """Most thumbnails of a page -> pixels along each. There are few sizes, so that a growing run finds most in the cache."""
@@ -33,12 +31,19 @@ SMALLEST_SIDE = 80
 Row = Mapping[str, Any]
 
 
-def checkpoint_parts(run: Results, verdict: Row, rows: Sequence[Row], address: Address, threads: int) -> dict[str, Any]:
-    """What page/checkpoints.html.j2 shows; {} if the verdict has no checkpoints. `rows` are those of sample_rows."""
+def checkpoint_parts(
+    run: Results, verdict: Row, rows: Sequence[Row], address: Address, room: int, threads: int
+) -> dict[str, Any]:
+    """What page/checkpoints.html.j2 shows; {} if the verdict has no checkpoints.
+
+    Args:
+        rows: those of sample_rows.
+        room: most bytes of all thumbnails, as base64.
+    """
     sections = [section for model in verdict["models"] for section in _sections(run, verdict, model, rows)]
     if not sections:
         return {}
-    grids, thumbnails = _fitted(run, [section["whole_grid"] for section in sections], threads)
+    grids, thumbnails = _fitted(run, [section["whole_grid"] for section in sections], room, threads)
     for section, grid in zip(sections, grids, strict=True):
         section["grid"] = grid
         section["aspect"] = _aspect(grid, thumbnails)
@@ -112,16 +117,18 @@ def _cells(run: Results, model: str, samples: pd.DataFrame, rows: Sequence[Row])
     return cells
 
 
-def _fitted(run: Results, whole_grids: Sequence[Grid], threads: int) -> tuple[list[Grid], dict[FrameId, dict[str, Any]]]:
-    """The grids, reduced until their thumbnails fit into THUMBNAIL_ROOM, and these thumbnails."""
+def _fitted(
+    run: Results, whole_grids: Sequence[Grid], room: int, threads: int
+) -> tuple[list[Grid], dict[FrameId, dict[str, Any]]]:
+    """The grids, reduced until their thumbnails fit into so many bytes, and these thumbnails."""
     n_cells = min(MAX_CELLS, sum(grid.n_cells for grid in whole_grids))
     grids = _reduced(whole_grids, n_cells)
     frames = _frames_of(grids)
     for side in _sides_for(len(frames)):
         thumbnails = thumbnails_of(run.frames, frames, side, threads)
-        if _fits(thumbnails):
+        if _base64_bytes(thumbnails) <= room:
             break
-    while not _fits(thumbnails) and n_cells:
+    while _base64_bytes(thumbnails) > room and n_cells:
         n_cells = n_cells * 3 // 4
         grids = _reduced(whole_grids, n_cells)
         thumbnails = thumbnails_of(run.frames, _frames_of(grids), SMALLEST_SIDE, threads)
@@ -145,8 +152,8 @@ def _sides_for(n_frames: int) -> list[int]:
     return [*(side for most, side in THUMBNAIL_SIDES.items() if n_frames <= most), SMALLEST_SIDE]
 
 
-def _fits(thumbnails: Mapping[FrameId, Row]) -> bool:
-    return sum(len(thumbnail["bytes"]) for thumbnail in thumbnails.values()) * 4 / 3 <= THUMBNAIL_ROOM
+def _base64_bytes(thumbnails: Mapping[FrameId, Row]) -> int:
+    return sum(len(thumbnail["bytes"]) for thumbnail in thumbnails.values()) * 4 // 3
 
 
 def _aspect(grid: Grid, thumbnails: Mapping[FrameId, Row]) -> float:

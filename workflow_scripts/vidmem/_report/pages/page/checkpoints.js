@@ -1,13 +1,31 @@
 // The grids of prompts by checkpoints; see checkpoints.html.j2. `pairOf` gives the viewer's pair for the button of a cell.
 
+// A cell of a large grid gets its images when it is about to be seen, because loading thousands at once would block the page.
+const loadImagesOnDemand = (frame, thumbnails) => {
+  const TINY = 48;  // pixels up to which an image is enlarged without blurring
+  const FEW_CELLS = 200;
+  const loadImagesIn = (part) => {
+    for (const image of part.querySelectorAll("img:not([src])")) {
+      image.addEventListener("load", () => image.classList.toggle("tiny", Math.max(image.naturalWidth, image.naturalHeight) <= TINY));
+      image.src = thumbnails[image.dataset.thumbnail];
+    }
+  };
+  const cells = frame.querySelectorAll(".cell");
+  if (cells.length <= FEW_CELLS) return loadImagesIn(frame);
+  const observer = new IntersectionObserver((entries) => {
+    for (const {target} of entries.filter((entry) => entry.isIntersecting)) {
+      loadImagesIn(target);
+      observer.unobserve(target);
+    }
+  }, {root: frame, rootMargin: "300px"});
+  for (const cell of cells) observer.observe(cell);
+  addEventListener("beforeprint", () => loadImagesIn(frame));
+};
+
 // Gives the cells their images, which the page holds only once, and tells each pair where it lies in its grid.
 const fillGrids = (pairOf) => {
-  const TINY = 48;  // pixels up to which an image is enlarged without blurring
   const thumbnails = JSON.parse(document.getElementById("thumbnails").textContent);
-  for (const image of document.querySelectorAll(".grid img")) {
-    image.addEventListener("load", () => image.classList.toggle("tiny", Math.max(image.naturalWidth, image.naturalHeight) <= TINY));
-    image.src = thumbnails[image.dataset.thumbnail];
-  }
+  for (const frame of document.querySelectorAll(".grid-frame")) loadImagesOnDemand(frame, thumbnails);
   for (const cell of document.querySelectorAll(".grid tbody td")) {
     cell.dataset.label = cell.closest("table").rows[0].cells[cell.cellIndex].querySelector(".name").textContent;
   }
@@ -18,7 +36,7 @@ const fillGrids = (pairOf) => {
     button.title = `Sample: ${sample.name}\nTraining: ${source.name}`;
     // A large grid has more pairs than the page has previews, and the source files may be on another machine.
     [source, sample].forEach((side, place) => {
-      const address = button.children[place].src;
+      const address = thumbnails[button.children[place].dataset.thumbnail];
       if (address) side.still = {address, frames: 1, first_s: span[place]};
     });
   }
