@@ -2,14 +2,23 @@
 
 from __future__ import annotations
 
+import importlib
+import importlib.util
+import sys
 from collections.abc import Callable
+from functools import cache
+from importlib.machinery import PathFinder
 from pathlib import Path
+from types import ModuleType
+from typing import TYPE_CHECKING
 
 import numpy as np
-import onnx
 
 from .._base.telemetry import import_onnxruntime
 from ..errors import VidmemError
+
+if TYPE_CHECKING:
+    import onnx
 
 STRIDE = 16
 """Pixels along the side of a cell. Earlier layers follow the texture, which a model redraws, and later ones have few cells."""
@@ -24,7 +33,7 @@ def load_feature_map(weights: Path) -> Callable[[np.ndarray], np.ndarray]:
     Raises:
         VidmemError: the network has no residual block at that stride.
     """
-    network = onnx.load_from_string(weights.read_bytes())
+    network = _onnx_messages().ModelProto.FromString(weights.read_bytes())
     if not (output := _last_block(network.graph)):
         raise VidmemError(f"a residual block at stride {STRIDE}", "none", str(weights), "use the weights of SSCD")
     _truncate(network.graph, output)
@@ -35,6 +44,18 @@ def load_feature_map(weights: Path) -> Callable[[np.ndarray], np.ndarray]:
     options.inter_op_num_threads = 1
     session = onnxruntime.InferenceSession(network.SerializeToString(), options, providers=["CPUExecutionProvider"])
     return lambda image: session.run(None, {input_name: image[None]})[0][0].transpose(1, 2, 0)
+
+
+@cache
+def _onnx_messages() -> ModuleType:
+    """The classes of ONNX's file format. Importing the whole package takes over a second, for number types that SSCD lacks."""
+    package = importlib.util.find_spec("onnx")
+    found = PathFinder.find_spec("onnx.onnx_ml_pb2", package.submodule_search_locations) if package else None
+    if "onnx" in sys.modules or found is None or found.loader is None:
+        return importlib.import_module("onnx")
+    messages = importlib.util.module_from_spec(found)
+    found.loader.exec_module(messages)
+    return messages
 
 
 def _last_block(graph: onnx.GraphProto) -> str:
@@ -63,4 +84,4 @@ def _truncate(graph: onnx.GraphProto, output: str) -> None:
         if graph.initializer[index].name not in needed:
             del graph.initializer[index]
     del graph.output[:]
-    graph.output.append(onnx.helper.make_tensor_value_info(output, onnx.TensorProto.FLOAT, None))
+    graph.output.add(name=output).type.tensor_type.elem_type = _onnx_messages().TensorProto.FLOAT
