@@ -1,4 +1,7 @@
-"""Intervals and rank statistics for the tables."""
+"""Intervals and rank statistics for the tables.
+
+What every audit needs is computed with scipy.special, because importing scipy.stats takes a second.
+"""
 
 from __future__ import annotations
 
@@ -97,8 +100,19 @@ def share_interval(found: int, total: int, level: float = 0.95, method: str = "w
         raise VidmemError("0 <= found <= total", (found, total), "share_interval")
     if total == 0:
         return Interval(np.nan, np.nan, np.nan)
+    if method == "wilson":
+        return wilson_interval(found / total, total, level)
     interval = scipy.stats.binomtest(int(found), int(total)).proportion_ci(level, method)
     return Interval(found / total, float(interval.low), float(interval.high))
+
+
+def wilson_interval(rate: float, size: float, level: float) -> Interval:
+    """Wilson's score interval of a rate, 0 to 1, for a sample size that need not be whole (Newcombe 1998, method 3)."""
+    z = scipy.special.ndtri(0.5 + 0.5 * level)
+    denominator = 2 * (size + z**2)
+    middle = (2 * size * rate + z**2) / denominator
+    reach = z / denominator * np.sqrt(4 * size * rate * (1 - rate) + z**2)
+    return Interval(rate, 0.0 if rate == 0 else float(middle - reach), 1.0 if rate == 1 else float(middle + reach))
 
 
 def auc(positive: np.ndarray, negative: np.ndarray) -> float:
@@ -110,9 +124,11 @@ def auc(positive: np.ndarray, negative: np.ndarray) -> float:
     positive, negative = np.asarray(positive, float), np.asarray(negative, float)
     if not len(positive) or not len(negative):
         return float("nan")
-    ranks = scipy.stats.rankdata(np.concatenate([positive, negative]))
-    rank_sum = ranks[: len(positive)].sum() - len(positive) * (len(positive) + 1) / 2
-    return float(rank_sum / (len(positive) * len(negative)))
+    if np.isnan(positive).any() or np.isnan(negative).any():
+        return float("nan")
+    ordered = np.sort(negative)
+    wins = sum(np.searchsorted(ordered, positive, side).sum() for side in ("left", "right")) / 2
+    return float(wins / (len(positive) * len(negative)))
 
 
 def auc_interval(
@@ -152,7 +168,8 @@ def auc_interval(
         # So the ends are Wilson's, for as many successes (or failures) as the smaller class has clusters.
         count = min(side.count for side in sides)
         return Interval(value, *share_interval(round(value * count), count, level)[1:])
-    reach = scipy.stats.t.ppf((1 + level) / 2, _welch_freedom(drawn[1:], sides)) * np.sqrt(drawn[0]) / (value * (1 - value))
+    quantile = scipy.special.stdtrit(_welch_freedom(drawn[1:], sides), (1 + level) / 2)
+    reach = quantile * np.sqrt(drawn[0]) / (value * (1 - value))
     return Interval(value, *(float(scipy.special.expit(scipy.special.logit(value) + end)) for end in (-reach, reach)))
 
 

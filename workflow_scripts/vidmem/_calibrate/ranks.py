@@ -221,4 +221,10 @@ class RankTest(NamedTuple):
 
     def p(self, count: int, total: int) -> float:
         """Probability that at least `count` of `total` independent samples pass."""
-        return min(1.0, float(scipy.stats.betabinom.pmf(np.arange(count, total + 1), total, *self._shape).sum()))
+        above, below = self._shape
+        passing = np.arange(count, total + 1)
+        # The beta-binomial distribution, without the second that importing scipy.stats takes.
+        log_beta = scipy.special.betaln
+        log_orders = -np.log(total + 1) - log_beta(total - passing + 1, passing + 1)
+        log_chances = log_orders + log_beta(passing + above, total - passing + below) - log_beta(above, below)
+        return min(1.0, float(np.exp(log_chances).sum()))

@@ -12,7 +12,7 @@ import numpy as np
 import pandas as pd
 import scipy
 
-from .._base.statistics import Interval, IntervalRule
+from .._base.statistics import Interval, IntervalRule, wilson_interval
 from .._calibrate.ranks import RankTest
 from .._verify.grades import HELD_OUT
 from .answers import Floor
@@ -55,7 +55,7 @@ def clustered_interval(flags: pd.Series, clusters: pd.Series, rule: IntervalRule
     tail = (1 - rule.level) / 2
     if rule.method == "exact":
         return _exact_interval(rate, effective_size, tail)
-    return _wilson_interval(rate, effective_size, tail)
+    return wilson_interval(rate, effective_size, rule.level)
 
 
 def _exact_interval(rate: float, size: float, tail: float) -> Interval:
@@ -64,17 +64,6 @@ def _exact_interval(rate: float, size: float, tail: float) -> Interval:
     low = scipy.stats.beta.ppf(tail, count, size - count + 1)
     high = scipy.stats.beta.ppf(1 - tail, count + 1, size - count)
     return Interval(rate, float(np.nan_to_num(low)), float(np.nan_to_num(high, nan=1.0)))
-
-
-def _wilson_interval(rate: float, size: float, tail: float) -> Interval:
-    """Wilson's score interval, with the arguments of _exact_interval."""
-    count = rate * size
-    z_squared = float(scipy.stats.norm.isf(tail)) ** 2
-    middle = count + z_squared / 2
-    half_width = float(np.sqrt(z_squared * (count * (1 - rate) + z_squared / 4)))
-    low = (middle - half_width) / (size + z_squared)
-    high = (middle + half_width) / (size + z_squared)
-    return Interval(rate, max(0.0, low), min(1.0, high))
 
 
 @dataclass(frozen=True)
@@ -144,6 +133,8 @@ class Copies(NamedTuple):
     @property
     def p(self) -> float:
         """Probability of so many copies among the samples or more, if they are like held-out items (Fisher's exact test)."""
+        if not self.copies or not self.held_out:
+            return 1.0
         table = [[self.copies, self.samples - self.copies], [self.held_out_copies, self.held_out - self.held_out_copies]]
         return float(scipy.stats.fisher_exact(table, alternative="greater").pvalue)
 
@@ -156,7 +147,7 @@ class Copies(NamedTuple):
         """Upper end of the one-sided exact interval of the rate of verified copies, 0 to 1."""
         if self.copies >= self.samples:
             return 1.0
-        return float(scipy.stats.beta.ppf(level, self.copies + 1, self.samples - self.copies))
+        return float(scipy.special.betaincinv(self.copies + 1, self.samples - self.copies, level))
 
 
 def _flags_of(rows: pd.DataFrame, counts: str) -> pd.Series:
@@ -349,8 +340,7 @@ class Evidence:
         above = self.compared[self.compared["flagged"] & (self.compared["score"] > self.real["score"].max())]
         count = above["prompt_id"].nunique()
         n_samples = len(self.compared)
-        probability = scipy.stats.hypergeom.pmf(count, n_samples + len(self.real), n_samples, count)
-        return count, float(probability)
+        return count, math.comb(n_samples, count) / math.comb(n_samples + len(self.real), count)
 
     @cached_property
     def copied_items(self) -> list[list[str]]:

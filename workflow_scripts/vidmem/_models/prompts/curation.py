@@ -16,7 +16,6 @@ from collections.abc import Mapping, Sequence
 
 import numpy as np
 import pandas as pd
-import scipy
 
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._base.identity import video_of
@@ -80,7 +79,7 @@ def add_white_box(table: pd.DataFrame, scores: Mapping[str, pd.DataFrame]) -> pd
         best = probed.assign(prompt=probed["prompt"].str.strip()).groupby("prompt")["value"].max().dropna()
         strange = int((~best.index.isin(text)).sum())
         LOGGER.info("%s: %d prompts probed, %d of them not among the curated prompts", model, len(best), strange)
-        share = pd.Series((scipy.stats.rankdata(best) - 0.5) / max(len(best), 1), index=best.index)
+        share = (best.rank() - 0.5) / max(len(best), 1)
         table = table.assign(**{f"white_box_{model}": text.map(best).astype(float)})
         shares.append(text.map(share).astype(float))
     mean = pd.concat(shares, axis=1).mean(axis=1) if shares else np.nan
@@ -146,7 +145,7 @@ def rank_prompts(table: pd.DataFrame, signals: Sequence[str] = SIGNALS) -> pd.Da
         values = table[name].astype(float).to_numpy(dtype=float, na_value=np.nan)
         measured = usable_rows & ~np.isnan(values)
         ranks = np.full(len(table), np.nan)
-        ranks[measured] = scipy.stats.rankdata(-values[measured])
+        ranks[measured] = pd.Series(-values[measured]).rank().to_numpy()
         table = table.assign(**{f"rank_{name}": ranks})
         if len(np.unique(values[measured])) > 1:
             shares[name] = (ranks - 0.5) / measured.sum()

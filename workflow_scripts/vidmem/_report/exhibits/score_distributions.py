@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from itertools import cycle
 
 import matplotlib.pyplot as plt
 import numpy as np
 import pandas as pd
+from matplotlib.cbook import boxplot_stats
 
 from ..._calibrate.validation import unrelated_control
 from ..._metrics.motion_comparison import variants_of
@@ -86,6 +88,22 @@ def thresholds_in_force(scores: pd.DataFrame, names: Mapping[str, str]) -> dict[
     return {shown: sorted(judged.get(metric, [])) for metric, shown in names.items()}
 
 
+def _boxes(axis: plt.Axes, groups: Sequence[np.ndarray]) -> None:
+    """Draw a box plot of each group, from top to bottom. Importing seaborn for it would take longer than the whole figure."""
+    lines = {"colors": "0.25", "linewidth": 0.8}
+    for place, (values, colour) in enumerate(zip(groups, cycle(PALETTE))):
+        if len(values):
+            (box,) = boxplot_stats(values)
+            ends = [box["whislo"], box["whishi"]]
+            axis.barh(place, box["iqr"], 0.56, box["q1"], color=colour, edgecolor="0.25", linewidth=0.8)
+            axis.hlines([place, place], [box["q1"], box["q3"]], ends, **lines)
+            axis.vlines(ends, place - 0.14, place + 0.14, **lines)
+            axis.vlines(box["med"], place - 0.28, place + 0.28, **lines)
+    axis.use_sticky_edges = False
+    axis.set_ylim(len(groups) - 0.5, -0.5)
+    axis.yaxis.grid(False)
+
+
 def score_distributions(table: pd.DataFrame, thresholds: Mapping[str, Sequence[float]]) -> plt.Figure:
     """Distributions of the content and motion scores, one curve for each group of clips.
 
@@ -93,18 +111,13 @@ def score_distributions(table: pd.DataFrame, thresholds: Mapping[str, Sequence[f
         table: metric ('GSSCD', 'VSSCD' or 'OFS-k'), group, value.
         thresholds: metric -> thresholds in force, which are drawn as lines.
     """
-    import seaborn as sns
-
     with plt.rc_context(STYLE):
         figure, axes = plt.subplots(1, len(thresholds), figsize=(5.2 * len(thresholds), 3.4), squeeze=False)
         for axis, (metric, drawn) in zip(axes[0], thresholds.items()):
             own = table[table["metric"] == metric]
             chosen, order = own[own["value"].notna()], list(dict.fromkeys(own["group"]))
             if len(chosen):
-                sns.boxplot(
-                    chosen, x="value", y="group", order=order, hue="group", hue_order=order, ax=axis, width=0.55,
-                    palette=PALETTE[: len(order)], fliersize=0, legend=False, linewidth=0.8,
-                )  # fmt: skip
+                _boxes(axis, [chosen.loc[chosen["group"] == name, "value"].to_numpy(float) for name in order])
                 jitter = np.random.default_rng(0).uniform(-0.18, 0.18, len(chosen))
                 places = chosen["group"].map(order.index).to_numpy() + jitter
                 axis.plot(chosen["value"], places, ".", color="black", alpha=0.25, markersize=2.5, rasterized=True)
