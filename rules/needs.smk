@@ -23,7 +23,7 @@ LISTING = ("list_prompts", "list_negatives", "show_labels", "curate_prompts")
 COUNTING = ("list_prompts", *SAMPLE_READING, "mitigate_clips", "invert_images", "probe_model", "calibrate", "train_index",
             "fit_background", "show_labels", "calibrate_videos")  # fmt: skip
 SHOWING = ("describe_regions", "sharpen_regions", "save_clips", "show_inversion", "show_matches", "show_regions",
-           "write_report", "show_memorization")  # fmt: skip
+           "write_report", "show_memorization", "show_matches_further")  # fmt: skip
 
 
 def check_index():
@@ -55,7 +55,7 @@ check_folder()
 
 def check_needs():
     """Check before the first job that the run has all it needs: the user's files, pinned commits, and fetched files."""
-    from vidmem._base.cache import chosen_cache
+    from vidmem._base.cache import chosen_cache, using
 
     made = {path for job in plan.jobs() for path in job.output}
     due = plan.due()
@@ -64,11 +64,14 @@ def check_needs():
     for job in due:
         errors |= missing_files(job) | missing_model(job, made) | missing_sources(job)
     errors |= unfit_models({named for job in due for named in models_of(job)}) | missing_gpu(due)
-    errors |= unfit_weights(due) | unreadable_lists(due)
     try:
-        chosen_cache()
+        cache = chosen_cache()
     except VidmemError as error:
+        cache = None
         errors["cache"] = error
+    with using(cache):  # it remembers the hashes of weights
+        errors |= unfit_weights(due)
+    errors |= unreadable_lists(due)
     errors |= wrong_corpora(due, errors)
     errors |= {} if errors else too_little(due)  # it reads the lists and sources
     if errors:

@@ -158,9 +158,12 @@ def note_contents():
 
 def note_downloaded_network():
     """Note the origin of the default network at the end of the run whose download has decided it."""
+    from vidmem._base.cache import chosen_cache, using
     from vidmem._weights.pinned import DEFAULT, default_network_hash
 
     if DEFAULT in audit.all_weights and not chosen_weights(DEFAULT).sha256 and Path(audit.root, "data").is_dir():
-        if found := default_network_hash(chosen_weights(DEFAULT).file):
+        with using(chosen_cache()):  # the jobs have left the hash there
+            found = default_network_hash(chosen_weights(DEFAULT).file)
+        if found:
             _new_contents[weights_of(DEFAULT)] = {"content": found, "since": os.path.getmtime(weights_of(DEFAULT))}
             note_contents()

@@ -104,20 +104,23 @@ def fetch_weights(name: str, destination: Path, path: str = "", sha256: str = ""
     if path:
         expected = named_file_hash(name, Path(path), sha256)
     if not holds(destination, name, expected):
+        cached = None
         with _as_only_writer(destination) as target:
             if not holds(destination, name, expected):  # else another process has just fetched it
-                _obtain(name, target, Path(path) if path else None, expected, report)
-        _keep_in_cache(name, destination)
+                if cached := cached_weights(name, expected):
+                    _copy(cached, target)
+                else:
+                    _obtain(name, target, Path(path) if path else None, expected, report)
+        if not cached:
+            _keep_in_cache(name, destination)
     return weights_hash(destination)
 
 
 def _obtain(name: str, destination: Path, path: Path | None, expected: str, report: Report | None) -> None:
-    """Write weights from the cache, from the user's file, or from a download."""
+    """Write weights from the user's file, or from a download."""
     from . import origins  # it loads requests, which a call that has its weights does not need
 
     weights = WEIGHTS[name]
-    if cached := cached_weights(name, expected):
-        return _copy(cached, destination)
     if name == DEFAULT and not path and WEIGHTS[META].sha256.startswith(expected):
         path = cached_weights(META, WEIGHTS[META].sha256)  # a preset that runs Meta's file in torch has downloaded it
     if path and is_wheel_of(weights, path):
