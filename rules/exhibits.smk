@@ -28,20 +28,20 @@ rule judge_detectors:
         "../workflow_scripts/judge_detectors.py"
 
 
-for subject, files in FILES.items():
+for rule_name, subject, made in exhibit_rules():
 
     rule:
         name:
-            f"show_{subject}"
+            rule_name
         input:
-            files,
+            FILES[subject],
             listed=ancient(user_inputs(audit.label_files if "labels" in SECTIONS.get(subject, []) else [])),
         output:
-            exhibits_of(subject),
+            made,
         log:
-            f"{audit.root}/logs/show_{subject}.log",
+            f"{audit.root}/logs/{rule_name}.log",
         benchmark:
-            f"{audit.root}/benchmarks/show_{subject}.tsv"
+            f"{audit.root}/benchmarks/{rule_name}.tsv"
         priority: int(subject in ("detection", "matches"))  # the page waits for them longest
         conda:
             TORCH_ENVIRONMENT if subject == "inversion" else "../envs/media.yaml"
