@@ -150,6 +150,7 @@ onstart:
         watch_cluster()
         show_run()
         run_scripts_in_forks()
+        start_estimate()
     note_contents()
 
 
@@ -162,6 +163,7 @@ onsuccess:
     print(closing_message(invocation.targets))
     check_compared(invocation.targets)
     check_figures()
+    gather_logs()
     end_with_answer(invocation.targets)
 
 

@@ -1,11 +1,8 @@
 """The short display of a run, in place of Snakemake's lines."""
 
 import functools
-import json
-import math
 import os
 import signal
-import subprocess
 import sys
 import threading
 import time
@@ -13,9 +10,12 @@ from collections import Counter
 from pathlib import Path
 
 from vidmem._base.machine.system import WINDOWS, as_typed
+from vidmem._workflow.progress.estimate_request import ask_for_seconds
+from vidmem._workflow.progress.gathered_logs import gather
 from vidmem._workflow.snakemake_internals.patches.progress_display import show_progress
 
 displays = []  # the display of this run, if it has one
+_estimates = []  # the thread that estimates its time, if it needs one
 FEW = 20  # so many jobs are done before an estimate of them would help anybody
 
 
@@ -35,7 +35,7 @@ def _make_display(before, files):
     lanes = invocation.cores or invocation.nodes or 1
     times = RunTimes(counts[1], lanes, time.monotonic())
     if counts[1].total() > FEW:
-        threading.Thread(target=estimate_times, args=(times, *counts), daemon=True).start()
+        _estimates.append(threading.Thread(target=estimate_times, args=(times, *counts), daemon=True))
     has_videos = any(corpus["frames"] > 1 for corpus in config["corpora"].values())
     words = functools.partial(activity, has_videos=has_videos) if os.environ.get(BRIEF) else None
     display = RunDisplay(before, times, stages, screen_on(before.stream), activity_of=words)
@@ -49,15 +49,16 @@ def _make_display(before, files):
     return display
 
 
+def start_estimate():
+    """Begin to estimate how long the run will take, once it is known whether it has workers."""
+    for thread in _estimates:
+        thread.start()
+
+
 def estimate_times(times, jobs, to_do):
-    """Estimate the seconds of the jobs of each rule, in a process of its own. Without an answer no time is promised."""
-    command = [sys.executable, "-m", "vidmem._workflow.progress.run_estimate"]
-    asked = {"config": config, "jobs": jobs, "to_do": to_do}
-    environment = os.environ | {"PYTHONPATH": str(SCRIPTS)}
-    found = subprocess.run(command, input=json.dumps(asked), capture_output=True, text=True, env=environment)
-    if found.returncode == 0:
-        told = json.loads(found.stdout).items()
-        times.seconds = {rule: math.inf if seconds is None else seconds for rule, seconds in told}
+    """Estimate the seconds of the jobs of each rule. Without an answer no time is promised."""
+    question = {"config": config, "jobs": jobs, "to_do": to_do}
+    times.seconds = ask_for_seconds(question, SCRIPTS, *started_workers)
 
 
 def end_display():
@@ -70,6 +71,13 @@ def end_display():
         return ""
     again = "." if BRIEF in os.environ else ": " + as_typed(["snakemake", *sys.argv[1:]])
     return f"\nStopped. What was finished is kept, and long jobs go on where they were. Go on with the same command{again}"
+
+
+def gather_logs():
+    """After an audit that loads no model, move the logs of its jobs into one file. Most of them have one line or none."""
+    ran = [job for job in plan.jobs() if plan.has_run(job)]
+    if not audit.loaded and any(job.rule_name == "write_report" for job in ran):
+        gather(Path(audit.root, "logs"), [Path(log) for job in ran for log in job.log])
 
 
 def warn_of_cache():

@@ -1,10 +1,14 @@
 """Scripts of a local run, as forks of one process that has the libraries loaded."""
 
+import atexit
 import functools
 import os
 
 from vidmem._workflow.script_forks import ScriptForks, forks_pay
+from vidmem._workflow.script_workers import Workers
 from vidmem._workflow.snakemake_internals.patches.forked_scripts import fork_scripts
+
+started_workers = []  # the workers of this run, if it has any
 
 
 def run_scripts_in_forks():
@@ -13,5 +17,11 @@ def run_scripts_in_forks():
     networks = any(job.rule_name in MODEL_RULES for job in due)
     draws = any(job.rule_name.startswith("show_") for job in due)
     if invocation.is_local and not invocation.deploys_software and forks_pay(len(due), networks):
-        start_forks = functools.partial(ScriptForks.started, SCRIPTS, os.environ, networks, draws)
-        patches.apply(fork_scripts, start_forks, interruptible=not displays)
+        patches.apply(fork_scripts, functools.partial(_start_workers, networks, draws), interruptible=not displays)
+
+
+def _start_workers(networks, draws):
+    workers = Workers(ScriptForks.started(SCRIPTS, os.environ, networks, draws))
+    atexit.register(workers.stop)
+    started_workers.append(workers)
+    return workers

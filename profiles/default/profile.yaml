@@ -3,6 +3,8 @@ rerun-incomplete: true
 # Not code: a stage states a digest of its own code, or a recipe, as a parameter. The date of a script says less than both.
 # Nor software-env: with `--sdm conda` each new version of a package would then make the whole audit again.
 rerun-triggers: [input, mtime, params]
+# The default scheduler starts a solver whenever a job ends, which takes longer than most jobs of a small audit.
+scheduler: greedy
 show-failed-logs: true
 quiet: [host, rules]
 # Snakemake reads a configuration before the workflow, and names neither file nor line of a mistake. So we look at it first.

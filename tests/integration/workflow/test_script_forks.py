@@ -145,3 +145,4 @@ def test_short_runs_and_machines_with_a_gpu_have_none(monkeypatch):
     assert not forks_pay(3)
     monkeypatch.setenv("CUDA_VISIBLE_DEVICES", "0")
     assert not forks_pay(100)
+    assert forks_pay(100, networks=False) == (sys.platform == "linux")

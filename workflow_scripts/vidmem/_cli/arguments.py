@@ -178,7 +178,7 @@ def _own_options() -> dict[str, Arity]:
 
 def _free_words(words: Sequence[str]) -> tuple[list[int], list[int]]:
     """See free_words. Snakemake is asked only if one of its options is there."""
-    options = _own_options()
+    options = _own_options() | dict.fromkeys(("-c", "--cores"))  # so common that they should not cost a second
     foreign = any(word.startswith("-") and word not in options for word in words)
     return free_words(words, (snakemake_options() if foreign else {}) | options)
 

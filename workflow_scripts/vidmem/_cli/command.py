@@ -49,6 +49,7 @@ def main() -> int:
     for stream in (sys.stdout, sys.stderr):  # a pipe on Windows knows few letters, and names may have any
         if isinstance(stream, io.TextIOWrapper) and stream.errors == "strict":
             stream.reconfigure(errors="backslashreplace")
+    os.environ.setdefault("OPENBLAS_THREAD_TIMEOUT", "16")  # idle threads sleep after 2^16 cycles, and not after 2^28
     try:
         given = parse(sys.argv[1:])
         if given.command == "init":

@@ -42,16 +42,17 @@ def load_schema(path: Path | str, names: Mapping[str, Sequence[str]] = MappingPr
     Returns:
         The schema.
     """
-    schema = _read_yaml(Path(path))
+    schema = read_yaml(Path(path))
     for key, inner in schema["properties"].items():
         if inner.get("$ref", "").endswith(".yaml"):
-            section = _read_yaml(Path(path).parent / inner["$ref"])
+            section = read_yaml(Path(path).parent / inner["$ref"])
             schema["$defs"] |= section.pop("$defs", {})
             schema["properties"][key] = section
     return _with_names(schema, names)
 
 
-def _read_yaml(path: Path) -> Config:
+def read_yaml(path: Path) -> Config:
+    """Content of one of vidmem's own YAML files."""
     return yaml.load(path.read_text(encoding="utf-8"), SafeLoader)
 
 

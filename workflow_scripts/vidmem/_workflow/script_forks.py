@@ -1,4 +1,4 @@
-"""A process that has the libraries loaded, and runs every script of a local run in a fork of itself.
+"""A process that has the libraries loaded, and runs the scripts of a local run in forks of itself.
 
 A script takes 1 to 15 seconds of a core until Python and its libraries are loaded, and an audit has a hundred scripts. A fork
 takes 0.05 s. The process has one thread. Else a lock that another thread holds would stay locked in the fork for ever.
@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import atexit
 import contextlib
+import contextvars
+import functools
 import gc
 import json
 import os
@@ -26,6 +28,7 @@ from typing import IO, NoReturn
 
 from .._base.machine.gpu_driver import visible_gpus
 from .._base.plugins import installed_plugins
+from .process_state import restored_after_success
 
 LIBRARIES = (
     "snakemake.logging", "snakemake.iocontainers", "pandas", "pyarrow.dataset", "pyarrow.parquet", "scipy.stats",
@@ -33,7 +36,16 @@ LIBRARIES = (
     "faiss", "threadpoolctl",
 )  # fmt: skip
 """What the scripts of an audit load, without onnxruntime: that starts a thread at once."""
-_OF_FOLDERS = (*LIBRARIES[:6], "av", "cv2", "filelock", "threadpoolctl", "vidmem._pipeline.files", "vidmem._pipeline.calibrate")
+_OF_FOLDERS = (
+    *LIBRARIES[:5],
+    "scipy.special",
+    "av",
+    "cv2",
+    "filelock",
+    "threadpoolctl",
+    "vidmem._pipeline.files",
+    "vidmem._pipeline.calibrate",
+)
 """What a run without a model loads. Few of its jobs need any of the others, and the answer on content needs none."""
 EXHIBITS = "vidmem._report.exhibits.run"
 """Module of this library behind most short scripts. It takes as long as theirs to load, for it looks for fonts."""
@@ -73,9 +85,12 @@ class Script:
 def forks_pay(jobs: int, networks: bool = True) -> bool:
     """Whether a run of so many jobs is faster with forks, and this machine allows them; `networks`: some call a model.
 
-    macOS has libraries that break in a fork. CUDA breaks too if it was used before. So a machine with a GPU has no forks.
+    macOS has libraries that break in a fork. CUDA breaks too if it was used before. So a machine with a GPU has forks only
+    in a run without a model, for which the process that forks loads no library that uses CUDA.
     """
-    return sys.platform == "linux" and jobs > (WORTH if networks else WORTH_WITHOUT) and not visible_gpus()
+    if sys.platform != "linux":
+        return False
+    return jobs > WORTH and not visible_gpus() if networks else jobs > WORTH_WITHOUT
 
 
 class ScriptForks:
@@ -127,8 +142,11 @@ class ScriptForks:
             raise subprocess.CalledProcessError(-signal.SIGINT, "loading the libraries")
         return loaded
 
-    def start(self, script: Script) -> tuple[int, IO[str]]:
-        """Start a script.
+    def start(self, script: Script, channel: socket.socket | None = None) -> tuple[int, IO[str]]:
+        """Start a script in a new fork.
+
+        Args:
+            channel: see run_script.
 
         Returns:
             Its process number, and a file with one line when it has ended: its exit status, negative for a signal. The file is
@@ -139,8 +157,9 @@ class ScriptForks:
         """
         reading, writing = os.pipe()
         answer = os.fdopen(reading, encoding="ascii")
+        files = [writing, channel.fileno()] if channel else [writing]
         try:
-            socket.send_fds(self.connection, [json.dumps(asdict(script)).encode()], [writing])
+            socket.send_fds(self.connection, [json.dumps(asdict(script)).encode()], files)
         finally:
             os.close(writing)
         if number := answer.readline():
@@ -164,24 +183,26 @@ def serve(connection: socket.socket) -> None:
     while True:
         request, pipes = b"", list[int]()
         with contextlib.suppress(ConnectionResetError):  # the other side was killed
-            request, pipes, _, _ = socket.recv_fds(connection, LONGEST, 1)
+            request, pipes, _, _ = socket.recv_fds(connection, LONGEST, 2)
         with contextlib.suppress(ChildProcessError):
-            while os.waitpid(-1, os.WNOHANG)[0]:  # forks that have ended
+            # At the end it waits for all forks, so that their CPU time counts as that of the run.
+            while os.waitpid(-1, os.WNOHANG if request else 0)[0]:
                 pass
         if not request:
             return
         if os.fork() == 0:
             connection.close()
-            watch_script(Script(**json.loads(request)), pipes[0])
-        os.close(pipes[0])
+            watch_script(Script(**json.loads(request)), *pipes)
+        for pipe in pipes:
+            os.close(pipe)
 
 
-def watch_script(script: Script, answer: int) -> NoReturn:
+def watch_script(script: Script, answer: int, channel: int | None = None) -> NoReturn:
     """Run a script in one more fork. Write its process number to a pipe, and then its exit status."""
     number = os.fork()
     if number == 0:
         os.close(answer)
-        run_script(script)
+        run_script(script, None if channel is None else socket.socket(fileno=channel))
     try:
         os.write(answer, f"{number}\n".encode())
         _, status = os.waitpid(number, 0)
@@ -190,13 +211,18 @@ def watch_script(script: Script, answer: int) -> NoReturn:
         os._exit(0)  # also if the run was killed and nobody reads the answer
 
 
-def run_script(script: Script) -> NoReturn:
-    """Run a script as Python would, and end this process."""
+def run_script(script: Script, channel: socket.socket | None = None) -> NoReturn:
+    """Run a script as Python would, and end this process.
+
+    Args:
+        channel: socket on which this process says READY after a success, and takes further scripts until it is closed.
+    """
     status: object = 1
     try:
         forget_exits()
-        prepare(script)
-        runpy.run_path(script.path, run_name="__main__")
+        _run_here(script)
+        while channel and (following := _next_script(channel)):
+            _run_here(following)
         status = 0
     except SystemExit as end:
         status = end.code or 0
@@ -205,6 +231,26 @@ def run_script(script: Script) -> NoReturn:
     except BaseException:
         sys.excepthook(*sys.exc_info())
     end_process(status if isinstance(status, int) else 1)
+
+
+def _run_here(script: Script) -> None:
+    with restored_after_success():
+        prepare(script)
+        contextvars.Context().run(runpy.run_path, script.path, run_name="__main__")
+
+
+def _next_script(channel: socket.socket) -> Script | None:
+    """Report a success, and wait for another script. Return None if the run has none, or was killed."""
+    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    gc.collect()  # it closes the files that the script has left open
+    gc.freeze()  # what remains is mostly modules, which later collections need not visit
+    sys.stdout.flush()
+    sys.stderr.flush()
+    with contextlib.suppress(ConnectionError):
+        channel.send(READY)
+        if request := channel.recv(LONGEST):
+            return Script(**json.loads(request))
+    return None
 
 
 def forget_exits() -> None:
@@ -216,17 +262,23 @@ def forget_exits() -> None:
 
 def prepare(script: Script) -> None:
     """Give this process the folder, variables and threads that Snakemake gives to a process of its own."""
-    import threadpoolctl
-
     signal.signal(signal.SIGINT, signal.default_int_handler if script.interruptible else signal.SIG_IGN)
     os.chdir(script.folder)
     os.environ |= dict.fromkeys(("OMP_NUM_THREADS", "OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS"), str(script.threads))
     os.environ |= dict.fromkeys(("TMPDIR", "TMP", "TEMP"), script.temporary)
     tempfile.tempdir = None  # it is chosen again
     sys.argv, sys.path[0] = [script.path], str(Path(script.path).parent)
-    threadpoolctl.threadpool_limits(script.threads)
+    _limit_threads(script.threads)
     if torch := sys.modules.get("torch"):  # loaded later, it goes by the variables
         torch.set_num_threads(script.threads)
+
+
+@functools.lru_cache(maxsize=1)
+def _limit_threads(threads: int) -> None:
+    """Set the threads of the loaded libraries. Finding them takes longer than a short job, so an equal limit is skipped."""
+    import threadpoolctl
+
+    threadpoolctl.threadpool_limits(threads)
 
 
 def end_process(status: int) -> NoReturn:
@@ -243,6 +295,7 @@ if __name__ == "__main__":
     gc.disable()  # imports leave no garbage, and looking for it takes a tenth of their time
     for library in sys.argv[2:]:
         __import__(library)
+    gc.freeze()
     gc.enable()
     from .._base.cache import library_hash  # not above: the process that schedules jobs does without NumPy
 

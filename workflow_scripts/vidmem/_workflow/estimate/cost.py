@@ -155,20 +155,24 @@ class Estimate:
     unknown: Sequence[str]
 
 
-def estimate_audit(config: Config, jobs: Mapping[str, int], to_do: Mapping[str, int], results: Path) -> Estimate:
+def estimate_audit(
+    config: Config, jobs: Mapping[str, int], to_do: Mapping[str, int], results: Path, with_downloads: bool = True
+) -> Estimate:
     """Estimate an audit.
 
     Args:
         config: completed configuration.
         jobs: numbers of jobs by rule in the whole audit; to_do: how many of them are not done yet.
         results: folder of all runs, where earlier runs left measured times.
+        with_downloads: whether to list the downloads, for which the weights are hashed.
     """
     hints, work = config["estimate"], count_workload(config)
     calls, device = network_calls(config, work), planned_device(config)
     rates, gpus = rates_by_class(results, config, device), gpu_rules(config) if device == "cuda" else set()
     counted = [*feature_work(config, work), *search_work(config, work), *calls]
     costs = cost_rows(jobs, to_do, counted, rates, gpus, hints["seconds"])
-    unknown, downloads = unknown_counts(config, work, costs), download_rows(config, results)
+    unknown = unknown_counts(config, work, costs)
+    downloads = download_rows(config, results) if with_downloads else []
     storage = whole_storage(config, work, storage_rows(config, work)) if is_whole(config) else storage_rows(config, work)
     return Estimate(config["run"], device, costs, storage, calls, downloads, unknown)
 

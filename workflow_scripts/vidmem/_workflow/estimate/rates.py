@@ -16,12 +16,11 @@ from timeit import repeat
 import numpy as np
 import pandas as pd
 import pyarrow.parquet as parquet
-import yaml
 
 from ..._base.code_location import workflow_folder
 from ..._base.machine.system import relative
 from ..._config.coverage import is_whole
-from ..._config.schema import Config
+from ..._config.schema import Config, read_yaml
 from ...errors import VidmemError
 from .workload import Span, frames_made, passes, probe_calls
 
@@ -64,7 +63,7 @@ def load_rates(device: str, path: Path | str = FILE) -> list[Rate]:
     Raises:
         VidmemError: a file of another form.
     """
-    content = yaml.safe_load(Path(path).read_text(encoding="utf-8"))
+    content = read_yaml(Path(path))
     try:
         known = content["devices"][device]
         standard = {"variant": "", "start": 0.0, "source": known["source"]}

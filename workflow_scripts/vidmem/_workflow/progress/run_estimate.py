@@ -1,7 +1,7 @@
 """Estimated seconds of the jobs of a run, as a program of its own.
 
 An estimate imports what inversions are computed with. The process that schedules jobs should not load that, and must not import
-in a thread while other threads start processes. It gives the question as JSON on the standard input and reads the answer.
+in a thread while other threads start processes. It asks through estimate_request.py.
 """
 
 from __future__ import annotations
@@ -21,11 +21,21 @@ def job_seconds(costs: Sequence[Cost]) -> dict[str, float | None]:
     return {rule: None if math.isinf(seconds) else seconds for rule, seconds in means.items()}
 
 
+def _answer(question: str) -> str:
+    asked = json.loads(question)
+    estimate = estimate_audit(asked["config"], asked["jobs"], asked["to_do"], Path("results"), with_downloads=False)
+    return json.dumps(job_seconds(estimate.costs))
+
+
+def answer_in(folder: Path) -> None:
+    """Read question.json in a folder, and write answer.json there; see main."""
+    question = (folder / "question.json").read_text(encoding="utf-8")
+    (folder / "answer.json").write_text(_answer(question), encoding="utf-8")
+
+
 def main() -> None:
     """Read config, jobs and to_do (numbers of jobs by rule), and print seconds by rule."""
-    asked = json.load(sys.stdin)
-    estimate = estimate_audit(asked["config"], asked["jobs"], asked["to_do"], Path("results"))
-    print(json.dumps(job_seconds(estimate.costs)))
+    print(_answer(sys.stdin.read()))
 
 
 if __name__ == "__main__":

@@ -6,6 +6,8 @@ because the rules choose which copy of the library they use. If the words of a l
 
 from __future__ import annotations
 
+import atexit
+import gc
 import logging
 import re
 from typing import Any
@@ -44,8 +46,13 @@ def _print_unless_routine(*words: object, **options: Any) -> None:
 
 
 if __name__ == "__main__":
+    gc.disable()  # imports leave no garbage, and looking for it takes a fifth of their time
     from snakemake import cli
 
+    gc.freeze()
+    gc.set_threshold(50_000)  # planning, too, makes many small objects that stay
+    gc.enable()
+    atexit.register(gc.freeze)  # else Python searches all objects several times while it ends
     cli.print = _print_unless_routine
     logging.getLogger("snakemake.logging").addFilter(_shorten)
     cli.main()
