@@ -6,8 +6,10 @@ Names of files and other texts of users are untrusted.
 from __future__ import annotations
 
 import unicodedata
+from typing import TYPE_CHECKING
 
-import pandas as pd
+if TYPE_CHECKING:  # the command uses this module, and should start quickly
+    import pandas as pd
 
 
 def on_one_line(text: str, limit: int = 200) -> str:

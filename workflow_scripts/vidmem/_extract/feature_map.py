@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import importlib
 import importlib.util
 import sys
 from collections.abc import Callable
@@ -52,7 +51,9 @@ def _onnx_messages() -> ModuleType:
     package = importlib.util.find_spec("onnx")
     found = PathFinder.find_spec("onnx.onnx_ml_pb2", package.submodule_search_locations) if package else None
     if "onnx" in sys.modules or found is None or found.loader is None:
-        return importlib.import_module("onnx")
+        import onnx
+
+        return onnx
     messages = importlib.util.module_from_spec(found)
     found.loader.exec_module(messages)
     return messages

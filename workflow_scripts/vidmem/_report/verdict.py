@@ -8,7 +8,6 @@ from pathlib import Path
 from typing import Any
 
 import pandas as pd
-import yaml
 
 from .. import __version__
 from .._base.code_location import code_commit
@@ -16,6 +15,7 @@ from .._base.identity import hash_text
 from .._base.store import stacked
 from .._compat.formats import KNOWN
 from .._config.audit import CALIBRATED
+from .._config.schema import read_yaml
 from .._decide.results import Results
 from .._decide.review import listed_decisions
 from .._metrics.registry import KINDS, REGIONS
@@ -139,5 +139,5 @@ def check_verdict(verdict: dict, schema: Path | str) -> None:
     """Raise VidmemError if the verdict does not fit its JSON Schema."""
     from jsonschema import Draft202012Validator
 
-    for error in Draft202012Validator(yaml.safe_load(Path(schema).read_text(encoding="utf-8"))).iter_errors(verdict):
+    for error in Draft202012Validator(read_yaml(Path(schema))).iter_errors(verdict):
         raise VidmemError(error.message, error.instance, "verdict." + ".".join(map(str, error.absolute_path)))

@@ -155,8 +155,9 @@ def _plans(scores: pd.DataFrame) -> Iterator[Plan]:
 
 
 def _side(part: pd.DataFrame) -> Side:
-    defined = part[part["value"].notna()]
-    return Side(defined["value"].to_numpy(float), defined["cluster"].to_numpy(str), len(part) - len(defined))
+    values = part["value"].to_numpy(float)
+    is_defined = ~np.isnan(values)
+    return Side(values[is_defined], part["cluster"].to_numpy(str)[is_defined], int((~is_defined).sum()))
 
 
 def _pair_plan(pairs: pd.DataFrame, metric: str, variants: Mapping[str, str]) -> Plan:

@@ -19,9 +19,9 @@ from ...script_forks import LIBRARIES, Script
 from ...script_workers import Workers
 from ..patching import patch
 
-BENCHMARK_INTERVAL_S = 5
+BENCHMARK_INTERVAL_S = 10
 """At Snakemake's half a second, reading the memory of a job takes 5 % of a core."""
-FIRST_SAMPLE_S = 1.0
+FIRST_SAMPLE_S = 2.0
 """Age of a job at which its memory is first read. At its start, that says nothing, and costs as much as a short job."""
 _HUB_RULES = ("fetch_corpus", "fetch_model")
 """Rules that download from the Hub, whose client is offline in a fork."""
