@@ -22,9 +22,9 @@ TOP = 70
 BOTTOM = 270
 """The edges of the plot. The title and two lines of labels lie above it, and the legend below."""
 INSET = 30
-"""From an edge of the plot to the first or last checkpoint."""
+"""The distance from an edge of the plot to the first or last checkpoint."""
 LETTER_WIDTH = 8
-"""Of a digit on a phone, where the letters are largest."""
+"""The width of a digit on a phone, where the letters are largest."""
 MAX_SPREAD = 22
 """The dots of one checkpoint are spread over this width, so that equal similarities do not hide each other."""
 

@@ -16,6 +16,7 @@ from ..._base.clip_table import usable
 from ..._base.identity import video_of
 from ..._datasets.recording import Recording
 from ..._decide.review import contents_of
+from ..._extract.clip_features import ClipFeatures
 from ..._metrics.registry import KINDS, WOFS, metric_of
 from ..._verify.grades import DECIDED
 from ...errors import ClipError, VidmemError
@@ -29,6 +30,8 @@ VIDEOS, SEGMENTS = 50, 200
 """Most timelines, and most segments of one."""
 OPEN_RECORDINGS = 32
 """Recordings that stay open while previews are made. A training item is in the pairs of many samples."""
+FLOWS_AT_ONCE = 32
+"""Clips whose optical flow is opened together. Each opening reads the tables of all shards of a set."""
 Row = dict[str, Any]
 
 
@@ -143,11 +146,17 @@ def shown_pairs(run: Run, pairs: Sequence[tuple[Row, str, Row]]) -> Iterator[Sho
     def recording(name: str, clip_id: str) -> Recording:
         return run.frames.recordings(name, [clip_id])[clip_id]
 
+    moving = [clip for row, kind, match in pairs if kind == "motion" for clip in (row["id"], match["match"])]
+    opened: dict[str, ClipFeatures] = {}
+
+    def flows_of(name: str, clip_id: str) -> np.ndarray | None:
+        if name not in opened or clip_id not in opened[name].spans:
+            opened[name] = run.features(name, "motion", moving[moving.index(clip_id) :][:FLOWS_AT_ONCE])
+        return np.asarray(opened[name].of(clip_id)) if clip_id in opened[name].spans else None
+
     def side(name: str, clip_id: str, start_s: float, speed: float, with_flow: bool = False) -> Side:
         video = recording(name, clip_id)
-        flows = None
-        if with_flow and clip_id in (features := run.features(name, "motion", [clip_id])).spans:
-            flows = np.asarray(features.of(clip_id))
+        flows = flows_of(name, clip_id) if with_flow else None
         return Side(video, start_s, speed, flows, encoder if with_flow else None)
 
     starts = {row.clip_id: row.start_s for row in run.table("clips", usecols=["clip_id", "start_s"]).itertuples()}

@@ -45,7 +45,7 @@ def thumbnails_of(frames: Frames, wanted: Sequence[FrameId], side: int, threads:
 
 def _recordings(frames: Frames, wanted: Sequence[FrameId]) -> dict[FrameId, Recording]:
     """The clip of each frame. A set is read in one go, so that its stored arrays are opened once."""
-    videos = {}
+    videos: dict[FrameId, Recording] = {}
     for clips in sorted({frame.clips for frame in wanted}):
         of_set = [frame for frame in wanted if frame.clips == clips]
         with suppress(ClipError, VidmemError):  # the cells say that a file is gone or has changed
