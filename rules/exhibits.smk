@@ -140,6 +140,7 @@ rule write_verdict:
     params:
         settings=AUDITED,
         listed=digest_files(*audit.label_files),
+        weights=digest_nearby_weights,
         code=digest_of("write_verdict"),
     script:
         "../workflow_scripts/write_verdict.py"

@@ -200,6 +200,13 @@ def verdict_files():
     ]
 
 
+def digest_nearby_weights(wildcards):
+    """Digest of the checkpoints that the verdict may name, so that it never names weights that are gone."""
+    from vidmem._workflow.setup.training_steps import digest_weights
+
+    return digest_weights(config) if invocation.is_main_process else PLANNED
+
+
 def page_files():
     """Files that the report page is made of."""
     tables = [name for name in exhibits.PAGE_TABLES.values() if name in [*TABLES, *INVERSION_TABLES]]

@@ -11,7 +11,7 @@ from vidmem._datasets.samples.listing import list_made
 from vidmem._datasets.trainers.checkpoint_files import find_weights
 from vidmem._datasets.trainers.sample_names import read_paths, read_sample_names
 from vidmem._datasets.trainers.saved_inputs import saved_inputs
-from vidmem._workflow.setup.training_steps import check_sample_names
+from vidmem._workflow.setup.training_steps import check_sample_names, digest_weights
 from vidmem.errors import VidmemError
 
 KOHYA = "cat_000500_00_20260101120000.png"
@@ -139,3 +139,14 @@ def test_a_pattern_that_matches_no_sample_is_refused(tmp_path):
     check_sample_names({"models": {"m": model(tmp_path)}, "sample_names": "a-{step}"})
     with pytest.raises(VidmemError, match="such as a-17.png"):
         check_sample_names({"models": {"m": model(tmp_path)}, "sample_names": "a_{step}"})
+
+
+def test_weights_that_come_or_go_outdate_the_verdict(tmp_path):
+    (tmp_path / "sample").mkdir()
+    cv2.imwrite(str(tmp_path / "sample" / KOHYA), image(0))
+    config = {"models": {"m": model(tmp_path / "sample")}}
+    without = digest_weights(config)
+    touch(tmp_path, "train.log")
+    assert digest_weights(config) == without
+    touch(tmp_path, "cat-step00000500.safetensors")
+    assert digest_weights(config) != without

@@ -5,10 +5,13 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 from contextlib import suppress
+from pathlib import Path
 
+from ..._base.identity import hash_text
 from ..._base.text import short_name, some
 from ..._config.schema import Config
 from ..._datasets.samples.listing import list_made
+from ..._datasets.trainers.checkpoint_files import find_weights
 from ..._datasets.trainers.name_parts import split_tile
 from ..._datasets.trainers.other_trainers import OTHER_TRAINER
 from ..._datasets.trainers.sample_names import AUTO, NONE, SampleName, names_setting, read_sample_names
@@ -51,6 +54,18 @@ def check_sample_names(config: Config) -> None:
             hint = "numbered images were read as one video; --sequences never keeps them apart"
         example = short_name(split_tile(samples[0].file)[0], NAME_LENGTH)
         raise VidmemError(f"a pattern that matches a sample, such as {example}", setting, WHERE, hint)
+
+
+def digest_weights(config: Config) -> str:
+    """Digest of the paths of the weights near all samples. A trainer saves and deletes weights without touching a sample."""
+    paths: list[str] = []
+    for name, model in config["models"].items():
+        if model["kind"] == "files":
+            with suppress(VidmemError):  # the check of that folder says what is wrong
+                files = [one.file for one in list_made(name, model) if one.file]
+                names = read_sample_names(files, names_setting(config))
+                paths += map(ascii, find_weights(Path(model["path"]), names.values()).values())
+    return hash_text("\n".join(sorted(paths)))
 
 
 def step_lines(files: Sequence[str], setting: str) -> list[str]:
