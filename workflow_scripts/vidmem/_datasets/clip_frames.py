@@ -43,6 +43,7 @@ class Frames:
         self.frames: dict = {}
         self._stored: dict = {}
         self._open: dict = {}
+        self._kept: dict[tuple[str, int, int], Recording] | None = None
         self._windows: dict[tuple, np.ndarray] = {}
         self.lost: dict[tuple[str, str], str] = {}  # videos that could not be read again, with the reason
         self.corpora = {f"corpus-{name}": corpus for name, corpus in (corpora or {}).items() if not corpus["keep_frames"]}
@@ -142,16 +143,33 @@ class Frames:
 
     def recordings(self, name: str, clip_ids: Iterable[str]) -> dict[str, Recording]:
         """The footage of clips of a set: the source of a whole video, or the frames of a window. Errors: see `read`."""
-        videos = {clip_id: self.recording(name, clip_id) for clip_id in clip_ids}
+        videos = {clip_id: self._kept_window(name, clip_id) or self.recording(name, clip_id) for clip_id in clip_ids}
         self.read(name, [clip_id for clip_id, video in videos.items() if not video])
         found = {clip_id: video or self._held(name, clip_id) for clip_id, video in videos.items()}
         self.frames.clear()
-        self._open.clear()  # an array then stays mapped only as long as these recordings live
+        if self._kept is None:  # an array then stays mapped only as long as these recordings live
+            self._open.clear()
         return found
+
+    def keep_windows_in(self, kept: dict[tuple[str, int, int], Recording]) -> None:
+        """Share the recordings of stored windows with later objects, which then need not check and hash their frames again.
+
+        The arrays stay mapped, and must not be overwritten. Windows of arrays that are no longer listed are dropped.
+        """
+        for place in kept.keys() - self._stored.values():
+            del kept[place]
+        self._kept = kept
+
+    def _kept_window(self, name: str, clip_id: str) -> Recording | None:
+        place = self._stored.get((name, clip_id))
+        return self._kept.get(place) if self._kept and place else None
 
     def _held(self, name: str, clip_id: str) -> Recording:
         frames = self.of(name, clip_id)
-        return Recording.of_frames(frames, self.fps(name, clip_id) if len(frames) > 1 else 0.0, frames.shape[1:3])
+        video = Recording.of_frames(frames, self.fps(name, clip_id) if len(frames) > 1 else 0.0, frames.shape[1:3])
+        if self._kept is not None and (name, clip_id) in self._stored:
+            self._kept[self._stored[name, clip_id]] = video
+        return video
 
     def read_around(self, name: str, places: Iterable[tuple[str, int]], length: int = _SHOWN, fitted: bool = False) -> None:
         """Load what around gives for some clip ids and frames of a set. Each video is read once."""

@@ -40,7 +40,7 @@ class Unseen(NamedTuple):
 
 def unseen_clips(run: Results, corpus: str) -> Unseen:
     """The baseline of a corpus: its held-out items without the leaks, or its training items if that leaves none."""
-    return run.once_for_real_items(lambda: _unseen_clips(run, corpus), ("unseen", corpus))
+    return run.compute_once(lambda: _unseen_clips(run, corpus), ("unseen", corpus))
 
 
 def _unseen_clips(run: Results, corpus: str) -> Unseen:

@@ -41,7 +41,7 @@ class Results:
     Attributes:
         root: folder of the run.
         settings: sections of the completed configuration that the job declares.
-        of_real_items: what once_for_real_items has kept. Results with the same corpora and baseline may share it.
+        computed: what compute_once has kept. Results with the same corpora and baseline may share it.
     """
 
     def __init__(self, root: Path | str, files: Iterable[Path | str], settings: Mapping[str, Any]):
@@ -49,7 +49,7 @@ class Results:
         self.settings = settings
         self._files = {relative(path, root): str(path) for path in files}
         self._read: dict[Hashable, pd.DataFrame] = {}
-        self.of_real_items: dict[Hashable, Any] = {}
+        self.computed: dict[Hashable, Any] = {}
         self._decisions: dict[tuple[str, str], Mapping[tuple[str, str, str], str]] = {}
 
     # What the configuration says.
@@ -171,7 +171,7 @@ class Results:
     def sources(self, corpus: str) -> Sources:
         """The training sources of a corpus. Without a table of them, as in `compare`, each video is a source by itself."""
         paths = self.files(f"data/corpus-{corpus}/sources.parquet")
-        return self.once_for_real_items(lambda: Sources(load_table(paths[0]) if paths else None), ("sources", corpus))
+        return self.compute_once(lambda: Sources(load_table(paths[0]) if paths else None), ("sources", corpus))
 
     def thresholds(self, corpus: str) -> dict[str, float]:
         """Metric -> threshold in force on a corpus; NaN if the calibration had too few negatives."""
@@ -202,11 +202,11 @@ class Results:
             dtype = dict.fromkeys(_USER_TEXTS, str) | dtype
         return load_csv(self.file(f"tables/{name}.csv"), dtype=dtype, **options)
 
-    def once_for_real_items(self, compute: Callable[[], _Value], key: Hashable) -> _Value:
-        """As read_once, for a value that no sample changes. `--follow` keeps these from one update to the next."""
-        if key not in self.of_real_items:
-            self.of_real_items[key] = compute()
-        return self.of_real_items[key]
+    def compute_once(self, compute: Callable[[], _Value], key: Hashable) -> _Value:
+        """As read_once, for a value that a further sample does not change. `--follow` keeps these between updates."""
+        if key not in self.computed:
+            self.computed[key] = compute()
+        return self.computed[key]
 
     def read_once(self, read: Callable[[], pd.DataFrame], key: Hashable) -> pd.DataFrame:
         """The table that `read` gives. It is kept in memory under `key`, so callers must not change it."""

@@ -46,7 +46,7 @@ class GrowingAudit:
 
     Attributes:
         samples: those that have been audited.
-        of_real_items: see Results. It starts empty with each new baseline.
+        computed: see Results. It starts empty with each new baseline.
     """
 
     def __init__(self, config: Config, folder: Path, weights: Path, threads: int) -> None:
@@ -72,7 +72,7 @@ class GrowingAudit:
         self._matches = Matches(Queries({}), self._corpus)
         self._excerpts: pd.DataFrame | None = None
         self.samples: Samples = {}
-        self.of_real_items: dict[Hashable, Any] = {}
+        self.computed: dict[Hashable, Any] = {}
 
     def holds_for(self, config: Config) -> bool:
         """Whether the work so far is valid under a configuration. The first video among images changes the method."""
@@ -94,7 +94,7 @@ class GrowingAudit:
         self._run.save_matches(self._matches, self._thresholds)
         self._run.save_scores(self._matches, self._held_out, self._thresholds)
         results = self._run.results()
-        results.of_real_items = self.of_real_items
+        results.computed = self.computed
         self._run.save_findings(decide(results))
 
     def _match(self, new: list[Made]) -> Matches:
@@ -114,7 +114,7 @@ class GrowingAudit:
         self._thresholds = choose_in_force(settings.thresholds, baseline.thresholds, settings.calibration.otherwise)
         self._run.save_baseline(negatives, self._held_out, baseline)
         self._excerpts = excerpts
-        self.of_real_items = {}
+        self.computed = {}
 
 
 def _joined(earlier: pd.DataFrame | None, kept: Names, new: pd.DataFrame | None) -> pd.DataFrame | None:

@@ -16,7 +16,7 @@ import pandas as pd
 from tqdm import tqdm
 
 from .._base.cache import chosen_cache, using
-from .._base.logs import BAR
+from .._base.logs import BAR, allow_open_files
 from .._base.machine.faults import MachineError, naming_machine_faults
 from .._base.machine.file_locks import hold_locks
 from .._base.text import on_one_line, some
@@ -79,6 +79,7 @@ class Follower:
         """
         cv2.setNumThreads(1)  # its threads would spin while the network needs the cores
         pd.set_option("mode.string_storage", "python")  # on small tables, Arrow's strings take longer
+        allow_open_files()
         BAR.set(partial(tqdm, leave=False, delay=2, disable=None))
         lock = {Path(f"{self.root}.lock"): "wait for it, end it, or add --name NAME"}
         with hold_locks(lock), using(self._cache), naming_machine_faults():
@@ -163,7 +164,7 @@ class Follower:
         self._cache.claims.clear()  # the frames of new samples may displace those of old ones
         if samples != self._reported or not self._audit.samples:
             self._audit.update(samples)
-        self.verdict = self._outputs.renew(config, self._audit.of_real_items, with_figures)
+        self.verdict = self._outputs.renew(config, self._audit.computed, with_figures)
         self._reported = samples
         self._news.update(samples, self.verdict)
         gc.collect()  # cycles would keep the tables and the mapped files of this update while nothing else happens

@@ -31,11 +31,11 @@ class Outputs:
         self._stop = stop
         self._published: dict[Path, tuple[int, ...]] = {}
 
-    def renew(self, config: Config, of_real_items: dict, with_figures: bool) -> dict[str, Any]:
+    def renew(self, config: Config, computed: dict, with_figures: bool) -> dict[str, Any]:
         """Renew all outputs from the saved findings, and return the verdict.
 
         Args:
-            of_real_items: see Results.
+            computed: see Results.
             with_figures: whether the page gets the figures of its details, which cost more than all else together.
         """
         empty = why_empty(Audit(config))
@@ -43,8 +43,9 @@ class Outputs:
         names = [*(f"tables/{name}.csv" for name in TABLES), *(f"figures/{name}.png" for name in figures)]
         made = [self.working / name for name in names]
         run = Run(self.working, self._files(), made, audited_keys(config))
-        run.of_real_items = of_real_items
-        run.once_for_real_items(partial(_save_fixed_tables, run), "tables")
+        run.computed = computed
+        run.frames.keep_windows_in(run.compute_once(dict, "windows"))
+        run.compute_once(partial(_save_fixed_tables, run), "tables")
         save_verdict(run, self.working / "verdict.json", self.working / "statement.md")
         memorization.make(run)
         if with_figures:

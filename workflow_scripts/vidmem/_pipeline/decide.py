@@ -23,9 +23,7 @@ FINDINGS = "findings.parquet"
 
 def decide(run: Results) -> pd.DataFrame:
     """The table of findings of a whole run. Its column `set` names the samples of a model, or the real items of a corpus."""
-    real = {
-        corpus: run.once_for_real_items(partial(real_findings, run, corpus), ("findings", corpus)) for corpus in run.corpora
-    }
+    real = {corpus: run.compute_once(partial(real_findings, run, corpus), ("findings", corpus)) for corpus in run.corpora}
     tables = []
     for model, about in run.models.items():
         findings = _model_findings(run, model, real[about["corpus"]])
@@ -84,7 +82,7 @@ def _model_findings(run: Results, model: str, real: pd.DataFrame | None) -> pd.D
     # A sample that is no copy is still memorized if it comes closer to a training source than real items do.
     sources = run.sources(corpus)
     is_held_out = bool((counted_rows(real, "content")["role"] == HELD_OUT).any())
-    baseline = run.once_for_real_items(partial(real_scores, run, corpus, real), ("scores", corpus))
+    baseline = run.compute_once(partial(real_scores, run, corpus, real), ("scores", corpus))
     return ranked_samples(with_sources(findings, sources), baseline, sources, is_held_out)
 
 

@@ -29,7 +29,7 @@ def groups_of(run: Results, clips: pd.DataFrame) -> pd.DataFrame:
     A clip without a duplicate has the group '' and the size 1. `clips` has the columns corpus and clip_id.
     """
     groups = {
-        corpus: run.once_for_real_items(partial(_groups_in_corpus, run, corpus, names), ("groups", corpus, frozenset(names)))
+        corpus: run.compute_once(partial(_groups_in_corpus, run, corpus, names), ("groups", corpus, frozenset(names)))
         for corpus, names in clips.groupby("corpus")["clip_id"]
     }
     rows = [groups[corpus].get(name, ("", 1)) for corpus, name in zip(clips["corpus"], clips["clip_id"])]

@@ -112,7 +112,9 @@ def alikeness(features: ClipFeatures, seed: int) -> float:
 def sampled(clips: pd.DataFrame, seed: int) -> list[str]:
     """Ids of at most CLIPS usable clips, one of each prompt."""
     kept = usable(clips)
-    names = sorted(kept["clip_id"].groupby(kept["prompt_id"].where(kept["prompt_id"] != "", kept["clip_id"])).min())
+    descending = sorted(zip(kept["clip_id"].tolist(), kept["prompt_id"].tolist()), reverse=True)
+    first_of_prompts = {prompt_id or clip_id: clip_id for clip_id, prompt_id in descending}
+    names = sorted(first_of_prompts.values())
     return [names[place] for place in random_stream("doubts", seed).permutation(len(names))[:CLIPS]]
 
 
@@ -127,14 +129,29 @@ def why_rough(run: Results, made: str, real: str) -> str:
     chosen = {name: sampled(run.clips(name), run.settings["seed"]) for name in (made, real)}
     if min(map(len, chosen.values())) < FEWEST:
         return ""
-    middle = {name: run.frames.middle_frames(name, clips) for name, clips in chosen.items()}
+    shapes = [run.frames.middle_frames(name, clips[:1])[0].shape for name, clips in chosen.items()]
+    size = min(shape[0] for shape in shapes), min(shape[1] for shape in shapes)
+    ours = _roughness_of_clips(run, made, chosen[made], size)
+    theirs = _roughness_of_clips(run, real, chosen[real], size)
     if run.frames.lost:
         return ""
-    size = tuple(min(own[0].shape[side] for own in middle.values()) for side in (0, 1))
-    ours, theirs = (np.array([roughness(frame, size) for frame in middle[name]]) for name in (made, real))
     limit, most = float(np.quantile(theirs, 0.99)), float(np.median(ours))
     told = f"its samples look like noise (adjacent pixels differ by {most:.0f} grey levels, in 99 % of the training data by"
     return f"{told} at most {limit:.0f}): {REMEDY}" if most > max(limit, ROUGH) else ""
+
+
+def _roughness_of_clips(run: Results, name: str, clip_ids: list[str], size: tuple[int, int]) -> list[float]:
+    """The roughness of the middle frames of some clips of a set. Under --follow, each content is measured only once."""
+    clips = run.clips(name)
+    clips = clips[clips["clip_id"].isin(clip_ids)]
+    contents = list(zip(clips["clip_id"], clips["pixels"], clips["provenance"]))
+    known: dict[tuple, float] = run.compute_once(dict, ("roughness", name, size))
+    missing = [content for content in contents if content not in known]
+    frames = run.frames.middle_frames(name, [clip_id for clip_id, _, _ in missing])
+    measured = {content: roughness(frame, size) for content, frame in zip(missing, frames)}
+    if not run.frames.lost:  # a lost file gives a grey frame
+        known |= measured
+    return [measured[content] if content in measured else known[content] for content in contents]
 
 
 def roughness(frame: np.ndarray, size: tuple[int, int]) -> float:

@@ -165,8 +165,9 @@ def shown_pairs(run: Run, pairs: Sequence[tuple[Row, str, Row]]) -> Iterator[Sho
         source_s, sample_s, length_s, speed = match["span"]
         with suppress(ClipError, VidmemError):  # the viewer says that the pair has no preview
             left = side(sets[0], match["match"], source_s, speed, kind == "motion")
-            if left.video.held is not None:  # a window, whose frames begin where it does in its file
-                left = left._replace(video=replace(left.video, start_s=float(starts.get(match["match"]) or 0)))
+            start_s = float(starts.get(match["match"]) or 0)
+            if left.video.held is not None and start_s:  # a window, whose frames begin where it does in its file
+                left = left._replace(video=replace(left.video, start_s=start_s))
             sides = [left, side(sets[1], row["id"], sample_s, 1.0, kind == "motion")]
             ranked = searched(row["model"], kind).get(row["id"], ())
             if other := next((one for one in ranked if video_of(one.reference) != video_of(match["match"])), None):

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from functools import cache
+import os
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 from urllib.parse import quote
@@ -12,6 +13,7 @@ import av
 from ..._base.machine.system import relative
 from ..._datasets.recording import Recording
 from ..._video.container import is_untimed, main_stream, moving_streams, open_container, packets_of
+from ..._video.files import state_of
 from ..._video.track_metadata import MOST, NORMAL, mp4_boxes, track_box
 from ...errors import ClipError
 from .browser_trials import EDIT_LIST, REORDERED_MATROSKA
@@ -28,7 +30,6 @@ class SourceFiles:
 
     def __init__(self, page: Path) -> None:
         self._folder = page.resolve().parent
-        self._timing = cache(timing_of)
 
     def describe(self, video: Recording | None) -> dict[str, Any]:
         """What the viewer knows of a clip's file.
@@ -44,12 +45,18 @@ class SourceFiles:
         if video.part or video.crop or file.suffix.lower() not in (VIDEO_ENDINGS if video.fps else IMAGE_ENDINGS):
             return found
         if video.fps:
-            timing = self._timing(file)
+            timing = _known_timing(file.absolute(), state_of(file)) if os.path.isfile(file) else None
             if timing is None:
                 return found
             found |= {"timing": timing, "fps": video.fps}
         path = relative(file.resolve(), self._folder)
         return found | {"url": Path(path).as_uri() if Path(path).is_absolute() else quote(path, errors="surrogateescape")}
+
+
+@lru_cache(16384)
+def _known_timing(file: Path, state: tuple[int, ...]) -> dict[str, Any] | None:
+    """The timing_of a file in some state. `--follow` asks for it again with every page."""
+    return timing_of(file)
 
 
 def timing_of(file: Path) -> dict[str, Any] | None:
