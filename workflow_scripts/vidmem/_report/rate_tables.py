@@ -33,7 +33,12 @@ def shares(run: Results, thresholds: Mapping[str, Mapping[str, Calibrated]] = Ma
     Args:
         thresholds: corpus -> metric -> threshold that counts in place of the one in force.
     """
-    rules, rows = {kind: VerdictRule.of(run.settings[kind]) for kind in run.kinds}, []
+    return run.read_once(lambda: _shares(run, thresholds), ("shares", repr(thresholds), repr(run.settings))).copy()
+
+
+def _shares(run: Results, thresholds: Mapping[str, Mapping[str, Calibrated]]) -> pd.DataFrame:
+    rules = {kind: VerdictRule.of(run.settings[kind]) for kind in run.kinds}
+    rows = []
     for model, about in run.models.items():
         corpus = about["corpus"]
         scores = run.reviewed(f"generated-{model}", judged_at(run.scores(f"generated-{model}"), thresholds.get(corpus, {})))

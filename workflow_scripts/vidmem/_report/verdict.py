@@ -46,7 +46,8 @@ def models_of(run: Results) -> dict[str, dict]:
     """The verdict on each model of a run."""
     stated = [run.settings[kind]["metric"] for kind in KINDS if run.settings[kind]["threshold"] != CALIBRATED]
     calibrated = {corpus: calibrated_thresholds(run, corpus, stated) for corpus in run.corpora}
-    table2, calibrated_table2 = shares(run), shares(run, calibrated)
+    table2 = shares(run)
+    calibrated_table2 = shares(run, calibrated) if any(calibrated.values()) else None
     files = {Path(path).stem: json.loads(Path(path).read_text(encoding="utf-8")) for path in run.files("models/*.json")}
     doubts, shared = doubts_of(run), shared_matches(run)
     n_decisions = len(listed_decisions(run.settings["labels"]["file"]))

@@ -210,19 +210,33 @@ def prompt_verdicts(clips: pd.DataFrame, scores: pd.DataFrame, metric: str, samp
     """
     if samples not in ("any", "every"):
         raise VidmemError("samples 'any' or 'every'", samples, "prompt_verdicts")
-    chosen = scores[scores["metric"] == metric].set_index("clip_id")
-    table = clips.assign(
-        ok=is_usable(clips),
-        value=clips["clip_id"].map(chosen["value"]),
-        verdict=clips["clip_id"].map(chosen["verdict"]).eq(True),
-        defined=clips["clip_id"].map(is_defined(chosen["natural"])).eq(True),
+    # A verdict asks for this table a dozen times, and a groupby of pandas costs ten times as much as these arrays.
+    is_chosen = (scores["metric"] == metric).to_numpy()
+    score_rows = pd.Index(scores["clip_id"].array[is_chosen]).get_indexer(clips["clip_id"])
+    prompt_numbers, _ = clips["prompt_id"].factorize(sort=True)
+    _, first_rows, n_samples = np.unique(prompt_numbers, return_index=True, return_counts=True)
+
+    def of_samples(column: pd.Series, without_score: object) -> np.ndarray:
+        values = column.to_numpy()[is_chosen]
+        return np.append(values, np.array(without_score, values.dtype))[score_rows]  # a sample without a score has row -1
+
+    def count(flags: np.ndarray) -> np.ndarray:
+        return np.bincount(prompt_numbers[flags], minlength=len(n_samples))
+
+    values = of_samples(scores["value"] if scores["value"].dtype.kind == "f" else scores["value"].astype(float), np.nan)
+    best = np.full(len(n_samples), np.nan, values.dtype)
+    np.fmax.at(best, prompt_numbers, values)
+    n_ok = count(is_usable(clips).to_numpy())
+    n_found = count(of_samples(scores["verdict"].eq(True), False))
+    needed = 1 if samples == "any" else n_samples
+    return pd.DataFrame(
+        {
+            **{name: clips[name].array[first_rows] for name in ("prompt_id", "target", "split", "copies")},
+            "n_samples": n_samples,
+            "n_ok": n_ok,
+            "value": best,
+            "defined": count(of_samples(is_defined(scores["natural"]), False)) > 0,
+            "memorised": (n_found >= needed) & (n_ok > 0),
+            "share": n_found / n_samples,
+        }
     )
-    grouped = table.groupby("prompt_id", sort=True)
-    result = grouped.agg(
-        target=("target", "first"), split=("split", "first"), copies=("copies", "first"), n_samples=("ok", "size"),
-        n_ok=("ok", "sum"), value=("value", "max"), found=("verdict", "sum"), defined=("defined", "any"),
-    ).reset_index()  # fmt: skip
-    needed = 1 if samples == "any" else result["n_samples"]
-    result["memorised"] = (result["found"] >= needed) & (result["n_ok"] > 0)
-    result["share"] = result["found"] / result["n_samples"]
-    return result.drop(columns="found")
