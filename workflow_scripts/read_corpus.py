@@ -1,5 +1,6 @@
 """Read one shard of a corpus: a row for every listed item, even if it cannot be read, and its frames or its features."""
 
+from dataclasses import replace
 from pathlib import Path
 
 from vidmem._datasets.kept_listing import KeptListing
@@ -11,6 +12,8 @@ from vidmem._pipeline.settings import start_job
 
 def read_corpus(corpus: dict, name: str, listing: KeptListing, shard: int, frames=None, clips=None, settings=None, **features):
     settings, paths = settings or Settings(), {"clips": clips, "frames": frames, **features}
+    if frames:  # a model is trained on stored windows, also where the audit searches whole videos
+        settings = replace(settings, whole=False)
     extract_shard(training_videos(corpus, name, listing.items(shard), settings.whole), settings, paths, corpus["size"])
 
 
