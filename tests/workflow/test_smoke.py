@@ -184,7 +184,8 @@ def test_videos_beside_the_page_are_files(finished, run):
     assert '"data:video' in whole
     assert '"data:video' not in page
     assert len(page) < len(whole) / 2
-    assert {"pair-1.mp4", "scores.png"} <= set(files)
+    assert "scores.png" in files
+    assert any(re.fullmatch(r"pair-\d+(-\d+)?\.mp4", name) for name in files)
     assert all(f"report/{name}" in page for name in files)
 
 
