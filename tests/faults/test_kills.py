@@ -10,7 +10,7 @@ from workflow_helpers import SMOKE, STAGES, exhibits, kill_when, running, starte
 pytestmark = pytest.mark.slow
 
 KILLS = 20
-BESIDE = {"past", "train", "inversion", "estimate", "preflight", "gate", "find", "collection", "videos"}
+BESIDE = {"past", "train", "inversion", "estimate", "preflight", "gate", "find", "collection", "videos", "duplicates"}
 """Stages that the smoke audit does not have."""
 
 
