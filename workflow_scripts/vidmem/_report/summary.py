@@ -104,7 +104,7 @@ def _cell(found: Mapping[str, Any]) -> str:
 def _pairs(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
     """The pairs behind the answers, under a heading for each kind: copies, or else flagged pairs, or else the closest one."""
     lines: list[str] = []
-    listed: set[tuple[str, str, str]] = set()
+    listed: set[tuple[str, ...]] = set()
     by_sources = [_by_sources(model, len(models) > 1) for model in models if len(models) <= _MOST_MODELS]
     most = _MOST_NAMED if any(by_sources) else _MOST_PAIRS
     for kind in kinds:
@@ -146,8 +146,9 @@ def _by_sources(model: Model, with_label: bool) -> list[str]:
     return lines
 
 
-def _names_of(model: Model, match: Mapping[str, Any]) -> tuple[str, str, str]:
-    return model["label"], match["generated"], match["training"]
+def _names_of(model: Model, match: Mapping[str, Any]) -> tuple[str, ...]:
+    """What tells the listed pairs apart. A match by regions repeats no other, because it also says where the copy lies."""
+    return model["label"], match["generated"], match["training"], match.get("place", "")
 
 
 def _pairs_of(model: Model, kind: str, names_by_sources: bool) -> list[Mapping[str, Any]]:
