@@ -125,7 +125,9 @@ def test_every_path_of_the_schema_is_known(root):
     other = {"corpora.*.sources.*.kind", "train.output", "clip"}  # the command line alone gives clip; train.output is made
     schema = load_schema(root / "rules/schemas/config.schema.yaml")
     named = {
-        key for key in _keys(schema, schema, ()) if re.fullmatch(r"path|file|root|recover|base|out", key.rpartition(".")[2])
+        key
+        for key in _keys(schema, schema, ())
+        if re.fullmatch(r"path|file|root|recover|base|out|first_frames", key.rpartition(".")[2])
     }
     assert named - other == set(PATH_KEYS)
 
