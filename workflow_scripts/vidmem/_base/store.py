@@ -14,6 +14,7 @@ import os
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
+from functools import lru_cache
 from pathlib import Path
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, BinaryIO
@@ -34,6 +35,8 @@ if TYPE_CHECKING:  # pandas takes longer to import than some jobs to run
 
 NO_ROOM = {errno.ENOSPC, errno.EDQUOT, errno.EFBIG}
 NOT_ALLOWED = {errno.EROFS, errno.EACCES, errno.EPERM}
+SMALL_TABLE_BYTES = 32_000
+"""A process remembers the last tables up to this size by their content. A report loads the same clip tables many times."""
 _JOB = {"recipe": ""}
 
 
@@ -260,7 +263,12 @@ def load_table(path: Path | str, columns: Iterable[str] | None = None) -> pd.Dat
     """
     content = Path(path).read_bytes()
     check_table(path, content)
-    return read_columns(path, content, columns)
+    if len(content) > SMALL_TABLE_BYTES:
+        return read_columns(path, content, columns)
+    return _read_small_table(path, content, None if columns is None else tuple(columns)).copy()
+
+
+_read_small_table = lru_cache(64)(read_columns)
 
 
 def load_tables(paths: Iterable[Path | str], columns: Iterable[str] | None = None) -> pd.DataFrame:
