@@ -31,3 +31,13 @@ def test_many_checkpoints_do_not_raise_the_false_positive_rate():
         runs.append(TrainingRun(checkpoints, 0.05, False))
     assert np.mean([any(map(run.is_significant, run.checkpoints)) for run in runs]) > 0.5
     assert np.mean([bool(run.closer) for run in runs]) == pytest.approx(0.05, abs=0.02)  # three standard errors
+
+
+def test_counting_mutual_neighbours_once_does_not_lower_the_baseline():
+    points = np.random.default_rng(0).normal(size=(300, 16))
+    points /= np.linalg.norm(points, axis=1, keepdims=True)
+    scores = points @ points.T - 2 * np.eye(300)
+    real = pd.DataFrame({"own_source": range(300), "training_source": scores.argmax(axis=1), "score": scores.max(axis=1)})
+    baseline = real_similarities(real)
+    assert len(baseline) < 250
+    assert np.mean(baseline > real["score"].median()) == pytest.approx(0.5, abs=0.01)

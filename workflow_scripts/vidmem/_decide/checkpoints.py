@@ -181,13 +181,17 @@ def p_of_closer(samples: np.ndarray, real: np.ndarray, significance: float) -> f
 
 
 def real_similarities(real: pd.DataFrame) -> np.ndarray:
-    """How close real items come to the nearest training item of another source: float [N], one for each pair of sources.
+    """How close real items come to the nearest training item of another source: float [N], for N pairs of sources.
 
     Two items that are each other's nearest neighbour give the same score twice, and so do the takes of one source, nearly.
-    Counting them once keeps the test from taking them for independent evidence.
+    The test must not take them for independent evidence. But mutual neighbours are the closest pairs, so dropping one of
+    their scores would lower the baseline. The result is therefore N evenly spaced quantiles of the scores of both directions.
 
     Args:
         real: findings on real items, with own_source, training_source and score.
     """
-    pairs = [frozenset(pair) for pair in zip(real["own_source"], real["training_source"], strict=True)]
-    return real["score"].groupby(pd.Series(pairs, real.index, object), sort=False).median().to_numpy(float)
+    if real.empty:
+        return np.empty(0)
+    scores = real.groupby(["own_source", "training_source"])["score"].median()
+    n_pairs = len(set(map(frozenset, scores.index)))
+    return np.quantile(scores.to_numpy(float), (np.arange(n_pairs) + 0.5) / n_pairs, method="inverted_cdf")
