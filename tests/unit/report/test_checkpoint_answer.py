@@ -2,6 +2,7 @@
 
 import shlex
 from dataclasses import replace
+from types import SimpleNamespace
 
 import numpy as np
 import pandas as pd
@@ -10,7 +11,7 @@ import pytest
 from vidmem._cli.arguments import parse
 from vidmem._decide.checkpoints import TrainingRun, judge_checkpoints
 from vidmem._report.checkpoint_answer import RunAnswer
-from vidmem._report.checkpoints import checkpoints_table
+from vidmem._report.checkpoints import _data_options, checkpoints_table, samples_by_run
 
 REAL = np.linspace(0.1, 0.3, 10)
 SIMILARITIES = {".": 0.2, "+": 0.4, "m": 0.6, "A": 0.9, "B": 0.9, "?": np.nan}
@@ -32,7 +33,8 @@ def answer_on(steps, content_answer="replays", real=REAL, **changes):
     ]
     samples = pd.DataFrame(rows).astype({"step": "Int64", "epoch": "Int64"})
     training = TrainingRun(judge_checkpoints(samples, "step", real, 0.05), 0.05, content_answer == "replays")
-    return replace(RunAnswer(training, "step", {}, {"n": len(real)}, False, content_answer, 0, 0, "my clips"), **changes)
+    answer = RunAnswer(training, "step", {}, {"n": len(real)}, False, content_answer, 0, 0, ["--training", "my clips"])
+    return replace(answer, **changes)
 
 
 @pytest.mark.parametrize(
@@ -62,7 +64,7 @@ def test_what_the_base_model_copies_is_not_blamed_on_the_training():
     assert [(one.copies, one.new_copies) for one in answer.training.checkpoints] == [(1, 0), (1, 0), (2, 1)]
     assert answer.headline() == (
         "The base model already copies training data, in 1 of 3 samples. "
-        "Copies of other training items begin at step 200. Step 100 is the last without one."
+        "Copies of other training sources begin at step 200. Step 100 is the last without one."
     )
 
 
@@ -78,6 +80,7 @@ def test_a_memorized_sample_that_may_be_chance_is_told_but_rejects_no_checkpoint
         ({1: "...", 2: "+++", 3: "+++"}, {}, "From step 2 on, the samples are significantly closer"),
         ({1: "...", 2: "+++", 3: "."}, {}, "From step 2 on"),
         ({1: "+++", 2: "..."}, {}, "may be chance"),
+        ({1: "+++", 2: "+++", 3: "..."}, {}, "at 2 of 3 steps, first at step 1, but not at the end"),
         ({0: "+++", 1: "+++"}, {}, "Even the base model's samples"),
         ({1: "...", 2: "..."}, {}, "At no step"),
         ({1: "+++"}, {"real": REAL[:2]}, "too few samples or real items"),
@@ -110,3 +113,20 @@ def test_a_verdict_without_steps_gives_an_empty_table_with_its_columns():
     table = checkpoints_table({"models": {"mine": {}}})
     assert table.empty
     assert {"step", "samples", "copies"} <= set(table)
+
+
+def test_the_command_prefers_an_earlier_checkpoint_whose_weights_were_saved():
+    answer = answer_on(dict.fromkeys((1, 2, 3, 4), "..."), weights={2: "two.pt", 4: "four.pt"})
+    assert answer.command().endswith("--generated step-2/ --generated step-4/")
+
+
+def test_the_command_keeps_the_held_out_data_and_the_first_frames():
+    sources = [{"path": "clips"}, {"path": "unseen", "split": "heldout"}]
+    run = SimpleNamespace(settings={"corpora": {"real": {"sources": sources}}})
+    options = _data_options(run, {"corpus": "real", "first_frames": "frames"})
+    assert " ".join(options) == "--training clips --held-out unseen --first-frames frames"
+
+
+def test_both_series_of_a_run_in_steps_and_epochs_know_the_base_model():
+    samples = pd.DataFrame({"step": [0, 250, None], "epoch": [0, None, 1]}, dtype="Int64").assign(run="cat")
+    assert {unit: list(rows[unit]) for _, unit, rows in samples_by_run(samples)} == {"step": [0, 250], "epoch": [0, 1]}

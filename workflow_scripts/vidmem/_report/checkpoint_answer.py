@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -28,7 +28,7 @@ class RunAnswer:
         is_conditioned: whether the model was given frames.
         content_answer: the answer on the content of all samples together.
         n_unnamed, n_unnamed_copies: the samples of the folder whose names state no step, and the copies among them.
-        training_folder: the training data, as --training takes it.
+        data_options: --training and the other options that name the real data of this audit, with their values.
     """
 
     training: TrainingRun
@@ -39,7 +39,7 @@ class RunAnswer:
     content_answer: str
     n_unnamed: int
     n_unnamed_copies: int
-    training_folder: str
+    data_options: Sequence[str]
 
     def number(self, checkpoint: Checkpoint) -> int:
         """Its step or its epoch, whichever the run counts in."""
@@ -58,7 +58,7 @@ class RunAnswer:
         base = self.training.base_model
         if base and base.copies:
             known = f"The base model already copies training data, in {base.copies:,} of {some(base.samples, 'sample')}."
-            return f"{known} {self._finding(' of other training items')}"
+            return f"{known} {self._finding(' of other training sources')}"
         return self._finding("")
 
     def _finding(self, of_what: str) -> str:
@@ -131,11 +131,15 @@ class RunAnswer:
             return "No real items show which similarity is usual. Add some that the model never saw, with --held-out."
         closer = "significantly closer to the training data than real items are"
         if training.closer and training.closer[0].is_base_model:
-            return f"Even the base model's samples are {closer}, so the training did not cause that."
+            return f"Even the base model's samples are {closer}, so judge each {self.unit} by its rise above them."
         if training.closer:
             return f"From {self.label(training.closer[0])} on, the samples are {closer}."
-        if single := list(filter(training.is_significant, training.checkpoints)):
-            return f"The samples of {self.label(single[0])} are closer than real items. That does not last, and may be chance."
+        if significant := list(filter(training.is_significant, training.checkpoints)):
+            first = self.label(significant[0])
+            if len(significant) == 1:
+                return f"The samples of {first} are closer than real items. That does not last, and may be chance."
+            how_often = f"{len(significant):,} of {some(len(training.checkpoints), self.unit)}"
+            return f"The samples are closer than real items at {how_often}, first at {first}, but not at the end."
         if all(checkpoint.p_value is None for checkpoint in training.checkpoints):
             return "There are too few samples or real items to test the similarity. Add prompts, or use --held-out."
         return f"At no {self.unit} are the samples, taken together, {closer}."
@@ -168,13 +172,13 @@ class RunAnswer:
             return []
         earlier = training.before(chosen)
         warnings = [checkpoint for checkpoint in earlier if checkpoint.new_memorized or checkpoint in training.closer]
-        if not warnings:
-            return [*earlier[-1:], chosen]
-        return [training.last_before(warnings[0]) or warnings[0], chosen]
+        cautious = (training.before(warnings[0]) or warnings[:1]) if warnings else earlier
+        saved = list(filter(self.weights_of, cautious))  # only these can generate further samples
+        return [*(saved or cautious)[-1:], chosen]
 
     def command(self) -> str | None:
         """The audit that compares the candidates, given a folder of samples for each."""
         options = []
         for checkpoint in self._candidates():
             options += ["--generated", f"{self.unit}-{self.number(checkpoint)}/"]
-        return as_typed(["vidmem", "audit", "--training", self.training_folder, *options]) if options else None
+        return as_typed(["vidmem", "audit", *self.data_options, *options]) if options else None

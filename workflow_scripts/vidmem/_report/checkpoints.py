@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import asdict
 from pathlib import Path
@@ -117,7 +118,7 @@ def checkpoint_keys(run: Results, model: str, content_answer: str) -> dict[str, 
             content_answer=content_answer,
             n_unnamed=len(unnamed),
             n_unnamed_copies=int(unnamed["verified"].sum()),
-            training_folder=_training_folder(run, settings["corpus"]),
+            data_options=_data_options(run, settings),
         )
         keys["checkpoints"] += [{"run": name} | row for row in _rows(answer)]
         keys["training_runs"].append({"run": name, "trainer": of_run["trainer"].iloc[0]} | _answer_keys(answer))
@@ -134,7 +135,8 @@ def samples_by_run(samples: pd.DataFrame) -> Iterator[tuple[str, str, pd.DataFra
             yield name, "epoch", of_run
         else:
             yield name, "step", of_run[has_step]
-            yield name, "epoch", of_run[~has_step]
+            is_base_model = (of_run["step"].eq(0) & of_run["epoch"].eq(0)).fillna(False)  # both series begin with it
+            yield name, "epoch", of_run[~has_step | is_base_model]
 
 
 def _baseline(run: Results, corpus: str) -> tuple[np.ndarray, dict[str, Any] | None]:
@@ -160,10 +162,17 @@ def _weights_by_number(weights: Mapping[tuple[str, int | None, int | None], Path
     return found
 
 
-def _training_folder(run: Results, corpus: str) -> str:
-    """The training data as --training would name it; a placeholder if a configuration has put it together."""
-    sources = [source for source in run.settings["corpora"][corpus]["sources"] if source.get("split") != "heldout"]
-    return readable(sources[0]["path"]) if len(sources) == 1 and sources[0].get("path") else "FOLDER"
+def _data_options(run: Results, model: Mapping[str, Any]) -> list[str]:
+    """The options that name the real data of a model's audit. Data that a configuration has put together get a placeholder."""
+    paths = defaultdict[str, list[str]](list)
+    for source in run.settings["corpora"][model["corpus"]]["sources"]:
+        paths["--held-out" if source.get("split") == "heldout" else "--training"].append(source.get("path", ""))
+    if "first_frames" in model:
+        paths["--first-frames"].append(model["first_frames"])
+    options = []
+    for option, named in paths.items():
+        options += [option, readable(named[0]) if len(named) == 1 and named[0] else "FOLDER"]
+    return options
 
 
 def _rows(answer: RunAnswer) -> Iterator[dict[str, Any]]:
