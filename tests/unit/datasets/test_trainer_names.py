@@ -4,6 +4,7 @@ import uuid
 
 import pytest
 
+from vidmem._datasets.trainers.conventions import is_named_by_trainer
 from vidmem._datasets.trainers.sample_names import SampleName, read_sample_names
 from vidmem._workflow.setup.training_steps import sample_names_key, step_lines
 from vidmem.errors import VidmemError
@@ -60,6 +61,7 @@ def test_one_file_of_a_known_trainer_is_enough(file):
         "checkpoint-{step}/samples/step{step}_{prompt}.png",
         "global_step{step}/{word}.mp4",
         "{step}/{prompt}.png",
+        "{step}_dataset-folder_{word}.mp4",
         "{word}/iter_{step}.png",
         "{word}_step{step}.png",
         "prompt_{prompt}/step-{step}",
@@ -127,13 +129,21 @@ def test_epochs_are_no_steps(template):
         ("a man walks up the steps_{}.mp4", (48213, 90177, 1234567)),
         ("a border checkpoint-{}.mp4", range(5)),
         ("step_{}.png", (260101, 260215, 260330)),
+        ("step_{}.png", (260101, 260102)),
+        ("img_{}_00_20260101120000.png", (482913, 771204, 123456)),
+        ("img_{}_00_20260101120000.png", (260101, 260102)),
+        ("final-{}-0-cat.png", (482913, 771204)),
+        ("dance_step_{}.png", (4821, 9017, 1234)),
+        ("sd_v1.ckpt_{}.png", (42, 77, 1234)),
     ],
 )
 def test_other_numbers_are_never_steps(template, numbers):
     assert read_sample_names([template.format(number) for number in numbers]) == {}
 
 
-@pytest.mark.parametrize("file", ["step_000000_1.mp4", "checkpoint-50/a.png", "epoch=0-step=50.png", "step500_0.png"])
+@pytest.mark.parametrize(
+    "file", ["step_000000_1.mp4", "checkpoint-50/a.png", "epoch=0-step=50.png", "step500_0.png", "step_0_1.png"]
+)
 def test_the_first_step_is_recognized_where_it_is_unambiguous(file):
     assert read_sample_names([file])[file].step is not None
 
@@ -192,3 +202,12 @@ def test_the_inventory_says_what_was_recognized():
     ]
     assert step_lines(["cover.png"], "auto") == []
     assert all(line.isprintable() for line in step_lines([kohya(250, 1, "\x1b[2J\n")], "auto"))
+
+
+@pytest.mark.parametrize("steps", [(100000, 125000), (101234, 102468, 103702), (1234, 123456)])
+def test_a_long_run_keeps_its_large_steps(steps):
+    assert runs([kohya(step, minute) for minute, step in enumerate(steps)]) == ["cat"] * len(steps)
+
+
+def test_a_sample_with_an_extended_name_is_still_no_training_data():
+    assert is_named_by_trainer("sample/cat_000250_00_20260101120000 (1).png")

@@ -86,6 +86,11 @@ def test_a_restart_owns_the_files_that_it_overwrote(tmp_path):
         (["inputs_gs-000500.png", "reconstruction_gs-000500.png"], ["samples_cfg_scale_9.00_gs-000500.png"]),
         (["step500/0_gt.png", "step500/control/0.png"], ["step500/0.png"]),
         ([], ["step500_a_real_dog.png", "step500_a_dog.png", "control_step500_0.png"]),
+        ([], ["step500_real_portrait.png", "step500_portrait.png", "step500_dog.png"]),
+        (["step500_cat_gt.png", "step500_dog_gt.png"], ["step500_cat.png", "step500_dog.png"]),
+        (["inputs_gs-000500.png"], ["samples_gs-000500.png", "denoise_row_gs-000500.png", "progressive_row_gs-000500.png"]),
+        ([], ["cond_sample_step500.png", "sample_step500.png"]),
+        ([], ["control_lora_step500_0.png", "lora_step500_0.png"]),
         ([f"val_{step}_{0:020}.png" for step in (5, 9)], [f"val_{step}_{step:020}.png" for step in (5, 9)]),
     ],
 )

@@ -6,9 +6,12 @@ docs/reference/trainers.md has an example of each. Standard library only.
 from __future__ import annotations
 
 import re
+from collections import defaultdict
+from collections.abc import Iterable
 from dataclasses import replace
 
 from .name_parts import NO_EMA, NameParts, matched_parts
+from .step_numbers import are_dates_or_seeds
 
 SD_SCRIPTS = "sd-scripts"
 MUSUBI = "musubi-tuner"
@@ -63,11 +66,30 @@ _PATTERNS = (
     (EVERY_DREAM, r"gs(?P<step>\d{5,7})-(?P<prompt>\d+)-(?P<variant>(?:non_?)?ema(?=_))?[^/]*"),
 )
 _CONVENTIONS = [(trainer, re.compile(rf"(?:^|/){pattern}\.\w+$")) for trainer, pattern in _PATTERNS]
+_TELLING_PART = re.compile(r"_e?\d{6}_\d\d_\d{14}|\d{14}_e?\d{6}_\d\d|^\d{13}_+\d{9}_\d|-training-sample-|^step_\d+_")
+"""What still marks a sample after a copy or an upscaler has added to its name."""
 
 
 def is_named_by_trainer(path: str) -> bool:
-    """Whether a file in a folder of samples is named as a trainer does. Many begin with the step, as SimpleTuner does."""
-    return bool(read_by_convention(path) or re.search(r"(^|/)step_\d+_[^/]*$", path))
+    """Whether a file in a folder of samples is named as a trainer does, even if the name was extended later."""
+    return bool(read_by_convention(path) or _TELLING_PART.search(path.rpartition("/")[2]))
+
+
+def read_by_conventions(paths: Iterable[str]) -> dict[str, NameParts]:
+    """Relative path -> what it states, for the files that known trainers have named.
+
+    Other programs write names of the same form, with a date or a seed in the place of the step. Their files are absent.
+    """
+    runs = defaultdict[tuple[str, str], dict[str, NameParts]](dict)
+    for path in paths:
+        if parts := read_by_convention(path):
+            runs[parts.trainer, parts.name][path] = parts
+    known: dict[str, NameParts] = {}
+    for (trainer, _), run in runs.items():
+        steps = sorted({parts.step or 0 for parts in run.values()})
+        if trainer not in (SD_SCRIPTS, MUSUBI, FINETRAINERS) or not are_dates_or_seeds(steps):
+            known |= run
+    return known
 
 
 def read_by_convention(path: str) -> NameParts | None:

@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from .conventions import SIMPLE_TUNER, read_by_convention
+from .conventions import SIMPLE_TUNER, read_by_conventions
 from .name_parts import EMA, NameParts, split_tile
 from .other_trainers import read_by_words
 from .runs import Run, runs_of
@@ -77,7 +77,7 @@ def read_paths(paths: Collection[str], setting: str = AUTO) -> dict[str, NamePar
         return {}
     if setting != AUTO:
         return read_by_pattern(paths, setting)
-    known = {path: parts for path in paths if (parts := read_by_convention(path))}
+    known = read_by_conventions(paths)
     return known | read_by_words(path for path in paths if path not in known)
 
 

@@ -16,6 +16,7 @@ from .name_parts import SAMPLE_WORD, NameParts, without_suffix
 from .other_trainers import OTHER_TRAINER
 
 _ROLE = (
+    r"(?!cond[-_ ]sample|control[-_ ](?:lora|net))"
     r"(?:inputs?|recon|reconstructions?|cond|condition|conditioning|control|gt|ground[-_ ]?truth|reals?|ref|reference"
     r"|targets?|source|orig|original|diffusion_row)(?:[-_ ](?:image|img|video)s?)?"
 )
@@ -96,4 +97,7 @@ def _by_role(parts: Mapping[str, NameParts]) -> Iterator[str]:
 
     texts = {path: without_suffix(path).removesuffix(own.digest).lower() for path, own in parts.items()}
     of_samples = {other_words(text) for text in texts.values() if not _ROLE_IN_NAME.search(text)}
-    return (path for path, text in texts.items() if _ROLE_IN_NAME.search(text) and other_words(text) in of_samples)
+    paired = [path for path, text in texts.items() if _ROLE_IN_NAME.search(text) and other_words(text) in of_samples]
+    # `real_portrait` beside `portrait` may be two prompts. A trainer that saves inputs does so for its other prompts, too.
+    is_usual = 2 * len({other_words(texts[path]) for path in paired}) > len(of_samples)
+    return (path for path in paired if is_usual or not other_words(parts[path].prompt.lower()) - {"prompt"})

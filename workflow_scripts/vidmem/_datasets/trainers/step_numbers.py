@@ -159,8 +159,10 @@ def _counts_training(series: dict[str, Number]) -> bool:
     is_padded = any(number.is_padded for number in series.values())
     is_large = values[-1] > MAX_USUAL_DENOISING_STEPS
     epochs = {number.value for own in series for number in worded_numbers(own) if number.unit == EPOCH}
-    is_irregular = not _interval(values) and 2 * sum(value % ROUND_INTERVAL == 0 for value in values) < len(values)
-    if is_irregular and (first.word == "steps" or values[0] >= MIN_DATE_OR_SEED) and not (is_padded or epochs):
+    # In `dance_step_48213`, the word ends a prompt, and each file has a seed of its own.
+    is_one_per_file = len(series) == len(values) > 2 and bool(path[: first.start].rpartition("/")[2])
+    may_be_seeds = first.word == "steps" or (is_one_per_file and values[0] > 1 and math.gcd(*values) == 1)
+    if (are_dates_or_seeds(values) or (may_be_seeds and _is_irregular(values))) and not (is_padded or epochs):
         return False
     if re.fullmatch(_CERTAIN, first.word):
         return True
@@ -179,7 +181,21 @@ def _counts_training(series: dict[str, Number]) -> bool:
         return values[-1] > MAX_DENOISING_STEPS if is_setting else is_large
     if first.word == "steps":
         return values[-1] > MAX_DENOISING_STEPS or (is_large and _interval(values) > 0)
-    return is_large or bool(epochs) or _interval(values) > 1 or (values[0] == 0 and math.gcd(*values) > 1)
+    return is_large or bool(epochs) or _interval(values) > 1 or (values[0] == 0 and math.gcd(*values) != 1)
+
+
+def are_dates_or_seeds(values: list[int]) -> bool:
+    """Whether sorted numbers are too large and too uneven to be the steps of a run.
+
+    >>> are_dates_or_seeds([260101, 260102]), are_dates_or_seeds([100000, 125000])
+    (True, False)
+    """
+    return values[0] >= MIN_DATE_OR_SEED and (_is_irregular(values) or _interval(values) == 1)
+
+
+def _is_irregular(values: list[int]) -> bool:
+    """Whether sorted numbers are neither evenly spaced nor mostly round."""
+    return not _interval(values) and 2 * sum(value % ROUND_INTERVAL == 0 for value in values) < len(values)
 
 
 def _grows_with_epochs(series: dict[str, Number]) -> bool:
@@ -235,6 +251,8 @@ def _are_bare_steps(series: dict[str, Number]) -> bool:
     before = path[: first.start].rpartition("/")[2]
     after = path[first.end :]
     if not before and after.startswith("/"):  # a folder for each step
+        return True
+    if not before and after.startswith("_dataset-"):  # Text-To-Video-Finetuning and its forks
         return True
     if len(values) < 3:
         return False
