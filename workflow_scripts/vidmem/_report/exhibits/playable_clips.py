@@ -45,7 +45,8 @@ def write_mp4(
     """
     factor = max(1, -(-height // frames.shape[1]))
     size = (frames.shape[2] * factor // 2 * 2, frames.shape[1] * factor // 2 * 2)
-    large = [cv2.resize(frame, size, interpolation=cv2.INTER_NEAREST) for frame in frames]
+    has_size = size == frames.shape[2:0:-1]
+    large = [frame if has_size else cv2.resize(frame, size, interpolation=cv2.INTER_NEAREST) for frame in frames]
     # OpenCV converts three times as fast as FFmpeg, but takes the colour of one pixel in four.
     large, form = (
         ([cv2.cvtColor(one, cv2.COLOR_RGB2YUV_I420) for one in large], "yuv420p") if encoder_options else (large, "rgb24")
@@ -54,7 +55,7 @@ def write_mp4(
         if title:
             container.metadata["title"] = short_name(title, 200)
         # One thread and fixed metadata, so that small clips have equal bytes on every run.
-        options = {"crf": "20", "threads": "1"} | (encoder_options or _QUICK if frames.shape[1] >= 128 else {})
+        options = {"threads": "1"} | (encoder_options or _QUICK if frames.shape[1] >= 128 else {"crf": "20"})
         stream = container.add_stream("libx264", rate=max(1, round(fps)), options=options)
         stream.width, stream.height, stream.pix_fmt = *size, "yuv420p"
         for frame in large * loops:

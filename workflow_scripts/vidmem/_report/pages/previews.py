@@ -30,8 +30,9 @@ LEAST_PAIRS = 40
 """Pairs whose previews are made as small as it takes for them to fit."""
 SIDES = (256, 160, 96, 48)
 """Pixels along the shorter side of a preview: the usual number, and those that are tried if room is short."""
-QUICK = {"crf": "27", "preset": "ultrafast", "x264-params": "cabac=1:deblock=0,0:8x8dct=1"}
-"""Options of the encoder. With these three tools, the fastest preset makes files as small as the next one does."""
+QUICK = {"qp": "25", "preset": "ultrafast", "x264-params": "cabac=1:deblock=0,0:8x8dct=1"}
+"""Options of the encoder. With these three tools, the fastest preset makes files as small as the next one does.
+A constant quantizer saves the analysis of each frame that a constant rate factor needs."""
 SHOWN_S, MARGIN_S = 3.0, 0.5
 """Longest preview of a sample, and what it shows before and after a shorter match."""
 INTO_FRAME_S = 0.012
@@ -147,8 +148,7 @@ def _frames(video: Recording, span: range) -> list[np.ndarray]:
 def _preview(side: Side, span: range, frames: Sequence[np.ndarray], pixels: int) -> dict[str, Any]:
     video, scale = side.video, min(1.0, pixels / min(frames[0].shape[:2]), 1.8 * pixels / max(frames[0].shape[:2]))
     size = tuple(max(2, round(length * scale / 2) * 2) for length in frames[0].shape[1::-1])
-    method = cv2.INTER_LINEAR if scale > 0.5 else cv2.INTER_AREA  # the first is far faster, and skips no pixel down to a half
-    found = _encoded(np.stack([cv2.resize(frame, size, interpolation=method) for frame in frames]), video.fps)
+    found = _encoded(np.stack([_shrunk(frame, size) for frame in frames]), video.fps)
     if side.flows is not None and len(side.flows):
         flows = side.flows.take(range(span.start - 1, span.stop + 1), 0, mode="clip").astype(np.float32)
         flows = side.encoder.shown(flows) if side.encoder and side.encoder.shown else flows
@@ -157,11 +157,18 @@ def _preview(side: Side, span: range, frames: Sequence[np.ndarray], pixels: int)
     return found | {"first_s": video.start_s + span.start / (video.fps or 1), "frames": len(span), "fps": video.fps}
 
 
+def _shrunk(frame: np.ndarray, size: Sequence[int]) -> np.ndarray:
+    """A frame at a width and height. Linear steps of at most a half skip no pixel, and are far faster than averaging areas."""
+    while frame.shape[1] > 2 * size[0] and frame.shape[0] > 2 * size[1]:
+        frame = cv2.resize(frame, (frame.shape[1] // 2, frame.shape[0] // 2))
+    return cv2.resize(frame, size)
+
+
 def _tinted(frames: Sequence[np.ndarray], flows: np.ndarray, height: int) -> np.ndarray:
     """Pale frames in the colours of their flow, uint8 [n, h, w, 3]."""
     size = round(frames[0].shape[1] * height / frames[0].shape[0] / 2) * 2 or 2, height
     largest = float(np.percentile(np.hypot(flows[:, 0], flows[:, 1]), 99))
-    greys = np.stack([cv2.resize(cv2.cvtColor(one, cv2.COLOR_RGB2GRAY), size, interpolation=cv2.INTER_AREA) for one in frames])
+    greys = np.stack([_shrunk(cv2.cvtColor(one, cv2.COLOR_RGB2GRAY), size) for one in frames])
     colours = np.stack([cv2.resize(colour_flow(flow, largest), size) for flow in flows])
     return (colours * (0.5 + greys[..., None] / np.float32(510))).astype(np.uint8)
 
