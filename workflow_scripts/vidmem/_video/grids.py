@@ -62,9 +62,11 @@ class _Axis:
         self.rises, self.falls = here > 2 * after + 4, here > 2 * before + 4
         self.jumps = (self.rises & self.falls).mean(axis=0)
         # Two images share a colour exactly only if it is black or white.
-        self.equal = ((here[:, :-1] == 0) & (abs(self.lines - 127.5) < 127.5 - FLAT)).mean(axis=0)
-        self.colour = np.median(self.lines, axis=0)
-        self.plain = (abs(self.lines - self.colour) <= FLAT).mean(axis=0)
+        self.equal = ((here[:, :-1] == 0) & (self.lines > FLAT) & (self.lines < 255 - FLAT)).mean(axis=0)
+        # A stable sort of bytes is a radix sort, which is several times faster than np.median.
+        ordered = np.sort(self.lines.T.astype(np.uint8, order="C"), kind="stable")
+        self.colour = ordered[:, [(len(self.lines) - 1) // 2, len(self.lines) // 2]].mean(axis=1)
+        self.plain = (abs(2 * self.lines - (2 * self.colour).astype(np.int16)) <= 2 * FLAT).mean(axis=0)
 
     def candidates(self) -> Iterator[Spans]:
         """Tiles of one size with or without padding, tiles on a background with titles, and panels of any widths."""
@@ -96,11 +98,14 @@ class _Axis:
         seams = [(end, start) for (_, end), (start, _) in zip(spans, spans[1:])]
         if not seams:
             return 1.0
+        has_gaps = any(end < start for end, start in seams)
+        if has_gaps and not self._is_padded(seams):
+            return 0.0
         crossed = np.mean([self._crossing(end - 1, start) for end, start in seams]) >= CROSSED
         # Enlarged pixels, a chessboard and a table have as many seams within the tiles as between them.
         inner = sum(int((self.jumps[first + 2 : last - 1] >= SURE).sum()) for first, last in spans)
-        if any(end < start for end, start in seams):
-            shares = [np.mean(self.falls[:, end] | self.rises[:, start]) * self._is_padded(seams) for end, start in seams]
+        if has_gaps:
+            shares = [np.mean(self.falls[:, end] | self.rises[:, start]) for end, start in seams]
             found, doubted = np.mean(shares) ** 2, inner >= 4 * len(spans) or (crossed and not seams[1:])
         else:
             # A pose on black has no seam with a dark result. Its seam with the reference tells where that one lies.

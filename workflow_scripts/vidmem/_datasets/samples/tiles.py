@@ -58,6 +58,8 @@ def tiles_of(places: Sequence[Place], model: Mapping[str, Any]) -> dict[Place, l
 
 def _look(place: Place, grid: str) -> dict[str, Any]:
     """Size of a file's frames, and the layouts that it may have."""
+    import cv2
+
     from ..._video.grids import DARK, Layout, even_spans, layouts_of, shown
     from ..formats.contents import glimpses
 
@@ -73,7 +75,7 @@ def _look(place: Place, grid: str) -> dict[str, Any]:
         layouts = [Layout(even_spans(height, rows), even_spans(width, columns), 1.0)]
     else:
         layouts = layouts_of(frames)
-        if layouts or frames[0].std() < 16 or (frames[0][::8, ::8] < DARK).mean() > 0.3:
+        if layouts or cv2.meanStdDev(frames[0].reshape(height, -1))[1].item() < 16 or (frames[0][::8, ::8] < DARK).mean() > 0.3:
             layouts = layouts_of(frames := glimpses(place, TIMES) or frames)
     told = [
         {"spans": one[:2], "sure": one.is_sure, "strength": one.strength, "shown": shown(frames, one)} for one in layouts[:8]
