@@ -7,8 +7,7 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 import pandas as pd
-from scipy.sparse import coo_matrix
-from scipy.sparse.csgraph import connected_components
+import scipy
 
 from ..._base.clip_table import REFERENCE_SPLITS, is_usable
 from ..._base.identity import video_of
@@ -125,12 +124,12 @@ def _edges(
 def _joined(labels: np.ndarray, edges: list[np.ndarray]) -> np.ndarray:
     """Labels of all nodes after further edges are added; the label of a node is the smallest node of its component."""
     count = len(labels)
-    if not count:
+    if not any(map(len, edges)):
         return labels
     codes = np.concatenate([np.zeros(0, np.int64), *edges])
     first, second = np.r_[np.arange(count), codes // count], np.r_[labels, codes % count]
-    graph = coo_matrix((np.ones(len(first), bool), (first, second)), shape=(count, count))
-    _, component = connected_components(graph, directed=False)
+    graph = scipy.sparse.coo_matrix((np.ones(len(first), bool), (first, second)), shape=(count, count))
+    _, component = scipy.sparse.csgraph.connected_components(graph, directed=False)
     _, smallest = np.unique(component, return_index=True)
     return smallest[component]
 

@@ -20,7 +20,7 @@ from ..._calibrate.threshold_choice import negatives_of
 from ..._calibrate.validation import FILTERS, unrelated_control
 from ..._metrics.motion_comparison import variants_of
 from ..._metrics.registry import KINDS, metric_labels, metric_names, metric_of
-from .figures import HELDOUT, MEMBER, STYLE, empty_figure
+from .figures import HELDOUT, MEMBER, STYLE, empty_figure, with_scores
 from .run import Run
 
 COLUMNS = [
@@ -82,6 +82,7 @@ def make(run: Run) -> None:
     run.save_table("calibration", pd.concat(tables, ignore_index=True))
     names = metric_labels([settings[kind]["metric"] for kind in KINDS], settings["motion"]["k"])
     scores = pd.concat([run.scores(f"calibration-{corpus}").assign(corpus=corpus) for corpus in run.corpora], ignore_index=True)
+    names = with_scores(names, scores)
     in_force = {(corpus, metric): value for corpus, own in stated.items() for metric, value in own.items()}
     run.draw("fig10_calibration", lambda: calibration_figure(scores, names, in_force, rate, run.interval))
     run.draw("fig11_score_normalisation", lambda: normalisation_figure(scores, names, rate))

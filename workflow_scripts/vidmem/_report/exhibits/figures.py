@@ -5,7 +5,7 @@ from __future__ import annotations
 import io
 import re
 import textwrap
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from shutil import copyfileobj
@@ -17,6 +17,7 @@ matplotlib.use("Agg")
 
 import matplotlib.pyplot as plt
 import numpy as np
+import pandas as pd
 from matplotlib.colors import to_rgb
 from matplotlib.text import Text
 
@@ -189,6 +190,12 @@ def empty_figure(title: str, reason: str) -> plt.Figure:
     axis.axis("off")
     axis.text(0.5, 0.5, f"{title}\n{reason}", ha="center", va="center")
     return figure
+
+
+def with_scores(names: Mapping[str, str], scores: pd.DataFrame) -> dict[str, str]:
+    """Those metrics with their names that have a value in a table; all if none has. Images need no panel for motion."""
+    scored = set(scores.loc[scores["value"].notna(), "metric"])
+    return {metric: name for metric, name in names.items() if metric in scored} or dict(names)
 
 
 def say_nothing(axis: plt.Axes, reason: str) -> None:

@@ -13,7 +13,7 @@ from matplotlib.cbook import boxplot_stats
 from ..._calibrate.validation import unrelated_control
 from ..._metrics.motion_comparison import variants_of
 from ..._metrics.registry import metric_labels
-from .figures import PALETTE, STYLE, plain_text, say_nothing
+from .figures import PALETTE, STYLE, plain_text, say_nothing, with_scores
 from .run import Run
 
 GROUPS = {"member": "training captions", "image": "image captions", "heldout": "held-out captions", "": "no prompt"}
@@ -32,7 +32,8 @@ def scores_figure(run: Run) -> plt.Figure:
     groups += [real_scores(own) for own in real]
     variant = variants_of(motion)[motion["metric"]]
     groups += [unrelated_scores(run.scores(f"validation-{corpus}"), *metrics, variant) for corpus in run.corpora]
-    table, names = pd.concat(groups, ignore_index=True), metric_labels(metrics, motion["k"])
+    table = pd.concat(groups, ignore_index=True)
+    names = with_scores(metric_labels(metrics, motion["k"]), table)
     # No eye sees the fifth decimal, and it depends on how many threads summed a product.
     table = table.assign(metric=table["metric"].map(names), value=table["value"].round(4)).dropna(subset=["metric"])
     return score_distributions(table, thresholds_in_force(pd.concat([*made, *real]), names))

@@ -86,11 +86,15 @@ def validation_table(pairs: pd.DataFrame, thresholds: dict[str, float], interval
 def compare(positive: pd.DataFrame, negative: pd.DataFrame, threshold: float, interval: IntervalRule, seed: int) -> tuple:
     """Columns of Table 1 from n_positive to false_positive_rate, but expected: two classes of pairs judged by a threshold."""
     ours, theirs = positive["value"].to_numpy(), negative["value"].to_numpy()
-    own, other = (part[["first", "second"]] if _is_pairing(part) else part["cluster"] for part in (positive, negative))
-    area = interval.auc(ours, theirs, own, other, seed)
+    area = interval.auc(ours, theirs, _clusters(positive), _clusters(negative), seed)
     precision, recall = precision_recall(ours, theirs, threshold)
     alarms = float((theirs >= threshold).mean()) if len(theirs) else np.nan
     return len(ours), len(theirs), *area, threshold, precision, recall, alarms
+
+
+def _clusters(part: pd.DataFrame) -> np.ndarray:
+    """What a bootstrap draws for each pair: its cluster, [n], or both of its clips, [n, 2]."""
+    return np.column_stack([part["first"], part["second"]]) if _is_pairing(part) else part["cluster"].to_numpy()
 
 
 def _is_pairing(part: pd.DataFrame) -> bool:
