@@ -11,6 +11,7 @@ The base model never saw these images. The run takes about an hour of CPU time, 
     run/output/sample/                      the samples of step 0 and of each checkpoint
 
 Weights and samples are named as sd-scripts names them. Each sample keeps its seed through all checkpoints.
+A second call with --other-seeds trains nothing. It samples the saved checkpoints anew, into run/output/other-samples/.
 """
 
 import argparse
@@ -23,7 +24,7 @@ import pandas as pd
 import torch
 from diffusers import DDIMPipeline, DDPMPipeline
 from PIL import Image
-from safetensors.torch import save_file
+from safetensors.torch import load_file, save_file
 
 MODEL = "google/ddpm-cifar10-32"
 RUN = "cifar"
@@ -42,14 +43,14 @@ def write_images(rows: pd.DataFrame, folder: Path) -> torch.Tensor:
     return torch.from_numpy(np.stack(images)).permute(0, 3, 1, 2) / 127.5 - 1
 
 
-def write_samples(pipeline: DDPMPipeline, step: int, count: int, folder: Path) -> None:
-    """Sample the model with the seeds 0 to `count` - 1."""
+def write_samples(pipeline: DDPMPipeline, step: int, seeds: range, folder: Path) -> None:
+    """Sample the model once with each seed."""
     folder.mkdir(parents=True, exist_ok=True)
     sampler = DDIMPipeline(pipeline.unet.eval(), pipeline.scheduler)
     sampler.set_progress_bar_config(disable=True)
-    generators = [torch.Generator().manual_seed(seed) for seed in range(count)]
-    images = sampler(batch_size=count, generator=generators, num_inference_steps=DENOISING_STEPS).images
-    for seed, image in enumerate(images):
+    generators = [torch.Generator().manual_seed(seed) for seed in seeds]
+    images = sampler(batch_size=len(seeds), generator=generators, num_inference_steps=DENOISING_STEPS).images
+    for seed, image in zip(seeds, images, strict=True):
         image.save(folder / f"{RUN}_{step:06d}_{seed:02d}_{time.strftime('%Y%m%d%H%M%S')}_{seed}.png")
 
 
@@ -66,6 +67,15 @@ def train_one_step(pipeline: DDPMPipeline, optimizer: torch.optim.Optimizer, bat
     return loss.item()
 
 
+def sample_again(output: Path, seeds: range) -> None:
+    """Sample the base model and the saved checkpoints, so that a rule is not measured on the samples that suggested it."""
+    pipeline = DDPMPipeline.from_pretrained(MODEL, use_safetensors=True)
+    write_samples(pipeline, 0, seeds, output / "other-samples")
+    for weights in sorted(output.glob(f"{RUN}-step*.safetensors")):
+        pipeline.unet.load_state_dict(load_file(weights))
+        write_samples(pipeline, int(weights.stem.removeprefix(f"{RUN}-step")), seeds, output / "other-samples")
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("parquet", type=Path)
@@ -76,7 +86,11 @@ def main() -> None:
     parser.add_argument("--samples", type=int, default=20, help="samples of each checkpoint")
     parser.add_argument("--batch-size", type=int, default=4)
     parser.add_argument("--learning-rate", type=float, default=1e-4)
+    parser.add_argument("--other-seeds", action="store_true", help="sample a finished run again")
     options = parser.parse_args()
+    if options.other_seeds:
+        sample_again(options.folder / "output", range(options.samples, 2 * options.samples))
+        return
 
     torch.manual_seed(0)
     rows = pd.read_parquet(options.parquet).sample(options.images + HELD_OUT_IMAGES, random_state=0)
@@ -86,13 +100,13 @@ def main() -> None:
 
     pipeline = DDPMPipeline.from_pretrained(MODEL, use_safetensors=True)
     optimizer = torch.optim.AdamW(pipeline.unet.parameters(), lr=options.learning_rate, fused=True)
-    write_samples(pipeline, 0, options.samples, output / "sample")
+    write_samples(pipeline, 0, range(options.samples), output / "sample")
     for step in range(1, options.checkpoints * options.every + 1):
         loss = train_one_step(pipeline, optimizer, images[torch.randperm(len(images))[: options.batch_size]])
         print(f"step {step}: loss {loss:.4f}, {time.process_time():.0f} CPU seconds", flush=True)
         if step % options.every == 0:
             save_file(pipeline.unet.state_dict(), output / f"{RUN}-step{step:08d}.safetensors")
-            write_samples(pipeline, step, options.samples, output / "sample")
+            write_samples(pipeline, step, range(options.samples), output / "sample")
 
 
 if __name__ == "__main__":

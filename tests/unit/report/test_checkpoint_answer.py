@@ -59,6 +59,14 @@ def test_the_headline_names_the_checkpoint_before_the_first_copy(steps, headline
     assert getattr(answer.training.chosen, "step", None) == chosen
 
 
+def test_a_checkpoint_whose_samples_are_half_memorized_is_rejected_before_the_first_copy():
+    steps = {1: "....", 2: "m...", 3: "mm..", 4: "Amm."}
+    assert answer_on(steps).headline() == (
+        "Copies begin at step 4, but step 3 already shows memorization in 2 of 4 samples. Step 2 is the last before that."
+    )
+    assert answer_on(steps, "inconclusive").training.chosen.step == 3
+
+
 def test_what_the_base_model_copies_is_not_blamed_on_the_training():
     answer = answer_on({0: "A..", 100: "A..", 200: "AB."})
     assert [(one.copies, one.new_copies) for one in answer.training.checkpoints] == [(1, 0), (1, 0), (2, 1)]

@@ -15,6 +15,8 @@ import numpy as np
 import pandas as pd
 import scipy
 
+REJECTING_MEMORIZED_RATE = 0.5
+"""Rate of memorized samples that rejects a checkpoint without a copy. It lies above their usual false-positive rate."""
 MAX_EXACT_PAIRS = 2000
 """Pairs of a sample and a real item up to which the rank test is exact. The exact test's cost grows with their square."""
 
@@ -88,12 +90,17 @@ class TrainingRun:
     def first_rejected(self) -> Checkpoint | None:
         """The first checkpoint that should not be kept.
 
-        A memorized sample that is no copy may be a false positive. So such samples decide only in a run without a copy,
-        and only if the answer on all samples is 'memorized'.
+        The first copies of a model are too loose to be verified, so a few samples show a verified one late. The rate of
+        memorized samples rises earlier. But these may be false positives, so they count only if the run is memorized.
         """
-        if self.first_copy or not self.is_memorized:
+        if not self.is_memorized:
             return self.first_copy
-        return self.first_memorized
+        if not self.first_copy:
+            return self.first_memorized
+        for checkpoint in self.before(self.first_copy):
+            if checkpoint.new_memorized >= REJECTING_MEMORIZED_RATE * checkpoint.compared:
+                return checkpoint
+        return self.first_copy
 
     @property
     def chosen(self) -> Checkpoint | None:

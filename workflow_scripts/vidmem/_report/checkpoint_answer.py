@@ -68,15 +68,20 @@ class RunAnswer:
         rejected = training.first_rejected
         if not rejected:
             return f"No copy{of_what} up to {self.label(training.trained[-1])}."
-        if training.first_copy:
+        later = training.trained[training.trained.index(rejected) :]
+        is_unbroken = all(one.new_copies if training.first_copy else one.new_memorized for one in later)
+        place = "the last without one" if is_unbroken else "the last before them"
+        if rejected is training.first_copy:
             onset = f"Copies{of_what} begin at {self.label(rejected)}."
+        elif training.first_copy:
+            memorized = f"{rejected.new_memorized:,} of {some(rejected.compared, 'sample')}"
+            onset = f"Copies{of_what} begin at {self.label(training.first_copy)}, "
+            onset += f"but {self.label(rejected)} already shows memorization in {memorized}."
+            place = "the last before that"
         else:
             onset = f"No copy{of_what} is verified, but memorized samples begin at {self.label(rejected)}."
         if not training.chosen:
             return f"{onset} No earlier checkpoint was compared."
-        later = training.trained[training.trained.index(rejected) :]
-        is_unbroken = all(one.new_copies if training.first_copy else one.new_memorized for one in later)
-        place = "the last without one" if is_unbroken else "the last before them"
         return f"{onset} {self.label(training.chosen).capitalize()} is {place}."
 
     def notes(self) -> list[str]:
