@@ -60,7 +60,7 @@ rule all:
     default_target: True
     input:
         collect("results/{run}/tables/{table}.csv", run=audit.run, table=TABLES),
-        collect("results/{run}/figures/{figure}.png", run=audit.run, figure=figures_of_audit()),
+        collect("results/{run}/figures/{figure}.png", run=audit.run, figure=FIGURES),
         collect("results/{run}/clips/{model}.csv", run=audit.run, model=audit.models),
         collect("results/{run}/clips/{model}-{rank}.mp4", run=audit.run, model=audit.models, rank=CLIP_RANKS),
         collect("results/{run}/index/{corpus}/{kind}.faiss", run=audit.run, corpus=audit.audited, kind=INDEXED),

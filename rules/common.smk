@@ -127,9 +127,6 @@ INVERSION_FIGURES, FIGURES = (
     ]
     for inverted in (True, False)
 )
-# Jobs of their own draw these figures, when they are asked for.
-_OFF_PAGE = [name for name in FIGURES if name not in exhibits.PAGE_FIGURES.values()]
-FURTHER_FIGURES = _OFF_PAGE if config["report"].get("figures") == "page" else []
 LEFT_OUT = {"inversion", *([] if audit.mitigations else ["mitigation"]), *([] if audit.region_shards else ["regions"])}
 TABLES = [name for name, entry in exhibits.TABLES.items() if entry.subject not in LEFT_OUT]
 # An index of the motion of whole videos is larger than all else that they store, so it is made only for a search that uses it.
@@ -214,11 +211,6 @@ def user_inputs(paths):
     A path is left out if Snakemake would read a part of it as a wildcard or a variable, or could not record it.
     """
     return [path for path in here(paths) if path.isprintable() and not re.search(r"[{}]|<\w+>", path)]
-
-
-def figures_of_audit():
-    """Names of the figures that the default target draws. A further figure that was once asked for is kept up to date."""
-    return [name for name in FIGURES if name not in FURTHER_FIGURES or here([f"{audit.root}/figures/{name}.png"])]
 
 
 def outlived_figures():

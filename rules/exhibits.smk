@@ -28,20 +28,20 @@ rule judge_detectors:
         "../workflow_scripts/judge_detectors.py"
 
 
-for rule_name, subject, made in exhibit_rules():
+for subject, files in FILES.items():
 
     rule:
         name:
-            rule_name
+            f"show_{subject}"
         input:
-            FILES[subject],
+            files,
             listed=ancient(user_inputs(audit.label_files if "labels" in SECTIONS.get(subject, []) else [])),
         output:
-            made,
+            exhibits_of(subject),
         log:
-            f"{audit.root}/logs/{rule_name}.log",
+            f"{audit.root}/logs/show_{subject}.log",
         benchmark:
-            f"{audit.root}/benchmarks/{rule_name}.tsv"
+            f"{audit.root}/benchmarks/show_{subject}.tsv"
         priority: int(subject in ("detection", "matches"))  # the page waits for them longest
         conda:
             TORCH_ENVIRONMENT if subject == "inversion" else "../envs/media.yaml"

@@ -23,7 +23,7 @@ LISTING = ("list_prompts", "list_negatives", "show_labels", "curate_prompts")
 COUNTING = ("list_prompts", *SAMPLE_READING, "mitigate_clips", "invert_images", "probe_model", "calibrate", "train_index",
             "fit_background", "show_labels", "calibrate_videos")  # fmt: skip
 SHOWING = ("describe_regions", "sharpen_regions", "save_clips", "show_inversion", "show_matches", "show_regions",
-           "write_report", "show_memorization", "show_matches_further")  # fmt: skip
+           "write_report", "show_memorization")  # fmt: skip
 
 
 def check_index():

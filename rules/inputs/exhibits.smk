@@ -113,25 +113,15 @@ SECTIONS = {
 """Subject -> the sections of the configuration that it reads; JUDGED for the others."""
 
 
-def exhibits_of(subject, further):
-    """Tables and figures of a subject, with what a report says of each: its FURTHER_FIGURES, or all else."""
+def exhibits_of(subject):
+    """Tables and figures of a subject, with what a report says of each."""
     kinds = (("tables", "csv", exhibits.TABLES), ("figures", "png", exhibits.FIGURES))
     return [
         in_report(f"{folder}/{name}.{ending}", entry.caption, folder.capitalize(), exhibit=entry.number, what=entry.what)
         for folder, ending, entries in kinds
         for name, entry in entries.items()
-        if entry.subject == subject and name not in EMPTY_FIGURES and (name in FURTHER_FIGURES) == further
+        if entry.subject == subject and name not in EMPTY_FIGURES
     ]
-
-
-def exhibit_rules():
-    """Name, subject and outputs of each rule that makes tables and figures."""
-    for subject in FILES:
-        usual = exhibits_of(subject, further=False)
-        further = exhibits_of(subject, further=True)
-        yield f"show_{subject}", subject, usual or further
-        if usual and further:
-            yield f"show_{subject}_further", subject, further
 
 
 def in_report(name, caption, category, **labels):

@@ -39,17 +39,3 @@ def test_every_copy_is_named_by_its_file(call, run, tmp_path):
     for table in (*result.path.glob("tables/*.md"), *result.path.glob("tables/*.tex"), result.path / "statement.md"):
         assert b"\r" not in table.read_bytes(), table
     assert "Nothing to be done" in run(tmp_path, *call).text
-
-
-@pytest.mark.slow
-def test_further_figures_are_drawn_on_request_and_then_stay_up_to_date(call, run, tmp_path):
-    run(tmp_path, *call)
-    (figures,) = tmp_path.glob("results/*/figures")
-    assert {path.stem for path in figures.iterdir()} == {"fig6_score_distributions", "fig10_calibration"}
-    run(tmp_path, *call, "--", "figures")
-    gallery = figures / "fig5_gallery_model.png"
-    assert is_drawn(gallery)
-    assert is_drawn(figures / "fig11_score_normalisation.png")
-    assert "Nothing to be done" in run(tmp_path, *call).text
-    fill(tmp_path, {f"{FOLDERS[0]}/new.png": view(1, 80, 80)})
-    assert "show_matches" in run(tmp_path, *call, "-n").text

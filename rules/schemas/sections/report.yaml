@@ -16,8 +16,3 @@ properties:
       the page.
     enum: [inside, beside]
     default: inside
-  figures:
-    description: >-
-      Whether an audit draws `all` figures, which is the default, or those of the `page`. `vidmem figures` then draws the others.
-      The command sets `page` for a new audit of --training and --generated.
-    enum: [all, page]

@@ -37,9 +37,7 @@ class Run(Results):
         return self.outputs[name]
 
     def save_table(self, name: str, table: pd.DataFrame, exhibit: Exhibit | None = None) -> None:
-        """Save a table of the folder tables; see save_exhibit. A job that makes only figures leaves it to another one."""
-        if self.outputs and all(output.startswith("figures/") for output in self.outputs):
-            return
+        """Save a table of the folder tables; see save_exhibit."""
         save_exhibit(self.made(f"tables/{name}.csv"), table, exhibit)
 
     def draw(self, name: str, figure: Callable[[], plt.Figure]) -> None:

@@ -131,9 +131,6 @@ def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Pat
         print(f"These keys of {file} still hold: {', '.join(kept)}. Delete them there to have them guessed.", file=sys.stderr)
     settings |= labels_section(given, stored, file) | training_sources(given, stored) | _sample_names(given, stored)
     settings |= {"gpus": "all"} if not stored or "gpus" in stored else {}
-    # The other figures would take longer than the search of a small audit. Beside a model's generation they do not count.
-    if figures := stored.get("report", {}).get("figures", "" if stored or given.model else "page"):
-        settings["report"] = settings.get("report", {}) | {"figures": figures}
     return settings
 
 
@@ -332,7 +329,7 @@ def _follow_folders(settings: _Keys, stored: _Keys, asked: str) -> _Keys:
     )
     settings["motion"] = ({"metric": metric} if metric else {}) | settings["motion"]
     if coverage in ("whole", "windows"):
-        report = {"pairs": PAIRS} | stored.get("report", {})
+        report = stored.get("report", {"pairs": PAIRS})
         return {"run": settings["run"], "coverage": coverage} | settings | ({"report": report} if any_moves else {})
     return settings
 
