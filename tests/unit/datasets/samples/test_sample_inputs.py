@@ -79,12 +79,13 @@ def test_a_wrong_input_is_an_error(folder, rows, words):
         inputs_of(folder)
 
 
-def test_first_frames_are_matched_by_name_or_by_pixels_but_never_by_a_step(folder):
+def test_first_frames_are_matched_by_name_or_by_pixels_but_never_by_a_prefix(folder):
     save(folder / "first/500.png", scene(2))
     save(folder / "500_01.mp4", scene(0)[8:, 30:])
     for name in ("500_02.mp4", "cat.mp4", "cat_seed7.mp4"):
         save(folder / name, scene(3))
-    expected = dict.fromkeys(["500_01.mp4", "a.mp4", "cat.mp4", "cat_seed7.mp4"], "cat.jpg") | {"500_02.mp4": "", "b.mp4": ""}
+    expected = dict.fromkeys(["500_01.mp4", "a.mp4", "cat.mp4"], "cat.jpg")
+    expected |= dict.fromkeys(["500_02.mp4", "b.mp4", "cat_seed7.mp4"], "")
     assert inputs_of(folder, first_frames=str(folder / "first")) == expected
 
 
@@ -107,3 +108,27 @@ def test_the_inventory_names_the_samples_without_an_input(folder):
     lines = inventory({"corpora": {}, "inversions": {}, "models": {"m": model_of(folder, first_frames=str(folder / "first"))}})
     assert "  inputs: 1 of 2 samples has an input, such as cat.jpg for a.mp4" in lines
     assert "  without an input, so every frame counts: b.mp4" in lines
+
+
+@pytest.mark.parametrize("column", ["image", "Reference Image", "img_path"])
+@pytest.mark.parametrize("rows", ["a.mp4,gone.png", "a.mp4,x.png\na.mp4,y.png"])
+def test_an_ambiguous_column_counts_only_where_it_names_a_file(folder, column, rows):
+    (folder / "metadata.csv").write_text(f"file_name,{column}\n{rows}\nb.mp4,first/cat.jpg")
+    assert inputs_of(folder) == {"a.mp4": "", "b.mp4": "cat.jpg"}
+
+
+@pytest.mark.parametrize(
+    ("place", "listed", "expected"),
+    [
+        (".", "step500/c.mp4", ""),
+        (".", "/elsewhere/step750/c.mp4", ""),
+        ("step500", "c.mp4", ""),
+        (".", "/elsewhere/step250/c.mp4", "cat.jpg"),
+        (".", "c", "cat.jpg"),
+    ],
+)
+def test_the_row_of_a_deleted_sample_does_not_pass_to_another_folder(folder, place, listed, expected):
+    save(folder / "step250/c.mp4", scene(0))
+    (folder / "step500").mkdir()
+    (folder / place / "metadata.csv").write_text(f"file_name,input\n{listed},{folder}/first/cat.jpg")
+    assert inputs_of(folder)["step250/c.mp4"] == expected

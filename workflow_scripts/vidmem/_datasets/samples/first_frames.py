@@ -6,7 +6,6 @@ This module uses the standard library only, until a sample has to be matched by 
 from __future__ import annotations
 
 import os
-import re
 from collections import defaultdict
 from collections.abc import Mapping
 from functools import cached_property
@@ -37,6 +36,10 @@ THUMBNAIL_SPANS = ((0.0, 1.0), (0.125, 0.875), (0.22, 0.78), (0.34, 0.66), (0.0,
 THUMBNAIL_SIDE = 8
 KEPT_SIDE = 96
 """Pixels of a side at which the images are held in memory."""
+
+
+class NoSampleFitsError(VidmemError):
+    """No sample starts from an image of the folder. While a training runs, such a sample may still come."""
 
 
 def checked_folder(folder: object) -> str:
@@ -83,19 +86,12 @@ class FirstFrames:
             return image
         question = f"{self._state} {item.place.part} {item.crop}"
         shown = guesses.of(question, files_of(*item.place)[:1], lambda: self._shown_by(item))
-        return self.images[shown] if shown else self._with_start_of(name)
+        return self.images[shown] if shown else None
 
     def with_name(self, name: str) -> Path | None:
         """The only image with the path or the name of a file: a/cat.mp4 has a/cat.png, cat.png or cat.mp4.png."""
         path = PurePosixPath(name)
         return self._only(f"/{path.parent / path.stem}") or self._only(path.stem) or self._only(path.name)
-
-    def _with_start_of(self, name: str) -> Path | None:
-        """The image with whose name a sample's name begins. A mere number does not count, because it may be a step."""
-        stem = PurePosixPath(name).stem
-        starts = [stem[: separator.start()] for separator in re.finditer(r"[-_. ]", stem)]
-        images = (self._only(start) for start in reversed(starts) if any(map(str.isalpha, start)))
-        return next(filter(None, images), None)
 
     def _only(self, stem: str) -> Path | None:
         images = self._by_stem.get(key_of(stem), [])

@@ -9,6 +9,7 @@ from __future__ import annotations
 import os
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path, PurePosixPath
 from typing import Any, NamedTuple
 
@@ -25,10 +26,11 @@ from .first_frames import OPTION, FirstFrames
 
 SAMPLE_COLUMN = f"file_name|video_file_name|video|video_path|video_file|path|filename|file|output|output_path|{FILES}"
 """Names of the column of the samples. Those of videos come first, because a column `image` beside them has the inputs."""
+AMBIGUOUS_NAMES = ("source_image", "reference_image", "ref_image", "image", "img")
+"""Columns that tools also use for other things. They name an input only where they lead to one readable file."""
 INPUT_NAMES = (
     "input", "input_image", "input_video", "input_frame", "first_frame", "first_frame_image", "start_frame", "start_image",
-    "init_image", "conditioning_image", "condition_image", "cond_image", "conditioning_frame", "source_image",
-    "reference_image", "ref_image", "image", "img",
+    "init_image", "conditioning_image", "condition_image", "cond_image", "conditioning_frame", *AMBIGUOUS_NAMES,
 )  # fmt: skip
 INPUT_COLUMNS = [name + ending for name in INPUT_NAMES for ending in ("", "_path", "_file", "_file_name")]
 """Names of the columns of inputs. In each row, the first one that is filled counts."""
@@ -41,10 +43,21 @@ class _Row(NamedTuple):
     line: int
     sample: str
     given: str
+    is_explicit: bool  # whether its column can only mean an input
 
     @property
     def where(self) -> str:
         return f"{self.file}, line {self.line}"
+
+    def may_mean(self, sample: Path) -> bool:
+        """Whether a row whose own file is absent may mean a sample of the same name. Their folders must not contradict."""
+        if not sample.is_relative_to(self.file.parent):
+            return False
+        stated = Path(self.sample).parent
+        if stated.parts and os.path.isdir(self.file.parent / stated) and not stated.is_absolute():
+            return os.path.realpath(self.file.parent / stated) == os.path.realpath(sample.parent)
+        actual = sample.parent.relative_to(self.file.parent)
+        return all(key_of(one) == key_of(other) for one, other in zip(reversed(stated.parts), reversed(actual.parts)))
 
 
 def may_have_inputs(model: Mapping[str, Any]) -> bool:
@@ -99,16 +112,24 @@ class Inputs:
 
     def _of_sample(self, name: str, item: Item, guesses: Guesses) -> str:
         path = Path(self._model["path"], name)
-        rows = self._rows.get(_key(path)) or self._rows.get(key_of(path.name)) or self._rows.get(key_of(path.stem))
+        namesakes = [row for key in (path.name, path.stem) for row in self._rows.get(key_of(key), ())]
+        rows = self._rows.get(_key(path)) or [row for row in namesakes if row.may_mean(path)]
+        if explicit := [row for row in rows if row.is_explicit]:
+            return self._named_by(explicit, name, guesses)
         if rows:
-            for row in rows[1:]:
-                if row.given != rows[0].given:
-                    raise VidmemError(f"one input for {name}", f"{rows[0].given} and {row.given}", row.where, "remove one row")
-            return _checked(self._file_of(rows[0]), rows[0].where, guesses)
+            with suppress(VidmemError):  # the column means something else
+                return self._named_by(rows, name, guesses)
         if name in self._saved:
             return _checked(self._saved[name], self._model["path"], guesses)
         image = self._first_frames.of_sample(name, item, guesses) if self._first_frames else None
         return _checked(image, OPTION, guesses) if image else ""
+
+    def _named_by(self, rows: Sequence[_Row], name: str, guesses: Guesses) -> str:
+        """The input that the rows of a sample name. Raises VidmemError unless that is one readable file."""
+        for row in rows[1:]:
+            if row.given != rows[0].given:
+                raise VidmemError(f"one input for {name}", f"{rows[0].given} and {row.given}", row.where, "remove one row")
+        return _checked(self._file_of(rows[0]), rows[0].where, guesses)
 
     def _file_of(self, row: _Row) -> Path:
         """The input of a row. If it is not where the row says, the folder of first frames may have it."""
@@ -164,10 +185,17 @@ def _rows_of(file: Path) -> Iterator[_Row]:
     except VidmemError:  # a side file of some tool
         return
     samples = find_columns(names, [SAMPLE_COLUMN]).get("file_name")
-    columns = [*find_columns([name for name in names if name != samples], INPUT_COLUMNS).values()]
+    found = find_columns([name for name in names if name != samples], INPUT_COLUMNS)
+    columns = [*found.values()]
+    explicit = {column for name, column in found.items() if not name.startswith(AMBIGUOUS_NAMES)}
     if not samples or not columns:
         return
-    rows = list(read([samples, *columns]))
+    try:
+        rows = list(read([samples, *columns]))
+    except VidmemError:
+        if explicit:
+            raise
+        return
     # Other tools keep a prompt under `input`, or the number of a frame under `start_frame`.
     columns = [column for column in columns if any(_names_footage(_path_in(row.get(column))) for _, row in rows)]
     for line, row in rows:
@@ -176,7 +204,7 @@ def _rows_of(file: Path) -> Iterator[_Row]:
             given = _path_in(row.get(column))
             repeats_sample = column.lower().startswith(("image", "img")) and Path(given).name == Path(sample).name
             if sample and given and not repeats_sample:
-                yield _Row(file, line, sample, given)
+                yield _Row(file, line, sample, given, column in explicit)
                 break
 
 

@@ -26,7 +26,7 @@ from ..items.item import IMAGE_SUFFIXES, VIDEO_SUFFIXES, Item, file_state, parse
 from ..listing import LISTED_FILES
 from ..own_layouts import PATH, list_folder
 from .comparisons import generated_panels
-from .first_frames import OPTION
+from .first_frames import OPTION, NoSampleFitsError
 from .inputs import Inputs
 from .tiles import Tile, tiles_of
 
@@ -111,7 +111,7 @@ def _with_inputs(made: list[Made], inputs: Inputs, model: Mapping[str, Any]) -> 
     if "first_frames" in model and asked and not any("input" in one.noted for one in made):
         expected = f"samples that start from the images in {model['first_frames']}"
         hint = "name each image as its sample, or name it in the column input of metadata.csv"
-        raise VidmemError(expected, f"none in {model['path']}", OPTION, hint)
+        raise NoSampleFitsError(expected, f"none in {model['path']}", OPTION, hint)
     return made
 
 
