@@ -92,6 +92,8 @@ def test_a_restart_owns_the_files_that_it_overwrote(tmp_path):
         ([], ["cond_sample_step500.png", "sample_step500.png"]),
         ([], ["control_lora_step500_0.png", "lora_step500_0.png"]),
         ([f"val_{step}_{0:020}.png" for step in (5, 9)], [f"val_{step}_{step:020}.png" for step in (5, 9)]),
+        ([f"val_{step}_{0:020}.png" for step in (5, 9, 13)], [f"val_{step}_{step:020}.png" for step in (5, 9)]),
+        ([f"val_{step}_{0:020}.png" for step in (5, 9)], [f"val_{step}_{step:020}.png" for step in (5, 9, 13)]),
     ],
 )
 def test_inputs_are_told_from_samples(inputs, samples):

@@ -92,7 +92,8 @@ def _run(given: Namespace) -> int:
         answer = json.loads((_results_of(call) / f"{given.command}.json").read_text(encoding="utf-8"))
         has_copies = answer["leaks"] or any(answer.get("duplicates", answer)[key] for key in ("n_duplicates", "n_leaks"))
         return _end(given, answer, has_copies) or COPIES_FOUND * bool(given.fail_on_leaks and answer["leaks"])
-    return _end_audit(given, _results_of(call))
+    root = _results_of(call)
+    return _end_audit(given, root, _has_failed(given, root))
 
 
 def _follow(given: Namespace) -> int:
@@ -101,23 +102,28 @@ def _follow(given: Namespace) -> int:
     stop = Stop()
     with stop.listening():
         gc.disable()  # the imported modules hold no garbage, and every update would search them for it
+        from .._follow.failing import stops_training
         from .._follow.loop import Follower
 
         gc.freeze()
         gc.enable()
         follower = Follower(given, threads_of(given), stop)
-        has_compared = follower.run(lambda: _has_failed(given, follower.root))
+
+        def has_failed() -> bool:
+            return stops_training(follower.verdict, given.fail_on_copies, given.fail_on_memorized)
+
+        has_compared = follower.run(has_failed)
         if not has_compared:
             return 1 if follower.verdict else 130
-        return _end_audit(given, follower.root)
+        return _end_audit(given, follower.root, has_failed())
 
 
-def _end_audit(given: Namespace, root: Path) -> int:
+def _end_audit(given: Namespace, root: Path, has_failed: bool) -> int:
     """Print the result of a finished audit if --json asks for it, and return the exit status."""
     if given.json:
         result, _ = _answer(root, given.command, as_json=True)
         print(json.dumps(result, indent=2))
-    return COPIES_FOUND if _has_failed(given, root) else 0
+    return COPIES_FOUND if has_failed else 0
 
 
 def _has_failed(given: Namespace, root: Path) -> bool:

@@ -29,6 +29,7 @@ from .._workflow.setup.folder_audit import configuration_of, footage_of, save_co
 from .._workflow.setup.inventory import inventory
 from .._workflow.setup.sides import add_keys, settle
 from .._workflow.setup.training_sources import source_lines
+from .._workflow.setup.training_steps import check_sample_names
 from ..errors import VidmemError
 from .arrivals import Snapshot, may_become_sample
 
@@ -64,11 +65,14 @@ class Configuration:
         return next(iter(self.config["models"].items()))
 
     def samples_in(self, snapshot: Snapshot) -> Samples:
-        """The samples whose files are complete. `config` then fits them. Errors: see list_made."""
+        """The samples whose files are complete. `config` then fits them. Errors: see list_made and check_sample_names."""
         samples = self._listed(snapshot)
         kinds = {key: self._kinds.get(key) or _kind_of(made) for key, made in samples.items()}
         if samples and set(kinds.values()) != set(self._kinds.values()):
-            self._save(self._configure())
+            settings = self._configure()
+            if not self._kinds:
+                check_sample_names(self.config)
+            self._save(settings)
             if not self._kinds:
                 self._say_once(inventory(self.config))
             samples = self._listed(snapshot)

@@ -21,6 +21,7 @@ from .._base.machine.faults import MachineError, naming_machine_faults
 from .._base.machine.file_locks import hold_locks
 from .._base.text import on_one_line, some
 from .._config.audit import Audit
+from .._datasets.samples.first_frames import NoSampleFitsError
 from .._report.empty_audit import nothing_compared
 from .._weights.fetch import fetch_weights
 from .._weights.of_run import weights_of_run
@@ -69,7 +70,7 @@ class Follower:
         self._obstacle = ""
 
     def run(self, has_failed: Callable[[], bool]) -> bool:
-        """Follow the folder until a signal comes, or until `has_failed` says so of the results on disk.
+        """Follow the folder until a signal comes, or until `has_failed` says so after an update.
 
         Returns:
             Whether any sample was compared.
@@ -125,6 +126,8 @@ class Follower:
         try:
             samples = self._configuration.samples_in(snapshot)
         except (VidmemError, MachineError, OSError) as error:
+            if isinstance(error, NoSampleFitsError) and not is_last:
+                return self._hold(f"No sample starts from one of the first frames yet, so the audit waits for one.\n{error}")
             if not self.verdict and (is_last or not (snapshot.is_busy or self._has_changed(snapshot))):
                 raise
             return self._hold(f"The samples cannot be listed, so the audit stays as it is until the folder changes.\n{error}")

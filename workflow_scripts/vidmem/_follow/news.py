@@ -14,6 +14,7 @@ from .._base.text import on_one_line, short_name, some
 from .._metrics.registry import KINDS
 from .._report.phrases import match_sentence
 from .configuration import Samples
+from .failing import may_count_inputs
 
 MAX_NAMED = 20
 """Most samples of one update that get a line each, the closest first."""
@@ -55,6 +56,9 @@ class News:
             self.event(f"{short_name(min(gone), 60)}{others}: removed from the audit")
         if _answer_of(verdict) != self._answer:
             self.summary(verdict)
+        (model,) = verdict["models"].values()
+        if any(run["first_copy"] is not None and may_count_inputs(model, run) for run in model.get("training_runs", ())):
+            self.event("A copy in wandb's folder may be a conditioning image. It stops nothing until two steps are complete.")
         self._samples = samples
 
     def summary(self, verdict: Mapping[str, Any]) -> None:

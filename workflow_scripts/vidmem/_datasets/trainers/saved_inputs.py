@@ -34,7 +34,7 @@ def saved_inputs(parts: Mapping[str, NameParts]) -> set[str]:
         if trainer == FINETRAINERS:
             inputs.update(_by_index(group))
         if trainer == WANDB:
-            inputs.update(_never_changing(group))
+            inputs.update(_by_hash(group))
         if trainer in (WANDB, OTHER_TRAINER):
             inputs.update(_by_role(group))
     return inputs
@@ -73,6 +73,14 @@ def _by_index(parts: Mapping[str, NameParts]) -> list[str]:
     is_numbered_so = all(_is_image(path) == (indices[path] % 2 == 0) for path in inputs)
     lacks_outputs = len(inputs) == len(indices) and len({own.step for own in parts.values()}) > 1
     return inputs if is_numbered_so and not lacks_outputs else []
+
+
+def _by_hash(parts: Mapping[str, NameParts]) -> list[str]:
+    """The files that never change. The last step may lack some of them, because it may still be being written."""
+    last_step = max(own.step or 0 for own in parts.values())
+    earlier = {path: own for path, own in parts.items() if own.step != last_step}
+    digests = {parts[path].digest for path in _never_changing(parts) + _never_changing(earlier)}
+    return [path for path, own in parts.items() if own.digest in digests]
 
 
 def _never_changing(parts: Mapping[str, NameParts]) -> list[str]:
