@@ -60,6 +60,12 @@ properties:
             required: [kind, priority, numbers, text]
             properties: {kind: {type: string}, priority: {enum: [1, 2, 3]}, numbers: {type: object}, text: {type: string}}
         doubt: {type: string, description: Warning that the samples are all alike and may be degenerate. A low rate is then uninformative.}
+        without_input:
+          description: Compared samples without an input, out of all. Present if others have one, because no sample is ranked then.
+          type: object
+          additionalProperties: false
+          required: [n, of]
+          properties: {n: {type: integer, minimum: 1}, of: {type: integer, minimum: 2}}
         first_frame_matches:
           description: >-
             Flagged samples without an input that match a training video best at its first frame, out of all flagged samples

@@ -125,6 +125,7 @@ def model_verdict(results: ModelResults, files: Mapping[str, Any] | None) -> dic
         **{kind: _kind_verdict(kind, results) for kind in kinds},
         **{key: value for key, value in optional.items() if value},
         **keys.sources_key(results.sources),
+        **keys.without_input_key(results.findings),
         **keys.leaks_key(results.real_findings),
         **(first_frame_key(results.findings, results.clips, results.training) if settings.get("kind") == "files" else {}),
         "generated_sha256": digest_of_clips(results.clips),

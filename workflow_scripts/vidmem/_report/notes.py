@@ -70,6 +70,12 @@ def _first_frames(model: Model) -> Iterator[Note]:
             "--first-frames, or with first_frames= in Python."
         )
         yield Note("first_frames", NOT_COMPARED, dict(found), text)
+    if found := model.get("without_input"):
+        text = (
+            f"{found['n']:,} of {some(found['of'], 'sample')} had no input. Beside samples with an input, these count as "
+            "memorized only if they are verified copies. Audit them separately to rank them against real items."
+        )
+        yield Note("without_input", NOT_COMPARED, dict(found), text)
 
 
 def unusable_notes(unusable: Mapping[str, Mapping[str, Any]]) -> Iterator[Note]:

@@ -15,7 +15,7 @@ from .._datasets.source_names import ways_in_words
 from .._decide.answers import REPLAYS
 from .._decide.evidence import FLAGGED_SAMPLES, SCENE_MATCHES, Comparison, Evidence, Rate
 from .._decide.rules import Answer
-from .._decide.table import COMMON_SCENE, LEAK, counted_rows, judged
+from .._decide.table import COMMON_SCENE, LEAK, counted_rows, judged, scored_rows
 from .._verify.grades import COPY, LOOK, OTHER_MOMENT, SCENE, UNRELATED
 from .match_rows import seconds_of_match, training_file
 
@@ -63,6 +63,14 @@ def rate_keys(evidence: Evidence) -> dict[str, Any]:
         beyond = evidence.flagged_samples
         keys["beyond_input"] = beyond and _rates(Comparison(beyond.counts, beyond.rate, evidence.continued))
     return keys
+
+
+def without_input_key(findings: pd.DataFrame) -> dict[str, Any]:
+    """`without_input`, if only some samples of a model were given frames; else {}."""
+    has_none = scored_rows(findings, "content")["started_from"] == ""
+    if has_none.all() or not has_none.any():
+        return {}
+    return {"without_input": {"n": int(has_none.sum()), "of": len(has_none)}}
 
 
 def verification_keys(evidence: Evidence, answer: str, training: pd.DataFrame, n_usable: int) -> dict[str, Any]:
