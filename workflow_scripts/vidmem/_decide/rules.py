@@ -184,7 +184,15 @@ def no_baseline(evidence: Evidence, _: Circumstances) -> Grounds | None:
     """Samples are flagged, and nothing says how often that happens without memorization."""
     remedy = "Look at these pairs, or add real data that the model never saw, with --held-out."
     if evidence.is_conditioned:
-        remedy = "Add samples that start from held-out videos: heldout in prompts.splits, or a list with input and target."
+        remedy = (
+            "Look at these pairs. A folder has no baseline for motion, which needs samples that start from held-out videos: "
+            "heldout in prompts.splits, or a list with input and target."
+        )
+    if evidence.is_conditioned and evidence.kind == "content":
+        remedy = (
+            "Add samples that start from the first frames of --held-out videos, and name each frame as its video. "
+            "For a model that vidmem runs, add heldout to prompts.splits."
+        )
     counts = evidence.copies_among(evidence.samples)
     if counts.copies:  # earlier rules have dealt with all copies but those of a model that was given frames
         comparison = evidence.rate_of_copies(evidence.samples)

@@ -76,6 +76,10 @@ class ConditionedSample:
             return self._beyond(target, Origin(self.n_given - 1, View(WHOLE, 1.0)))
         return self._beyond(target, self._origin(target, 0, SEARCHED, 0))
 
+    def likeness_to_start(self, real: Recording) -> float:
+        """How well its input fits the beginning of a real video, as a correlation."""
+        return self._origin(real, 0, self.n_given, self.n_given - 1).view.likeness
+
     def of_other(self, reference: Recording, frame: int, theirs: int, speed: float | None) -> float:
         """The score against another clip, 0..1; 1 if the input has no part in their match.
 

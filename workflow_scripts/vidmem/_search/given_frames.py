@@ -15,10 +15,12 @@ from .._base.store import stacked
 from .._datasets.at_model_size import sources_at
 from .._datasets.clip_frames import Frames
 from .._datasets.recording import Recording
+from .._datasets.samples.first_frames import MIN_LIKENESS
 from .._extract.clip_features import ClipFeatures
 from .._metrics.registry import CONTINUATION, OWN
 from .._video.resizing import SOURCE_FRAME, has_aspect_of
-from .conditioned_sample import conditioned_sample
+from .conditioned_sample import ConditionedSample, conditioned_sample
+from .held_out_inputs import HeldOutNames
 
 BEYOND = 0.5
 """Score from which a sample reproduces a continuation. Below it no pair verifies."""
@@ -56,6 +58,7 @@ def beyond_inputs(
     pairs = pairs[(pairs["score"] >= LEAST) & (pairs["query_frame"] >= 0)].sort_values("score", ascending=False, kind="stable")
     speeds = _speeds(tables[1:])
     sources = _as_the_model_saw_them(clips, {*pairs["reference"], *clips["target"]}, frames, name, corpus)
+    held_out = HeldOutNames(frames.clips[frames.clips["set"] == f"corpus-{name}"])
     for clip in progress(clips.itertuples(), "inputs", len(clips), "clip"):
         others = pairs[(pairs["query"] == clip.clip_id) & (pairs["reference"] != clip.target)].drop_duplicates("reference")
         needed = {*others["reference"], *{clip.target} & known}
@@ -63,8 +66,13 @@ def beyond_inputs(
         real |= frames.recordings(f"corpus-{name}", needed - real.keys())
         video, target = frames.recordings(clip.set, [clip.clip_id])[clip.clip_id], real.get(clip.target)
         sample = conditioned_sample(clip.provenance, video, target, corpus)
-        caps[clip.clip_id, clip.target] = own = sample.of_own(target) if target else np.nan
-        rows.append({"query": clip.clip_id, "reference": clip.target, "score": own, "query_frame": max(0, sample.starts[0])})
+        target_id = clip.target
+        if not target_id and (named := known.intersection(held_out.named_by_input(clip.provenance))):
+            namesakes = frames.recordings(f"corpus-{name}", named)
+            target_id = _started_from(sample, namesakes)
+            target = namesakes.get(target_id)
+        caps[clip.clip_id, target_id] = own = sample.of_own(target) if target else np.nan
+        rows.append({"query": clip.clip_id, "reference": target_id, "score": own, "query_frame": max(0, sample.starts[0])})
         for one in others.itertuples():
             caps[clip.clip_id, one.reference] = sample.of_other(
                 real[one.reference], one.query_frame, one.reference_frame, speeds.get((clip.clip_id, one.reference))
@@ -73,6 +81,12 @@ def beyond_inputs(
     blank = dict.fromkeys(("natural", "preset", "view", "query_box", "reference_box"), "") | {"search": "pair", "given": False}
     own_rows = pd.DataFrame(rows).assign(metric=CONTINUATION, rank=1, reference_frame=-1, **blank)
     return [stacked([capped[0], own_rows]), *capped[1:]]
+
+
+def _started_from(sample: ConditionedSample, videos: Mapping[str, Recording]) -> str:
+    """The id of the video that begins with the input of a sample; '' if none of these does."""
+    likeness, clip_id = max((sample.likeness_to_start(video), clip_id) for clip_id, video in videos.items())
+    return clip_id if likeness >= MIN_LIKENESS else ""
 
 
 def _speeds(segments: Sequence[pd.DataFrame]) -> dict[tuple[str, str], float]:
