@@ -117,7 +117,9 @@ def advice(models: Sequence[Model], to_fix: Sequence[Mapping[str, Any]]) -> list
             return [check, others.capitalize()]
         named = ", ".join(short_name(name, 40) for name in duplicated[:NAMED])
         more = f" and {len(duplicated) - NAMED:,} more" * (len(duplicated) > NAMED)
-        remove = f"The training data repeats {named}{more}: keep one file of each group of duplicates, and train again."
+        remedies_of = {KEEP_ONE: "lower their number of repeats", MERGE: "keep one file of each group of duplicates"}
+        needed = [remedy for action, remedy in remedies_of.items() if any(row["action"] == action for row in to_fix)]
+        remove = f"The training data repeats {named}{more}: {', '.join(needed)}, and train again."
         return [check, remove, *[f"For the other items, {others}"] * (len(to_fix) > len(duplicated))]
     if remedies := [
         found.get("remedy", "Look at the closest pairs below.") for found in answers if found["answer"] == INCONCLUSIVE
