@@ -69,11 +69,13 @@ def test_it_ends_at_the_first_copy(folder):
         wait_for("does not exist yet")
         save(sample(folder, 100, "png"), 1)
         wait_for("no copy; the closest is a.png")
+        save(sample(folder, 150, "png"), 2)
+        wait_for("No copy up to step 150")
         save(sample(folder, 200, "png"), 0)
         assert process.wait(TIMEOUT_S) == 3, (folder / "log.txt").read_text()
     assert len(json.loads((folder / "out.json").read_text())["copies"]) == 1
     result = vidmem.load_results("results/samples")
-    assert list(result.checkpoints["copies"]) == [0, 1]
+    assert list(result.checkpoints["copies"]) == [0, 0, 1]
     assert "<img" in result._repr_html_()
     assert "Copies begin at step 200" in (folder / "log.txt").read_text()
 

@@ -29,6 +29,7 @@ class News:
         self._samples: Samples = {}
         self._answer: list[Any] = []
         self._summary: list[str] = []
+        self._headlines: list[str] = []
 
     def say(self, lines: Iterable[str]) -> None:
         """Print lines at once. The audit goes on if their reader is gone: Ctrl-C also ends the `tee` of a pipe."""
@@ -56,6 +57,11 @@ class News:
             self.event(f"{short_name(min(gone), 60)}{others}: removed from the audit")
         if _answer_of(verdict) != self._answer:
             self.summary(verdict)
+        else:
+            for headline in _headlines_of(verdict):
+                if headline not in self._headlines:
+                    self.event(headline)
+        self._headlines = _headlines_of(verdict)
         (model,) = verdict["models"].values()
         if any(run["first_copy"] is not None and may_count_inputs(model, run) for run in model.get("training_runs", ())):
             self.event("A copy in wandb's folder may be a conditioning image. It stops nothing until two steps are complete.")
@@ -77,6 +83,13 @@ def _sample_line(match: Mapping[str, Any]) -> str:
     if math.isnan(match["score"]):
         return f"{name}: not compared ({on_one_line(match['reason'])})"
     return f"{name}: no copy; the closest is {short_name(match['training_file'], 60)} ({match['score']:.2f})"
+
+
+def _headlines_of(verdict: Mapping[str, Any]) -> list[str]:
+    """The answer on each training run. While a run has no copy, it changes with every step."""
+    (model,) = verdict["models"].values()
+    runs = model.get("training_runs", ())
+    return [f"{on_one_line(run['run'])}: {run['answer']}" if run["run"] else run["answer"] for run in runs]
 
 
 def _answer_of(verdict: Mapping[str, Any]) -> list[Any]:
