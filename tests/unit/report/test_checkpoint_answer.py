@@ -93,6 +93,7 @@ def test_a_memorized_sample_that_may_be_chance_is_told_but_rejects_no_checkpoint
         ({1: "...", 2: "..."}, {}, "At no step"),
         ({1: "+++"}, {"real": REAL[:2]}, "too few samples or real items"),
         ({1: "+++"}, {"baseline": None}, "--held-out"),
+        ({1: "A.."}, {"may_be_conditioned": True}, "--first-frames"),
         ({1: "+++"}, {"is_conditioned": True}, "is not tested"),
         ({1: "..."}, {}, "With 3 samples, a copy rate of up to 64 % at step 1 could go unnoticed"),
         ({1: "..."}, {}, "copying, not quality"),

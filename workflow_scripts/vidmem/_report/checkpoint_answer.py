@@ -29,6 +29,7 @@ class RunAnswer:
         content_answer: the answer on the content of all samples together.
         n_unnamed, n_unnamed_copies: the samples of the folder whose names state no step, and the copies among them.
         data_options: --training and the other options that name the real data of this audit, with their values.
+        may_be_conditioned: whether samples look as if the model was given frames that nobody has named.
     """
 
     training: TrainingRun
@@ -40,6 +41,7 @@ class RunAnswer:
     n_unnamed: int
     n_unnamed_copies: int
     data_options: Sequence[str]
+    may_be_conditioned: bool = False
 
     def number(self, checkpoint: Checkpoint) -> int:
         """Its step or its epoch, whichever the run counts in."""
@@ -87,6 +89,7 @@ class RunAnswer:
     def notes(self) -> list[str]:
         """What limits or explains the headline. The last note introduces `command`, if there is one."""
         return [
+            *self._given_frames(),
             *self._left_out(),
             *self._other_weights(),
             *self._memorized_earlier(),
@@ -95,6 +98,10 @@ class RunAnswer:
             "This measures copying, not quality: an early checkpoint may not have learned enough.",
             *self._uncertainty(),
         ]
+
+    def _given_frames(self) -> Iterator[str]:
+        if self.may_be_conditioned:
+            yield "If the model was given first frames of training videos, this answer may be wrong. Add --first-frames FOLDER."
 
     def _left_out(self) -> Iterator[str]:
         incomplete = [checkpoint for checkpoint in self.training.checkpoints if checkpoint.compared < checkpoint.samples]

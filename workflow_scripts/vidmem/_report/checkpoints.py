@@ -86,11 +86,11 @@ def _named_samples(run: Results, model: str) -> pd.DataFrame:
     return table.sort_values(["run", "step", "epoch", "file"], ignore_index=True)
 
 
-def checkpoint_keys(run: Results, model: str, content_answer: str) -> dict[str, Any]:
+def checkpoint_keys(run: Results, model: str, pooled: Mapping[str, Any]) -> dict[str, Any]:
     """The keys `checkpoints` and `training_runs` of the verdict on a model; {} if no file name states a step.
 
     Args:
-        content_answer: the answer on the content of all its samples together.
+        pooled: the verdict on all its samples together.
     """
     settings = run.settings["models"][model]
     if settings["kind"] != "files":
@@ -101,6 +101,7 @@ def checkpoint_keys(run: Results, model: str, content_answer: str) -> dict[str, 
     findings = counted_rows(findings_of(run, f"generated-{model}"), "content")
     is_conditioned = bool((findings["started_from"] != "").any())
     real, baseline = (np.empty(0), None) if is_conditioned else _baseline(run, settings["corpus"])
+    content_answer = pooled["content"]["answer"]
     significance = round(1 - run.interval.level, 9)
     _, names = _files_and_names(run, model)
     weights = find_weights(Path(settings["path"]), names.values())
@@ -119,6 +120,7 @@ def checkpoint_keys(run: Results, model: str, content_answer: str) -> dict[str, 
             n_unnamed=len(unnamed),
             n_unnamed_copies=int(unnamed["verified"].sum()),
             data_options=_data_options(run, settings),
+            may_be_conditioned="first_frame_matches" in pooled,
         )
         keys["checkpoints"] += [{"run": name} | row for row in _rows(answer)]
         keys["training_runs"].append({"run": name, "trainer": of_run["trainer"].iloc[0]} | _answer_keys(answer))

@@ -75,7 +75,7 @@ def models_of(run: Results) -> dict[str, dict]:
         model = models[name] = model_verdict(results, files.get(name)) | shared_key(*shared[name])
         add_reading(model, run, name)
         model |= names_part(run, name, model) | _wrong_samples_key(run, name)
-        model |= checkpoint_keys(run, name, model["content"]["answer"])
+        model |= checkpoint_keys(run, name, model)
         if n_decisions:
             model |= reviewed_key(results.findings, n_decisions, results.samples_by_id, results.training_by_id)
     if any(model.get("reviewed", {}).get("n") for model in models.values()):  # else each says that the file is of other clips
