@@ -161,7 +161,7 @@ def picture_grid(
         axis.axis("off")
         axis.set(xticks=[], yticks=[])  # ticks that nobody sees take a third of the drawing
     for axis, picture, title in zip(axes.flat, pictures, titles):
-        axis.imshow(picture, interpolation="nearest")
+        axis.imshow(picture, interpolation="none")  # an SVG then holds the pixels as they are, without enlarging them
         axis.set_title(title, fontsize=7.5, loc="left")
         room = width * len(picture) / picture.shape[1] / max(1, len(sides))  # inches beside each half of the picture
         for place, side in enumerate(sides):
