@@ -10,11 +10,11 @@ import os
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import suppress
 from itertools import islice
 from pathlib import Path
 from typing import NamedTuple
 
+from ..._base.machine.faults import suppress_file_faults
 from .conventions import AI_TOOLKIT, MUSUBI, ONE_TRAINER, ONE_TRAINER_START, SD_SCRIPTS
 from .name_parts import EMA, FOOTAGE_SUFFIXES, NO_EMA, SAMPLE_WORD, matched_parts, only_says_samples, words_of
 from .runs import Run, RunKey
@@ -124,7 +124,7 @@ def _name_of(folder: Path) -> str:
 
 def _entries(folder: Path) -> list[Path]:
     """What is visible in a folder; nothing if it cannot be listed, because the answer does not depend on the weights."""
-    with suppress(OSError, ValueError), os.scandir(folder) as entries:
+    with suppress_file_faults(OSError, ValueError), os.scandir(folder) as entries:
         return [folder / entry.name for entry in islice(entries, MAX_ENTRIES) if not entry.name.startswith(".")]
     return []
 
@@ -196,6 +196,6 @@ def _is_in_time(saved: _Saved, run: Run) -> bool:
         return run.started <= saved.time < run.replaced
     if run.started == -math.inf and run.replaced == math.inf:
         return True
-    with suppress(OSError):
+    with suppress_file_faults(OSError):
         return run.started <= saved.path.stat().st_mtime < run.replaced
     return False
