@@ -125,9 +125,9 @@ properties:
               new_copies: {type: integer, minimum: 0, description: Those of sources that the base model does not copy.}
               memorized: {type: integer, minimum: 0, description: "Memorized samples, the copies included."}
               new_memorized: {type: integer, minimum: 0}
-              mean_similarity: {type: [number, "null"], description: Of the samples to their nearest training items.}
+              mean_similarity: {type: [number, "null"], description: Mean score with the nearest training item.}
               max_similarity: {type: [number, "null"]}
-              p_value: {type: [number, "null"], description: Of the test that they are closer than real items; null if too few.}
+              p_value: {type: [number, "null"], description: Test that they are closer than real items; null if too few.}
               closer: {type: boolean, description: Whether this test and all later ones are significant.}
               chosen: {type: boolean, description: Whether the answer names this checkpoint.}
               weights: {type: [string, "null"], description: "Path of its weights, untrusted."}

@@ -102,7 +102,7 @@ def _generated(steps: Sequence[Sequence[_Panel]]) -> list[int]:
 
 
 def _tiles(panels: Sequence[_Panel], generated: Sequence[int]) -> list[Tile]:
-    """Of two generated panels, the second is that of the EMA."""
+    """The second of two generated panels is that of the EMA."""
     tiles = []
     for index in generated:
         position = f"panel {index + 1} of {len(panels)}"
