@@ -11,7 +11,7 @@ import pytest
 from vidmem._cli.arguments import parse
 from vidmem._decide.checkpoints import TrainingRun, judge_checkpoints
 from vidmem._report.checkpoint_answer import RunAnswer
-from vidmem._report.checkpoints import _data_options, checkpoints_table, samples_by_run
+from vidmem._report.checkpoints import checkpoints_table, data_options_of, samples_by_run
 
 REAL = np.linspace(0.1, 0.3, 10)
 SIMILARITIES = {".": 0.2, "+": 0.4, "m": 0.6, "A": 0.9, "B": 0.9, "?": np.nan}
@@ -132,7 +132,7 @@ def test_the_command_prefers_an_earlier_checkpoint_whose_weights_were_saved():
 def test_the_command_keeps_the_held_out_data_and_the_first_frames():
     sources = [{"path": "clips"}, {"path": "unseen", "split": "heldout"}]
     run = SimpleNamespace(settings={"corpora": {"real": {"sources": sources}}})
-    options = _data_options(run, {"corpus": "real", "first_frames": "frames"})
+    options = data_options_of(run, {"corpus": "real", "first_frames": "frames"})
     assert " ".join(options) == "--training clips --held-out unseen --first-frames frames"
 
 

@@ -119,7 +119,7 @@ def checkpoint_keys(run: Results, model: str, pooled: Mapping[str, Any]) -> dict
             content_answer=content_answer,
             n_unnamed=len(unnamed),
             n_unnamed_copies=int(unnamed["verified"].sum()),
-            data_options=_data_options(run, settings),
+            data_options=data_options_of(run, settings),
             may_be_conditioned="first_frame_matches" in pooled,
         )
         keys["checkpoints"] += [{"run": name} | row for row in _rows(answer)]
@@ -164,7 +164,7 @@ def _weights_by_number(weights: Mapping[tuple[str, int | None, int | None], Path
     return found
 
 
-def _data_options(run: Results, model: Mapping[str, Any]) -> list[str]:
+def data_options_of(run: Results, model: Mapping[str, Any]) -> list[str]:
     """The options that name the real data of a model's audit. Data that a configuration has put together get a placeholder."""
     paths = defaultdict[str, list[str]](list)
     for source in run.settings["corpora"][model["corpus"]]["sources"]:
