@@ -225,6 +225,7 @@ $defs:
         enum: [sidecar, filename, none]
         default: sidecar
       first_frames:
+        expert: true
         description: Folder of the images that image-to-video samples start from. Names or pixels match them to the samples.
         type: string
         minLength: 1
