@@ -5,7 +5,7 @@ import pytest
 
 from vidmem._decide.table import findings_from
 from vidmem._report.first_frame_matches import first_frame_key
-from vidmem._report.notes import _first_frames
+from vidmem._report.notes import first_frame_notes
 from vidmem._report.verdict_keys import without_input_key
 
 CLIPS = pd.DataFrame({"clip_id": ["video", "image"], "count": [16, 1]})
@@ -32,4 +32,4 @@ def test_images_known_inputs_and_true_copies_get_no_hint(change):
 @pytest.mark.parametrize(("starts", "n_notes"), [(["", "training"], 1), (["", ""], 0), (["training"], 0)])
 def test_a_note_says_that_samples_beside_those_with_an_input_are_not_ranked(starts, n_notes):
     findings = findings_from([ZOOM | {"counted": True, "score": 0.6, "started_from": start} for start in starts])
-    assert [note.numbers for note in _first_frames(without_input_key(findings))] == [{"n": 1, "of": 2}] * n_notes
+    assert [note.numbers for note in first_frame_notes(without_input_key(findings))] == [{"n": 1, "of": 2}] * n_notes

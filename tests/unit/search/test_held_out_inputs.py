@@ -8,7 +8,7 @@ import pytest
 
 from vidmem._datasets.recording import Recording
 from vidmem._search.conditioned_sample import ConditionedSample
-from vidmem._search.given_frames import _started_from
+from vidmem._search.given_frames import video_started_from
 from vidmem._search.held_out_inputs import HeldOutNames
 
 
@@ -25,5 +25,5 @@ def test_the_video_must_begin_with_the_input():
     right = Recording.of_frames(frames, 8, (64, 64))
     wrong = Recording.of_frames(frames[::-1], 8, (64, 64))
     sample = ConditionedSample(right, [*frames], frames[0], 1, (1,), False)
-    assert _started_from(sample, {"right": right, "wrong": wrong}) == "right"
-    assert _started_from(sample, {"wrong": wrong}) == ""
+    assert video_started_from(sample, {"right": right, "wrong": wrong}) == "right"
+    assert video_started_from(sample, {"wrong": wrong}) == ""

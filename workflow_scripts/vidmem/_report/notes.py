@@ -36,7 +36,7 @@ class Note(NamedTuple):
 
 def notes_on(model: Model, kinds: tuple[str, ...] = (*KINDS, REGIONS)) -> list[Note]:
     """The notes on a model, the most important first. `kinds` are the kinds of memorization that they may be about."""
-    notes = [*_not_compared(model), *_first_frames(model), *review_notes(model), *_sources(model), *_verification(model)]
+    notes = [*_not_compared(model), *first_frame_notes(model), *review_notes(model), *_sources(model), *_verification(model)]
     for kind in kinds:
         if kind in model and model[kind]["share"] is not None:
             notes += [*_threshold(model, kind), *_matches(model, kind)]
@@ -61,7 +61,7 @@ def _not_compared(model: Model) -> Iterator[Note]:
         yield Note("failed_prompts", NOT_COMPARED, {"n": model["n_failed"], "of": model["n_prompts"]}, text)
 
 
-def _first_frames(model: Model) -> Iterator[Note]:
+def first_frame_notes(model: Model) -> Iterator[Note]:
     if found := model.get("first_frame_matches"):
         verb = "matches" if found["n"] == 1 else "match"
         text = (

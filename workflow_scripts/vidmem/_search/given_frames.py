@@ -69,7 +69,7 @@ def beyond_inputs(
         target_id = clip.target
         if not target_id and (named := known.intersection(held_out.named_by_input(clip.provenance))):
             namesakes = frames.recordings(f"corpus-{name}", named)
-            target_id = _started_from(sample, namesakes)
+            target_id = video_started_from(sample, namesakes)
             target = namesakes.get(target_id)
         caps[clip.clip_id, target_id] = own = sample.of_own(target) if target else np.nan
         rows.append({"query": clip.clip_id, "reference": target_id, "score": own, "query_frame": max(0, sample.starts[0])})
@@ -83,7 +83,7 @@ def beyond_inputs(
     return [stacked([capped[0], own_rows]), *capped[1:]]
 
 
-def _started_from(sample: ConditionedSample, videos: Mapping[str, Recording]) -> str:
+def video_started_from(sample: ConditionedSample, videos: Mapping[str, Recording]) -> str:
     """The id of the video that begins with the input of a sample; '' if none of these does."""
     likeness, clip_id = max((sample.likeness_to_start(video), clip_id) for clip_id, video in videos.items())
     return clip_id if likeness >= MIN_LIKENESS else ""
