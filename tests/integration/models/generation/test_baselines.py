@@ -67,7 +67,7 @@ def test_attention_of_a_video_unet_is_what_its_kernels_were_given(adapter, kerne
     found = kept(reader)
     recorder = GuidanceRecorder(find_denoisers(adapter.pipeline), 2, attention=reader)
     with recorder, torch.inference_mode():
-        adapter.pipeline(**adapter._arguments(REQUESTS) | {"num_inference_steps": 1, "output_type": "latent"})
+        adapter.pipeline(**adapter.arguments(REQUESTS) | {"num_inference_steps": 1, "output_type": "latent"})
     text = [one for one in kernels if one.shape[0] == 4 * 3 and one.shape[3] == tokens]  # 2 branches, 2 prompts, 3 frames
     assert len(text) >= 2
     by_layer = torch.stack([one.mean((1, 2)).unflatten(0, (4, 3)).mean(1) for one in text])

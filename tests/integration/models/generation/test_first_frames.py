@@ -92,7 +92,7 @@ def test_stored_frames_serve_where_they_can_and_a_lost_source_is_named(tmp_path)
 
 def test_a_request_with_a_frame_of_another_shape_is_cropped_and_not_stretched(spec_of):
     adapter = PipelineAdapter(spec_of("StableVideoDiffusionPipeline"), 0)
-    image = adapter._arguments([Request("p", "", 0, first_frame=CLIP[0])])["image"]
+    image = adapter.arguments([Request("p", "", 0, first_frame=CLIP[0])])["image"]
     assert apart(np.asarray(image).reshape(32, 32, 3), as_trainers_fit(CLIP[0], (32, 32))) < CODEC_LEVELS
 
 

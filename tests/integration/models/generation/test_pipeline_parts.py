@@ -167,7 +167,7 @@ def test_networks_that_are_told_the_rate_of_frames_are_told_that_of_the_configur
     default = signature(getattr(__import__("diffusers"), name).__call__).parameters[TOLD[name]].default
     settings = {key: value for key, value in vars(spec).items() if key not in ("batch", "offload")}
     adapter = adapter_of({**settings, "fps": 3}, {"batch": 1, "offload": "none"}, 0, "cpu")
-    assert adapter._arguments(requests)[TOLD[name]] == 3
+    assert adapter.arguments(requests)[TOLD[name]] == 3
     slow = generate(None, requests, adapter)[0]
     left, same = (generate(spec_of(name, **given), requests)[0] for given in ({}, {"fps": default}))
     assert apart(left, same) == 0
@@ -178,7 +178,7 @@ def test_networks_that_are_told_the_rate_of_frames_are_told_that_of_the_configur
 
 def test_networks_that_are_not_told_the_rate_get_none(spec_of):
     adapter = PipelineAdapter(spec_of("TextToVideoSDPipeline", fps=8), 0)
-    assert set(RATES).isdisjoint(adapter._arguments(requests_for("TextToVideoSDPipeline", 1)))
+    assert set(RATES).isdisjoint(adapter.arguments(requests_for("TextToVideoSDPipeline", 1)))
 
 
 def test_how_a_machine_makes_a_sample_is_no_part_of_its_settings(saved):

@@ -92,24 +92,26 @@ class PipelineAdapter:
         seed: seed of the run.
         device: 'cpu' or a device of CUDA.
         attention: whether the cross-attention to the prompts is read, too.
+        pipeline: a pipeline that is loaded and on its device already; None loads the one of the specification.
 
     Raises:
         VidmemError: an unknown pipeline or scheduler class, absent weights, or a setting that the pipeline cannot satisfy.
     """
 
-    def __init__(self, spec: GenerationSpec, seed: int, device: str = "cpu", attention: bool = False):
+    def __init__(
+        self,
+        spec: GenerationSpec,
+        seed: int,
+        device: str = "cpu",
+        attention: bool = False,
+        pipeline: DiffusionPipeline | None = None,
+    ):
         self.spec, self.seed, self.device, self.attention = spec, seed, device, attention
-        for dtype in (spec.dtype, *spec.dtypes.values()):
-            check_precision(spec.pipeline, dtype, device)
-        loaded = load_pipeline(spec)
-        check_request(loaded, spec)
-        set_guiders(loaded, spec.guidance)
-        self.pipeline = place_pipeline(loaded, spec, device, find_denoisers(loaded))
-        self.pipeline.set_progress_bar_config(disable=True)
+        self.pipeline = _prepared_pipeline(spec, device) if pipeline is None else pipeline
         self.accepted = set(signature(type(self.pipeline).__call__).parameters)
         self.denoiser = find_denoiser(self.pipeline)
         self.batch, self._warned = spec.batch, False  # whether the log already says that guidance was not recorded
-        if spec.batch > 1 and (reason := why_alone(loaded, spec)):
+        if spec.batch > 1 and (reason := why_alone(self.pipeline, spec)):
             LOGGER.info("%s: one sample a call: %s", spec.pipeline, reason)
             self.batch = 1
 
@@ -207,7 +209,7 @@ class PipelineAdapter:
         scheduler = getattr(self.pipeline, "scheduler", None)
         reduce = guidance_magnitudes if reader is None else AttentionQuantities(scheduler=scheduler)
         recorder = GuidanceRecorder(find_denoisers(self.pipeline), len(requests), reduce, attention=reader)
-        arguments = self._arguments(requests)
+        arguments = self.arguments(requests)
         with recorder, torch.inference_mode(), own_streams(self.pipeline, arguments["generator"]):
             output = self.pipeline(**arguments)
         if isinstance(reduce, AttentionQuantities):
@@ -290,7 +292,7 @@ class PipelineAdapter:
         denoisers, reader = find_denoisers(self.pipeline), self._reader(requests)
         recorder = GuidanceRecorder(denoisers, len(requests), reduce, stop_after(steps), patience=2, attention=reader)
         with recorder, torch.inference_mode():
-            stopped(self.pipeline, (), self._arguments(requests))
+            stopped(self.pipeline, (), self.arguments(requests))
         return recorder.steps
 
     def _two_calls(self, requests: list[Request], reduce: Reducer) -> list[dict[str, torch.Tensor]]:
@@ -314,9 +316,10 @@ class PipelineAdapter:
 
     def first_call(self, requests: list[Request]) -> DenoiserCall:
         """First call of the denoiser for some requests in one batch; see first_call."""
-        return first_call(self.pipeline, self._arguments(requests))
+        return first_call(self.pipeline, self.arguments(requests))
 
-    def _arguments(self, requests: list[Request]) -> dict:
+    def arguments(self, requests: list[Request]) -> dict:
+        """Arguments of the pipeline's call for the requests of one batch."""
         spec = self.spec
         offered = {
             "prompt": [request.prompt for request in requests],
@@ -377,6 +380,18 @@ class PipelineAdapter:
                 "a pipeline that takes prompt_embeds, and an embedding for every request", got, "Request.embedding"
             )
         return torch.stack(found).to(self.device, self.denoiser.dtype)
+
+
+def _prepared_pipeline(spec: GenerationSpec, device: str) -> DiffusionPipeline:
+    """Load a pipeline, check that it can make what is asked for, and put it on its device."""
+    for dtype in (spec.dtype, *spec.dtypes.values()):
+        check_precision(spec.pipeline, dtype, device)
+    loaded = load_pipeline(spec)
+    check_request(loaded, spec)
+    set_guiders(loaded, spec.guidance)
+    pipeline = place_pipeline(loaded, spec, device, find_denoisers(loaded))
+    pipeline.set_progress_bar_config(disable=True)
+    return pipeline
 
 
 def find_denoisers(pipeline: DiffusionPipeline) -> list[torch.nn.Module]:
