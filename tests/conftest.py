@@ -70,13 +70,15 @@ def schema(root):
 def saved(tmp_path_factory):
     """Folder of a small random checkpoint of a class; to be read, not changed."""
     from checkpoints import save_checkpoint
+    from recent_pipelines import BUILDERS, save_recent
 
     made: dict[str, Path] = {}
 
     def of(name: str) -> Path:
         if name not in made:
             made[name] = tmp_path_factory.mktemp(name)
-            save_checkpoint(name, made[name])
+            save = save_recent if name in BUILDERS else save_checkpoint
+            save(name, made[name])
         return made[name]
 
     return of
