@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -24,6 +25,7 @@ class DiffusionPath:
     Attributes:
         alphas: float32 [T], cumulative product of 1 - beta.
         prediction: what the network predicts: 'epsilon', 'v_prediction' or 'sample'.
+        network_times: float32 [T], rising: what the network is told at each time. None if it is told the time itself.
 
     Raises:
         VidmemError: another prediction, or a time without signal where 'epsilon' is predicted.
@@ -31,6 +33,7 @@ class DiffusionPath:
 
     alphas: torch.Tensor
     prediction: str
+    network_times: torch.Tensor | None = None
 
     def __post_init__(self) -> None:
         if self.prediction not in PREDICTIONS:
@@ -61,11 +64,14 @@ class DiffusionPath:
 
     def network_time(self, times: torch.Tensor) -> torch.Tensor:
         """Times in the form that the network takes."""
-        return times
+        return times if self.network_times is None else self.network_times.to(times.device)[times]
 
     def own_time(self, told: torch.Tensor | float, count: int, device: torch.device) -> torch.Tensor:
         """Times [count] from the times that a pipeline gave its network; the inverse of network_time."""
-        return torch.as_tensor(told, device=device).reshape(-1)[:count].expand(count).long()
+        times = torch.as_tensor(told, device=device).reshape(-1)[:count].expand(count)
+        if self.network_times is None:
+            return times.long()
+        return (times[:, None] - self.network_times.to(device)).abs().argmin(1)
 
     def noise_of(self, noisy: torch.Tensor, output: torch.Tensor, times: torch.Tensor) -> torch.Tensor:
         """Noise that the network's output stands for."""
@@ -197,9 +203,23 @@ def path_of(
             raise VidmemError("a fixed shift", "use_dynamic_shifting", type(scheduler).__name__, "set the shift of your size")
         shift, scale = float(config.get("shift", config.get("flow_shift", 1.0))), float(config.num_train_timesteps)
         return FlowPath(shift, scale, sense=Sense(scale, True) if config.get("invert_sigmas") else USUAL)
+    if config.get("timestep_type") == "continuous" and config.get("prediction_type") == "v_prediction":
+        return _continuous_path(scheduler, device)
     if hasattr(scheduler, "alphas_cumprod"):
         return DiffusionPath(scheduler.alphas_cumprod.float().to(device), config.prediction_type)
     raise VidmemError("a scheduler with alphas_cumprod or of flow matching", type(scheduler).__name__, "pipeline.scheduler")
+
+
+def _continuous_path(scheduler: diffusers.SchedulerMixin, device: torch.device | str) -> DiffusionPath:
+    """The noising of Stable Video Diffusion, whose network is told ln(sigma) / 4 (Karras et al. 2206.00364).
+
+    Its pipeline divides clean + sigma noise by sqrt(1 + sigma^2), so the network sees variance-preserving noising.
+    """
+    config, alphas = scheduler.config, scheduler.alphas_cumprod
+    trained = ((1 - alphas) / alphas).sqrt()
+    lowest, highest = config.get("sigma_min") or float(trained[0]), config.get("sigma_max") or float(trained[-1])
+    log_sigmas = torch.linspace(math.log(lowest), math.log(highest), len(alphas), device=device)
+    return DiffusionPath(torch.sigmoid(-2 * log_sigmas), config.prediction_type, log_sigmas / 4)
 
 
 def path_for(path: DiffusionPath | FlowPath, network: str) -> DiffusionPath | FlowPath:
