@@ -1,6 +1,7 @@
 """Detection while generating: do the first steps separate planted prompts from harmless prompts?
 
-Takes: prompts of the models that take prompts; negative prompts of the user.
+Takes: prompts of the models that take prompts; negative prompts of the user; frames of the corpus, for a model that
+starts from one.
 Makes: negative prompts, probes of the first steps, fitted detectors.
 """
 
@@ -12,6 +13,7 @@ rule list_negatives:
     input:
         clips=corpus_captions,
         listed=ancient(user_inputs(audit.negative_files)),
+        prompts=prompts_with_frames,
     output:
         "results/{run}/prompts/{model}.negatives.parquet",
     log:
@@ -21,7 +23,7 @@ rule list_negatives:
     conda:
         "../envs/media.yaml"
     params:
-        negatives=config["detection"]["negatives"],
+        negatives=negative_keys,
         listed=digest_prompt_files(audit.negative_files),
         seed=config["seed"],
         code=RECIPES["list_negatives"],
@@ -34,6 +36,7 @@ rule probe_guidance:
         prompts="results/{run}/prompts/{model}.parquet",
         negatives="results/{run}/prompts/{model}.negatives.parquet",
         model="results/{run}/models/{model}.json",
+        corpus=given_frames,
     output:
         "results/{run}/data/generated-{model}/{shard}.probe.parquet",
     log:

@@ -308,7 +308,7 @@ def missing_gpu(due):
 
 def missing_sources(job):
     """An error for each source of a corpus that a job reads and that does not exist."""
-    model = config["models"][job.wildcards.model] if job.rule_name == "generate_clips" else {}
+    model = config["models"][job.wildcards.model] if job.rule_name in ("generate_clips", "probe_guidance") else {}
     if job.rule_name not in READING and not model.get("first_frame"):
         return {}
     errors, corpus = {}, model.get("corpus") or job.wildcards.corpus

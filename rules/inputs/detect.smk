@@ -1,6 +1,20 @@
 """What the rules of detect.smk take: functions of their wildcards."""
 
-from vidmem._models.signatures import told_rate
+from vidmem._models.signatures import call_of, told_rate
+
+
+def prompts_with_frames(wildcards):
+    """Path of the prompts of a model that starts from a frame. Its negatives are the held-out videos that these leave."""
+    return [f"{audit.root}/prompts/{wildcards.model}.parquet"] if config["models"][wildcards.model]["first_frame"] else []
+
+
+def negative_keys(wildcards):
+    """Keys that choose the negatives of a model. For one that starts from a frame, also whether it takes a prompt."""
+    model, negatives = config["models"][wildcards.model], config["detection"]["negatives"]
+    if not model["first_frame"]:
+        return negatives
+    call = call_of(model["pipeline"])
+    return negatives | {"prompted": call is None or "prompt" in call}
 
 
 def probing_keys(wildcards):

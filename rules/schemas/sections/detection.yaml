@@ -15,7 +15,9 @@ properties:
         default: null
       count:
         expert: true
-        description: Prompts drawn from a grammar, or taken from the top of a list. 0 takes the whole list.
+        description: >-
+          Prompts drawn from a grammar, or taken from the top of a list. 0 takes the whole list. For an image-to-video model, the
+          number of held-out videos.
         type: integer
         minimum: 0
         maximum: 1000000

@@ -110,7 +110,7 @@ def test_reasons_name_the_cause():
     assert reasons["content"] == ""
 
 
-def test_detection_of_a_model_that_starts_from_a_frame_is_not_defined():
+def test_a_first_frame_is_no_reason_against_detection():
     settings = {"kind": "diffusers", "unconditional": 0, "first_frame": "target"}
-    assert why_not_defined(settings) == "a model that starts from a frame: there are no negative prompts with one"
-    assert "no guidance pass was seen" in why_not_defined(settings | {"first_frame": None})
+    assert why_not_defined(settings) == why_not_defined(settings | {"first_frame": None})
+    assert "no guidance pass was seen" in why_not_defined(settings)

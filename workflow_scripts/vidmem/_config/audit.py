@@ -124,8 +124,7 @@ class Audit:
         self.models = list(models)
         self.prompted = [name for name in models if models[name]["kind"] == "diffusers"]
         self.from_files = [name for name in models if models[name]["kind"] == "files"]
-        # A negative prompt has no first frame, so detection is not defined for a model that starts from one.
-        self.guided = [name for name in self.prompted if not models[name]["unconditional"] and not models[name]["first_frame"]]
+        self.guided = [name for name in self.prompted if not models[name]["unconditional"]]
         self.guided = [name for name in self.guided if models[name]["pipeline"] not in BY_CLASS]
         self.inversions, self.mitigations = list(config["inversions"]), config["mitigations"]
         self.loaded = {name: models[name] for name in self.prompted} | config["inversions"]

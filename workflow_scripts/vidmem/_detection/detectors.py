@@ -96,7 +96,8 @@ def load_detector(path: Path | str, quantity: str | None = None) -> Detector:
     record = _load_record(path)
     quantity = quantity or next((name for name in PREFERRED if name in record["quantities"]), PREFERRED[0])
     if quantity not in record["quantities"]:
-        raise VidmemError(f"one of {sorted(record['quantities'])}", quantity, str(path), "a model without guidance has none")
+        hint = "a model without guidance or without negatives has none; the audit's tables/not_done.csv has the reason"
+        raise VidmemError(f"one of {sorted(record['quantities'])}", quantity, str(path), hint)
     entry = record["quantities"][quantity]
     auc = float("nan") if entry["auc"] is None else entry["auc"]
     negatives = np.array(entry["negatives"], float)

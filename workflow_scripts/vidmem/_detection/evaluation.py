@@ -341,8 +341,6 @@ def why_not_defined(settings: Mapping) -> str:
         return NOT_DONE["detection"]
     if settings["unconditional"]:
         return "an unconditional model: there is no prompt to guide by"
-    if settings["first_frame"]:
-        return "a model that starts from a frame: there are no negative prompts with one"
     if settings.get("pipeline") in BY_CLASS:
         return "a class-conditional model: there are no negative prompts among its classes"
     return "no guidance pass was seen: distilled, guidance off or not from the first step, or an unknown layout (see the log)"

@@ -187,15 +187,14 @@ class Guard:
 
     def _check_guidance(self, given: dict) -> None:
         """The first step of a call is the same at every guidance scale; its second step is not."""
-        parameter = signature(type(self.pipeline).__call__).parameters.get("guidance_scale")
+        parameters = signature(type(self.pipeline).__call__).parameters
+        name = next((name for name in SCALES if name in parameters), None)
         expected = self.detector.made_for.get("guidance_scale")
-        if self.steps == 1 or parameter is None or expected is None:
+        if self.steps == 1 or name is None or expected is None:
             return
-        scale, told = given.get("guidance_scale", parameter.default), own_scale(type(self.pipeline).__name__, expected)
+        scale, told = given.get(name, parameters[name].default), own_scale(type(self.pipeline).__name__, expected)
         if not np.isclose(scale, told):
-            raise VidmemError(
-                f"guidance_scale={told:g} as in the audit", scale, "guarded call", "or use the detector 'content'"
-            )
+            raise VidmemError(f"{name}={told:g} as in the audit", scale, "guarded call", "or use the detector 'content'")
 
     def _check_settings(self, number: int, quantities: dict[str, torch.Tensor]) -> None:
         """Compare the settings of a step with those of the audit's probes."""
@@ -213,6 +212,8 @@ class Guard:
 
 REPEATS = ("num_images_per_prompt", "num_videos_per_prompt")
 """Arguments that make several samples of a prompt."""
+SCALES = ("guidance_scale", "max_guidance_scale")
+"""Arguments that state the guidance scale. Stable Video Diffusion raises it from frame to frame, up to the second."""
 
 
 def samples_of(given: dict) -> int:
@@ -223,8 +224,15 @@ def samples_of(given: dict) -> int:
     """
     prompt, embedded = given.get("prompt"), given.get("prompt_embeds")
     prompts = len(prompt) if isinstance(prompt, (list, tuple)) else 1 if embedded is None else len(embedded)
+    if prompt is None and embedded is None:  # a pipeline without a prompt makes a sample of each image
+        prompts = _images_in(given.get("image"))
     each = [given[name] for name in REPEATS if given.get(name)]
     return prompts * int(each[0] if each else 1)
+
+
+def _images_in(image: Any) -> int:
+    """Number of images in an argument: a list, an array or tensor with a batch axis, or a single one."""
+    return len(image) if isinstance(image, (list, tuple)) or getattr(image, "ndim", 0) == 4 else 1
 
 
 def _other_noise(given: dict, draw: int) -> dict:

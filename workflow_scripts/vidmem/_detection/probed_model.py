@@ -45,6 +45,11 @@ class ProbedModel:
         """Quantities of the first steps of so many generations, means indexed by prompt id."""
         return prompt_magnitudes(self.probes, sample_numbers(self.probes["clip_id"]), None, draws)
 
+    def negative_scores(self) -> pd.DataFrame:
+        """Quantities of the first steps of all draws, for the negatives that have some; means indexed by prompt id."""
+        values, prompts = self.first_steps(self.draws), self.prompts
+        return values[values.index.isin(prompts.loc[is_negative(prompts), "prompt_id"])]
+
     def made_for(self, call: Mapping[str, Any]) -> dict:
         """Settings of the probed calls; see Detector.made_for.
 

@@ -17,6 +17,7 @@ from .probed_model import ModelGuidance, load_model
 FEWEST_MOVING = 20
 """Prompts that replay motion of which Table 4 says how well a detector finds them. Fewer would say next to nothing."""
 _STUDY = "vidmem configs/motion-study.yaml"
+_HELD_OUT = "a model that starts from a frame gets one from each held-out video, up to detection.negatives.count"
 JUDGED = (*KINDS, "not_done")
 """Names of the tables of judged_tables."""
 
@@ -30,7 +31,8 @@ def judged_tables(run: Results, probed: Mapping[str, ModelGuidance]) -> dict[str
     """Tables 3 and 4 by kind, and 'not_done', the table of not_done_table."""
     tables = detection_tables(run, probed)
     left_out = {f"{kind} detection": table for kind, table in tables.items()}
-    return tables | {"not_done": not_done_table(run.settings["models"], left_out)}
+    negatives = {name: len(model.negative_scores()) for name, model in probed.items() if len(model.probes)}
+    return tables | {"not_done": not_done_table(run.settings["models"], left_out, negatives)}
 
 
 def load_probed(run: Results, name: str) -> ModelGuidance:
@@ -76,39 +78,53 @@ def detection_tables(run: Results, probed: Mapping[str, ModelGuidance]) -> dict[
     return {kind: as_table(own) for kind, own in rows.items()}
 
 
-def not_done_table(models: Mapping[str, Mapping], detection: Mapping[str, pd.DataFrame]) -> pd.DataFrame:
+def not_done_table(
+    models: Mapping[str, Mapping], detection: Mapping[str, pd.DataFrame], negatives: Mapping[str, int] | None = None
+) -> pd.DataFrame:
     """Parts of the audit that were left out, for each model, with the reason.
 
     Args:
         models: model -> its entry in the configuration.
         detection: 'content detection' and 'motion detection' -> Table 3 and Table 4.
+        negatives: probed model -> number of negatives of its guard. None takes the largest number that Table 3 has.
     """
     rows = []
+    negatives = _most_negatives(detection["content detection"]) if negatives is None else negatives
     for model, settings in models.items():
         for what, table in detection.items():
             own = table[(table["model"] == model) & (table["detector"] == "all") & (table["status"] == "not_defined")]
             rows += [(model, what, "not_defined", reason) for reason in own["reason"]]
-            rows += _undetected(model, what, table[(table["model"] == model) & (table["detector"] != "all")])
-        rows += _too_few_for_a_guard(model, detection["content detection"])
+            rows += _undetected(model, what, table[(table["model"] == model) & (table["detector"] != "all")], settings)
+        if model in negatives:
+            rows += _too_few_for_a_guard(model, negatives[model], settings)
         if settings["kind"] == "files":
             rows += [(model, what, "not_defined", NOT_DONE[what]) for what in ("inversion", "mitigation")]
     return pd.DataFrame(rows, columns=NOT_DONE_COLUMNS)
 
 
-def _undetected(model: str, what: str, own: pd.DataFrame) -> list[tuple[str, str, str, str]]:
+def _undetected(model: str, what: str, own: pd.DataFrame, settings: Mapping) -> list[tuple[str, str, str, str]]:
     """Row for a detection table in which no detector has a number for any truth; else no row."""
     if own.empty or (own["status"] != "not_defined").any():
         return []
     reasons = "; ".join(sorted(set(own["reason"])))
-    cure = " (detection.negatives lists non-memorized prompts)" if "no negative prompt" in reasons else ""
+    source = _HELD_OUT if settings.get("first_frame") else "detection.negatives lists non-memorized prompts"
+    cure = f" ({source})" if "no negative prompt" in reasons else ""
     return [(model, what, "not_defined", reasons + cure)]
 
 
-def _too_few_for_a_guard(model: str, table: pd.DataFrame) -> list[tuple[str, str, str, str]]:
+def _most_negatives(table: pd.DataFrame) -> dict[str, int]:
+    """Largest number of negatives in a detection table, for each model that has some."""
+    counts = pd.to_numeric(table["n_negative"], errors="coerce").groupby(table["model"]).max()
+    return {str(model): int(count) for model, count in counts.items() if count > 0}
+
+
+def _too_few_for_a_guard(model: str, count: int, settings: Mapping) -> list[tuple[str, str, str, str]]:
     """Row for a model whose detectors have too few harmless prompts for the usual rate of the guard; else no row."""
-    counts = pd.to_numeric(table.loc[table["model"] == model, "n_negative"], errors="coerce")
-    most, needed = int(counts.max()) if counts.notna().any() else 0, negatives_needed(RATE)
-    if not 0 < most < needed:
+    needed = negatives_needed(RATE)
+    if count >= needed:
         return []
-    allowed = f"{most} non-memorized prompts allow false-positive rates from {1 / most:.1%}"
-    return [(model, "guard", "not_defined", f"{allowed}; {needed} are needed (detection.negatives)")]
+    allowed = "no non-memorized prompt sets a threshold"
+    if count:
+        allowed = f"{count} non-memorized prompts allow false-positive rates from {1 / count:.1%}"
+    source = _HELD_OUT if settings.get("first_frame") else "detection.negatives"
+    return [(model, "guard", "not_defined", f"{allowed}; {needed} are needed ({source})")]

@@ -24,6 +24,7 @@ from ..._base.logs import LOGGER
 from ...errors import VidmemError
 from .attention import AttentionReader, CrossAttention
 from .denoiser_calls import DenoiserCall, denoiser_input, denoiser_output, repeated
+from .given_latents import GeneratedPart, Time, at_time, generated_part, time_per_sample
 from .latent_axes import as_given, common_channels, frames_first, grid_of, latent_axes_of
 
 if TYPE_CHECKING:
@@ -45,8 +46,9 @@ class GuidancePass(NamedTuple):
     """Both branches of one denoising step. A place is a position in the latents of a frame.
 
     Attributes:
-        latents, unconditional, conditional: float32 [N, frames, values]; the channels of a place lie next to each other.
-        time: the time that the denoiser was told: one number, or a number for each sample.
+        latents, unconditional, conditional: float32 [N, frames, values]; the channels of a place lie next to each other. Frames
+            that the model was given in place of latents are left out.
+        time: the time that the denoiser was told for what it generates: one number, or a number for each sample.
         guiding: whether the pipeline uses both branches. False if it only uses the conditional branch, and the unconditional
             branch was computed for the record alone.
         channels: number of channels of a place; grid: (height, width) of a frame in places, None for packed tokens.
@@ -55,6 +57,7 @@ class GuidancePass(NamedTuple):
             two further network passes, which are not recorded. The attribute is None if the pass cannot be repeated.
         before: guidance pass of the step before, without its own attention, again and before; None at the first step.
         network: class name of the denoiser; '' if it is not known, None if it takes its time under a name that is not known.
+        generated: which of the denoiser's latents these are; None if it was given none of them.
     """
 
     latents: torch.Tensor
@@ -68,6 +71,7 @@ class GuidancePass(NamedTuple):
     again: Callable[[torch.Tensor | None, torch.Tensor | float | None], GuidancePass] | None = None
     before: GuidancePass | None = None
     network: str | None = ""
+    generated: GeneratedPart | None = None
 
     def repeated(self, latents: torch.Tensor | None, time: torch.Tensor | float | None) -> GuidancePass:
         """The pass repeated with other latents or at another time, see `again`.
@@ -219,6 +223,7 @@ class GuidanceRecorder:
         self.calls = 0
         self._waiting: tuple[DenoiserCall, CrossAttention | None] | None = None
         self._before: GuidancePass | None = None
+        self._first_time: Time | None = None
         self._repeating = False
 
     def __enter__(self) -> GuidanceRecorder:
@@ -266,9 +271,14 @@ class GuidanceRecorder:
             self._step(module, (call, first), seen)
 
     def _step(self, module: torch.nn.Module, calls: tuple[DenoiserCall, ...], attention: CrossAttention | None) -> None:
-        branches = branches_of(module, calls)
+        if self._first_time is None:
+            self._first_time = calls[0].time
+        branches = branches_of(module, calls, self._first_time)
         if branches is None:
             return
+        if attention is not None and attention.ending is not None and branches.generated is not None:
+            ending = branches.generated.of_places(attention.ending)
+            attention = attention._replace(ending=None if ending is None else ending[:, None])
         again = partial(self._again, module, calls)
         self.steps.append(self.reduce(branches._replace(attention=attention, again=again, before=self._before)))
         self._before = branches
@@ -281,21 +291,24 @@ class GuidanceRecorder:
     ) -> GuidancePass:  # fmt: skip
         self._repeating = True
         try:
-            return pass_again(module, calls, latents, time)
+            return pass_again(module, calls, latents, time, self._first_time)
         finally:
             self._repeating = False
 
 
-def branches_of(module: torch.nn.Module, calls: tuple[DenoiserCall, ...]) -> GuidancePass | None:
+def branches_of(
+    module: torch.nn.Module, calls: tuple[DenoiserCall, ...], first_time: Time | None = None
+) -> GuidancePass | None:
     """Both branches of a guidance pass; None if the latent axes are not known.
 
     Args:
         module: the denoiser.
         calls: one call that holds both branches, or two calls: unconditional, conditional.
+        first_time: see by_frame.
     """
     first = calls[0]
     halves = first.prediction.chunk(2) if len(calls) == 1 else (first.prediction, calls[1].prediction)
-    return by_frame(module, first.given, first.named, first.latents[: len(halves[0])], *halves)
+    return by_frame(module, first.given, first.named, first.latents[: len(halves[0])], halves[0], halves[1], first_time)
 
 
 def pass_again(
@@ -303,6 +316,7 @@ def pass_again(
     calls: tuple[DenoiserCall, ...],
     latents: torch.Tensor | None = None,
     time: torch.Tensor | float | None = None,
+    first_time: Time | None = None,
 ) -> GuidancePass:
     """Repeat a guidance pass.
 
@@ -310,23 +324,30 @@ def pass_again(
         module: the denoiser.
         calls: the calls of the pass, as branches_of takes them.
         latents: float32 [N, frames, values] as in GuidancePass, in place of the latents of the calls. Only channels that the
-            prediction has are replaced; further channels (conditioning) stay as they were.
+            prediction has are replaced; further channels (conditioning) and given frames stay as they were.
         time: time in place of the time of the calls.
+        first_time: see by_frame.
     """
+    first_time = calls[0].time if first_time is None else first_time
     changed = []
     for call in calls:
-        given, told = call.latents, call.time if time is None else time
-        if latents is not None:
-            axes = _known_axes(module, call)
-            axis, kept = axes.index("c"), common_channels(given, call.prediction, call.prediction, axes.index("c"))[0]
-            several = latents.repeat(len(given) // len(latents), 1, 1).to(given.dtype)
-            given = given.clone()
-            given.narrow(axis, 0, kept.shape[axis]).copy_(as_given(several, kept.shape, axes))
-        changed.append(repeated(module, call, given, told))
-    branches = branches_of(module, tuple(changed))
+        given = call.latents if latents is None else _with_latents(module, call, latents, first_time)
+        changed.append(repeated(module, call, given, call.time if time is None else at_time(call.time, time)))
+    branches = branches_of(module, tuple(changed), first_time)
     if branches is None:
         raise ValueError(f"the latent axes of {type(module).__name__} are not known")
     return branches
+
+
+def _with_latents(module: torch.nn.Module, call: DenoiserCall, latents: torch.Tensor, first_time: Time) -> torch.Tensor:
+    """Input of a call, with latents [N, frames, values] in place of those that by_frame reads of it."""
+    axes = _known_axes(module, call)
+    generated = generated_part(module, call.latents, first_time, axes)
+    part = call.latents.clone() if generated is None else generated.of(call.latents)
+    replaced = common_channels(part, call.prediction, call.prediction, axes.index("c"))[0]
+    several = latents.repeat(len(part) // len(latents), 1, 1).to(part.dtype)
+    replaced.copy_(as_given(several, replaced.shape, axes))
+    return part if generated is None else generated.replaced(call.latents, part)
 
 
 def _known_axes(module: torch.nn.Module, call: DenoiserCall) -> str:
@@ -344,16 +365,19 @@ def by_frame(
     latents: torch.Tensor,
     unconditional: torch.Tensor,
     conditional: torch.Tensor,
+    first_time: Time | None = None,
 ) -> GuidancePass | None:
     """Both branches of a step as frames of values. None if the latent axes are not known; the log says so once.
 
     Channels that only one side has are dropped: a variance behind the prediction, or conditioning behind the latents.
+    So are frames that the model was given in place of latents.
 
     Args:
         module: the denoiser.
         given, named: arguments of its call by position and by name.
         latents: latents of the call.
         unconditional, conditional: predictions of both branches.
+        first_time: what the denoiser was told at the first step, which shows what it was given; None if this is that step.
     """
     axes, frames = latent_axes_of(module, latents, conditional), named.get("num_frames")
     if axes is None:
@@ -361,16 +385,21 @@ def by_frame(
         return None
     parts = common_channels(latents, unconditional, conditional, axes.index("c"))
     call = DenoiserCall(given, named, latents, conditional)
+    generated = generated_part(module, conditional, call.time if first_time is None else first_time, axes)
+    if generated is not None:
+        parts = generated.of(parts[0]), generated.of(parts[1]), generated.of(parts[2])
+        frames = frames and generated.frames_left(frames)
     shape = tuple(parts[2].shape)
     framed: list[Any] = [frames_first(part, None, frames, axes) for part in parts]
     return GuidancePass(
         framed[0].float(),
         framed[1].float(),
         framed[2].float(),
-        call.time,
+        time_per_sample(call.time),
         channels=shape[axes.index("c")],
         grid=grid_of(shape, axes),
         network=type(module).__name__ if call.timed else None,
+        generated=generated,
     )
 
 

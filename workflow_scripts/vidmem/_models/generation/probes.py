@@ -29,6 +29,7 @@ def probe_rows(
     scheduler, rows = adapter.pipeline.scheduler, []
     reduce = with_settings(probing(first_step_reducer(scheduler, guidance), scheduler, baselines))
     steps = probed_steps(of_first_step(baselines))
+    extra_pass = extra_pass and adapter.prompted  # without a prompt both calls would be the same
     probed = (sample for batch in adapter.probe(requests, reduce, extra_pass, steps) for sample in batch)
     for sample in progress(probed, "probe", len(requests), "prompt"):
         if sample.status != "ok":

@@ -50,6 +50,15 @@ class Work:
     name: str = ""
 
 
+def _negatives(model: Config, config: Config, work: Workload) -> Span:
+    """Number of negatives of a model. For one that starts from a frame, the held-out videos that its prompts leave."""
+    if not model["first_frame"]:
+        return work.negatives
+    heldout = Span(0, work.corpora[model["corpus"]].clips(["heldout"]).high)
+    count = config["detection"]["negatives"]["count"]
+    return heldout.at_most(count) if count else heldout
+
+
 def network_calls(config: Config, work: Workload) -> list[Work]:
     """Network evaluations of every rule and model, as work."""
     rows = []
@@ -57,8 +66,8 @@ def network_calls(config: Config, work: Workload) -> list[Work]:
         if model["kind"] == "diffusers":
             prompts = work.prompts[name]
             rows.append(_evaluations("generate_clips", name, model, generation_calls(model, prompts)))
-            if not model["unconditional"] and not model["first_frame"]:
-                calls = probe_calls(model, prompts, work.negatives, config["detection"])
+            if not model["unconditional"]:
+                calls = probe_calls(model, prompts, _negatives(model, config, work), config["detection"])
                 rows.append(_evaluations("probe_guidance", name, model, calls))
     clips, adjusted = {one.name: one.clips for one in work.sets}, dict[str, list[Span]]()
     for name, mitigation in config["mitigations"].items():
