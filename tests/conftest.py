@@ -70,6 +70,7 @@ def schema(root):
 def saved(tmp_path_factory):
     """Folder of a small random checkpoint of a class; to be read, not changed."""
     from checkpoints import save_checkpoint
+    from modular_folders import CLASSIC_OF, save_modular
     from recent_pipelines import BUILDERS, save_recent
 
     made: dict[str, Path] = {}
@@ -77,8 +78,11 @@ def saved(tmp_path_factory):
     def of(name: str) -> Path:
         if name not in made:
             made[name] = tmp_path_factory.mktemp(name)
-            save = save_recent if name in BUILDERS else save_checkpoint
-            save(name, made[name])
+            if name in CLASSIC_OF:
+                save_modular(name, of(CLASSIC_OF[name]), made[name])
+            else:
+                save = save_recent if name in BUILDERS else save_checkpoint
+                save(name, made[name])
         return made[name]
 
     return of

@@ -250,7 +250,7 @@ $defs:
   pipeline:
     description: Class name of the diffusers pipeline.
     type: string
-    pattern: "^[A-Za-z][A-Za-z0-9]*$"
+    pattern: "^[A-Za-z][A-Za-z0-9_]*$"
   place:
     description: >-
       Model folder or Hub repository. A training checkpoint or a single weights file also needs base. run/checkpoint-* audits

@@ -1,6 +1,7 @@
 """Small random checkpoints of Flux, Flux 2, Qwen-Image, LTX-2 and Cosmos, in the manner of checkpoints.py.
 
 The statistics by which their autoencoders normalize latents differ by channel, so that leaving them out shows.
+Cosmos is loaded only beside its safety checker: see cosmos_pipelines.stand_in_guardrail.
 """
 
 from __future__ import annotations
@@ -12,6 +13,7 @@ import diffusers
 import torch
 from transformers import CLIPTextModel
 
+import cosmos_pipelines
 from checkpoints import flow_schedule, vae
 from recent_text_parts import NARROW, byte_tokenizer, gemma_3, mistral_3, qwen_3, qwen_tokenizer, qwen_vl
 from text_parts import WIDTH, clip_text, clip_tokenizer, t5_encoder, t5_tokenizer
@@ -22,6 +24,7 @@ SHAPES = {
     "Flux2Pipeline": (1, (32, 32)),
     "Flux2KleinPipeline": (1, (32, 32)),
     "LTX2Pipeline": (9, (64, 64)),
+    **cosmos_pipelines.SHAPES,
 }
 """Frames and (height, width) that a checkpoint of a class makes: the config keys frames and size."""
 
@@ -75,7 +78,7 @@ def flux_2_klein():
 
 
 def ltx_2():
-    from diffusers.pipelines.ltx2 import LTX2TextConnectors
+    from diffusers.pipelines.ltx2.pipeline_ltx2 import LTX2TextConnectors
     from diffusers.pipelines.ltx2.vocoder import LTX2Vocoder
 
     transformer = diffusers.LTX2VideoTransformer3DModel(
@@ -114,6 +117,7 @@ BUILDERS: dict[str, Callable] = {
     "Flux2Pipeline": flux_2,
     "Flux2KleinPipeline": flux_2_klein,
     "LTX2Pipeline": ltx_2,
+    **cosmos_pipelines.BUILDERS,
 }
 
 

@@ -8,10 +8,13 @@ import pytest
 
 from published_pipelines import CLASSES
 from vidmem._models import pipeline_classes
+from vidmem._models.modular.declarations import is_modular
 from vidmem._models.signatures import EMBEDDED, call_of, told_rate
 
+CLASSIC = [name for name in EMBEDDED if not is_modular(name)]
 
-@pytest.mark.parametrize("name", [*CLASSES, *EMBEDDED, "LaViePipeline", "RaMViDPipeline", "UnconditionalVideoPipeline"])
+
+@pytest.mark.parametrize("name", [*CLASSES, *CLASSIC, "LaViePipeline", "RaMViDPipeline", "UnconditionalVideoPipeline"])
 def test_calls_are_read_off_the_source_as_python_reads_them(name):
     kind, constant = pipeline_classes.pipeline_class(name), (int, float, str, bool, type(None))
     expected = dict(signature(kind.__call__).parameters)

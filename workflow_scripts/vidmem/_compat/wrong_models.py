@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from .._models import saved_files
+from .._models.modular.declarations import is_modular
 from .._models.networks import tensor_names
 from .._video import resizing
 from ..errors import VidmemError
@@ -17,6 +18,8 @@ MARK = "loaded_whole"
 """Key in the provenance of samples whose model a release would have loaded wrongly, and that were made since."""
 _WEIGHTS_MARK = "every_tensor_loaded"
 """The same for samples of a single file, of which releases up to 0.2.0 dropped scales and other tensors."""
+_GUIDANCE_MARK = "guided_as_configured"
+"""The same for samples of Qwen-Image, for which releases ignored the key guidance."""
 RULES = "generate_clips probe_guidance mitigate_clips"
 
 
@@ -35,9 +38,22 @@ def fault_of(model: Mapping[str, Any]) -> str:
     return next((fault for fault, holds in faults.items() if holds), "")
 
 
+def _fault_of_guidance(model: Mapping[str, Any]) -> str:
+    """Releases guided Qwen-Image only with a negative prompt, and then at the default of its call."""
+    if not model["pipeline"].startswith("QwenImage") or is_modular(model["pipeline"]):
+        return ""
+    stated = model.get("arguments", {}).get("true_cfg_scale")
+    scale = model["guidance"] if stated is None else stated
+    if model.get("negative_prompt") is None:
+        return "they were generated without guidance" if scale > 1 else ""
+    was_told = stated is not None or model["pipeline"].startswith("QwenImage21")
+    return "" if was_told or scale == 4 else f"they were generated with a guidance scale of 4, not {scale:g}"
+
+
 def mark_of(model: Mapping[str, Any]) -> dict[str, bool]:
     """What the provenance of a new sample says."""
     marks = {MARK: fault_of(model), _WEIGHTS_MARK: model.get("weights"), resizing.SOURCE_FRAME: model.get("first_frame")}
+    marks[_GUIDANCE_MARK] = _fault_of_guidance(model)
     return {mark: True for mark, holds in marks.items() if holds}
 
 
@@ -54,6 +70,7 @@ def why_wrong(config: Mapping[str, Any], name: str, root: Path) -> str:
     if model["kind"] != "diffusers" or not tables:
         return ""
     faults = {MARK: fault_of(model), _WEIGHTS_MARK: _fault_of_weights(model, root / "models" / f"{name}.json")}
+    faults[_GUIDANCE_MARK] = _fault_of_guidance(model)
     if model.get("first_frame"):
         faults[resizing.SOURCE_FRAME] = _fault_of_frame(model, config["corpora"][model["corpus"]])
     return "; ".join(fault for mark, fault in faults.items() if fault and any(_is_unmarked(table, mark) for table in tables))

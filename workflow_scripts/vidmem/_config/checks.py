@@ -211,7 +211,7 @@ def _check_inversion(name: str, inversion: Config) -> None:
     where, study = f"config key inversions.{name}", inversion["study"]
     if study.get("factor") == "training_steps" and not (isinstance(study["level"], (int, float)) and study["level"] > 0):
         raise VidmemError("a number of steps > 0", repr(study["level"]), f"{where}.study.level")
-    if "sampler" in inversion["plan"]:
+    if inversion["plan"].get("sampler", "pipeline") != "pipeline":
         _check_class(inversion["plan"]["sampler"], diffusers_classes("Scheduler"), f"{where}.plan.sampler")
     if inversion["mode"] == "none" and "scales" in inversion["plan"]:
         raise VidmemError("no guidance scales in mode none", inversion["plan"]["scales"], f"{where}.plan.scales")
@@ -236,7 +236,7 @@ def diffusers_classes(ending: str) -> list[str]:
     if found is None or found.origin is None:
         return []
     contents = Path(found.origin).read_text(encoding="utf-8")
-    return sorted(set(re.findall(rf'"([A-Z][A-Za-z0-9]*{ending})"', contents)))
+    return sorted(set(re.findall(rf'"([A-Z][A-Za-z0-9_]*{ending})"', contents)))
 
 
 def _check_class(wanted: str, known: list[str], where: str, otherwise: str = "") -> None:

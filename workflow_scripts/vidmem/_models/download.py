@@ -16,12 +16,13 @@ from huggingface_hub.errors import HfHubHTTPError
 from .._config.model_locations import check_place, hub_repository
 from ..errors import VidmemError
 from .fingerprint import BASE_PARTS, model_fingerprint, part_fingerprint
-from .saved_files import components_of
+from .saved_files import subfolders_of
+from .saved_index import CLASSIC, MODULAR, OWN_BLOCKS, index_file
 
 UNUSED = ["*.bin", "*.ckpt", "*.msgpack", "*.onnx", "*.pb"]
 AT_THE_TOP = ["config.json", "scheduler_config.json", "diffusion_pytorch_model*.safetensors"]
 """Files of a component that lies beside model_index.json without a folder of its own, as in google/ddpm-cifar10-32."""
-OWN_CODE = ["*.py"]
+OWN_CODE = ["*.py", OWN_BLOCKS]
 """Code of a repository. It is downloaded whether it may run or not, so that somebody can read it, and its hash is recorded."""
 OF_A_BASE = ["model_index.json", *(f"{part}/*" for part in BASE_PARTS)]
 """Files of a saved Stable Diffusion that a conversion needs."""
@@ -96,13 +97,13 @@ def download(repository: str, revision: str | None, wanted: list[str] | None = N
     if revision is None:
         raise VidmemError("a folder with model_index.json, or a revision", repository, "config key models.<name>.path")
     with hub_errors(repository):
-        folder = _snapshot(repository, revision, wanted or ["model_index.json"])
+        folder = _snapshot(repository, revision, wanted or [CLASSIC, MODULAR])
         if wanted:
             return folder
-        if not (folder / "model_index.json").is_file():
+        if not index_file(folder).is_file():
             return _snapshot(repository, revision, None)  # the repository holds a single component
-        _snapshot(repository, revision, [f"{name}/*" for name in components_of(folder)] + OWN_CODE)
-        apart = all((folder / name).is_dir() for name in components_of(folder))
+        _snapshot(repository, revision, [f"{name}/*" for name in subfolders_of(folder)] + OWN_CODE)
+        apart = all((folder / name).is_dir() for name in subfolders_of(folder))
         return folder if apart else _snapshot(repository, revision, AT_THE_TOP)
 
 

@@ -7,7 +7,8 @@ from pathlib import Path
 
 from .._base.hashes import hash_file
 from ..errors import VidmemError
-from .saved_files import components_of, model_files, part_files
+from .saved_files import check_components_here, model_files, part_files, subfolders_of
+from .saved_index import index_file
 
 PICKLES = (".bin", ".ckpt", ".pt", ".pth", ".pkl")
 BASE_PARTS = ("vae", "text_encoder", "tokenizer")
@@ -21,9 +22,10 @@ def model_fingerprint(path: Path) -> dict[str, str]:
     Raises:
         VidmemError: no saved pipeline, a component without a folder, or no weights in safetensors files.
     """
-    if not (path / "model_index.json").is_file():
+    if not index_file(path).is_file():
         raise VidmemError("a saved pipeline (model_index.json)", "none", str(path))
-    parts = list(components_of(path))
+    check_components_here(path)
+    parts = subfolders_of(path)
     at_the_top = (path / "config.json").is_file()  # a component without a folder of its own, as in google/ddpm-cifar10-32
     if absent := [name for name in parts if not (path / name).is_dir() and not at_the_top]:
         raise VidmemError(

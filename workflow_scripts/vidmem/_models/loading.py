@@ -18,14 +18,18 @@ import torch
 
 from .._base.logs import LOGGER
 from .._base.machine.installed import install_command
+from .._compat.conversions import read_object
 from ..errors import VidmemError
 from . import adapters, single_file
 from .fine_tuning import learn_word, weights_of_part
 from .generation_spec import GenerationSpec
+from .modular.declarations import is_modular
+from .modular_limits import check_form
 from .networks.precision import cast_inputs, dtypes_of, is_quantized, networks_of
 from .networks.strict_loading import AGAIN, load_whole
 from .pipeline_classes import class_of, saved_class, spelling_hint
 from .saved_files import find_model, hub_cache, sentencepiece_files
+from .saved_index import index_file, listed_components
 from .schedulers import kept_settings
 
 if TYPE_CHECKING:
@@ -46,24 +50,17 @@ def load_pipeline(spec: GenerationSpec) -> diffusers.DiffusionPipeline:
         LOGGER.warning("RUNNING CODE OF %s: trust_remote_code is set", spec.path)
         forget_code()
     folder = folder_of(spec.path, spec.revision, f"a saved {spec.pipeline}")
+    check_form(vars(spec), folder, "models.<name>")
     kind = class_of(spec, folder)
     check_readable(folder)
-    options: dict[str, Any] = {"trust_remote_code": True} if spec.trust_remote_code else {}
-    index = {name: [None, None] for name in spec.components} | kind.load_config(folder)
+    listed = {name: [one.library, one.kind] for name, one in listed_components(read_object(index_file(folder))).items()}
+    index = {name: [None, None] for name in spec.components} | (
+        listed if is_modular(spec.pipeline) else kind.load_config(folder)
+    )
     dtypes = dtypes_of(index, spec.dtype, spec.dtypes)
-    shared = {"torch_dtype": dtypes["default"], "use_safetensors": True, "local_files_only": True}
-    own = {name: shared | {"torch_dtype": dtypes.get(name, dtypes["default"])} for name in index}
-    components = {name: load_component(kind, name, place, own[name]) for name, place in spec.components.items()}
-    file = weights_of_part(spec.weights) if spec.weights else None
-    expert = (spec.weights or {}).get("component")
-    options = shared | options | _loader_options(spec) | ({"torch_dtype": dtypes} if len(dtypes) > 1 else {})
-    options |= (single_file.base_options(file, expert, folder, spec.variant) if file else {}) | components
-    load = partial(kind.from_pretrained, variant=spec.variant, **options)
-    pipeline = load_whole(load, folder, f"a saved {spec.pipeline}", spec.path)
-    check_parts(pipeline, spec, folder)
-    check_scale(pipeline, spec.path)
-    if file:
-        single_file.put_into(pipeline, file, expert, components)
+    load = _load_modular if is_modular(spec.pipeline) else _load_classic
+    pipeline = load(kind, spec, folder, dtypes)
+    check_tokenizers(pipeline, spec.path)
     for word in spec.words:
         learn_word(pipeline, weights_of_part(word), word["word"])
     for name, part in networks_of(pipeline).items():
@@ -76,6 +73,39 @@ def load_pipeline(spec: GenerationSpec) -> diffusers.DiffusionPipeline:
             raise VidmemError("a scheduler class of diffusers", spec.scheduler, "models.scheduler")
         pipeline.scheduler = other_scheduler(pipeline.scheduler, getattr(diffusers, spec.scheduler))
     return pipeline
+
+
+def _load_classic(kind: Any, spec: GenerationSpec, folder: Path, dtypes: dict[str, torch.dtype]) -> diffusers.DiffusionPipeline:
+    components = {name: load_component(kind, name, place, _local(dtypes, name)) for name, place in spec.components.items()}
+    file = weights_of_part(spec.weights) if spec.weights else None
+    expert = (spec.weights or {}).get("component")
+    options = _local(dtypes, "default") | ({"trust_remote_code": True} if spec.trust_remote_code else {})
+    options |= _loader_options(spec) | ({"torch_dtype": dtypes} if len(dtypes) > 1 else {})
+    options |= (single_file.base_options(file, expert, folder, spec.variant) if file else {}) | components
+    load = partial(kind.from_pretrained, variant=spec.variant, **options)
+    pipeline = load_whole(load, folder, f"a saved {spec.pipeline}", spec.path)
+    check_parts(pipeline, spec, folder)
+    check_scale(pipeline, spec.path)
+    if file:
+        single_file.put_into(pipeline, file, expert, components)
+    return pipeline
+
+
+def _load_modular(kind: Any, spec: GenerationSpec, folder: Path, dtypes: dict[str, torch.dtype]) -> diffusers.ModularPipeline:
+    from .modular_loading import add_components, empty_pipeline
+
+    pipeline = empty_pipeline(kind, spec, folder)
+    options = {name: _local(dtypes, name) for name in pipeline.components}
+    apart = {
+        name: load_component(kind, name, place, _local(dtypes, name), [*options]) for name, place in spec.components.items()
+    }
+    add_components(pipeline, spec, folder, options, apart)
+    return pipeline
+
+
+def _local(dtypes: dict[str, torch.dtype], name: str) -> dict[str, Any]:
+    """The arguments of from_pretrained that load a component from local safetensors files, in its number format."""
+    return {"torch_dtype": dtypes.get(name, dtypes["default"]), "use_safetensors": True, "local_files_only": True}
 
 
 def _loader_options(spec: GenerationSpec) -> dict[str, Any]:
@@ -112,7 +142,9 @@ def other_scheduler(
     return kind.from_config(saved.config, **kept | options)
 
 
-def load_component(kind: type[diffusers.DiffusionPipeline], name: str, place: dict, shared: dict) -> torch.nn.Module:
+def load_component(
+    kind: type[diffusers.DiffusionPipeline], name: str, place: dict, shared: dict, known: list[str] | None = None
+) -> torch.nn.Module:
     """Load a component that lies in a folder or repository of its own, such as the motion adapter of AnimateDiff.
 
     Args:
@@ -120,6 +152,7 @@ def load_component(kind: type[diffusers.DiffusionPipeline], name: str, place: di
         name: name of the component, a parameter of the class.
         place: path and revision of the component.
         shared: options for every from_pretrained.
+        known: names of the pipeline's components, if they are not the parameters of its class.
 
     Raises:
         VidmemError: the pipeline has no such component, or its files are missing or do not fit.
@@ -127,7 +160,7 @@ def load_component(kind: type[diffusers.DiffusionPipeline], name: str, place: di
     import diffusers
     import transformers
 
-    known = [parameter for parameter in signature(kind.__init__).parameters if parameter != "self"]
+    known = known or [parameter for parameter in signature(kind.__init__).parameters if parameter != "self"]
     if name not in known:
         raise VidmemError(
             f"a component of {kind.__name__}: {', '.join(known)}", name, "models.<name>.components", spelling_hint(name, known)
@@ -200,10 +233,9 @@ def check_readable(folder: Path) -> None:
 
 
 def check_parts(pipeline: diffusers.DiffusionPipeline, spec: GenerationSpec, folder: Path) -> None:
-    """Raise VidmemError for a component that has no files and that diffusers or transformers replaced without an error.
+    """Raise VidmemError for a component that has no files and that diffusers left out without an error.
 
-    If the files were saved from another class, diffusers sets the components that they lack to None. A tokenizer without files
-    gets an empty vocabulary.
+    If the files were saved from another class, diffusers sets the components that they lack to None.
     """
     asked = signature(type(pipeline).__init__).parameters
     saved = saved_class(pipeline.load_config(folder))[1] or spec.pipeline
@@ -211,9 +243,24 @@ def check_parts(pipeline: diffusers.DiffusionPipeline, spec: GenerationSpec, fol
     if absent and saved != spec.pipeline:
         got = f"a {saved} without {', '.join(absent)}"
         raise VidmemError(f"a saved {spec.pipeline}", got, spec.path, "another pipeline, or models.<name>.components")
-    for name, part in pipeline.components.items():
-        if name.startswith("tokenizer") and part is not None and part("ball").input_ids == part("cats").input_ids:
-            raise VidmemError("a tokenizer that tells words apart", f"{name} without a vocabulary", spec.path, AGAIN)
+
+
+def check_tokenizers(pipeline: diffusers.DiffusionPipeline, path: str) -> None:
+    """Raise VidmemError for a tokenizer without files, which transformers gives an empty vocabulary."""
+    for name, tokenizer in tokenizers_of(pipeline).items():
+        if tokenizer("ball").input_ids == tokenizer("cats").input_ids:
+            raise VidmemError("a tokenizer that tells words apart", f"{name} without a vocabulary", path, AGAIN)
+
+
+def tokenizers_of(pipeline: diffusers.DiffusionPipeline) -> dict[str, Any]:
+    """The tokenizers of a pipeline's prompts, by name."""
+    named = {name: part for name, part in pipeline.components.items() if name.startswith(("tokenizer", "text_tokenizer"))}
+    return {name: plain_tokenizer(part) for name, part in sorted(named.items()) if part is not None}
+
+
+def plain_tokenizer(part: Any) -> Any:
+    """A tokenizer itself, or the one in a processor such as that of Flux 2, whose call takes images first."""
+    return part.tokenizer if hasattr(part, "image_processor") else part
 
 
 def check_scale(pipeline: diffusers.DiffusionPipeline, path: str) -> None:

@@ -15,6 +15,7 @@ from .._compat.saved_names import import_former_modules
 from ..errors import VidmemError
 from .families.records import FAMILIES
 from .generation_spec import GenerationSpec
+from .modular.declarations import is_modular
 from .networks.strict_loading import AGAIN, OWN_CODE, load_whole
 
 if TYPE_CHECKING:
@@ -33,6 +34,8 @@ def class_of(spec: GenerationSpec, folder: Path) -> type[diffusers.DiffusionPipe
     import diffusers
     from diffusers.utils.dynamic_modules_utils import get_class_from_dynamic_module
 
+    if is_modular(spec.pipeline):
+        return pipeline_class(spec.pipeline)
     index = load_whole(diffusers.DiffusionPipeline.load_config, folder, f"a saved {spec.pipeline}", spec.path)
     import_families(index)
     file, name = saved_class(index)
@@ -90,9 +93,10 @@ def _known_class(name: str) -> type[diffusers.DiffusionPipeline] | None:
     import diffusers
 
     own = next((family.module for family in FAMILIES.values() if family.pipeline == name), None)
+    base = diffusers.ModularPipeline if is_modular(name) else diffusers.DiffusionPipeline
     for module in (diffusers, importlib.import_module(own) if own else None):
         kind = getattr(module, name, None)
-        if isinstance(kind, type) and issubclass(kind, diffusers.DiffusionPipeline):
+        if isinstance(kind, type) and issubclass(kind, base):
             return kind
     return None
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import hashlib
 import json
 import math
+import shlex
 import struct
 from collections.abc import Mapping
 from pathlib import Path
@@ -16,6 +17,7 @@ from typing import Any
 
 from .._config.model_locations import parts_of
 from ..errors import VidmemError
+from .saved_index import CLASSIC, OWN_BLOCKS, Listed, index_file, listed_components
 
 WEIGHTS = ("diffusion_pytorch_model", "model")
 """Names of weight files without their suffix, in diffusers and in transformers."""
@@ -75,12 +77,31 @@ def lacking_files(folder: Path, variant: str | None = None) -> list[str]:
         variant: variant of the weight files, such as 'fp16'. A component without this variant needs the plain files.
 
     Raises:
-        VidmemError: a model_index.json that is not JSON.
+        VidmemError: an index that is not JSON.
     """
-    if not (folder / "model_index.json").is_file():
-        return ["model_index.json"]
-    listed = components_of(folder)
-    return [file for name, kind in listed.items() for file in _lacking_of(name, kind, component_folder(folder, name), variant)]
+    if not index_file(folder).is_file():
+        return [CLASSIC]
+    lacking = []
+    for listed in _listed(folder).values():
+        home = component_folder(folder, listed.subfolder)
+        lacking += _lacking_of(listed.subfolder, listed.kind, home, variant or listed.variant)
+    return lacking
+
+
+def check_components_here(folder: Path) -> None:
+    """Raise VidmemError for a component that a modular index places in another repository, and that the folder lacks.
+
+    Like diffusers, we take a component from the folder if it is there, whatever place the index names.
+    """
+    for name, listed in _listed(folder).items() if index_file(folder).is_file() else ():
+        if listed.source and not (folder / listed.subfolder).is_dir():
+            commit = ["--revision", listed.revision] if listed.revision else []
+            fetch = shlex.join(["hf", "download", listed.source, *map(str, commit), "--include", f"{listed.subfolder}/*"])
+            hint = (
+                f"put its files into {listed.subfolder}/ of a folder with the model; from the hub: {fetch} --local-dir FOLDER"
+            )
+            expected = "every component among the model's own files, which alone are pinned and hashed"
+            raise VidmemError(expected, f"{name} in {listed.source}", str(index_file(folder)), hint)
 
 
 def lacking_component(folder: Path, variant: str | None = None) -> list[str]:
@@ -121,9 +142,16 @@ def component_folder(folder: Path, component: str) -> Path:
 
 def components_of(folder: Path) -> dict[str, str]:
     """Class names of the components of a saved pipeline, by the name of the component. Components set to null are left out."""
-    listed = _read_json(folder / "model_index.json")
-    pairs = {name: entry for name, entry in listed.items() if not name.startswith("_") and isinstance(entry, list)}
-    return {name: str(entry[1]) for name, entry in pairs.items() if len(entry) == 2 and all(entry)}
+    return {name: listed.kind for name, listed in _listed(folder).items()}
+
+
+def subfolders_of(folder: Path) -> list[str]:
+    """Names of the folders in which a saved pipeline keeps its components."""
+    return [listed.subfolder for listed in _listed(folder).values()]
+
+
+def _listed(folder: Path) -> dict[str, Listed]:
+    return listed_components(_read_json(index_file(folder)))
 
 
 def weight_files(folder: Path, variant: str | None = None) -> list[Path]:
@@ -152,8 +180,10 @@ def parameter_counts(folder: Path, variant: str | None = None) -> dict[str, int]
 
 def pipeline_weights(folder: Path, variant: str | None = None) -> dict[str, list[Path]]:
     """Weight files of every component of a saved pipeline, by name. Components without weights are left out."""
-    modules = [name for name, kind in components_of(folder).items() if not kind.endswith("Scheduler")]
-    files = {name: weight_files(component_folder(folder, name), variant) for name in modules}
+    modules = {name: one for name, one in _listed(folder).items() if not one.kind.endswith("Scheduler")}
+    files = {
+        name: weight_files(component_folder(folder, one.subfolder), variant or one.variant) for name, one in modules.items()
+    }
     return {name: found for name, found in files.items() if found}
 
 
@@ -172,7 +202,7 @@ def loose_weights(folder: Path) -> dict[str, str]:
 
     A folder that has a component at its top has none: there, its files belong to the component.
     """
-    if not (folder / "model_index.json").is_file() or (folder / "config.json").is_file():
+    if not index_file(folder).is_file() or (folder / "config.json").is_file():
         return {}
     files = sorted(file for file in folder.glob("*.safetensors") if file.is_file())
     return {file.name: loading_key(file) for file in files}
@@ -288,15 +318,18 @@ def _read_json(path: Path) -> dict:
 def model_files(path: Path) -> list[Path]:
     """Files of a saved pipeline that decide what it generates.
 
-    Components lie in folders that model_index.json names. Other folders, and files beside it, are cards, logs and checkpoints
+    Components lie in folders that the index names. Other folders, and files beside it, are cards, logs and checkpoints
     of its training, which decide nothing. If there is a config.json among them, they also hold a component without a folder of
     its own.
     """
     path = Path(path)
     kept = (".py", ".safetensors", ".json") if (path / "config.json").is_file() else (".py",)
-    named = [path / name for name in components_of(path)] if (path / "model_index.json").is_file() else [path]
+    index = index_file(path)
+    named = [path / name for name in subfolders_of(path)] if index.is_file() else [path]
     inside = {file for home in named for file in home.rglob("*") if file.is_file() and file.parent != path}
-    beside = {file for file in path.glob("*") if file.is_file() and (file.suffix in kept or file.name == "model_index.json")}
+    beside = {
+        file for file in path.glob("*") if file.is_file() and (file.suffix in kept or file.name in (index.name, OWN_BLOCKS))
+    }
     return sorted(inside | beside)
 
 

@@ -13,9 +13,11 @@ import re
 from collections.abc import Iterable, Mapping
 from functools import cache
 from pathlib import Path
+from typing import Any
 
 from ..errors import VidmemError
 from .families.records import family_modules
+from .modular.declarations import inputs_of, is_modular, source_of
 
 FRAMES = ("num_frames", "video_length", "frames")
 """Names in diffusers of the parameter for the number of frames. Image pipelines have no such parameter."""
@@ -32,14 +34,14 @@ OWN = {
 FIXED = ("self", "latents", "output_type", "return_dict", "callback", "callback_steps", "callback_on_step_end")
 """Arguments that the configuration may not give, because vidmem controls the noise of a sample and reads its output."""
 EMBEDDED = (
-    "FluxPipeline", "HunyuanSkyreelsImageToVideoPipeline", "HunyuanVideoFramepackPipeline", "HunyuanVideoImageToVideoPipeline",
-    "HunyuanVideoPipeline", "LatentConsistencyModelPipeline", "QwenImagePipeline", "SanaSprintPipeline",
+    "Flux2Pipeline", "FluxPipeline", "HunyuanSkyreelsImageToVideoPipeline", "HunyuanVideoFramepackPipeline",
+    "HunyuanVideoImageToVideoPipeline", "HunyuanVideoPipeline", "LatentConsistencyModelPipeline", "SanaSprintPipeline",
+    "Flux2ModularPipeline", "FluxKontextModularPipeline", "FluxModularPipeline",
 )  # fmt: skip
 """Pipelines whose network takes the guidance scale as an input. They need one pass a step, or two if true_cfg_scale and a
 negative prompt are given. Read from the source of diffusers 0.42.1."""
-
-INVERTIBLE = ("UNet2DModel", "UNet2DConditionModel", "UNet3DConditionModel", "SD3Transformer2DModel")
-"""Networks of diffusers whose start noise an inversion can search for."""
+SET_LATER = re.compile(r"\bif (?:block_state\.)?(\w+) is None\b.*:\s+(?:#.*\s+)*(?:block_state\.)?\1 = (\d+)\n")
+"""An argument that the body of a call sets to a number if it is None."""
 
 
 def call_of(pipeline: str) -> Mapping[str, object] | None:
@@ -54,7 +56,50 @@ def call_of(pipeline: str) -> Mapping[str, object] | None:
     >>> "num_frames" in call_of("LaViePipeline"), call_of("NoSuchPipeline")
     (True, None)
     """
+    if is_modular(pipeline):  # their defaults are known only to diffusers; see modular.defaults
+        return dict.fromkeys(inputs_of(pipeline)) or None
     return _call_of(pipeline, family_modules())
+
+
+def defaults_of(pipeline: str) -> dict[str, Any]:
+    """The constants that a pipeline's call uses for arguments that it is not given: in its signature, or in its body.
+
+    >>> defaults_of("LTX2Pipeline")["num_frames"], defaults_of("WanPipeline")["height"]
+    (121, 480)
+    """
+    in_body = dict(reversed(SET_LATER.findall(_whole_source(pipeline))))
+    call = call_of(pipeline) or {}
+    return {name: int(in_body[name]) if value is None and name in in_body else value for name, value in call.items()}
+
+
+def configured_scale(pipeline: str, defaults: Mapping[str, Any]) -> float | None:
+    """The value of the key `guidance` with which a pipeline guides as it does by itself; None if that is not known.
+
+    Args:
+        defaults: those of its call.
+
+    >>> [configured_scale(name, defaults_of(name)) for name in ("QwenImagePipeline", "Cosmos2TextToImagePipeline")]
+    [4.0, 8.0]
+    """
+    names = ("true_cfg_scale",) if has_true_scale(pipeline) else ("guidance_scale", "max_guidance_scale", "guider")
+    scale = next((defaults[name] for name in names if defaults.get(name)), None)
+    return None if scale is None else scale + (_least_added(pipeline) is not None)
+
+
+def has_true_scale(pipeline: str) -> bool:
+    """Whether true_cfg_scale is the scale that a pipeline guides by, as in Qwen-Image, and not one beside an embedded scale."""
+    call = call_of(pipeline) or {}
+    return "true_cfg_scale" in call and call.get("guidance_scale") is None
+
+
+def starts_from_image(pipeline: str) -> bool:
+    """Whether a pipeline makes no video without an image, or a video, to start from."""
+    return "image" in (call_of(pipeline) or {}) and bool(re.search("Image(To|2)Video|I2V|VideoToWorld", pipeline))
+
+
+def is_guarded(pipeline: str) -> bool:
+    """Whether a pipeline loads the safety checker of Cosmos, which is a package of its own."""
+    return "CosmosSafetyChecker()" in _whole_source(pipeline)
 
 
 @cache
@@ -125,6 +170,21 @@ def side_unit(pipeline: str) -> int:
     """
     units = re.findall(r"height % (\d+) != 0", _source(pipeline))
     return math.lcm(*map(int, units)) if units else 1
+
+
+def packed_side(pipeline: str) -> int:
+    """Latents along each side of the patches that a pipeline itself packs into tokens; 1 if it leaves that to its network.
+
+    >>> packed_side("Flux2Pipeline"), packed_side("StableDiffusion3Pipeline")
+    (2, 1)
+    """
+    found = re.search(r"height % \((?:\w+\.)?vae_scale_factor \* (\d+)\) != 0", _whole_source(pipeline))
+    return int(found[1]) if found else 1
+
+
+def _whole_source(pipeline: str) -> str:
+    """Source of a pipeline class; of a modular one, with its default blocks for all tasks."""
+    return source_of(pipeline) if is_modular(pipeline) else _source(pipeline)
 
 
 def _source(pipeline: str) -> str:

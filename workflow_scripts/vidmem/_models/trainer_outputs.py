@@ -16,6 +16,7 @@ from .._config.model_locations import parts_of
 from ..errors import VidmemError
 from .experts import named_expert
 from .saved_files import loading_key, loose_weights, weight_files
+from .saved_index import index_file
 
 AVERAGED = "_ema"
 """Ending of a network whose weights are averaged over the training: the network that its author would publish."""
@@ -142,7 +143,7 @@ def _fitting(pattern: str, where: str) -> list[Path]:
 
 def is_whole(path: Path) -> bool:
     """Whether a path is a saved pipeline."""
-    return (path / "model_index.json").is_file()
+    return index_file(path).is_file()
 
 
 def on_base(entry: Mapping[str, Any], where: str) -> dict[str, Any]:

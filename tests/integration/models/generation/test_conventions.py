@@ -79,10 +79,12 @@ def test_a_guider_without_a_single_scale_is_refused():
 
 
 def test_every_name_of_the_scale_is_told(monkeypatch):
-    spec = GenerationSpec("QwenImage21Pipeline", "", guidance=4.0)
-    assert scale_arguments(spec, call_of("QwenImage21Pipeline"))["true_cfg_scale"] == 4.0
-    assert scale_arguments(spec, call_of("HunyuanImagePipeline"))["distilled_guidance_scale"] == 4.0
-    assert "true_cfg_scale" not in scale_arguments(spec, call_of("FluxPipeline"))
+    def told(name):
+        return scale_arguments(GenerationSpec(name, "", guidance=4.0), call_of(name))
+
+    assert told("QwenImage21Pipeline")["true_cfg_scale"] == 4.0
+    assert told("HunyuanImagePipeline")["distilled_guidance_scale"] == 4.0
+    assert "true_cfg_scale" not in told("FluxPipeline")
 
 
 @pytest.mark.parametrize("name", ["WanPipeline", "StableDiffusion3Pipeline"])

@@ -21,13 +21,13 @@ from ..._video.frames import fit_frames
 from ..._video.resizing import has_aspect_of
 from ...errors import VidmemError
 from ..generation_spec import GenerationSpec
-from ..loading import load_pipeline
+from ..loading import load_pipeline, plain_tokenizer
 from ..placement import place_pipeline
 from ..signatures import FRAMES, RATES
 from .attention import AttentionReader
 from .denoiser_calls import DenoiserCall, denoiser_input, denoiser_output
 from .guidance import GuidanceRecorder, Reducer, StopGeneration, by_frame, guidance_magnitudes
-from .guidance_scale import scale_arguments, set_guiders
+from .guidance_scale import negative_prompt, scale_arguments, set_guiders
 from .limits import TAKE_LISTS, check_request, cut_prompt, read_prompts, why_alone
 from .memory import check_decoder, free_memory
 from .output import as_frames, flagged, nothing_to_see
@@ -320,10 +320,11 @@ class PipelineAdapter:
 
     def arguments(self, requests: list[Request]) -> dict:
         """Arguments of the pipeline's call for the requests of one batch."""
-        spec = self.spec
+        spec, embedded = self.spec, bool(getattr(self.denoiser, "config", {}).get("guidance_embeds"))
+        negative = negative_prompt(spec, embedded)
         offered = {
             "prompt": [request.prompt for request in requests],
-            "negative_prompt": None if spec.negative_prompt is None else [spec.negative_prompt] * len(requests),
+            "negative_prompt": None if negative is None else [negative] * len(requests),
             "batch_size": len(requests),
             **dict.fromkeys(FRAMES, spec.frames),
             **dict.fromkeys(RATES, spec.fps),
@@ -332,7 +333,7 @@ class PipelineAdapter:
             "height": spec.size[0],
             "width": spec.size[1],
             "num_inference_steps": spec.steps,
-            **scale_arguments(spec, self.accepted),
+            **scale_arguments(spec, self.accepted, embedded),
             "generator": [torch_stream(self.seed, request.prompt_id, request.sample) for request in requests],
             "output_type": "np",
             "clean_caption": False,  # else captions would be cleaned only where Beautiful Soup is installed
@@ -432,7 +433,7 @@ def first_call(pipeline: DiffusionPipeline, arguments: dict) -> DenoiserCall:
 
 def end_tokens(pipeline: DiffusionPipeline, prompts: Sequence[str], tokens: int) -> torch.Tensor | None:
     """Index of each prompt's end token among `tokens` tokens, int64 [N]; None if no tokenizer tells it."""
-    tokenizer = getattr(pipeline, "tokenizer", None)
+    tokenizer = plain_tokenizer(getattr(pipeline, "tokenizer", None))
     if tokenizer is None:
         return None
     read, options = read_prompts(pipeline, prompts)

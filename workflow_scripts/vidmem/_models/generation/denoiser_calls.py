@@ -13,6 +13,8 @@ if TYPE_CHECKING:
 
 LATENTS = ("hidden_states", "sample")
 """Argument names that denoisers of diffusers use for the latents."""
+PERTURBATIONS = ("isolate_modalities", "spatio_temporal_guidance_blocks")
+"""Arguments by which LTX-2 weakens its network for further passes. These are no branches of classifier-free guidance."""
 
 
 class DenoiserCall(NamedTuple):
@@ -41,7 +43,12 @@ class DenoiserCall(NamedTuple):
 
 
 def denoiser_input(given: tuple, named: dict) -> torch.Tensor | None:
-    """Latents among the arguments of a denoiser's call; None if no argument has a known name or position."""
+    """Latents among the arguments of a denoiser's call; None if no argument has a known name or position.
+
+    A perturbed call has none either, so that it is not taken for a branch.
+    """
+    if any(named.get(name) for name in PERTURBATIONS):
+        return None
     return next((named[name] for name in LATENTS if name in named), given[0] if given else None)
 
 

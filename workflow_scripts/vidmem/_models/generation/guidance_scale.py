@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection
 from typing import TYPE_CHECKING, Any
 
 from ..._base.logs import LOGGER
 from ...errors import VidmemError
-from ..signatures import own_scale
+from ..signatures import has_true_scale, own_scale
 
 if TYPE_CHECKING:
     from diffusers import DiffusionPipeline
@@ -15,28 +16,45 @@ if TYPE_CHECKING:
     from ..generation_spec import GenerationSpec
 
 
-def scale_arguments(spec: GenerationSpec, accepted: Collection[str]) -> dict[str, Any]:
+def scale_arguments(spec: GenerationSpec, accepted: Collection[str], embedded: bool = False) -> dict[str, Any]:
     """Arguments of a pipeline's call that state the guidance scale, by all names that diffusers has for it.
 
     Args:
-        accepted: parameters of the call. Beside guidance_scale, true_cfg_scale is another scale, which `arguments` gives.
+        accepted: parameters of the call. Beside an embedded scale, true_cfg_scale is another one, which `arguments` gives.
+        embedded: whether the network takes the scale as an input.
 
     Raises:
         VidmemError: a scale that the pipeline does not take.
     """
+    if has_true_scale(spec.pipeline) and not embedded:
+        return {"true_cfg_scale": spec.guidance}
     named = {"guidance_scale": own_scale(spec.pipeline, spec.guidance), "max_guidance_scale": spec.guidance}
     named["distilled_guidance_scale"] = spec.guidance
     return named if "guidance_scale" in accepted else named | {"true_cfg_scale": spec.guidance}
 
 
+def negative_prompt(spec: GenerationSpec, embedded: bool) -> str | None:
+    """The configured negative prompt. Qwen-Image does not guide without one, so it gets the blank of its model card.
+
+    Args:
+        embedded: whether the network takes the scale as an input.
+    """
+    needs_one = (
+        has_true_scale(spec.pipeline) and not embedded and float(spec.arguments.get("true_cfg_scale", spec.guidance)) > 1
+    )
+    return " " if spec.negative_prompt is None and needs_one else spec.negative_prompt
+
+
 def set_guiders(pipeline: DiffusionPipeline, guidance: float) -> None:
     """Set the scale of a pipeline's guiders, which would keep the saved one. A guider that is switched off stays so.
+
+    The guider of the sound keeps its own scale, as in the classic pipeline of LTX-2.
 
     Raises:
         VidmemError: a guider without a single scale.
     """
     for name, part in pipeline.components.items():
-        if not name.endswith("guider") or part is None:
+        if not re.search(r"(?<!audio_)guider(_\d)?$", name) or part is None:
             continue
         if not hasattr(part, "guidance_scale"):
             where = f"{name} of {type(pipeline).__name__}"

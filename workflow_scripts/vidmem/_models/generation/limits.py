@@ -9,7 +9,8 @@ from typing import TYPE_CHECKING, Any
 
 from ...errors import VidmemError
 from ..generation_spec import GenerationSpec
-from ..signatures import FRAMES, check_arguments, own_scale, side_unit
+from ..loading import tokenizers_of
+from ..signatures import FRAMES, check_arguments, own_scale, packed_side, side_unit
 
 if TYPE_CHECKING:
     from diffusers import DiffusionPipeline, ModelMixin
@@ -20,6 +21,8 @@ TEMPORAL = ("vae_scale_factor_temporal", "vae_temporal_compression_ratio", "vae_
 """Names of pipelines' attributes for the frames per latent."""
 TEXT_OF_ONE = {"LattePipeline": "it cuts the text of one prompt to its tokens, and that of several to none"}
 """Pipelines that treat one prompt differently from several. They get one prompt per call: no sample depends on its batch."""
+ONE_PROMPT = ("Cosmos3", "Flux3", "KandinskyS2V", "MiniMaxH3", "PAN2", "PH3", "PikaH3")
+"""Beginnings of the names of pipelines that take one prompt. Of a list, Cosmos3OmniPipeline would take only the first."""
 TAKE_LISTS = ("StableVideoDiffusionPipeline", "CogVideoXImageToVideoPipeline", "LTXImageToVideoPipeline", "I2VGenXLPipeline")
 """Pipelines that take an image for each sample of a batch."""
 
@@ -57,7 +60,8 @@ def check_size(pipeline: DiffusionPipeline, spec: GenerationSpec, free: bool) ->
         if made != tuple(spec.size):
             raise VidmemError(f"size: {list(made)}, all that this {spec.pipeline} makes", list(spec.size), where)
         return
-    unit = math.lcm(pixels * (patch if isinstance(patch, int) else patch[-1]), side_unit(spec.pipeline))
+    latents = math.lcm(patch if isinstance(patch, int) else patch[-1], packed_side(spec.pipeline))
+    unit = math.lcm(pixels * latents, side_unit(spec.pipeline))
     if any(side % unit for side in spec.size):
         near = [max(unit, round(side / unit) * unit) for side in spec.size]
         raise VidmemError(
@@ -122,14 +126,13 @@ def cut_prompt(pipeline: DiffusionPipeline, spec: GenerationSpec, prompt: str) -
     """Which tokenizers cut a prompt, and how many of its tokens they take; '' if all tokens are taken."""
     parameter = signature(type(pipeline).__call__).parameters.get("max_sequence_length")
     asked = spec.arguments.get("max_sequence_length", parameter.default if parameter else None)
-    told = []
-    for name, tokenizer in sorted(pipeline.components.items()):
-        if name.startswith("tokenizer") and tokenizer is not None and prompt:
-            by_call = "T5" in type(tokenizer).__name__
-            limits: list[int] = [tokenizer.model_max_length, *([asked] if by_call and isinstance(asked, int) else [])]
-            (text,), options = read_prompts(pipeline, [prompt])
-            count = len(tokenizer(text, truncation=False, verbose=False, **options).input_ids)
-            told += [f"{name} took {min(limits)} of {count} tokens"] * (count > min(limits))
+    tokenizers, told = tokenizers_of(pipeline) if prompt else {}, []
+    for name, tokenizer in tokenizers.items():
+        by_call = "T5" in type(tokenizer).__name__ or len(tokenizers) == 1
+        limits: list[int] = [tokenizer.model_max_length, *([asked] if by_call and isinstance(asked, int) else [])]
+        (text,), options = read_prompts(pipeline, [prompt])
+        count = len(tokenizer(text, truncation=False, verbose=False, **options).input_ids)
+        told += [f"{name} took {min(limits)} of {count} tokens"] * (count > min(limits))
     return "; ".join(told)
 
 
@@ -140,6 +143,8 @@ def why_alone(pipeline: DiffusionPipeline, spec: GenerationSpec) -> str:
         return f"chunks of decode_chunk_size = {chunk} frames would reach from one clip of {spec.frames} into the next"
     if spec.given_frames or (spec.first_frame and spec.pipeline not in TAKE_LISTS):
         return "few pipelines take a list of images or videos, and some take it for the frames of one"
+    if spec.pipeline.startswith(ONE_PROMPT):
+        return "it takes a single prompt"
     return TEXT_OF_ONE.get(spec.pipeline, "")
 
 

@@ -28,6 +28,8 @@ def as_frames(output: BaseOutput) -> np.ndarray:
     """
     if hasattr(output, "frames"):
         clips = [_array(video) for video in output.frames]
+    elif name := next((name for name in ("videos", "video") if hasattr(output, name)), None):
+        clips = _clips(getattr(output, name))
     elif hasattr(output, "images"):
         clips = [_array(image)[None] for image in output.images]
     else:
@@ -40,6 +42,12 @@ def as_frames(output: BaseOutput) -> np.ndarray:
     if finite.size and (finite.min() < -0.01 or finite.max() > 1.01):
         raise VidmemError("values in 0..1", f"{finite.min():.4g} to {finite.max():.4g}", WHERE, LATENTS)
     return frames
+
+
+def _clips(videos: np.ndarray | torch.Tensor | list) -> list[np.ndarray]:
+    """The clips of a batch, or the one clip of a pipeline that makes no batches, such as Cosmos 3."""
+    parts = [_array(part) for part in videos]
+    return [np.stack(parts)] if {part.ndim for part in parts} == {3} else parts
 
 
 def _array(pictures: np.ndarray | torch.Tensor | Image.Image | list | tuple) -> np.ndarray:

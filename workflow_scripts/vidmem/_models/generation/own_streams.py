@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from functools import wraps
 from inspect import signature
+from types import MethodType
 from typing import Any
 
 import torch
@@ -33,13 +34,15 @@ def own_streams(pipeline: DiffusionPipeline, streams: Sequence[torch.Generator])
 def _stepping_with(scheduler: Any, streams: list[torch.Generator]) -> Iterator[None]:
     step = scheduler.step
 
-    @wraps(step)
-    def with_streams(model_output: torch.Tensor, *given: Any, **named: Any) -> Any:
+    @wraps(type(scheduler).step)
+    def with_streams(self: Any, model_output: torch.Tensor, *given: Any, **named: Any) -> Any:
         if named.get("generator") is None and len(model_output) == len(streams):
             named["generator"] = streams
-        return step(model_output, *given, **named)
+        own = step if self is scheduler else MethodType(type(self).step, self)
+        return own(model_output, *given, **named)
 
-    scheduler.step = with_streams
+    # As a bound method it follows a copy of the scheduler, such as LTX-2 and Cosmos 3 make for the sound.
+    scheduler.step = MethodType(with_streams, scheduler)
     try:
         yield
     finally:

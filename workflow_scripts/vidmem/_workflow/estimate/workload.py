@@ -25,7 +25,7 @@ from ..._metrics.background import GRID
 from ..._metrics.registry import Metric
 from ..._models.generation.detector_records import asked, probed_steps
 from ..._models.prompts.prompt_lists import load_prompt_list
-from ..._models.signatures import EMBEDDED, FRAMES, call_of
+from ..._models.signatures import EMBEDDED, FRAMES, call_of, has_true_scale
 from ..._video.regions import region_boxes
 from ...errors import VidmemError
 
@@ -315,12 +315,21 @@ def passes(model: Config) -> int:
         told = (call_of(model["pipeline"]) or {}).get("true_cfg_scale", 1)
         asked = model.get("arguments", {}).get("true_cfg_scale", told)
         scale = 1 if model.get("negative_prompt") is None else asked
+    elif has_true_scale(model.get("pipeline", "")):
+        scale = model.get("arguments", {}).get("true_cfg_scale", scale)
     return 2 if scale > 1 and not model["unconditional"] else 1
+
+
+def perturbed_passes(model: Config) -> int:
+    """Further passes of a sample at a step: those of LTX-2 for spatio-temporal guidance and for guidance between modalities."""
+    classic = model.get("pipeline", "").replace("Modular", "")  # whose call has the defaults of the modular one's guider
+    stated = {**(call_of(classic) or {}), **model.get("arguments", {})}
+    return sum((stated.get(name) or 0) > off for name, off in (("stg_scale", 0), ("modality_scale", 1)))
 
 
 def generation_calls(model: Config, prompts: Span) -> Span:
     """Network evaluations of a generation. One evaluation is one pass of one sample through the denoiser."""
-    return prompts * (model["samples"] * model["steps"] * passes(model))
+    return prompts * (model["samples"] * model["steps"] * (passes(model) + perturbed_passes(model)))
 
 
 def probe_calls(model: Config, prompts: Span, negatives: Span, detection: Config) -> Span:

@@ -20,8 +20,10 @@ from ..._config.schema import Config
 from ..._models.families.official_grid import check_steps
 from ..._models.families.records import FAMILIES, official_family
 from ..._models.kept_conversions import kept_record
+from ..._models.modular_limits import check_form
 from ..._models.saved_files import (
     check_attached,
+    check_components_here,
     check_settings,
     count_parameters,
     find_model,
@@ -33,7 +35,7 @@ from ..._models.saved_files import (
     pipeline_weights,
     weight_files,
 )
-from ..._models.signatures import call_of, check_arguments, own_scale
+from ..._models.signatures import call_of, check_arguments, own_scale, starts_from_image
 from ..._models.trainer_outputs import NEEDS_BASE, is_part, loose_notice
 from ..._weights.fetch import cached_weights
 from ..._weights.of_run import RunWeights, weights_of_run
@@ -52,6 +54,7 @@ from .model_sizes import (
     check_saved_size,
 )
 from .needs import Need, file_size, in_words
+from .pipeline_packages import pipeline_package_needs
 from .published_sizes import PUBLISHED, Known
 
 GATED = ("stabilityai/stable-diffusion-3.5-medium",)
@@ -157,6 +160,8 @@ def _model(config: Config, place: tuple, names: Sequence[str], cache: Path, comm
     except VidmemError as error:
         return Need("Models", name, "missing", str(error.got), str(error.hint))
     try:
+        if folder and not hub_repository(path):  # of a repository, the fetch stage may still bring them
+            check_components_here(folder)
         lacking = _lacking(folder, variant, key) if folder else []
         for file in _loaded(folder, variant, key) if folder and not lacking else []:
             check_attached(file)
@@ -270,6 +275,7 @@ def setting_needs(config: Config, models: Mapping[str, Config], cache: Path) -> 
         rows += input_needs(name, model, call or {}) if kind == "models" else []
         folder = find_model(model["path"], model["revision"], cache)
         rows += _saved_needs(f"{kind}.{name}", model, folder)
+        rows += pipeline_package_needs(f"{kind}.{name}", model["pipeline"], folder)
     return rows
 
 
@@ -278,7 +284,7 @@ def input_needs(name: str, model: Config, call: Mapping[str, object]) -> list[Ne
     if "class_labels" in call and "prompt" not in call:
         found = "each prompt must be the number of a class, or a label under id2label in model_index.json"
         return [Need("Models", f"models.{name}.prompts", "unknown", found)]
-    if not model.get("first_frame") and "ImageToVideo" in model["pipeline"] and "image" in call:
+    if not model.get("first_frame") and starts_from_image(model["pipeline"]):
         return [
             Need("Models", f"models.{name}.first_frame", "missing", "the model starts from an image", "first_frame: target")
         ]
@@ -295,6 +301,7 @@ def _saved_needs(key: str, model: Config, folder: Path | None) -> Iterator[Need]
     """
     checks: dict[str, Callable[[], object]] = {"scheduler": lambda: check_other_scheduler(key, model, folder)}
     checks["guidance"] = lambda: own_scale(model["pipeline"], model.get("guidance", 1.0), f"config key {key}.guidance")
+    checks["form"] = lambda: check_form(model, folder, f"config key {key}")
     if folder:
         checks["path"] = lambda: check_network(key, model, folder)
         checks["adapters"] = lambda: check_adapters(key, model, folder)

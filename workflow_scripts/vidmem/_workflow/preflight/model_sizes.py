@@ -13,12 +13,14 @@ from typing import Any
 
 from ..._compat.conversions import read_object
 from ..._models.experts import expert_of
+from ..._models.modular.declarations import is_modular
 from ..._models.saved_files import part_files, pipeline_weights, read_header
-from ..._models.schedulers import check_scheduler
-from ..._models.signatures import FRAMES, INVERTIBLE, call_of, network_of, side_unit
+from ..._models.saved_index import index_file, listed_components
+from ..._models.schedulers import DIFFUSION, FLOW, check_scheduler, noising_of
+from ..._models.signatures import FRAMES, call_of, network_of, packed_side, settings_of, side_unit
 from ...errors import VidmemError
 
-AUTOENCODERS = ("AutoencoderKL", "VQModel", "AutoencoderKLTemporalDecoder", "AutoencoderKLCogVideoX")
+AUTOENCODERS = ("AutoencoderKL", "VQModel", "AutoencoderKLTemporalDecoder", "AutoencoderKLCogVideoX", "AutoencoderKLFlux2")
 """Classes that halve the sides between their levels, and name the widths of the levels."""
 RENAMED = "Transformer2DModel"
 """Saved class that diffusers loads as one of several newer classes."""
@@ -42,7 +44,7 @@ def check_saved_size(key: str, model: Mapping[str, Any], folder: Path) -> None:
     """
     call, (pixels, _) = call_of(model["pipeline"]) or {}, per_latent(folder)
     network = component_config(folder / "unet") or component_config(folder / "transformer")
-    if not network or pixels is None:
+    if not network or pixels is None or (not call and is_modular(model["pipeline"])):
         return
     where, size = f"config key {key}.size", list(model["size"])
     if "height" not in call:
@@ -52,7 +54,8 @@ def check_saved_size(key: str, model: Mapping[str, Any], folder: Path) -> None:
             raise VidmemError(f"size: {made}, all that this {model['pipeline']} makes", size, where)
         return
     patch = network.get("patch_size") or 1
-    unit = math.lcm(pixels * (patch if isinstance(patch, int) else patch[-1]), side_unit(model["pipeline"]))
+    latents = math.lcm(patch if isinstance(patch, int) else patch[-1], packed_side(model["pipeline"]))
+    unit = math.lcm(pixels * latents, side_unit(model["pipeline"]))
     if any(side % unit for side in size):
         near = [max(unit, round(side / unit) * unit) for side in size]
         raise VidmemError(f"height and width in multiples of {unit} for this {model['pipeline']}", size, where, f"{near}")
@@ -156,25 +159,29 @@ def check_other_scheduler(key: str, model: Mapping[str, Any], folder: Path | Non
 
 
 def check_invertible(key: str, folder: Path) -> None:
-    """Check that the network of a saved pipeline is one that an inversion can work on.
+    """Check what the files of a saved pipeline say against an inversion. The loaded pipeline is checked further.
 
     Args:
         key: config key of the inversion, such as inversions.mine; folder: folder of the saved pipeline.
 
     Raises:
-        VidmemError: the pipeline has another network, or none.
+        VidmemError: the pipeline has no denoiser, generates sound with its video, or adds noise in an unknown way.
     """
-    parts = {
-        name: entry
-        for name, entry in read_object(folder / "model_index.json").items()
-        if isinstance(entry, list) and all(entry)
-    }
-    library, network = parts.get("unet") or parts.get("transformer") or ("", "no unet and no transformer")
-    own = library not in ("", "diffusers")  # a network of the user, which must behave like one of these
-    two = "text_encoder_2" in parts and network != "SD3Transformer2DModel"
-    if parts and not own and (network not in INVERTIBLE or two):
-        got = f"{network} with two text encoders" if two else network
-        raise VidmemError(f"a pipeline with one of {', '.join(INVERTIBLE)}, two text encoders only with SD3's", got, key)
+    parts = {name: listed.kind for name, listed in listed_components(read_object(index_file(folder))).items()}
+    if parts and not parts.keys() & {"unet", "transformer", "transformer_2"}:
+        raise VidmemError("a pipeline with a unet or a transformer", f"one with {', '.join(parts)}", key)
+    if "audio_vae" in parts:
+        raise VidmemError("a denoiser of images or video alone", "one that denoises sound with them", key)
+    name = parts.get("scheduler", "")
+    if (usual := settings_of(name)) is not None:
+        noising = noising_of(name, {**usual, **saved_scheduler(folder)})
+        if noising not in (FLOW, DIFFUSION):
+            raise VidmemError(f"a scheduler of {DIFFUSION} or {FLOW}", f"{name}, which adds noise in another way", key)
+
+
+def saved_scheduler(folder: Path) -> dict[str, Any]:
+    """The settings of a saved pipeline's scheduler, with `_class_name`; empty if there are none."""
+    return read_object(folder / "scheduler" / "scheduler_config.json") or read_object(folder / "scheduler_config.json")
 
 
 def per_latent(folder: Path) -> tuple[int | None, int | None]:
@@ -187,10 +194,12 @@ def per_latent(folder: Path) -> tuple[int | None, int | None]:
         return MOCHI
     if kind == "PatchAutoencoder":
         return found.get("patch"), 1
-    if kind == "AutoencoderKLLTXVideo":
+    if kind in ("AutoencoderKLLTXVideo", "AutoencoderKLLTX2Video"):
         halved = 2 ** sum(map(bool, found.get("spatio_temporal_scaling", ())))
         sides = found.get("spatial_compression_ratio") or found.get("patch_size", 1) * halved
         return sides, found.get("temporal_compression_ratio") or found.get("patch_size_t", 1) * halved
+    if kind == "AutoencoderKLQwenImage" and "temperal_downsample" in found:
+        return 2 ** len(found["temperal_downsample"]), 2 ** sum(found["temperal_downsample"])
     if kind in AUTOENCODERS:
         widths = found.get("block_out_channels")
         return 2 ** (len(widths) - 1) if widths else None, found.get("temporal_compression_ratio", 1)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import argparse
-import re
+import subprocess
 from pathlib import Path
 from typing import Any
 
@@ -11,14 +11,20 @@ from ..._base.machine.system import relative
 from ..._compat.conversions import read_object
 from ..._config.model_locations import hub_repository
 from ..._models.families.records import official_call
-from ..._models.signatures import FRAMES, RATES, call_of
+from ..._models.modular.declarations import is_modular
+from ..._models.modular.defaults import modular_defaults
+from ..._models.saved_files import check_components_here
+from ..._models.saved_index import CLASSIC, MODULAR, index_file
+from ..._models.signatures import FRAMES, RATES, call_of, configured_scale, defaults_of, starts_from_image
 from ...errors import VidmemError
 from ..preflight.model_sizes import component_config, per_latent
 
 PROMPTS, SAMPLES, UNPROMPTED = 200, 2, 100
 """Most training captions that become prompts, samples of each, and samples of a model that takes no prompt."""
-NATIVE_HZ = {"Wan": 16, "HunyuanVideo": 24, "SkyReels": 24, "Mochi": 30}
+NATIVE_HZ = {"Wan": 16, "HunyuanVideo": 24, "SkyReels": 24, "Mochi": 30, "Cosmos2_5": 16}
 """Beginning of the name of a pipeline whose call takes no rate -> rate of its videos, from diffusers' examples."""
+DISTILLED = {"Flux2Klein": {"steps": 4, "guidance": 1.0}}
+"""Beginning of the name of a pipeline -> keys of a model whose index says is_distilled. The call's defaults are for others."""
 
 
 def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
@@ -27,36 +33,41 @@ def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
     Raises:
         VidmemError: no saved pipeline, or one that does not state its size.
     """
-    folder = _settings_of(given.model)
-    pipeline = read_object(folder / "model_index.json").get("_class_name")
+    folder = settings_of_model(given.model)
+    index = read_object(index_file(folder))
+    pipeline = index.get("_class_name")
     if not isinstance(pipeline, str):
         hint = (
             "give the base model as --model, and a LoRA as --adapter; for other weights, `vidmem init` writes a configuration"
         )
         raise VidmemError("a diffusers pipeline, with model_index.json", given.model, "--model", hint)
-    call = call_of(pipeline) or {"prompt": None}
+    check_components_here(folder)
+    call, defaults = call_of(pipeline) or {"prompt": None}, _defaults(pipeline, index)
 
     def default(*names: str) -> Any:
-        return next((call[name] for name in names if call.get(name)), None)
+        return next((defaults[name] for name in names if defaults.get(name)), None)
 
     def placed(path: str) -> str:
         return path if hub_repository(path) else relative(path, results)
 
     network = component_config(folder / "unet") or component_config(folder / "transformer") or component_config(folder)
-    frames = default(*FRAMES) or network.get("num_frames") or network.get("sample_frames") or 16
+    frames = default(*FRAMES) or network.get("num_frames") or network.get("sample_frames") or default("usual_num_frames") or 16
+    usual = [default("usual_height"), default("usual_width")] if default("usual_height") else None
     found = {
-        "size": [default("height"), default("width")] if default("height") else _size(folder, network),
+        "size": [default("height"), default("width")] if default("height") else _size(folder, network) or usual,
         "frames": frames if call.keys() & FRAMES else 1,
         "fps": default(*RATES) or next((rate for start, rate in NATIVE_HZ.items() if pipeline.startswith(start)), None),
-        "steps": default("num_inference_steps"), "guidance": default("guidance_scale", "max_guidance_scale"),
+        "steps": default("num_inference_steps"), "guidance": configured_scale(pipeline, defaults),
     }  # fmt: skip
+    if index.get("is_distilled"):
+        found |= next((keys for start, keys in DISTILLED.items() if pipeline.startswith(start)), {})
     official = official_call({"pipeline": pipeline, "path": str(folder)})
     found |= {key: official[key] for key in found if key in official}
     found |= {key: value for key in ("size", "frames", "steps", "dtype") if (value := getattr(given, key))}
     found["scheduler"] = given.sampler or found.get("scheduler")  # --scheduler is an option of Snakemake
     if not found["size"]:
         raise VidmemError("a model that states the size of its samples", pipeline, given.model, "add --size HEIGHTxWIDTH")
-    if "image" in call and (re.search("Image(To|2)Video|I2V", pipeline) or "prompt" not in call):
+    if starts_from_image(pipeline) or ("image" in call and "prompt" not in call):
         found["first_frame"] = "target"
     if call.keys() & {"prompt", "class_labels", "image"}:
         found["prompts"] = {"file": relative(given.prompts, results)} if given.prompts else {"limit": PROMPTS}
@@ -70,13 +81,26 @@ def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
     return entry | {key: value for key, value in found.items() if value is not None}
 
 
-def _settings_of(model: str) -> Path:
+def _defaults(pipeline: str, index: dict[str, Any]) -> dict[str, Any]:
+    """Defaults of a pipeline's call. Modular blocks that state no length get that of the classic pipeline of the same name."""
+    if not is_modular(pipeline) or not call_of(pipeline):
+        return defaults_of(pipeline)
+    try:
+        declared = modular_defaults(pipeline, str(index.get("_blocks_class_name")))
+    except subprocess.CalledProcessError as error:
+        raise VidmemError(f"a {pipeline} that diffusers can build", error.stderr.strip()[-300:], "--model") from error
+    classic = defaults_of(pipeline.replace("Modular", ""))
+    frames = {name: classic[name] for name in FRAMES if name in classic}
+    return frames | {name: value for name, value in defaults_of(pipeline).items() if value is not None} | declared
+
+
+def settings_of_model(model: str) -> Path:
     """A folder with the JSON files of a model."""
     if not hub_repository(model):
         return Path(model)
     from ..._models.download import commit_of, download
 
-    return download(model, commit_of(model, None), ["model_index.json", "config.json", "*/config.json"])
+    return download(model, commit_of(model, None), [CLASSIC, MODULAR, "config.json", "*/*config.json"])
 
 
 def _size(folder: Path, network: dict[str, Any]) -> list[int] | None:
