@@ -163,7 +163,12 @@ def _files_of_content():
 def content_files():
     """Files of the early answer on content. The negatives of windows are scored together with the controls."""
     baseline = parts_of("negatives", audit.whole, "parquet") or CALIBRATED + THRESHOLDS
-    return [*_files_of_content(), *parts_of("matches", REAL, "content.parquet"), *baseline]
+    return [*_files_of_content(), *parts_of("matches", REAL, "content.parquet"), *baseline, *_records_of_models()]
+
+
+def _records_of_models():
+    """What the fetch stage recorded of the files of each model that generates its samples here."""
+    return below(*(f"models/{name}.json" for name in audit.prompted))
 
 
 def decided_files():
@@ -185,7 +190,7 @@ def verdict_files():
         *audit.lists("motion", GENERATED + REAL if audit.whole else []),
         *parts_of("regions", GENERATED, "parquet", parts=audit.region_shards),
         *parts_of("matches", GENERATED, "motion.parquet"),
-        *below(*(f"models/{name}.json" for name in audit.prompted)),
+        *_records_of_models(),
         JUDGED_TABLES["not_done"],
     ]
 

@@ -172,3 +172,12 @@ def test_a_statement_says_what_the_numbers_carry_and_names_stay_text():
     )
     assert "found 139 of 140 by content." in text
     assert "content_share at most 0.1" in text
+
+
+@pytest.mark.parametrize(("component", "is_said"), [("audio_vae", True), ("sound_tokenizer", True), ("vae", False)])
+def test_the_sound_of_a_model_is_said_not_to_be_compared(component, is_said):
+    """The note is among the three of the terminal, whatever else was left out."""
+    files = {f"{component}/config.json": "0" * 64}
+    model = changed(model={"files": files}, n_failed=4, training={"n_compared": 70}, without_input={"n": 1, "of": 96})
+    assert ("sound, which was not compared" in "\n".join(summary_lines([model], 0.95))) == is_said
+    assert (notes_on(model)[0].kind == "sound") == is_said

@@ -22,6 +22,8 @@ FEW = 0.05
 """False-positive rate above which a threshold tells little."""
 NAMED = 3
 """Files or pairs that a note names."""
+OF_SOUND = ("audio_vae/", "vocoder/", "sound_tokenizer/")
+"""Folders of the components by which a saved pipeline generates sound."""
 UNUSABLE_SIDES = {"training": "training items", "held_out": "held-out items", "generated": "samples"}
 
 
@@ -49,6 +51,9 @@ def notes_on(model: Model, kinds: tuple[str, ...] = (*KINDS, REGIONS)) -> list[N
 def _not_compared(model: Model) -> Iterator[Note]:
     if "wrong_samples" in model:
         yield Note("wrong_samples", NOT_COMPARED, {}, model["wrong_samples"])
+    if any(file.startswith(OF_SOUND) for file in model.get("model", {}).get("files", ())):
+        text = "The model can generate sound, which was not compared: the answer is about its frames alone."
+        yield Note("sound", NOT_COMPARED, {}, text)
     unusable = model.get("unusable", {})
     yield from unusable_notes(unusable)
     listed, compared = model["training"]["n_clips"], model["training"]["n_compared"]
