@@ -295,7 +295,7 @@ def check_gpus():
 
 def missing_gpu(due):
     """An error if device: cuda asks for a GPU that this machine lacks, and the jobs run here."""
-    from vidmem._workflow.preflight.machine_needs import gpu_memory
+    from vidmem._base.machine.gpu_driver import gpu_memory
 
     if config["device"] == "mps" and sys.platform != "darwin" and any(map(models_of, due)):
         return {"device": VidmemError("a Mac, as device: mps asks", sys.platform, "config key device", "device: auto")}

@@ -27,11 +27,13 @@ def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, 
     compared = inversion | {"splits": ["member", "heldout", "image"], "images_each": COMPARED}
     frames = Frames.listed([inputs.corpus], corpora)
     (chosen, targets), (clips, every) = (load_targets(frames, spec, seed) for spec in (inversion, compared))
-    captions = list(clips[clips["split"] != "heldout"].sort_values("copies", ascending=False)["caption"]) or [""]
+    trained = clips[clips["split"] != "heldout"].sort_values("copies", ascending=False)
+    captions, given = list(trained["caption"]) or [""], {one.image_id: one.frames[: model.given_frames] for one in every}
     describe = load_describer(inputs.weights, inversion["descriptor"], threads)
     with frozen(model.pipeline):
         evidence = membership_scores(model, targets, seed, plan.mode)
-        samples = plain_samples(model, plan, captions, plain_sample_count(len(targets[0].frames)), seed)
+        count, first_frames = plain_sample_count(len(targets[0].frames)), [given[one] for one in trained["clip_id"]]
+        samples = plain_samples(model, plan, captions, count, seed, first_frames)
     pictures = (middle_frames(samples), middle_frames([target.frames for target in every]))
     found, known = (describe(middle).astype(np.float32) for middle in pictures)
     splits, rule = clips["split"].to_numpy(), plan.acceptance

@@ -37,8 +37,33 @@ $defs:
         maximum: 4096
         default: 1
       preset:
-        description: Hyperparameters. All presets but small, fast and calibrated follow the official code.
-        enum: [ddpm, ldm, sd1, sd2, sd3, small, fast, calibrated]
+        description: >-
+          Hyperparameters. general serves every pipeline. All presets but general, small, fast and calibrated follow the
+          official code.
+        enum: [ddpm, ldm, sd1, sd2, sd3, small, fast, calibrated, general]
+      guidance:
+        expert: true
+        description: Guidance scale that a distilled network, such as Flux, is told during the optimization. 1 if left out.
+        type: number
+        minimum: 0
+      fps:
+        expert: true
+        description: Frame rate in Hz for pipelines that take one.
+        type: number
+        exclusiveMinimum: 0
+      first_frame:
+        expert: true
+        description: With target, an image-to-video model is given the first frame of each inverted video.
+        enum: [target]
+      scheduler:
+        expert: true
+        description: Scheduler class of diffusers in place of the saved one.
+        type: string
+      arguments:
+        expert: true
+        description: Further arguments of the pipeline's call.
+        type: object
+        additionalProperties: {type: [number, string, boolean]}
       descriptor:
         expert: true
         description: SSCD preset of the acceptance tests. Defaults to descriptors.preset.
@@ -113,7 +138,7 @@ $defs:
             type: array
             minItems: 1
             items: {type: number, minimum: 0}
-          sampler: {type: string, description: Scheduler class of the test.}
+          sampler: {type: string, description: "Scheduler class of the test, or pipeline for the pipeline's own call."}
           sampler_steps: {type: integer, minimum: 1, description: Network evaluations of the test's sampler.}
           gradient_clip: {type: number, exclusiveMinimum: 0, description: Maximum gradient norm per image.}
           prior_check: {type: boolean, description: Whether a test runs before the first step.}

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -22,16 +21,15 @@ from .._config.audit import Audit, generation_keys
 from .._datasets.clip_frames import Frames
 from .._datasets.own_clips import listed_clips, own_clips
 from .._extract.descriptors import describer, preset_named
+from .._models.denoising.called_model import CalledModel
+from .._models.denoising.latent_layout import UnservedModel
 from .._models.generation.adapter import adapter_of
 from .._models.generation.memory import free_memory
 from .._models.inversion.engine import Target
-from .._models.inversion.inputs import LOADED, load_model
+from .._models.inversion.inputs import CALLED, LOADED
 from .._models.inversion.measured_clips import MeasuredClips
-from .._models.inversion.orientation import AskedModel
 from .._models.saved_files import with_commits
-from .._models.signatures import INVERTIBLE, network_of
 from ..errors import VidmemError
-from .called_model import CalledModel, NotAsked
 from .collection import ClipSet
 from .dataset_inference import UNKNOWN, answer, lines_of
 
@@ -74,7 +72,7 @@ class Inquiry:
             own, unseen, members, left_out = self._sets(place, name, about, model)
         except (VidmemError, RuntimeError, ValueError, TypeError) as error:  # one model must not hide what the others say
             raise_if_machine_fault(error, f"model {name}")
-            if model is not None and isinstance(error, VidmemError) and not isinstance(error, NotAsked):
+            if model is not None and isinstance(error, VidmemError) and not isinstance(error, UnservedModel):
                 raise  # of the clips, so every model would meet it
             LOGGER.error("%s cannot be tested", name, exc_info=error)
             told = {"answer": UNKNOWN, "reason": on_one_line(str(error), 300)}
@@ -83,17 +81,13 @@ class Inquiry:
         plot = self._plot({"held-out data": unseen.evidence, "your collection": own.evidence}) if told["p"] is not None else b""
         return shown | {"told": told, "plot": plot, "lines": lines_of(about["label"], told)}
 
-    def _model(self, about: Mapping[str, Any]) -> AskedModel:
-        """A model that can be asked: as inversions know it, or else as its own pipeline calls it."""
-        with suppress(VidmemError):
-            if (network := network_of(about["pipeline"])) is None or {*INVERTIBLE} & {*network[1]}:
-                return load_model(dict(about), self._device)
-        free_memory()  # only now, because the error held the first load
-        unguided = {**generation_keys(dict(about)), "guidance": 1.0}
+    def _model(self, about: Mapping[str, Any]) -> CalledModel:
+        """A model without guidance, as it is trained."""
+        unguided = {**generation_keys(dict(about)), "guidance": 1.0, "compile": False}
         return CalledModel(adapter_of(unguided, dict(about), self._config["seed"], torch_device(self._device)))
 
     def _sets(
-        self, place: int, name: str, about: Mapping[str, Any], model: AskedModel
+        self, place: int, name: str, about: Mapping[str, Any], model: CalledModel
     ) -> tuple[ClipSet, ClipSet, ClipSet, Counter[str]]:
         """The collection, clips that no model saw, and clips of the training data; and why clips of the first are left out."""
         config, left_out = self._config, Counter[str]()
@@ -111,14 +105,15 @@ class Inquiry:
             left_out,
         )
 
-    def _measures(self, place: int, name: str, about: Mapping[str, Any], model: AskedModel) -> MeasuredClips:
+    def _measures(self, place: int, name: str, about: Mapping[str, Any], model: CalledModel) -> MeasuredClips:
         """What measures clips, with a file that holds for this model, these descriptors and this code."""
         preset = self._audit.preset_of(f"corpus-{about['corpus']}")
         record, loaded = Path(self._inputs.records[place]).read_text(encoding="utf-8"), {key: about.get(key) for key in LOADED}
-        loaded |= {key: about[key] for key in ("dtypes", "quantization") if key in about}
+        loaded |= {key: about[key] for key in ("dtypes", "quantization", *CALLED) if key in about}
         identity = hash_text(record, loaded, about["size"], about["frames"], preset, self._code)[:12]
         describe = describer(preset_named(preset), self._inputs.weights[place], self._threads)
-        return MeasuredClips(self._folder / f"{name}-{identity}.parquet", model, about["batch"], describe)
+        batch = about["batch"] if model.mixes_prompts else 1
+        return MeasuredClips(self._folder / f"{name}-{identity}.parquet", model, batch, describe)
 
 
 def _targets(read: Iterable[tuple[Mapping[str, Any], np.ndarray]]) -> Iterator[Target]:

@@ -11,8 +11,7 @@ import pytest
 from vidmem._base.machine import gpu_driver
 from vidmem._base.machine.cuda import CHECKED
 from vidmem._base.machine.devices import claim_device
-from vidmem._base.machine.gpu_driver import visible_gpus
-from vidmem._workflow.preflight.machine_needs import gpu_memory
+from vidmem._base.machine.gpu_driver import gpu_memory, visible_gpus
 from vidmem.errors import VidmemError
 
 HOLD = """

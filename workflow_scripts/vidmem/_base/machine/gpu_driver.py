@@ -27,6 +27,19 @@ def visible_gpus() -> list[str]:
     return [str(number) for number in range(len(list(DEVICES.glob("nvidia[0-9]*")) or ask_driver("index")))]
 
 
+def gpu_memory() -> list[int]:
+    """Memory in bytes of each GPU that nvidia-smi lists; empty if there is no GPU.
+
+    A GPU that shares the memory of the machine, such as GB10, says [N/A]. It can use all of that memory.
+    """
+    if os.environ.get("CUDA_VISIBLE_DEVICES") in ("", "-1"):
+        return []
+    import psutil
+
+    shared = psutil.virtual_memory().total
+    return [int(told) << 20 if told.isdigit() else shared for told in ask_driver("memory.total")]
+
+
 def ask_driver(quantity: str) -> list[str]:
     """What nvidia-smi says of each GPU: a number, such as its 'index' or its 'memory.total' in MiB, or [N/A]."""
     if (program := shutil.which("nvidia-smi") or shutil.which("nvidia-smi", path=WSL)) is None:

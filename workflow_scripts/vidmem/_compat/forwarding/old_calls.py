@@ -275,6 +275,9 @@ def official_layouts(now: Any) -> dict[str, Layout]:
     }
 
 
+INVERTIBLE = ("UNet2DModel", "UNet2DConditionModel", "UNet3DConditionModel", "SD3Transformer2DModel")
+"""The networks that releases could invert."""
+
 VALUES: dict[str, Callable[[Any], Any]] = {
     **script_names.VALUES,
     "calibration.METRICS": lambda now: ("gsscd", "vsscd", "ofs_k"),
@@ -289,7 +292,7 @@ VALUES: dict[str, Callable[[Any], Any]] = {
     "detection.FURTHER_PASS": lambda now: tuple(sorted(detectors(lambda one: one.further_pass))),
     "detection.REASONS": lambda now: {name: one.lacking for name, one in detectors(lambda one: one.lacking).items()},
     "detection_plots.SHOWN": lambda now: {name: one.label for name, one in detectors(lambda one: one.curve).items()},
-    "inversion.adapters.KNOWN": lambda now: now.INVERTIBLE,
+    "inversion.adapters.KNOWN": lambda now: INVERTIBLE,
     "items.CONTAINERS": lambda now: {name: one.container.ending for name, one in layouts(lambda one: one.container).items()},
     "items.split_part": lambda now: split_part,
     "layouts.LAYOUTS": lambda now: now.known_latent_axes(),
@@ -300,6 +303,7 @@ VALUES: dict[str, Callable[[Any], Any]] = {
     "models.lavie.LaViePipeline": lavie_pipeline,
     "models.official.LAYOUTS": official_layouts,
     "models.official.Layout": lambda now: Layout,
+    "models.signatures.INVERTIBLE": lambda now: INVERTIBLE,
     "preflight.known.CONVERTED": lambda now: {
         (name, key): dict(own.parameters) for name, one in now.official_families().items() for key, own in one.variants.items()
     },

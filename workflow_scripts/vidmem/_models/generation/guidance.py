@@ -38,8 +38,11 @@ QUANTITIES = ("content", "motion", "conditional", "unconditional", "latent")
 branch; latent: norm of the latents that the denoiser was given."""
 
 
-class StopGeneration(Exception):
-    """Raised during a step to end the call of a pipeline. The code that wants this end catches it, so no user sees it."""
+class StopGeneration(BaseException):
+    """Raised during a step to end the call of a pipeline. The code that wants this end catches it, so no user sees it.
+
+    It is no Exception, because modular pipelines log each of those with its traceback.
+    """
 
 
 class GuidancePass(NamedTuple):

@@ -15,6 +15,9 @@ if TYPE_CHECKING:
 
     from ..generation_spec import GenerationSpec
 
+ALWAYS_GUIDED, BARELY = ("Wan",), 1e-6
+"""Modular pipelines whose text encoder fails without guidance in diffusers 0.43, and what is added to their scale for that."""
+
 
 def scale_arguments(spec: GenerationSpec, accepted: Collection[str], embedded: bool = False) -> dict[str, Any]:
     """Arguments of a pipeline's call that state the guidance scale, by all names that diffusers has for it.
@@ -45,6 +48,12 @@ def negative_prompt(spec: GenerationSpec, embedded: bool) -> str | None:
     return " " if spec.negative_prompt is None and needs_one else spec.negative_prompt
 
 
+def guiders_of(pipeline: DiffusionPipeline) -> dict[str, Any]:
+    """The guiders of a pipeline's images or video, by name."""
+    parts = pipeline.components.items()
+    return {name: part for name, part in parts if re.search(r"(?<!audio_)guider(_\d)?$", name) and part is not None}
+
+
 def set_guiders(pipeline: DiffusionPipeline, guidance: float) -> None:
     """Set the scale of a pipeline's guiders, which would keep the saved one. A guider that is switched off stays so.
 
@@ -53,9 +62,7 @@ def set_guiders(pipeline: DiffusionPipeline, guidance: float) -> None:
     Raises:
         VidmemError: a guider without a single scale.
     """
-    for name, part in pipeline.components.items():
-        if not re.search(r"(?<!audio_)guider(_\d)?$", name) or part is None:
-            continue
+    for name, part in guiders_of(pipeline).items():
         if not hasattr(part, "guidance_scale"):
             where = f"{name} of {type(pipeline).__name__}"
             raise VidmemError(
@@ -63,6 +70,7 @@ def set_guiders(pipeline: DiffusionPipeline, guidance: float) -> None:
             )
         added = getattr(part, "use_original_formulation", False)  # c + scale (c - u), see own_scale
         scale = max(guidance - 1, 0.0) if added else max(guidance, 1.0)
+        scale += BARELY * (guidance <= 1 and type(pipeline).__name__.startswith(ALWAYS_GUIDED))
         if scale != part.guidance_scale:
             LOGGER.info("%s: guidance scale %g in place of the saved %g", name, scale, part.guidance_scale)
         part.guidance_scale = scale

@@ -1,7 +1,7 @@
-"""A common interface to diffusion models for an inversion: encode a target, predict on many latents at once, decode samples.
+"""What an inversion needs of a model beyond its denoiser: other samplers, soft prompts, and gradients within its memory.
 
 The user's pipeline stays as it is. Weights are frozen, and modules are in evaluation mode, only while an inversion runs. Each
-sampler is a new scheduler, built from the configuration of the pipeline's scheduler.
+named sampler is a new scheduler, built from the configuration of the pipeline's scheduler.
 """
 
 from __future__ import annotations
@@ -13,119 +13,55 @@ from inspect import signature
 from typing import Any
 
 import diffusers
-import numpy as np
 import torch
 
 from ...errors import VidmemError
-from ..loading import other_scheduler
-from ..networks.precision import computing_device, main_dtype
-from ..noising import path_of
-from ..signatures import INVERTIBLE
+from ..denoising.call_template import PROMPT, Text
+from ..denoising.called_model import CalledModel
+from ..generation.adapter import PipelineAdapter, find_denoiser, find_denoisers
+from ..generation.limits import pixels_of_latent
+from ..generation_spec import GenerationSpec
+from ..loading import frozen, other_scheduler
+from .bare_networks import as_pipeline
 from .even_ddim import EvenDDIMScheduler
 
-Text = dict[str, torch.Tensor]
-"""Keyword arguments with which a network receives embedded prompts, [N, ...] each; empty for unconditional models."""
+DETERMINISTIC = {"timestep_spacing": "trailing", "clip_sample": False, "thresholding": False, "set_alpha_to_one": True,
+                 "stochastic_sampling": False}  # fmt: skip
+"""Settings of a sampler for the acceptance test. It starts at pure noise, and ends at the unclipped sample."""
+BATCH_PIXELS = 2**23
+"""Most pixels of the samples that go through a pipeline together without gradients: eight images of 1024 x 1024."""
 
 
-class InvertibleModel:
-    """A diffusers pipeline that can be inverted: U-Net or transformer, pixels or latents, images or video, text or none.
+class InvertibleModel(CalledModel):
+    """A pipeline that is loaded and on its device, as an inversion uses it. See CalledModel for its attributes.
 
     Args:
-        pipeline: pipeline of diffusers.
-        size: (height, width) of its pictures in pixels; None for the size that its network was trained at.
-        frames: frames of a clip; 1 for a model of images.
+        pipeline: pipeline of diffusers, or an object with the components of one; see bare_networks.py.
+        size: (height, width) of its samples in pixels; None for the size that its network was trained at.
+        frames: frames of a sample; 1 for a model of images.
+        settings: further fields of GenerationSpec, such as guidance, fps and first_frame.
 
-    Attributes:
-        path: how the pipeline's scheduler adds noise: a DiffusionPath or a FlowPath.
-        shape: shape of one sample, such as (3, 32, 32), (4, 64, 64) or (channels, frames, height, width).
-        size: (height, width) of its pictures in pixels.
-        video: whether samples have a time axis.
-        prompted: whether the pipeline takes a prompt.
+    Raises:
+        VidmemError: the pipeline cannot be served, or has weights that are not finite.
     """
 
-    def __init__(self, pipeline: diffusers.DiffusionPipeline, size: tuple[int, int] | None = None, frames: int = 1):
-        self.pipeline = pipeline
-        self.network: Any = getattr(pipeline, "unet", None) or getattr(pipeline, "transformer", None)
-        if self.network is None:
-            raise VidmemError("a pipeline with a unet or a transformer", type(pipeline).__name__, "inversion")
-        _check_known(pipeline, self.network)
-        self.autoencoder: Any = getattr(pipeline, "vae", None) or getattr(pipeline, "vqvae", None)
+    def __init__(
+        self, pipeline: diffusers.DiffusionPipeline, size: tuple[int, int] | None = None, frames: int = 1, **settings: Any
+    ):
+        check_weights(pipeline)
+        called = as_pipeline(pipeline, size)
+        size = size or trained_size(called)
+        batch = max(1, BATCH_PIXELS // (frames * size[0] * size[1]))
+        stated = {"guidance": 1.0, "batch": batch, "frames": frames, "size": size} | settings
+        with frozen(called):
+            super().__init__(PipelineAdapter(GenerationSpec(type(called).__name__, "", **stated), 0, pipeline=called))
         self.tokenizer: Any = getattr(pipeline, "tokenizer", None)
         self.encoder: Any = getattr(pipeline, "text_encoder", None)
-        self.prompted = self.encoder is not None
-        self.video = type(self.network).__name__ == "UNet3DConditionModel"
-        self.path = path_of(pipeline.scheduler, self.device)
-        config = self.network.config
-        factor = 1 if self.autoencoder is None else 2 ** (len(self.autoencoder.config.block_out_channels) - 1)
-        grid = self._trained_grid() if size is None else (size[0] // factor, size[1] // factor)
-        self.size = (grid[0] * factor, grid[1] * factor)
-        self.shape = (config.in_channels, frames, *grid) if self.video else (config.in_channels, *grid)
-        check_weights(pipeline)
 
-    def _trained_grid(self) -> tuple[int, ...]:
-        """Height and width of the samples that the network was trained on."""
-        side = (
-            self.network.config.get("sample_size") if hasattr(self.network.config, "get") else self.network.config.sample_size
-        )
-        if side is None:
-            raise VidmemError("a size: the network states none", type(self.pipeline).__name__, "inversion")
-        return tuple(side) if isinstance(side, (tuple, list)) else (side,) * 2
-
-    @cached_property
-    def _coded_in(self) -> torch.dtype:
-        return self.dtype if self.autoencoder is None else main_dtype(self.autoencoder)
-
-    @property
-    def device(self) -> torch.device:
-        """Device on which the network computes."""
-        return computing_device(self.network)
-
-    @cached_property
-    def dtype(self) -> torch.dtype:
-        """Number format of the network's weights."""
-        return main_dtype(self.network)
-
-    def encode(self, frames: np.ndarray) -> torch.Tensor:
-        """Encode frames uint8 [T, H, W, 3] as a clean sample float32 [*shape]: the mode of the posterior for a latent model."""
-        expected = (self.shape[1] if self.video else 1, *self.size, 3)
-        if frames.shape != expected or frames.dtype != np.uint8:
-            raise VidmemError(f"a target uint8 {expected}", f"{frames.dtype} {frames.shape}", "InvertibleModel.encode")
-        images = torch.from_numpy(np.array(frames)).permute(0, 3, 1, 2).to(self.device, self._coded_in) / 127.5 - 1
-        with torch.no_grad():
-            latents = images if self.autoencoder is None else self._latents(images)
-        return latents.float().transpose(0, 1) if self.video else latents[0].float()
-
-    def _latents(self, images: torch.Tensor) -> torch.Tensor:
-        coded, (scale, shift) = self.autoencoder.encode(images), self._scaling()
-        latents = coded.latent_dist.mode() if hasattr(coded, "latent_dist") else coded.latents
-        return (latents - shift) * scale
-
-    def _scaling(self) -> tuple[float, float]:
-        config = self.autoencoder.config
-        return float(config.get("scaling_factor") or 1.0), float(config.get("shift_factor") or 0.0)
-
-    def decode(self, samples: torch.Tensor) -> np.ndarray:
-        """Decode samples [N, *shape] to frames uint8 [N, T, H, W, 3]; T is 1 for images."""
-        flat = (samples.transpose(1, 2).flatten(0, 1) if self.video else samples).to(self._coded_in)
-        if self.autoencoder is not None:
-            scale, shift = self._scaling()
-            flat = self.autoencoder.decode(flat / scale + shift).sample
-        pictures = ((flat.float().clamp(-1, 1) + 1) * 127.5).round().to(torch.uint8).permute(0, 2, 3, 1)
-        return pictures.unflatten(0, (len(samples), -1)).cpu().numpy()
-
-    def predict(self, noisy: torch.Tensor, times: torch.Tensor, text: Text) -> torch.Tensor:
-        """Output of the network, float32 [N, *shape].
-
-        Args:
-            noisy: noisy samples [N, *shape].
-            times: times [N] on the network's own scale, as path.network_time gives them.
-            text: embedded prompts, one for each sample.
-        """
-        noisy = noisy.to(self.dtype)
-        if self.video and not text:
-            text = {"encoder_hidden_states": noisy.new_zeros(len(noisy), 1, self.network.config.cross_attention_dim)}
-        told = {name: value.to(self.dtype) for name, value in text.items()}
-        return self.network(noisy, timestep=times, **told).sample.float()
+    def other_scheduler(self, kind: type[diffusers.SchedulerMixin]) -> diffusers.SchedulerMixin:
+        """A scheduler of some class for this model, with the settings DETERMINISTIC. Errors: see loading.other_scheduler."""
+        options = {key: value for key, value in DETERMINISTIC.items() if key in signature(kind.__init__).parameters}
+        return other_scheduler(self.pipeline.scheduler, kind, **options)
 
     def scheduler(self, name: str, steps: int) -> diffusers.SchedulerMixin:
         """New sampler, built from the configuration of the pipeline's scheduler, with its time steps set.
@@ -137,24 +73,23 @@ class InvertibleModel:
         kind = EvenDDIMScheduler if name == "DDIMScheduler" else getattr(diffusers, name, None)
         if kind is None or not hasattr(kind, "from_config"):
             raise VidmemError("a scheduler class of diffusers", name, "inversion.sampler")
-        wanted = {"timestep_spacing": "trailing", "clip_sample": False, "thresholding": False, "set_alpha_to_one": True}
-        options = {key: value for key, value in wanted.items() if key in signature(kind.__init__).parameters}
-        sampler = other_scheduler(self.pipeline.scheduler, kind, **options)
-        sampler.set_timesteps(steps, device=self.device)
+        sampler = self.other_scheduler(kind)
+        shift = {"mu": self.observed.mu} if sampler.config.get("use_dynamic_shifting") else {}
+        sampler.set_timesteps(steps, device=self.device, **shift)
         return sampler
 
-    def embed(self, prompts: list[str]) -> Text:
-        """Embed prompts as the pipeline itself does; {} for unconditional models."""
-        if not self.prompted:
-            return {}
-        with torch.no_grad():
-            if getattr(self.pipeline, "text_encoder_2", None) is not None:
-                embedded, _, pooled, _ = self.pipeline.encode_prompt(
-                    prompts, prompts, prompts, device=self.device, do_classifier_free_guidance=False
-                )
-                return {"encoder_hidden_states": embedded, "pooled_projections": pooled}
-            tokens = self._tokens(prompts)
-            return {"encoder_hidden_states": self.encoder(tokens).last_hidden_state}
+    @contextmanager
+    def checkpointing(self) -> Iterator[None]:
+        """Let the denoisers recompute their activations in the backward pass. Those that cannot stay as they are."""
+        able = [one for one in find_denoisers(self.pipeline) if getattr(one, "_supports_gradient_checkpointing", False)]
+        switched = [network for network in able if not network.is_gradient_checkpointing]
+        for network in switched:
+            network.enable_gradient_checkpointing()
+        try:
+            yield
+        finally:
+            for network in switched:
+                network.disable_gradient_checkpointing()
 
     def embed_soft(self, words: torch.Tensor) -> Text:
         """Embed soft prompts, with gradient.
@@ -185,10 +120,15 @@ class InvertibleModel:
     def _empty(self) -> torch.Tensor:
         return self._tokens([""])
 
-    @property
+    @cached_property
     def soft(self) -> bool:
-        """Whether a prompt can be optimised: the pipeline has exactly one text encoder."""
-        return self.prompted and getattr(self.pipeline, "text_encoder_2", None) is None
+        """Whether a prompt can be optimised: the denoiser is told the plain output of one text encoder, and nothing else."""
+        told = self.observed.template.default
+        if self.encoder is None or told.keys() != {PROMPT} or told[PROMPT].shape[1] != self.tokenizer.model_max_length:
+            return False
+        with torch.no_grad():
+            plain = self.encoder(self._empty).last_hidden_state
+        return plain.shape == told[PROMPT].shape and torch.allclose(plain.to(told[PROMPT]), told[PROMPT], atol=1e-3)
 
     @property
     def vocabulary(self) -> int:
@@ -201,13 +141,13 @@ class InvertibleModel:
         return self.tokenizer.model_max_length - 2
 
 
-def _check_known(pipeline: diffusers.DiffusionPipeline, network: torch.nn.Module) -> None:
-    """Raise VidmemError for networks whose conditioning or shape this adapter does not know."""
-    name, two = type(network).__name__, getattr(pipeline, "text_encoder_2", None) is not None
-    own = not isinstance(network, diffusers.ModelMixin)  # the caller's own network, which must behave like UNet2DModel
-    if not own and (name not in INVERTIBLE or (two and name != "SD3Transformer2DModel")):
-        got = f"{type(pipeline).__name__} with {name}"
-        raise VidmemError(f"a pipeline with one of {INVERTIBLE}, two text encoders only with SD3's", got, "inversion")
+def trained_size(pipeline: Any) -> tuple[int, int]:
+    """Height and width in pixels of the samples that the network was trained on."""
+    side = getattr(find_denoiser(pipeline).config, "sample_size", None)
+    if side is None:
+        raise VidmemError("a size: the network states none", type(pipeline).__name__, "inversion")
+    height, width = side if isinstance(side, (tuple, list)) else (side, side)
+    return height * pixels_of_latent(pipeline), width * pixels_of_latent(pipeline)
 
 
 def check_weights(pipeline: diffusers.DiffusionPipeline) -> None:

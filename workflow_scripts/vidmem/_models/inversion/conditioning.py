@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+import numpy as np
 import torch
 
 from ...errors import VidmemError
-from .adapters import InvertibleModel, Text
+from ..denoising.call_template import PROMPT, Text
+from .adapters import InvertibleModel
 
 MODES = ("none", "empty", "caption", "prompt", "embedding")
 """How a model is conditioned. Scores of different modes cannot be compared, so the mode stands beside every score.
@@ -20,6 +22,8 @@ MODES = ("none", "empty", "caption", "prompt", "embedding")
 """
 
 TEMPERATURE = 2.0  # temperature of the Gumbel-softmax, as in the official code
+EMBEDDINGS = (PROMPT, "pooled_projections", "added_cond_kwargs.text_embeds")
+"""Arguments of a denoiser that mode embedding optimises. Others, such as masks, are those of the empty prompt."""
 COPIES = 6  # tensors of a soft prompt in memory: logits, gradient, two moments, and the drawn words with their gradient
 
 
@@ -59,13 +63,18 @@ class Conditioning:
         if self.mode == "prompt":
             return {"words": torch.zeros(1, self.model.places, self.model.vocabulary, device=self.model.device)}
         if self.mode == "embedding":
-            return {name: value.float() for name, value in self.model.embed([""]).items()}
+            return {name: value.float() for name, value in self.model.embed([""]).items() if name in EMBEDDINGS}
         return {}
 
-    def given(self, caption: str) -> dict[str, torch.Tensor]:
-        """Tensors [1, ...] of the prompt that are not optimised, by name."""
-        prompts = {"caption": [caption], "empty": [""]}.get(self.mode)
-        return self.model.embed(prompts) if prompts else {}
+    def prompt(self, caption: str) -> str:
+        """The prompt of a target with this caption, apart from what is optimised."""
+        return caption if self.mode == "caption" else ""
+
+    def given(self, caption: str, first_frames: np.ndarray | None = None) -> dict[str, torch.Tensor]:
+        """Tensors [1, ...] of the conditioning that are not optimised, by name. See CalledModel.embed for the frames."""
+        told = self.model.embed([self.prompt(caption)], None if first_frames is None else [first_frames])
+        is_free = self.mode in ("prompt", "embedding")
+        return {name: value for name, value in told.items() if not (is_free and name in EMBEDDINGS)}
 
     def told(self, state: dict[str, torch.Tensor], streams: list[torch.Generator], copies: int) -> Text:
         """Embedded prompts of all images for the network, `copies` for each image; each copy of a soft prompt is drawn anew.
@@ -76,7 +85,7 @@ class Conditioning:
             copies: number of copies of each prompt.
         """
         if self.mode != "prompt":
-            names = ("encoder_hidden_states", "pooled_projections")
+            names = self.model.observed.template.default
             return {name: state[name].repeat_interleave(copies, 0) for name in names if name in state}
         shape = (copies, *state["words"].shape[1:])
         uniform = torch.cat([torch.rand(shape, generator=stream, device=stream.device) for stream in streams])

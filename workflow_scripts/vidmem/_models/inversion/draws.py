@@ -11,7 +11,8 @@ from __future__ import annotations
 import torch
 
 from ..._base.seeding import seed_of
-from .adapters import InvertibleModel, Text
+from ..denoising.call_template import Text
+from .adapters import InvertibleModel
 from .objective import prediction_error
 from .sampling import sample
 

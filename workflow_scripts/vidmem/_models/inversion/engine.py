@@ -29,8 +29,9 @@ from .acceptance import Similarity, accept
 from .adapters import InvertibleModel, full_precision
 from .conditioning import Conditioning
 from .draws import Draws, gradient_profile
+from .gradients import Gradients
 from .objective import divergence, prediction_error
-from .plans import InversionPlan
+from .plans import OWN_SAMPLER, InversionPlan
 from .sampling import dry_step, sample
 from .schedule import AdaptiveWeights
 
@@ -39,6 +40,10 @@ Describe = Callable[[np.ndarray], np.ndarray]
 
 Report = Callable[[int, int, int], None]
 """Function that is told the numbers of images done, replicated and censored (not replicated)."""
+
+MOST_ELEMENTS = 2**18
+"""Elements of a sample up to which Adam has its usual epsilon. The loss is a mean, so beyond that epsilon shrinks with the
+gradient of an element. Else it would outweigh the gradients of a long video."""
 
 ARRAYS = ("mean", "log_variance", "replays")
 
@@ -123,25 +128,30 @@ class Inverter:
         plan: how images are inverted.
         describe: function that computes descriptors of frames.
         seed: seed of every random stream.
-        slots: number of images in one network batch, which then holds slots * plan.batch samples.
+        slots: number of images in one network batch, which then holds slots * plan.batch samples. It is 1 for a model that
+            does not mix prompts.
 
     Raises:
         VidmemError: the plan does not fit the model, or soft prompts need more memory than the plan allows.
     """
 
     def __init__(self, model: InvertibleModel, plan: InversionPlan, describe: Describe, seed: int, slots: int = 4):
+        slots = slots if model.mixes_prompts else 1
         self.model, self.plan, self.describe, self.seed, self.slots = model, plan, describe, seed, slots
         if model.dtype != torch.float32 and getattr(model.path, "prediction", "") == "epsilon":
             hint = "an epsilon rounded to half precision adds up to 0.07 to the error; its progress threshold is 0.001"
             raise VidmemError("float32 weights for a model of epsilon", str(model.dtype), "inversion.dtype", hint)
         self.conditioning = Conditioning(model, plan.mode)
+        if plan.sampler == OWN_SAMPLER and plan.mode in ("prompt", "embedding"):
+            hint = "a pipeline takes its prompt as text; name a scheduler class as the sampler, or take mode caption"
+            raise VidmemError(f"another sampler in mode {plan.mode}", plan.sampler, "inversion.sampler", hint)
         needed = self.conditioning.bytes_needed(slots, plan.batch)
         if needed > plan.memory:
             got = f"{needed / 2**30:.1f} GiB for {slots} prompts over {model.vocabulary} tokens"
             raise VidmemError(
                 f"at most {plan.memory / 2**30:.1f} GiB", got, "inversion.memory", "fewer slots, or mode embedding"
             )
-        if not model.prompted and set(plan.acceptance.scales) != {1.0}:
+        if not (model.prompted or model.given_frames) and set(plan.acceptance.scales) != {1.0}:
             raise VidmemError("guidance scales (1.0,) for a model without a prompt", plan.acceptance.scales, "inversion.scales")
         if plan.steps % plan.weights.check_every:
             raise VidmemError(
@@ -150,7 +160,9 @@ class Inverter:
         self.sampler_calls = dry_step(model, plan.sampler, plan.sampler_steps)
         if plan.times not in ("uniform", "weighted"):
             raise VidmemError("uniform or weighted", plan.times, "inversion.times")
-        self.silence = model.embed([""])
+        with frozen(model.pipeline):
+            self.silence = model.embed([""])
+        self.gradients = Gradients(model, slots * plan.batch)
         self.profile: torch.Tensor | None = None
 
     def run(
@@ -190,8 +202,9 @@ class Inverter:
             self._load(checkpoint)
         with frozen(self.model.pipeline), full_precision():
             if self.plan.times == "weighted" and self.profile is None:
-                most = self.slots * self.plan.batch
-                self.profile = gradient_profile(self.model, self.plan.sampler, self.plan.sampler_steps, most)
+                with self.gradients.checkpointing():
+                    most = self.gradients.passes.rows
+                    self.profile = gradient_profile(self.model, self.plan.sampler, self.plan.sampler_steps, most)
             self._work(checkpoint, every, report)
         if checkpoint is not None and keep:
             self._save(checkpoint)
@@ -222,7 +235,11 @@ class Inverter:
         }
         weights = {f"weight.{name}": value for name, value in AdaptiveWeights(self.plan.weights, 1, device).state().items()}
         given = {"count": torch.zeros(1, device=device), "clean": self.clean[target][None].to(device)}
-        return free | moments | weights | given | self.conditioning.given(self.targets[target].caption)
+        return free | moments | weights | given | self.conditioning.given(self.targets[target].caption, self._given(target))
+
+    def _given(self, target: int) -> np.ndarray:
+        """The frames of a target that the model is given, uint8 [T, H, W, 3]; T is 0 for most models."""
+        return self.targets[target].frames[: self.model.given_frames]
 
     def _refill(self) -> None:
         while len(self.active) < self.slots and self.next < len(self.targets):
@@ -267,17 +284,23 @@ class Inverter:
         clean = self.state["clean"].repeat_interleave(batch, 0)
         noisy = model.path.mix(clean, start.flatten(0, 1), times)
         told = self.conditioning.told(self.state | free, streams, batch)
-        output = model.predict(noisy, model.path.network_time(times), told)
-        error = (counts * prediction_error(model.path, clean, noisy, output, times)).reshape(-1, batch).mean(1)
-        loss = error + weights.value * sum(divergence(free["mean"], free["log_variance"]))
-        gradients = torch.autograd.grad(loss.sum(), list(free.values()))
+        penalty = weights.value * sum(divergence(free["mean"], free["log_variance"]))
+
+        def errors_of(rows: slice) -> torch.Tensor:
+            own = {name: value[rows] for name, value in told.items()}
+            output = model.predict(noisy[rows], model.path.network_time(times[rows]), own)
+            return counts[rows] * prediction_error(model.path, clean[rows], noisy[rows], output, times[rows])
+
+        errors, gradients = self.gradients.of(errors_of, len(noisy), 1 / batch, penalty, list(free.values()))
         self._adam(dict(zip(free, gradients, strict=True)))
-        weights.advance(error if self.plan.weights.monitor == "prediction" else loss, check)
+        error = errors.reshape(-1, batch).mean(1)
+        weights.advance(error if self.plan.weights.monitor == "prediction" else error + penalty, check)
 
     @torch.no_grad()
     def _adam(self, gradients: State, betas: tuple[float, float] = (0.9, 0.999), epsilon: float = 1e-8) -> None:
         """Step of Adam (Kingma & Ba 1412.6980), element by element, with a step count for every image."""
         state, count = self.state, self.state["count"] + 1
+        epsilon *= min(1, MOST_ELEMENTS / math.prod(self.model.shape))
         scale = _norm_scale(gradients, self.plan.gradient_clip)
         for name, gradient in gradients.items():
             wide = (-1, *[1] * (gradient.ndim - 1))
@@ -317,6 +340,8 @@ class Inverter:
     def _compare(self, slots: list[_Slot], starts: torch.Tensor, told: State) -> Similarity:
         """Function that draws samples and compares them with their targets, for the acceptance test."""
         plan, scales = self.plan, np.array(self.plan.acceptance.scales)
+        prompts = [self.conditioning.prompt(self.targets[slot.target].caption) for slot in slots]
+        requests = [self.model.request(prompt, self._given(slot.target)) for prompt, slot in zip(prompts, slots, strict=True)]
 
         def part(image: np.ndarray, noise: np.ndarray, scale: np.ndarray) -> np.ndarray:
             index = torch.from_numpy(image).to(starts.device)
@@ -332,6 +357,7 @@ class Inverter:
                 plan.sampler,
                 plan.sampler_steps,
                 streams,
+                [requests[place] for place in image],
             )
             found = np.asarray(self.describe(frames.reshape(-1, *frames.shape[2:])), np.float32)
             wanted = np.stack([self.wanted[slots[i].target] for i in image])
@@ -373,7 +399,7 @@ class Inverter:
             parts = [float(part) for part in divergence(found["mean"][None], found["log_variance"][None])]
         scale, stream = self.plan.acceptance.scales[slot.scale], self._stream(slot, "replay")
         caption = self.targets[slot.target].caption
-        replays = replay(self.model, found, self.plan, self.plan.replays, stream, caption, scale)
+        replays = replay(self.model, found, self.plan, self.plan.replays, stream, caption, scale, self._given(slot.target))
         arrays = {name: value.numpy() for name, value in found.items()}
         return Inversion(
             self.targets[slot.target].image_id, status, slot.score, parts[0], parts[1], slot.trace,
@@ -424,6 +450,7 @@ def replay(
     stream: torch.Generator,
     caption: str = "",
     scale: float = 1.0,
+    first_frames: np.ndarray | None = None,
 ) -> np.ndarray:
     """Draw samples from the noise that an inversion found, and as many from the prior with the same prompt.
 
@@ -435,19 +462,21 @@ def replay(
         stream: random stream on the model's device; both kinds of samples use the same draws.
         caption: caption of the target, for the mode caption.
         scale: guidance scale.
+        first_frames: the frames that the model is given; see CalledModel.embed.
 
     Returns:
         uint8 [2, count, T, H, W, 3].
     """
     if not count:
-        return np.zeros((2, 0, model.shape[1] if model.video else 1, *model.size, 3), np.uint8)
+        return np.zeros((2, 0, model.frames, *model.size, 3), np.uint8)
     conditioning, found = Conditioning(model, plan.mode), {name: value.to(model.device) for name, value in found.items()}
     noise = _normal((count, *model.shape), stream)
     starts = torch.cat([found["mean"] + (found["log_variance"] / 2).exp() * noise, noise])
-    state = {name: value[None] for name, value in found.items()} | conditioning.given(caption)
+    state = {name: value[None] for name, value in found.items()} | conditioning.given(caption, first_frames)
     told = {name: value.expand(2 * count, *value.shape[1:]) for name, value in conditioning.told(state, [stream], 1).items()}
     scales, streams = torch.full((2 * count,), scale), [stream] * (2 * count)
-    frames = sample(model, starts, told, model.embed([""]), scales, plan.sampler, plan.sampler_steps, streams)
+    requests = [model.request(conditioning.prompt(caption), first_frames)] * (2 * count)
+    frames = sample(model, starts, told, model.embed([""]), scales, plan.sampler, plan.sampler_steps, streams, requests)
     return frames.reshape(2, count, *frames.shape[1:])
 
 

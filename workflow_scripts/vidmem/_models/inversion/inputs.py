@@ -7,6 +7,7 @@ from collections.abc import Callable, Sequence
 import numpy as np
 import pandas as pd
 import torch
+from diffusers import DiffusionPipeline
 
 from ..._base.clip_table import usable
 from ..._base.identity import shard_of
@@ -16,6 +17,7 @@ from ..._base.machine.number_formats import check_precision
 from ..._datasets.clip_frames import Frames
 from ..._extract.descriptors import PRESETS, describe_frames, load_encoder
 from ...errors import VidmemError
+from ..generation.limits import check_request
 from ..generation_spec import GenerationSpec
 from ..loading import load_pipeline
 from ..placement import placed_pipeline
@@ -28,8 +30,10 @@ LOADED = (
     "pipeline", "path", "revision", "variant", "dtype", "trust_remote_code", "components", "adapters", "words", "weights"
 )  # fmt: skip
 """Keys of a model that decide which weights are asked, and in which number format."""
-_ALSO = ("dtypes", "quantization", "offload", "device_map")
-"""Further keys that an audited model may have, and an inversion has not."""
+_ALSO = ("dtypes", "quantization", "offload", "device_map", "scheduler")
+"""Further keys of that kind, which not every model has."""
+CALLED = ("guidance", "negative_prompt", "fps", "first_frame", "given_frames", "arguments")
+"""Keys that decide how its pipeline is called, besides the size and the frames."""
 
 
 def load_model(inversion: dict, device: Device) -> InvertibleModel:
@@ -41,9 +45,19 @@ def load_model(inversion: dict, device: Device) -> InvertibleModel:
     """
     spec = GenerationSpec(**{key: inversion[key] for key in (*LOADED, *_ALSO) if key in inversion})
     check_precision(spec.pipeline, spec.dtype, torch_device(device))
-    return InvertibleModel(
-        placed_pipeline(load_pipeline(spec), spec, torch_device(device)), tuple(inversion["size"]), inversion["frames"]
-    )
+    return model_around(placed_pipeline(load_pipeline(spec), spec, torch_device(device)), inversion)
+
+
+def model_around(pipeline: DiffusionPipeline, inversion: dict) -> InvertibleModel:
+    """The model of an inversion, for a pipeline that is loaded and on its device.
+
+    Raises:
+        VidmemError: the pipeline cannot make samples as the entry states them, or cannot be served.
+    """
+    settings = {key: inversion[key] for key in CALLED if key in inversion}
+    size, frames = (inversion["size"][0], inversion["size"][1]), inversion["frames"]
+    check_request(pipeline, GenerationSpec(inversion["pipeline"], "", size=size, frames=frames, **{"guidance": 1.0} | settings))
+    return InvertibleModel(pipeline, size, frames, **settings)
 
 
 def load_targets(
@@ -92,7 +106,14 @@ def load_describer(weights: str, preset: str, threads: int) -> Callable[[np.ndar
     return lambda frames: np.concatenate(list(describe_frames(np.asarray(frames), encode, PRESETS[preset])))
 
 
-def plain_samples(model: InvertibleModel, plan: InversionPlan, captions: Sequence[str], count: int, seed: int) -> np.ndarray:
+def plain_samples(
+    model: InvertibleModel,
+    plan: InversionPlan,
+    captions: Sequence[str],
+    count: int,
+    seed: int,
+    first_frames: Sequence[np.ndarray] | None = None,
+) -> np.ndarray:
     """Draw samples from the prior with the sampler of the acceptance test: uint8 [count, T, H, W, 3].
 
     Args:
@@ -102,17 +123,22 @@ def plain_samples(model: InvertibleModel, plan: InversionPlan, captions: Sequenc
             takes the next caption.
         count: number of samples.
         seed: seed of the audit.
+        first_frames: the frames that the model is given with each caption; see CalledModel.embed.
     """
     from ..._base.seeding import torch_stream
     from .sampling import sample
 
-    parts = []
-    for first in range(0, count, 32):
-        places = range(first, min(first + 32, count))
+    parts, batch = [], min(32, model.adapter.batch) if model.mixes_prompts else 1
+    for first in range(0, count, batch):
+        places = range(first, min(first + batch, count))
         streams = [torch_stream("plain", seed, place) for place in places]
         starts = torch.stack([torch.randn(model.shape, generator=stream) for stream in streams]).to(model.device)
-        tests = [place // plan.acceptance.samples for place in places]
-        told = model.embed([captions[test % len(captions)] if plan.mode == "caption" else "" for test in tests])
+        tests = [place // plan.acceptance.samples % len(captions) for place in places]
+        prompts = [captions[test] if plan.mode == "caption" else "" for test in tests]
+        given = [first_frames[test] if first_frames else None for test in tests]
+        told, requests = model.embed(prompts), [model.request(*pair) for pair in zip(prompts, given, strict=True)]
         scales = torch.full((len(starts),), plan.acceptance.scales[0])
-        parts.append(sample(model, starts, told, model.embed([""]), scales, plan.sampler, plan.sampler_steps, streams))
+        parts.append(
+            sample(model, starts, told, model.embed([""]), scales, plan.sampler, plan.sampler_steps, streams, requests)
+        )
     return np.concatenate(parts)

@@ -51,7 +51,8 @@ class MeasuredClips:
             label: what the clips are, for the progress.
             left_out: gets the reasons of clips that are left out, and how many there are of each.
         """
-        length, reasons = self._model.shape[1] if self._model.video else 1, Counter[str]() if left_out is None else left_out
+        length = getattr(self._model, "frames", self._model.shape[1] if self._model.video else 1)
+        reasons = Counter[str]() if left_out is None else left_out
         names, waiting = [], dict[str, Target]()
         for clip in progress(clips, label, unit="clip"):
             if len(clip.frames) < length:

@@ -11,7 +11,8 @@ import numpy as np
 import torch
 
 from ..._base.seeding import seed_of
-from .adapters import InvertibleModel, Text
+from ..denoising.call_template import Text
+from .adapters import InvertibleModel
 from .engine import Target
 from .plans import HOPS, LEVELS, NOISES
 
@@ -36,7 +37,7 @@ def membership_scores(model: InvertibleModel, targets: Sequence[Target], seed: i
     rows = []
     for target in targets:
         clean = model.encode(target.frames)[None].to(model.device)
-        told = model.embed([target.caption if mode == "caption" else ""])
+        told = model.embed([target.caption if mode == "caption" else ""], [target.frames[: model.given_frames]])
         stream = torch.Generator().manual_seed(seed_of("membership", seed, target.image_id))
         rows.append((-_training_loss(model, clean, told, stream), -_round_trip_error(model, clean, told)))
     loss, secmi = np.array(rows, np.float64).reshape(-1, 2).T
@@ -85,5 +86,5 @@ def _moved(
 
 
 def _predict(model: InvertibleModel, noisy: torch.Tensor, times: torch.Tensor, told: Text) -> torch.Tensor:
-    many = {name: value.expand(len(noisy), *value.shape[1:]) for name, value in told.items()}
-    return model.predict(noisy, model.path.network_time(times), many)
+    batches = zip(noisy.split(model.adapter.batch), model.path.network_time(times).split(model.adapter.batch), strict=True)
+    return torch.cat([model.predict(part, own_times, told) for part, own_times in batches])

@@ -21,7 +21,10 @@ NOISE = (0.35, 0.75)
 
 
 class AskedModel(Protocol):
-    """A network that predicts noise, as InvertibleModel and CalledModel have it. Their methods have the descriptions."""
+    """A network that predicts noise, as CalledModel has it. Its methods have the descriptions.
+
+    A model with the attribute `given_frames` gets so many frames of each clip in `embed`, after the prompts.
+    """
 
     path: DiffusionPath | FlowPath
     shape: tuple[int, ...]
@@ -32,7 +35,7 @@ class AskedModel(Protocol):
     @property
     def device(self) -> torch.device: ...
 
-    def embed(self, prompts: list[str]) -> Any: ...
+    def embed(self, prompts: list[str], *first_frames: Any) -> Any: ...
 
     def encode(self, frames: np.ndarray) -> torch.Tensor: ...
 
@@ -54,8 +57,12 @@ def upright_evidence(model: AskedModel, clips: np.ndarray, captions: Sequence[st
         clips: uint8 [N, T, H, W, 3] of the model's size.
         captions: a caption for each clip, '' for none.
     """
-    told = model.embed(list(captions))
-    upright, turned = (_changes(model, view, told) for view in (clips, clips[:, :, ::-1]))
+    views = clips, clips[:, :, ::-1]
+    if given := getattr(model, "given_frames", 0):  # each view starts from its own frames, or the turned one would not fit them
+        told = [model.embed(list(captions), np.ascontiguousarray(view[:, :given])) for view in views]
+    else:
+        told = [model.embed(list(captions))] * 2
+    upright, turned = (_changes(model, view, own) for view, own in zip(views, told, strict=True))
     return (turned.log() - upright.log()).mean(0).cpu().double().numpy()
 
 

@@ -14,6 +14,8 @@ from ...errors import VidmemError
 from .acceptance import AcceptanceRule
 
 MONITORS = ("prediction", "total")
+OWN_SAMPLER = "pipeline"
+"""Name of the sampler that is the pipeline's own call, with its scheduler and its kind of guidance."""
 LEVELS, NOISES, HOPS = 10, 4, 10
 """Costs of the membership scores of an image: times and noises of its training loss, and hops to the time of SecMI."""
 
@@ -56,7 +58,7 @@ class InversionPlan:
         steps: most steps for an image.
         batch: noises and times that each image draws in a step (B).
         rate: learning rate of Adam.
-        sampler: scheduler class that draws the samples of the acceptance test.
+        sampler: scheduler class that draws the samples of the acceptance test, or OWN_SAMPLER.
         sampler_steps: network evaluations of this sampler.
         mode: how the model is conditioned, one of conditioning.MODES.
         gradient_clip: largest norm of an image's gradient; None, as in the official code, for no limit.
@@ -121,6 +123,17 @@ PRESETS = {
     # Our own plan: the prior is tested first, and an image goes on for four checks after its first success.
     "calibrated": InversionPlan(
         WeightRule(25, 1e-3), AcceptanceRule(), steps=600, batch=8, sampler_steps=20, prior_check=True, refine=4
+    ),
+    # Our own plan for any pipeline, and that of `vidmem invert`. The pipeline draws the samples of a test itself.
+    "general": InversionPlan(
+        WeightRule(20, 1e-3),
+        AcceptanceRule(),
+        steps=200,
+        batch=4,
+        sampler=OWN_SAMPLER,
+        sampler_steps=20,
+        mode="caption",
+        prior_check=True,
     ),
 }
 

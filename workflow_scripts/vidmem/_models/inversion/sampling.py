@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from inspect import signature
 
 import numpy as np
@@ -9,7 +10,11 @@ import torch
 
 from ..._base.machine.faults import raise_if_machine_fault
 from ...errors import VidmemError
-from .adapters import InvertibleModel, Text
+from ..denoising.call_template import Text
+from ..generation.adapter import Request
+from .adapters import InvertibleModel
+from .pipeline_sampler import pipeline_samples
+from .plans import OWN_SAMPLER
 
 
 @torch.no_grad()
@@ -22,6 +27,7 @@ def sample(
     name: str,
     steps: int,
     streams: list[torch.Generator] | None = None,
+    requests: Sequence[Request] | None = None,
 ) -> np.ndarray:
     """Generate samples from start noises.
 
@@ -31,13 +37,16 @@ def sample(
         told: embedded prompt of each sample, [N, ...].
         silence: embedded empty prompt, [1, ...].
         scales: guidance scale of each sample, [N]; 1 is no guidance and costs one pass instead of two.
-        name: scheduler class of diffusers.
+        name: scheduler class of diffusers, or OWN_SAMPLER.
         steps: number of network evaluations.
         streams: random stream of each sample, for samplers that draw noise.
+        requests: prompt and given frames of each sample, which OWN_SAMPLER takes in place of `told`; None for empty prompts.
 
     Returns:
         uint8 [N, T, H, W, 3].
     """  # fmt: skip
+    if name == OWN_SAMPLER:
+        return pipeline_samples(model, starts, requests or [model.request("", None)] * len(starts), scales.tolist(), steps)
     sampler = model.scheduler(name, steps)
     guided = (scales != 1).nonzero()[:, 0].to(starts.device) if told else []
     quiet = {key: value.expand(len(guided), *value.shape[1:]) for key, value in silence.items()}
@@ -60,12 +69,16 @@ def dry_step(model: InvertibleModel, name: str, steps: int) -> int:
 
     Args:
         model: the model.
-        name: scheduler class of diffusers.
+        name: scheduler class of diffusers, or OWN_SAMPLER.
         steps: number of network evaluations.
 
     Raises:
-        VidmemError: the scheduler does not support the model's prediction or so many steps.
+        VidmemError: the scheduler does not support the model's prediction, its given frames, or so many steps.
     """
+    if name == OWN_SAMPLER:
+        return steps
+    if model.given_frames:
+        raise VidmemError(f"the sampler {OWN_SAMPLER} for a model that is given frames", name, "inversion.sampler")
     try:
         sampler = model.scheduler(name, steps)
         nothing, time = torch.zeros(1, *model.shape, device=model.device), sampler.timesteps[0]

@@ -6,9 +6,10 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from ..._config.schema import Config
-from ..._models.saved_files import components_of, find_model
-from ..._models.signatures import FRAMES, call_of
-from ...errors import VidmemError
+from ..._models.saved_configs import saved_scheduler
+from ..._models.saved_files import find_model
+from ..._models.schedulers import DIFFUSION, FLOW, noising_of
+from ..._models.signatures import FRAMES, call_of, settings_of, starts_from_image
 from .needs import Need
 
 
@@ -27,7 +28,7 @@ def _unfit(inversion: Config, folder: Path | None) -> Iterator[tuple[str, str, s
     Args:
         folder: folder of its saved model, if it is here.
     """
-    from ..._models.inversion.plans import plan_of
+    from ..._models.inversion.plans import OWN_SAMPLER, plan_of
 
     plan = plan_of(inversion["preset"], inversion["mode"], inversion["plan"])
     call, pipeline = call_of(inversion["pipeline"]), inversion["pipeline"]
@@ -36,10 +37,17 @@ def _unfit(inversion: Config, folder: Path | None) -> Iterator[tuple[str, str, s
         takes = "takes a prompt" if prompted else "takes no prompt"
         remedy = "empty, caption, prompt or embedding" if prompted else "mode: none"
         yield "mode", f"a model for mode {plan.mode} expected, {pipeline} {takes}", remedy
-    if not prompted and set(plan.acceptance.scales) != {1.0}:
+    if not (prompted or inversion.get("first_frame")) and set(plan.acceptance.scales) != {1.0}:
         yield "plan.scales", f"{list(plan.acceptance.scales)} of a model without a prompt", "leave it out, or mode: none"
     if call is not None and inversion["frames"] > 1 and not any(name in call for name in FRAMES):
         yield "frames", f"1 expected of {pipeline}, which makes images, {inversion['frames']}", "frames: 1"
+    is_own = plan.sampler == OWN_SAMPLER
+    if is_own and plan.mode in ("prompt", "embedding"):
+        yield "plan.sampler", f"a scheduler class expected in mode {plan.mode}, {plan.sampler}", "or mode: caption"
+    if starts_from_image(pipeline) and not inversion.get("first_frame"):
+        yield "first_frame", "the model starts from an image", "first_frame: target"
+    if inversion.get("first_frame") and not is_own:
+        yield "plan.sampler", f"{OWN_SAMPLER} expected of a model that is given a frame, {plan.sampler}", "preset: general"
     period = plan.weights.check_every
     if plan.steps % period:
         yield (
@@ -55,11 +63,11 @@ def _unfit(inversion: Config, folder: Path | None) -> Iterator[tuple[str, str, s
 
 def _other_sampler(folder: Path, sampler: str) -> Iterator[tuple[str, str, str]]:
     """Finding for a sampler of flow matching on a diffusion model, or the other way round."""
-    try:
-        saved = components_of(folder).get("scheduler", "") if (folder / "model_index.json").is_file() else ""
-    except VidmemError:
-        return  # the row of the model says which file is damaged
-    if saved and ("FlowMatch" in saved) != ("FlowMatch" in sampler):
-        kind = "flow matching" if "FlowMatch" in saved else "diffusion"
-        remedy = "FlowMatchEulerDiscreteScheduler" if "FlowMatch" in saved else "DDIMScheduler"
-        yield "plan.sampler", f"a sampler of {kind} expected, as the model's {saved}, {sampler}", remedy
+    saved, other = saved_scheduler(folder), settings_of(sampler)
+    name = str(saved.get("_class_name", ""))
+    if not name or other is None:  # the pipeline's own sampler, or the row of the model says which file is damaged
+        return
+    is_flow = noising_of(name, saved) == FLOW
+    if is_flow != (noising_of(sampler, {key: saved.get(key, usual) for key, usual in other.items()}) == FLOW):
+        kind, remedy = (FLOW, "FlowMatchEulerDiscreteScheduler") if is_flow else (DIFFUSION, "DDIMScheduler")
+        yield "plan.sampler", f"a sampler of {kind} expected, as the model's {name}, {sampler}", f"{remedy}, or pipeline"

@@ -4,20 +4,17 @@ from __future__ import annotations
 
 import importlib.metadata
 import importlib.util
-import os
 import shutil
 import tomllib
 from collections.abc import Iterable, Mapping
 from itertools import chain
 from pathlib import Path
 
-import psutil
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 from packaging.version import InvalidVersion, Version
 
 from ..._base.code_digest import imported_packages
-from ..._base.machine.gpu_driver import ask_driver
 from ..._base.machine.installed import FOR_MODELS, full_install, install_command
 from ..._config.model_locations import model_places, named_models
 from ..._config.schema import Config
@@ -36,17 +33,6 @@ DISTRIBUTIONS = {"PIL": "pillow", "ale_py": "ale-py", "cv2": "opencv-python-head
 """Packages whose name for the installation differs from the name for the import."""
 ACCELERATED = ("WanPipeline",)
 """Pipelines that diffusers can only load with accelerate, because parts of their networks stay in float32."""
-
-
-def gpu_memory() -> list[int]:
-    """Memory in bytes of each GPU that nvidia-smi lists; empty if there is no GPU.
-
-    A GPU that shares the memory of the machine, such as GB10, says [N/A]. It can use all of that memory.
-    """
-    if os.environ.get("CUDA_VISIBLE_DEVICES") in ("", "-1"):
-        return []
-    shared = psutil.virtual_memory().total
-    return [int(told) << 20 if told.isdigit() else shared for told in ask_driver("memory.total")]
 
 
 def disk_need(config: Config, results: Path) -> Need:

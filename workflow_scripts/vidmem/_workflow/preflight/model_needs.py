@@ -13,7 +13,7 @@ import psutil
 
 from ..._base.hashes import check_hash
 from ..._base.machine.cuda import hide_unusable
-from ..._base.machine.gpu_driver import visible_gpus
+from ..._base.machine.gpu_driver import gpu_memory, visible_gpus
 from ..._base.machine.number_formats import check_precision
 from ..._config.model_locations import check_place, hub_repository, model_places
 from ..._config.schema import Config
@@ -44,7 +44,6 @@ from ...errors import VidmemError, fetch_command
 from ..estimate.downloads import download_of, weight_names
 from ..estimate.quantities import size_of
 from ..estimate.workload import Span
-from .machine_needs import gpu_memory
 from .model_sizes import (
     check_adapters,
     check_invertible,

@@ -14,18 +14,15 @@ from typing import Any
 from ..._compat.conversions import read_object
 from ..._models.experts import expert_of
 from ..._models.modular.declarations import is_modular
+from ..._models.saved_configs import component_config, per_latent, saved_scheduler
 from ..._models.saved_files import part_files, pipeline_weights, read_header
 from ..._models.saved_index import index_file, listed_components
 from ..._models.schedulers import DIFFUSION, FLOW, check_scheduler, noising_of
 from ..._models.signatures import FRAMES, call_of, network_of, packed_side, settings_of, side_unit
 from ...errors import VidmemError
 
-AUTOENCODERS = ("AutoencoderKL", "VQModel", "AutoencoderKLTemporalDecoder", "AutoencoderKLCogVideoX", "AutoencoderKLFlux2")
-"""Classes that halve the sides between their levels, and name the widths of the levels."""
 RENAMED = "Transformer2DModel"
 """Saved class that diffusers loads as one of several newer classes."""
-MOCHI = (8, 6)
-"""Pixels and frames per latent of AutoencoderKLMochi, which its pipeline states and its files do not."""
 
 
 DOWN = re.compile(r"(?:unet\.|transformer\.|base_model\.model\.)+(.+?)\.lora(?:\.down|_A)\.weight")
@@ -177,37 +174,3 @@ def check_invertible(key: str, folder: Path) -> None:
         noising = noising_of(name, {**usual, **saved_scheduler(folder)})
         if noising not in (FLOW, DIFFUSION):
             raise VidmemError(f"a scheduler of {DIFFUSION} or {FLOW}", f"{name}, which adds noise in another way", key)
-
-
-def saved_scheduler(folder: Path) -> dict[str, Any]:
-    """The settings of a saved pipeline's scheduler, with `_class_name`; empty if there are none."""
-    return read_object(folder / "scheduler" / "scheduler_config.json") or read_object(folder / "scheduler_config.json")
-
-
-def per_latent(folder: Path) -> tuple[int | None, int | None]:
-    """Pixels per latent along each side, and frames per latent; 1 without an autoencoder, None if the files do not say it."""
-    found = component_config(folder / "vae") or component_config(folder / "vqvae")
-    kind = found.get("_class_name", "")
-    if not found:
-        return (None, None) if (folder / "vae").exists() or (folder / "vqvae").exists() else (1, 1)
-    if kind == "AutoencoderKLMochi":
-        return MOCHI
-    if kind == "PatchAutoencoder":
-        return found.get("patch"), 1
-    if kind in ("AutoencoderKLLTXVideo", "AutoencoderKLLTX2Video"):
-        halved = 2 ** sum(map(bool, found.get("spatio_temporal_scaling", ())))
-        sides = found.get("spatial_compression_ratio") or found.get("patch_size", 1) * halved
-        return sides, found.get("temporal_compression_ratio") or found.get("patch_size_t", 1) * halved
-    if kind == "AutoencoderKLQwenImage" and "temperal_downsample" in found:
-        return 2 ** len(found["temperal_downsample"]), 2 ** sum(found["temperal_downsample"])
-    if kind in AUTOENCODERS:
-        widths = found.get("block_out_channels")
-        return 2 ** (len(widths) - 1) if widths else None, found.get("temporal_compression_ratio", 1)
-    sides, frames = (
-        found.get(f"{what}_compression_ratio") or found.get(f"scale_factor_{what}") for what in ("spatial", "temporal")
-    )
-    return sides, frames
-
-
-def component_config(folder: Path) -> dict[str, Any]:
-    return read_object(folder / "config.json")

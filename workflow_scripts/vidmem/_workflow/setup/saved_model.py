@@ -13,11 +13,11 @@ from ..._config.model_locations import hub_repository
 from ..._models.families.records import official_call
 from ..._models.modular.declarations import is_modular
 from ..._models.modular.defaults import modular_defaults
+from ..._models.saved_configs import component_config, per_latent
 from ..._models.saved_files import check_components_here
 from ..._models.saved_index import CLASSIC, MODULAR, index_file
 from ..._models.signatures import FRAMES, RATES, call_of, configured_scale, defaults_of, starts_from_image
 from ...errors import VidmemError
-from ..preflight.model_sizes import component_config, per_latent
 
 PROMPTS, SAMPLES, UNPROMPTED = 200, 2, 100
 """Most training captions that become prompts, samples of each, and samples of a model that takes no prompt."""

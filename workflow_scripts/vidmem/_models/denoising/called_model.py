@@ -1,0 +1,234 @@
+"""A model's denoiser, called as its pipeline calls it. Inversion and dataset inference reach every model through this class.
+
+The pipeline prepares its own conditioning: it runs its text encoders, makes its masks and positions, and encodes given frames.
+Its first call of the denoiser is then repeated with other latents and other times.
+"""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import replace
+from functools import cached_property
+from typing import Any
+
+import numpy as np
+import torch
+
+from ..._base.machine.faults import raise_if_machine_fault
+from ...errors import VidmemError
+from ..generation.adapter import PipelineAdapter, Request, find_denoiser
+from ..generation.denoiser_calls import DenoiserCall
+from ..generation.guidance_scale import guiders_of, set_guiders
+from ..networks.precision import computing_device, main_dtype
+from .call_template import Text
+from .dry_runs import DecoderCall, autoencoder_of, dry_run
+from .latent_layout import UnservedModel
+from .observation import STEPS, experts_at, observe
+
+TRIAL_PROMPT = "a prompt that is much longer than the empty one, " * 2
+"""It shows which arguments of the denoiser depend on the prompt, and whether their length does."""
+
+
+class CalledModel:
+    """The denoiser of a pipeline, with its autoencoder and its noising.
+
+    Args:
+        adapter: adapter of the pipeline. Its specification states the size, the frames, and the scale of embedded guidance.
+
+    Attributes:
+        path: how noise is added: a DiffusionPath or a FlowPath.
+        shape: shape of the generated latents of one sample, in the denoiser's own layout, such as (4, 64, 64) or (tokens, 64).
+        size: (height, width) of a sample in pixels; frames: its frames, 1 for an image; video: whether it has several.
+        given_frames: how many of these frames the pipeline is given; 0 if it starts from noise alone.
+        prompted: whether the pipeline takes a prompt.
+        mixes_prompts: whether different prompts can share a batch. They cannot if their embeddings differ in length.
+
+    Raises:
+        UnservedModel: the denoiser cannot be called apart from its pipeline; the message says why.
+    """
+
+    def __init__(self, adapter: PipelineAdapter):
+        spec, self.pipeline, self.adapter = adapter.spec, adapter.pipeline, adapter
+        self.network: Any = find_denoiser(self.pipeline)
+        self.autoencoder, self.prompted = autoencoder_of(self.pipeline), adapter.prompted
+        self.size, self.frames, self.video = (spec.size[0], spec.size[1]), spec.frames, spec.frames > 1
+        self.given_frames = spec.given_frames or int(bool(spec.first_frame))
+        self._guidance = 1.0
+        try:
+            with self.guided(1.0, STEPS) as unguided:
+                self.observed = observe(self.pipeline, lambda: unguided.arguments([self.request("", None)]), self.device)
+            self._embed_guidance()
+            self.mixes_prompts = self._mixes_prompts()
+        except UnservedModel:
+            raise
+        except Exception as error:  # a pipeline may raise anything
+            raise_if_machine_fault(error)
+            raise _unserved(error, type(self.pipeline).__name__) from error
+        self.path, self.shape = self.observed.path, self.observed.layout.shape
+
+    @property
+    def device(self) -> torch.device:
+        """Device on which the network computes."""
+        return computing_device(self.network)
+
+    @cached_property
+    def dtype(self) -> torch.dtype:
+        """Number format of the network's weights."""
+        return main_dtype(self.network)
+
+    def embed(self, prompts: Sequence[str], first_frames: Sequence[np.ndarray] | np.ndarray | None = None) -> Text:
+        """The conditioning of some samples, as the pipeline prepares it.
+
+        Args:
+            first_frames: uint8 [given_frames, H, W, 3] for each sample of a model that is given frames; None gives grey ones.
+
+        Raises:
+            VidmemError: the prompts differ, and the model does not mix prompts.
+        """
+        given = [None] * len(prompts) if first_frames is None or not self.given_frames else list(first_frames)
+        keys = [
+            (prompt, place * (frames is not None)) for place, (prompt, frames) in enumerate(zip(prompts, given, strict=True))
+        ]
+        made = {key: self._text_of(key[0], frames) for key, frames in dict(zip(keys, given)).items()}
+        if len({tuple(value.shape for value in text.values()) for text in made.values()}) > 1:
+            raise VidmemError(
+                "prompts of one length in a batch", "several lengths", type(self.pipeline).__name__, "a batch of 1"
+            )
+        return {name: torch.cat([made[key][name] for key in keys]) for name in self.observed.template.default}
+
+    def predict(self, noisy: torch.Tensor, times: torch.Tensor, text: Text) -> torch.Tensor:
+        """Output of the denoiser, float32 [N, *shape]. Of two experts, each sample meets that of its time.
+
+        Args:
+            noisy: noisy latents [N, *shape].
+            times: times [N] on the network's own scale, as path.network_time gives them.
+            text: the conditioning of each sample, from `embed`.
+        """
+        template, output = self.observed.template, noisy.new_empty(noisy.shape, dtype=torch.float32)
+        for network, own in experts_at(self.pipeline, times):
+            if own is None:
+                return template.predict(network, noisy, times, text).float()
+            own_text = {name: value.expand(len(noisy), *value.shape[1:])[own] for name, value in text.items()}
+            output[own] = template.predict(network, noisy[own], times[own], own_text).float()
+        return output
+
+    def encode(self, frames: np.ndarray) -> torch.Tensor:
+        """Encode frames uint8 [T, H, W, 3] as clean latents float32 [*shape]. A latent model takes its posterior's mode."""
+        if self.autoencoder is None:
+            pixels = self._pixels(frames)
+            return (pixels.transpose(0, 1) if len(self.shape) == 4 else pixels[0]).float()
+        return self.observed.layout.from_codes(self._codes(frames))
+
+    def decode(self, samples: torch.Tensor) -> np.ndarray:
+        """Decode latents [N, *shape] to frames uint8 [N, T, H, W, 3]; T is 1 for images.
+
+        Raises:
+            VidmemError: the model is given frames, which are no part of these latents.
+        """
+        if self.autoencoder is None:
+            return _as_bytes(samples.transpose(1, 2) if len(self.shape) == 4 else samples[:, None])
+        if self.given_frames:
+            hint = "sampler: pipeline"
+            raise VidmemError("a model that starts from noise alone", "given frames", type(self.pipeline).__name__, hint)
+        return self._decoded(self.observed.layout.to_codes(samples))
+
+    def reconstruct(self, frames: np.ndarray) -> np.ndarray:
+        """Frames uint8 [T, H, W, 3] after encoding and decoding. No sample can be expected to come closer to them."""
+        return frames if self.autoencoder is None else self._decoded(self._codes(frames)[None])[0]
+
+    def request(self, prompt: str, first_frames: np.ndarray | None, sample: int = 0) -> Request:
+        """The request for one sample; see `embed`."""
+        if not self.given_frames:
+            return Request("called", prompt, sample)
+        frames = np.full((self.given_frames, *self.size, 3), 128, np.uint8) if first_frames is None else first_frames
+        return Request("called", prompt, sample, first_frame=frames if self.adapter.spec.given_frames else frames[0])
+
+    @contextmanager
+    def guided(self, guidance: float, steps: int) -> Iterator[PipelineAdapter]:
+        """The adapter with another guidance scale and number of steps, and without the noise that DDIM may add."""
+        adapter, spec = copy.copy(self.adapter), self.adapter.spec
+        negative = spec.negative_prompt if guidance > 1 else None
+        arguments = spec.arguments | ({"eta": 0.0} if "eta" in adapter.accepted else {})
+        adapter.spec = replace(spec, guidance=guidance, steps=steps, negative_prompt=negative, arguments=arguments)
+        guiders = {part: getattr(part, "guidance_scale", None) for part in guiders_of(self.pipeline).values()}
+        set_guiders(self.pipeline, guidance)
+        try:
+            yield adapter
+        finally:
+            for guider, scale in guiders.items():
+                guider.guidance_scale = scale
+
+    def _first_call(self, prompt: str, first_frames: np.ndarray | None = None) -> DenoiserCall:
+        with self.guided(self._guidance, STEPS) as adapter:
+            return dry_run(self.pipeline, adapter.arguments([self.request(prompt, first_frames)]), None).calls[0]
+
+    def _embed_guidance(self) -> None:
+        """Condition on the configured guidance scale, if the network takes it as an input.
+
+        Classifier-free guidance is left out. It adds a branch to the first call, or a second call, and changes no argument.
+        """
+        self._guidance = self.adapter.spec.guidance
+        if self._guidance != 1 and len(self._first_call("").latents) != 1:
+            self._guidance = 1.0
+
+    def _mixes_prompts(self) -> bool:
+        texts = [self._text_of(prompt, None) for prompt in (("", TRIAL_PROMPT) if self.prompted else ("",))]
+        return all(value.shape == texts[-1][name].shape for name, value in texts[0].items())
+
+    def _text_of(self, prompt: str, first_frames: np.ndarray | None) -> Text:
+        template, call = self.observed.template, self._first_call(prompt, first_frames)
+        text = template.text_of(call)
+        if shared := [name for name in template.differences(call) if name not in text]:
+            got = f"{shared[0]}, which depends on the prompt and has no row for each sample"
+            raise UnservedModel("conditioning that can be stacked into a batch", got, type(self.pipeline).__name__)
+        return text
+
+    def _pixels(self, frames: np.ndarray) -> torch.Tensor:
+        """Frames as [T, 3, H, W] in -1..1, in the number format of the network that takes them."""
+        expected = (self.frames, *self.size, 3)
+        if frames.shape != expected or frames.dtype != np.uint8:
+            raise VidmemError(f"a target uint8 {expected}", f"{frames.dtype} {frames.shape}", f"{type(self).__name__}.encode")
+        dtype = self.dtype if self.autoencoder is None else main_dtype(self.autoencoder)
+        return torch.from_numpy(np.array(frames)).permute(0, 3, 1, 2).to(self.device, dtype) / 127.5 - 1
+
+    @torch.no_grad()
+    def _codes(self, frames: np.ndarray) -> torch.Tensor:
+        """What the autoencoder makes of frames, in the shape that its decoder takes."""
+        decoder, pixels = self.observed.layout.decoder, self._pixels(frames)
+        assert decoder is not None
+        coded = self.autoencoder.encode(pixels.transpose(0, 1)[None] if decoder.scale.ndim == 5 else pixels)
+        codes = coded.latent_dist.mode() if hasattr(coded, "latent_dist") else coded[0]
+        if codes.shape != decoder.scale.shape:
+            expected = f"an encoder that makes the latents which the pipeline decodes, {tuple(decoder.scale.shape)}"
+            raise UnservedModel(expected, tuple(codes.shape), type(self.autoencoder).__name__)
+        return codes
+
+    @torch.no_grad()
+    def _decoded(self, codes: torch.Tensor) -> np.ndarray:
+        """Frames uint8 [N, T, H, W, 3] from the decoder's input of each sample, [N, ...]."""
+        calls, codes = self.observed.decoded, codes.to(main_dtype(self.autoencoder))
+        if any(map(_has_own_arguments, calls)):  # they hold for these latents of one sample
+            parts = [(part, call) for one in codes for part, call in zip(one.split([len(c.latents) for c in calls]), calls)]
+            pixels = torch.cat([self.autoencoder.decode(part, *call.given, **call.named)[0] for part, call in parts])
+        else:
+            pixels = self.autoencoder.decode(codes.flatten(0, 1)).sample
+        return _as_bytes(pixels.transpose(1, 2) if pixels.ndim == 5 else pixels.unflatten(0, (len(codes), -1)))
+
+
+def _has_own_arguments(call: DecoderCall) -> bool:
+    named = [value for name, value in call.named.items() if name not in ("return_dict", "generator")]
+    return any(value is not None for value in (*call.given, *named))
+
+
+def _as_bytes(pixels: torch.Tensor) -> np.ndarray:
+    """Pixels [N, T, 3, H, W] in -1..1 as uint8 [N, T, H, W, 3]."""
+    return ((pixels.float().clamp(-1, 1) + 1) * 127.5).round().to(torch.uint8).permute(0, 1, 3, 4, 2).cpu().numpy()
+
+
+def _unserved(error: Exception, pipeline: str) -> UnservedModel:
+    if isinstance(error, VidmemError):
+        return UnservedModel(error.expected, error.got, error.where, error.hint)
+    got = f"{type(error).__name__}: {' '.join(str(error).split())[:200]}"
+    return UnservedModel("a pipeline that runs with stand-ins for its denoiser and its decoder", got, pipeline)

@@ -1,0 +1,85 @@
+"""The gradient of an optimization step, computed in passes that fit into the memory of the device."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Sequence
+from contextlib import AbstractContextManager, nullcontext
+
+import psutil
+import torch
+
+from ..._base.logs import LOGGER
+from ..._base.machine.faults import is_out_of_memory
+from ..generation.memory import free_memory
+from ..network_cost import LEANEST, NetworkCost, network_cost, passes_that_fit
+from .adapters import InvertibleModel
+
+Losses = Callable[[slice], torch.Tensor]
+"""Runs the denoiser for some rows of a step, and returns the loss of each, float32 [n]."""
+
+
+def cost_of(model: InvertibleModel) -> NetworkCost:
+    """The cost of a model's denoiser for one sample."""
+    config = model.network.config if isinstance(model.network.config, dict) else {}  # a researcher's network may have none
+    decoder = model.observed.layout.decoder
+    codes = (model.frames, 3, *model.size) if decoder is None else decoder.scale.shape
+    return network_cost(config, sum(value.numel() for value in model.network.parameters()), math.prod(codes) // codes[1])
+
+
+def _free_bytes(device: torch.device) -> int:
+    if device.type != "cuda":
+        return psutil.virtual_memory().available
+    return torch.cuda.mem_get_info(device)[0] + torch.cuda.memory_reserved(device) - torch.cuda.memory_allocated(device)
+
+
+class Gradients:
+    """Computes gradients through a model's denoiser.
+
+    Args:
+        rows: most samples of a step.
+
+    Attributes:
+        passes: how they go through the denoiser. It follows from an estimate, and gets leaner if memory still runs out.
+    """
+
+    def __init__(self, model: InvertibleModel, rows: int):
+        self._model = model
+        # The loss is a mean over all elements, so the gradient of each would be too small for float16.
+        self._loss_scale = math.prod(model.shape) if model.dtype == torch.float16 else 1
+        self.passes = passes_that_fit(cost_of(model), rows, model.dtype.itemsize, _free_bytes(model.device))
+
+    def checkpointing(self) -> AbstractContextManager[None]:
+        """Context in which the denoiser uses gradient checkpointing, if it needs that."""
+        return self._model.checkpointing() if self.passes.checkpointing else nullcontext()
+
+    def of(
+        self, losses: Losses, rows: int, weight: float, penalty: torch.Tensor, free: Sequence[torch.Tensor]
+    ) -> tuple[torch.Tensor, list[torch.Tensor]]:
+        """The losses of all rows, float32 [rows], and the gradients of weight * sum(losses) + sum(penalty).
+
+        Args:
+            free: the tensors by which it is differentiated.
+        """
+        while True:
+            try:
+                with self.checkpointing():
+                    return self._added_up(losses, rows, weight, penalty, free)
+            except (RuntimeError, MemoryError) as error:
+                if not is_out_of_memory(error) or self.passes == LEANEST:
+                    raise
+            self.passes = self.passes.leaner()  # only now, because the error held the tensors of the failed pass
+            LOGGER.warning("out of memory: going on with %s", self.passes)
+            free_memory()
+
+    def _added_up(
+        self, losses: Losses, rows: int, weight: float, penalty: torch.Tensor, free: Sequence[torch.Tensor]
+    ) -> tuple[torch.Tensor, list[torch.Tensor]]:
+        def one_pass(first: int) -> tuple[torch.Tensor, Sequence[torch.Tensor]]:
+            own = losses(slice(first, first + self.passes.rows))
+            loss = (weight * own.sum() + penalty.sum() * (first == 0)) * self._loss_scale
+            # The passes share the graph before the denoiser. Their own part is freed when this function returns.
+            return own.detach(), torch.autograd.grad(loss, free, retain_graph=True, materialize_grads=True)
+
+        found, gradients = zip(*map(one_pass, range(0, rows, self.passes.rows)), strict=True)
+        return torch.cat(found), [torch.stack(parts).sum(0) / self._loss_scale for parts in zip(*gradients, strict=True)]

@@ -1,0 +1,106 @@
+"""Samples from given initial noise, drawn by the pipeline itself. So they have its scheduler, its guidance and its decoding."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
+from itertools import groupby
+
+import diffusers
+import numpy as np
+import torch
+
+from ..._base.machine.faults import is_out_of_memory
+from ...errors import VidmemError
+from ..denoising.dry_runs import undisturbed
+from ..denoising.initial_noise import NoiseDraws
+from ..generation.adapter import PipelineAdapter, Request, stopped
+from ..generation.output import as_frames
+from .adapters import InvertibleModel
+
+WITHOUT_NOISE = ("DDIMScheduler", "CogVideoXDDIMScheduler", "FlowMatchEulerDiscreteScheduler")
+"""Deterministic samplers. The first that fits a model takes the place of a scheduler that adds noise."""
+
+
+def pipeline_samples(
+    model: InvertibleModel, starts: torch.Tensor, requests: Sequence[Request], scales: Sequence[float], steps: int
+) -> np.ndarray:
+    """Generate a sample from each initial noise.
+
+    Args:
+        starts: initial noises, float32 [N, *model.shape].
+        requests: prompt and given frames of each sample, from model.request. Neighbours that are one object share a batch.
+        scales: guidance scale of each sample.
+        steps: denoising steps.
+
+    Returns:
+        uint8 [N, T, H, W, 3]. Values that are not finite become black.
+    """
+    made = []
+    with _measuring(model), undisturbed(model.pipeline):
+        for (_, scale), group in groupby(range(len(starts)), lambda place: (id(requests[place]), scales[place])):
+            places = list(group)
+            with model.guided(scale, steps) as adapter:
+                made += _in_batches(model, adapter, starts[places], requests[places[0]])
+    return np.round(np.nan_to_num(np.concatenate(made)).clip(0, 1) * 255).astype(np.uint8)
+
+
+def deterministic_scheduler(model: InvertibleModel) -> diffusers.SchedulerMixin:
+    """The pipeline's scheduler, or a deterministic one in its place. InvMM needs that the initial noise decides the sample.
+
+    Raises:
+        VidmemError: the scheduler adds noise, and none of WITHOUT_NOISE fits the model.
+    """
+    if not model.observed.is_stochastic:
+        return model.pipeline.scheduler
+    for name in WITHOUT_NOISE:
+        with suppress(VidmemError):
+            return model.other_scheduler(getattr(diffusers, name))
+    got = f"{type(model.pipeline.scheduler).__name__}, which adds noise at every step"
+    raise VidmemError("a deterministic sampler", got, type(model.pipeline).__name__, "name another scheduler")
+
+
+@contextmanager
+def _measuring(model: InvertibleModel) -> Iterator[None]:
+    """Let the pipeline sample deterministically, and without an optional safety checker: a black image would hide a copy."""
+    pipeline, wanted = model.pipeline, {"scheduler": deterministic_scheduler(model)}
+    if "safety_checker" in getattr(pipeline, "_optional_components", ()):
+        wanted["safety_checker"] = None
+    former = {name: getattr(pipeline, name) for name, part in wanted.items() if getattr(pipeline, name) is not part}
+    try:
+        for name in former:
+            setattr(pipeline, name, wanted[name])
+        yield
+    finally:
+        for name, part in former.items():
+            setattr(pipeline, name, part)
+
+
+def _in_batches(model: InvertibleModel, adapter: PipelineAdapter, starts: torch.Tensor, request: Request) -> list[np.ndarray]:
+    """Samples of one request, float [n, T, H, W, 3] for each batch. If memory runs out, later batches are halved, too."""
+    made, first = [], 0
+    while first < len(starts):
+        batch = starts[first : first + model.adapter.batch]
+        try:
+            made.append(_generate(model, adapter, batch, request))
+            first += len(batch)
+            continue
+        except (RuntimeError, MemoryError) as error:
+            if not is_out_of_memory(error) or len(batch) == 1:
+                raise
+        model.adapter.halve(len(batch))  # only now, because the error held the tensors of the failed call
+    return made
+
+
+def _generate(model: InvertibleModel, adapter: PipelineAdapter, starts: torch.Tensor, request: Request) -> np.ndarray:
+    arguments, layout = adapter.arguments([request] * len(starts)), model.observed.layout
+    draws = NoiseDraws(
+        arguments["generator"], model.observed.noise_draw, lambda place, drawn: layout.into_noise(starts[place], drawn)
+    )
+    with torch.no_grad(), draws:
+        frames = as_frames(stopped(model.pipeline, (), arguments))
+    if min(draws.counts) <= model.observed.noise_draw:
+        raise VidmemError("initial noise from the generator of each sample", "fewer draws in a batch", adapter.spec.pipeline)
+    if frames.shape[1:4] != (model.frames, *model.size):
+        raise VidmemError(f"samples of {model.frames} frames of {model.size}", frames.shape[1:4], adapter.spec.pipeline)
+    return frames
