@@ -22,6 +22,8 @@ if TYPE_CHECKING:
 
     from ._api.calls import compare, scan
     from ._api.duplicates import Duplicates, duplicates, split
+    from ._api.inversion.call import invert
+    from ._api.inversion.result import InversionResult
     from ._api.results import Comparison, Result, load_results
     from ._base.machine.faults import MachineError
     from ._detection.adjustment import AdjustmentPlan
@@ -37,6 +39,7 @@ __all__ = [
     "Duplicates",
     "Guard",
     "GuardedOutput",
+    "InversionResult",
     "Look",
     "MachineError",
     "Result",
@@ -45,6 +48,7 @@ __all__ = [
     "compare",
     "duplicates",
     "guard",
+    "invert",
     "load_detector",
     "load_pipeline",
     "load_results",

@@ -16,12 +16,14 @@ from .. import __version__
 from .._workflow.setup.folder_options import POSITIVE, SCORE, Parser, add_duplicate_options, add_options
 from ..errors import VidmemError
 from .cache_command import add_cache_options
+from .invert_command import add_invert_options
 
 CONFIGURATIONS = (".yaml", ".yml", ".json")
 COMMANDS = {
     "audit": "audit samples or a model against training data; without arguments, run the built-in example",
     "content": "the same by content only, which is faster",
     "compare": "compare one sample with one training video or image",
+    "invert": "measure how strongly a model has memorized each of some items, by InvMM",
     "duplicates": "before training: find duplicates and overlaps in a folder, or leaks between two",
     "split": "before training: hold data out, without duplicates or leaks",
     "find": "search the training data and the samples of an audit for one file",
@@ -41,7 +43,9 @@ SUBJECTS = {"find": "FILE", "collection": "FOLDER", "gate": "VERDICT.json"}
 """Command -> what it asks about."""
 BEFORE_TRAINING = ("duplicates", "split")
 """Commands on a folder alone."""
-LEADING = ("audit", "content", "compare", "init", "cache", *SUBJECTS)
+WITHOUT_SNAKEMAKE = ("init", "compare", "invert", "cache")
+"""Commands that run in this process."""
+LEADING = ("audit", "content", *WITHOUT_SNAKEMAKE, *SUBJECTS)
 """Commands that may follow options. There the other commands are targets of Snakemake, which do the same."""
 PASSED_ON = """A word that ends in .yaml or .json is a configuration. All other options go to Snakemake, such as --cores 8,
 --resources gpu=4, --workflow-profile profiles/slurm, --config seed=1 or -n. Results go to ./results."""
@@ -77,8 +81,8 @@ def parser() -> Parser:
     commands = top.add_subparsers(dest="command", metavar="COMMAND")
     for name, told in COMMANDS.items():
         own = commands.add_parser(name, help=told, description=f"{told[0].upper()}{told[1:]}.", allow_abbrev=False)
-        if name == "cache":
-            add_cache_options(own)
+        if name in ("cache", "invert"):
+            (add_cache_options if name == "cache" else add_invert_options)(own)
             continue
         if name == "init":
             own.add_argument("file", nargs="?", default="audit.yaml", help="the new file (audit.yaml)")
@@ -145,7 +149,7 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
     if not own or own[0] not in (*COMMANDS, "-h", "--help", "--version"):
         own.insert(0, "audit")
     given, rest = parser().parse_known_args(own)
-    if rest and given.command in ("init", "compare", "cache"):
+    if rest and given.command in WITHOUT_SNAKEMAKE:
         raise VidmemError(
             f"only the arguments of vidmem {given.command}", " ".join(rest), "vidmem", f"vidmem {given.command} --help"
         )
@@ -173,7 +177,8 @@ def parse(words: Sequence[str]) -> argparse.Namespace:
 
 def _own_options() -> dict[str, Arity]:
     commands = next(action.choices for action in parser()._actions if isinstance(action.choices, dict))
-    return {name: action.nargs for own in commands.values() for action in own._actions for name in action.option_strings}
+    shared = [own for name, own in commands.items() if name != "invert"]  # elsewhere --seed or -n mean something else
+    return {name: action.nargs for own in shared for action in own._actions for name in action.option_strings}
 
 
 def _free_words(words: Sequence[str]) -> tuple[list[int], list[int]]:

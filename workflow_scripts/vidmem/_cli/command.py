@@ -28,10 +28,11 @@ from .._workflow.setup.folder_options import OF_MODEL, READING
 from .._workflow.snakemake_internals.patches.brief_output import BRIEF_SNAKEMAKE
 from .._workflow.snakemake_internals.patching import are_switched_off
 from ..errors import VidmemError
-from .arguments import BEFORE_TRAINING, COPIES_FOUND, parse
+from .arguments import BEFORE_TRAINING, COPIES_FOUND, WITHOUT_SNAKEMAKE, parse
 from .arguments import CONFIGURATIONS as CONFIGURATIONS
 from .cache_command import run_cache_command
 from .follow_options import check_follow, threads_of
+from .invert_command import run_invert_command
 
 ASKED = {"find": "clip", "gate": "against", "collection": "collection"}
 """Command that asks for a file or a folder -> key of the configuration that names it."""
@@ -56,6 +57,8 @@ def main() -> int:
             return write_example(Path(given.file))
         if given.command == "cache":
             return run_cache_command(given)
+        if given.command == "invert":
+            return run_invert_command(given)
         if getattr(given, "follow", False):
             return _follow(given)
         return _compare(given) if given.command == "compare" else _run(given)
@@ -211,7 +214,7 @@ def snakemake_call(words: Sequence[str]) -> list[str]:
 
 def _call(given: Namespace) -> list[str]:
     command, rest, folder = given.command, given.rest, workflow_folder()
-    if command in ("init", "compare", "cache"):
+    if command in WITHOUT_SNAKEMAKE:
         raise VidmemError("a command that runs the workflow", command, "vidmem")
     asked = [f"{name.partition('_')[0]}={{threshold: {value}}}" for name, value in _thresholds(given).items()]
     if command in ASKED:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from ..._base.machine.gpu_driver import visible_gpus
@@ -13,8 +13,9 @@ from ..._config.coverage import is_whole
 from ..._config.schema import Config
 from ..._extract.descriptors import PRESETS
 from .downloads import download_rows
+from .inversion_cost import InversionCost, configured_costs
 from .quantities import number
-from .rates import Rate, evaluation_rate, find_rate, known_rate, rates_by_class
+from .rates import Rate, evaluation_rate, find_rate, known_rate, rates_by_class, shape_of
 from .rule_work import Work, feature_work, network_calls, search_work, whole_footage
 from .storage import storage_rows, whole_storage
 from .workload import (
@@ -144,6 +145,7 @@ class Estimate:
         run: name of the audit; device: 'cpu' or 'cuda', the device that the rates are for.
         costs: costs by rule; storage: bytes by what the files hold; calls: network evaluations; downloads: see download_rows.
         unknown: what could not be counted, and which configuration key would tell it.
+        inversions: the cost of one item by inversion, for those whose model is on this machine.
     """
 
     run: str
@@ -153,6 +155,7 @@ class Estimate:
     calls: Sequence[Work]
     downloads: Sequence[dict]
     unknown: Sequence[str]
+    inversions: Mapping[str, InversionCost] = field(default_factory=dict)
 
 
 def estimate_audit(
@@ -169,12 +172,26 @@ def estimate_audit(
     hints, work = config["estimate"], count_workload(config)
     calls, device = network_calls(config, work), planned_device(config)
     rates, gpus = rates_by_class(results, config, device), gpu_rules(config) if device == "cuda" else set()
+    inversions = configured_costs(config, device)
+    own = "gpu" if gpus else "cpu"
+    rates[own] = [*rates[own], *_computed_rates(config, inversions, rates[own], known_rate(rates["cpu"], "torch").seconds)]
     counted = [*feature_work(config, work), *search_work(config, work), *calls]
     costs = cost_rows(jobs, to_do, counted, rates, gpus, hints["seconds"])
     unknown = unknown_counts(config, work, costs)
     downloads = download_rows(config, results) if with_downloads else []
     storage = whole_storage(config, work, storage_rows(config, work)) if is_whole(config) else storage_rows(config, work)
-    return Estimate(config["run"], device, costs, storage, calls, downloads, unknown)
+    return Estimate(config["run"], device, costs, storage, calls, downloads, unknown, inversions)
+
+
+def _computed_rates(config: Config, costs: Mapping[str, InversionCost], known: Sequence[Rate], start: float) -> list[Rate]:
+    """Rates of the inverted models that were never measured, from the arithmetic of their denoisers."""
+    rates = []
+    for name, cost in costs.items():
+        inversion = config["inversions"][name]
+        if evaluation_rate(known, "invert_images", inversion) is None:
+            source = f"inversions.{name}: counted from its configuration, at {cost.speed_text()} of {cost.machine.name}"
+            rates.append(Rate(inversion["path"], shape_of(inversion), "evaluation", cost.evaluation_s, start, source))
+    return rates
 
 
 def planned_device(config: Config) -> str:

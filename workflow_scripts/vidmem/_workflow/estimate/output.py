@@ -47,6 +47,9 @@ def estimate_text(estimate: Estimate) -> str:
     lines += ["", "Network evaluations of the diffusion models (one sample through the denoiser once)"]
     lines += _aligned([(f"  {one.rule}", one.name, number(one.amount)) for one in estimate.calls])
     lines += _aligned([("  in all", number(total([one.amount for one in estimate.calls])))])
+    if estimate.inversions:
+        lines += ["", "Memory of the inversions"]
+        lines += _aligned([(f"  {name}", cost.memory_text()) for name, cost in estimate.inversions.items()])
     lines += ["", "Downloads, in the fetch stage only"]
     lines += _aligned([(f"  {row['what']}", row["from"], _download(row["bytes"])) for row in estimate.downloads])
     if estimate.unknown:
@@ -94,6 +97,7 @@ def estimate_record(estimate: Estimate) -> dict:
             "network_evaluations": [
                 {"rule": one.rule, "model": one.name, "evaluations": asdict(one.amount)} for one in estimate.calls
             ],
+            "inversion_bytes": {name: cost.weights + cost.activations for name, cost in estimate.inversions.items()},
             "downloads": list(estimate.downloads),
             "unknown": list(estimate.unknown),
         }

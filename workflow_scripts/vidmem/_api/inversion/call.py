@@ -1,0 +1,257 @@
+"""Invert items with one model: a score for each, against the scores of held-out items."""
+
+from __future__ import annotations
+
+import math
+import sys
+import tempfile
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, nullcontext
+from dataclasses import dataclass, replace
+from inspect import signature
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import torch
+from tqdm import tqdm
+
+from ..._base.hashes import hash_frames
+from ..._base.identity import hash_text
+from ..._base.machine.devices import Device
+from ..._base.machine.faults import naming_machine_faults
+from ..._config.audit import RECIPES, inversion_keys, sscd_weights
+from ..._detection.borrowing import borrowed
+from ..._models.inversion.adapters import InvertibleModel
+from ..._models.inversion.engine import Describe, Inverter, Target
+from ..._models.inversion.inputs import load_describer, model_around
+from ..._models.signatures import call_of
+from ..._report.inverted_items import InvertedItem, inversion_table
+from ..._video.frames import fit_frames
+from ..._weights.fetch import user_weights
+from ..._workflow.estimate.inversion_cost import InversionCost, inversion_cost, machine_of
+from ...errors import VidmemError
+from ..calls import has_gpu
+from ..inputs import real_items
+from ..python_objects import is_path
+from .items import ListedItem, read_items
+from .models import check_saved, count_parameters, fetch_and_load, loaded_entry, saved_entry
+from .result import InversionResult, save_result
+from .settings import Settings, settings_of
+
+SHOWN_FRAMES, SHOWN_SIDE = 3, 192
+"""Frames of each video that the page shows, and their longest side in pixels."""
+
+
+@dataclass(frozen=True)
+class Prepared:
+    """An inversion that is checked and has not begun.
+
+    Attributes:
+        label: the model in words.
+        pipeline: the caller's pipeline; None if a saved one is to be loaded.
+        folder: the JSON files of the saved pipeline.
+    """
+
+    label: str
+    settings: Settings
+    pipeline: Any
+    folder: Path | None
+
+    def cost(self, device: str, dtype: str | None) -> InversionCost | None:
+        """The cost of one item on 'cpu' or 'cuda'; None if the model is loaded already, or its files do not tell."""
+        if self.folder is None:
+            return None
+        return inversion_cost(self.settings.inversion, self.folder, count_parameters(self.folder), machine_of(device), dtype)
+
+
+def invert(
+    items: Any,
+    model: Any,
+    held_out: Any = None,
+    *,
+    adapter: Path | str | Sequence[Path | str] | None = None,
+    size: tuple[int, int] | None = None,
+    frames: int | None = None,
+    fps: float | None = None,
+    guidance: float | None = None,
+    steps: int | None = None,
+    sampler: str | None = None,
+    arguments: Mapping[str, Any] | None = None,
+    mode: str | None = None,
+    preset: str | None = None,
+    plan: Mapping[str, Any] | None = None,
+    seed: int = 0,
+    dtype: str | None = None,
+    device: str = "auto",
+    descriptors: str | None = None,
+    weights: Path | str | None = None,
+    out: Path | str | None = None,
+    progress: bool = True,
+) -> InversionResult:
+    """Measure how strongly a model has memorized each item, by InvMM (Ma et al. 2405.05846).
+
+    The score is the distance from the prior of a distribution of initial noise from which the model replicates the item.
+    A low score means strong memorization. Of a video, the first frames are inverted, cropped to the model's aspect ratio.
+
+    Args:
+        items: images or videos, in any form that `scan` takes as training data. A .txt beside a file is its caption.
+        model: a saved diffusers pipeline, as a folder or a repository of the hub; or a loaded one, which stays as it is.
+        held_out: items of the same kind that the model never saw. Their scores are the baseline.
+        adapter: a LoRA or another adapter of a saved model, or several.
+        size, frames, fps: (height, width) in pixels, length and rate in Hz of what is inverted. By default the model's own.
+            Use those of the training: a model memorizes an item as it has seen it.
+        guidance: scale at which the model samples, by default its own. A test passes at this scale, or without guidance.
+        steps: denoising steps of a sample in a test; by default the model's own, but at most 20.
+        sampler: a scheduler class of diffusers in place of the saved one.
+        arguments: further arguments of the pipeline's call.
+        mode: how the model is conditioned: 'caption', or 'empty' if an item has no caption.
+            docs/reference/methods/inversion.md has further modes.
+        preset, plan: hyperparameters, and changes of them such as ``{"steps": 500}``. The default preset is 'general'.
+        seed: seed of the optimization.
+        dtype: number format of a saved model's weights. By default bfloat16 where float32 would be too large or too slow.
+        device: 'auto', 'cpu' or 'cuda', for a saved model.
+        descriptors, weights: the preset of SSCD that compares samples with items, and its weights; see `compare`.
+        out: folder for invmm.csv, invmm.json and invmm.html. With a saved model, a second call resumes the first.
+        progress: whether the estimate and a progress bar are shown.
+
+    Raises:
+        VidmemError: a wrong argument, no item that can be inverted, or a model that cannot be served. The message says why.
+    """
+    stated = {"size": size and list(size), "frames": frames, "sampler": sampler}
+    called = {"fps": fps, "guidance": guidance, "arguments": arguments and dict(arguments)}
+    planned = {"frames": frames, "mode": mode, "preset": preset, "plan": plan, "steps": steps, "descriptor": descriptors}
+    with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch, naming_machine_faults():
+        prepared = prepare(items, model, held_out, adapter, stated, called, planned, Path(scratch))
+        folder = Path(scratch) if out is None else Path(out)
+        result = run(prepared, folder, seed, dtype, device, weights, progress)
+    return result if out is None else save_result(result, folder)
+
+
+def prepare(
+    items: Any,
+    model: Any,
+    held_out: Any,
+    adapter: Path | str | Sequence[Path | str] | None,
+    stated: Mapping[str, Any],
+    called: Mapping[str, Any],
+    planned: Mapping[str, Any],
+    scratch: Path,
+) -> Prepared:
+    """Check all that can be checked without the weights of a model. See `invert` for the arguments and the errors.
+
+    Args:
+        stated: size, frames and sampler; called: fps, guidance and arguments; planned: see settings_of.
+        scratch: folder for items that are in memory.
+    """
+    adapters: list[Any] = [adapter] if is_path(adapter) else list(adapter or ())  # type: ignore[arg-type]
+    given = {"training": items} | ({} if held_out is None else {"held-out": held_out})
+    sides = {name: real_items(value, scratch / name) for name, value in given.items()}
+    folder: Path | None = None
+    if is_path(model):
+        entry, folder = saved_entry(model, adapters, stated)
+        label = " with ".join([Path(model).resolve().name, *(Path(one).stem for one in adapters)])
+        is_prompted = "prompt" in (call_of(entry["pipeline"]) or {"prompt"})
+    elif adapters or stated["sampler"]:
+        raise VidmemError(
+            "a saved model with an adapter or a sampler", "a loaded one", "vidmem.invert", "set them on the pipeline"
+        )
+    else:
+        entry, label = loaded_entry(model, stated), type(model).__name__
+        is_prompted = "prompt" in signature(type(model).__call__).parameters
+    entry |= {key: value for key, value in called.items() if value is not None}
+    settings = settings_of(sides, entry, folder, is_prompted, planned)
+    if folder is not None:
+        check_saved(settings.inversion, folder)
+    return Prepared(label, settings, None if folder else model, folder)
+
+
+def run(
+    prepared: Prepared, folder: Path, seed: int, dtype: str | None, device: str, weights: Path | str | None, progress: bool
+) -> InversionResult:
+    """Load the model and invert all items. `folder` keeps what a later run needs to go on."""
+    settings, on = prepared.settings, "cuda" if has_gpu(device) else "cpu"
+    cost = prepared.cost(on, dtype)
+    for line in [*settings.notes, *(cost.lines(len(settings.usable)) if cost else ())] if progress else ():
+        print(line, file=sys.stderr)
+    inversion = settings.inversion | {"dtype": dtype or (cost.dtype if cost else "float32")}
+    descriptor, threads = inversion["descriptor"], torch.get_num_threads()
+    describe = load_describer(str(user_weights(sscd_weights(descriptor), weights, folder)), descriptor, threads)
+    lent: AbstractContextManager = nullcontext() if prepared.pipeline is None else borrowed(prepared.pipeline)
+    with lent, torch.inference_mode(False), torch.enable_grad():
+        if prepared.pipeline is None:
+            model = fetch_and_load(inversion, Device(on), folder / "model.json")
+            identity = hash_text(
+                (folder / "model.json").read_text(encoding="utf-8"), inversion_keys(inversion), RECIPES["invert_images"]
+            )
+        else:
+            model, identity = model_around(prepared.pipeline, inversion), ""  # its weights may change between two calls
+        inverter = Inverter(model, settings.plan, describe, seed, slots=1)
+        found = list(_inverted(inverter, settings, folder / "inversions" if identity else None, identity, progress))
+    about = _about(prepared.label, settings, inverter, seed)
+    return InversionResult.of_items(inversion_table(found), about, found, settings.notes)
+
+
+def _inverted(
+    inverter: Inverter, settings: Settings, kept: Path | None, identity: str, progress: bool
+) -> Iterator[InvertedItem]:
+    """Invert one item after the other. Each has its own checkpoint, so that further items do not repeat the work."""
+    with tqdm(total=len(settings.items), desc="inverting", unit="item", leave=False, disable=None if progress else True) as bar:
+        for one, frames, reason in read_items(settings.corpus, settings.items):
+            listed = InvertedItem(one.item.name, one.is_held_out, one.item.caption, reason)
+            yield listed if reason else _invert_one(inverter, one, listed, frames, kept, identity)
+            bar.update()
+
+
+def _invert_one(
+    inverter: Inverter, one: ListedItem, listed: InvertedItem, frames: np.ndarray, kept: Path | None, identity: str
+) -> InvertedItem:
+    # The pixels seed the optimization, so a score does not depend on the name of a file, nor on the other items.
+    target = Target(hash_frames(frames), frames, inverter.conditioning.prompt(one.item.caption))
+    name = hash_text(identity, target.image_id, target.caption, inverter.seed)[:20]
+    (found,) = inverter.run([target], kept and kept / f"{name}.checkpoint", every=1, identity=identity, keep=True)
+    shown = [_thumbnails(clip) for clip in (frames, *found.replays[:, 0])]
+    ceiling = _autoencoder_similarity(inverter.model, inverter.describe, frames)
+    lean = replace(found, mean=np.zeros(0), log_variance=np.zeros(0), replays=np.zeros(0), prompt={})  # memory must not grow
+    return replace(listed, inversion=lean, autoencoder_similarity=ceiling, shown=shown)
+
+
+def _autoencoder_similarity(model: InvertibleModel, describe: Describe, frames: np.ndarray) -> float:
+    """Similarity of an item to its own reconstruction, as a test measures it; NaN for a model of pixels."""
+    if model.autoencoder is None:
+        return math.nan
+    own, again = (np.asarray(describe(clip), np.float32) for clip in (frames, model.reconstruct(frames)))
+    return float((own * again).sum(1).min())
+
+
+def _thumbnails(frames: np.ndarray) -> np.ndarray:
+    """Some small frames of a clip side by side, uint8 [h, w, 3]."""
+    chosen = frames[np.unique(np.linspace(0, len(frames) - 1, SHOWN_FRAMES).round().astype(int))]
+    scale = min(1.0, SHOWN_SIDE / max(frames.shape[1:3]))
+    height, width = (max(1, round(side * scale)) for side in frames.shape[1:3])
+    return np.concatenate(list(fit_frames(chosen, (height, width), "stretch")), axis=1)
+
+
+def _about(label: str, settings: Settings, inverter: Inverter, seed: int) -> dict[str, Any]:
+    """What a score depends on; docs/reference/files.md explains the keys."""
+    model, plan, inversion = inverter.model, inverter.plan, settings.inversion
+    return {
+        "model": label,
+        "pipeline": inversion["pipeline"],
+        "size": list(model.size),
+        "frames": model.frames,
+        "fps": settings.corpus["sources"][0]["fps"] if model.video else None,
+        "given_frames": model.given_frames,
+        "dtype": str(model.dtype).removeprefix("torch."),
+        "gradient_checkpointing": inverter.gradients.passes.checkpointing,
+        "preset": inversion["preset"],
+        "mode": plan.mode,
+        "max_steps": plan.steps,
+        "samples": plan.acceptance.samples,
+        "threshold": plan.acceptance.threshold,
+        "guidance_scales": list(plan.acceptance.scales),
+        "sampler_steps": plan.sampler_steps,
+        "plan": inversion["plan"],
+        "descriptor": inversion["descriptor"],
+        "seed": seed,
+    }

@@ -1,0 +1,62 @@
+"""The result of `vidmem.invert`, and its files."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+from html import escape
+from pathlib import Path
+from typing import Any
+
+import pandas as pd
+
+from ..._base.store import save_csv, save_json, save_text
+from ..._report.inverted_items import InvertedItem, answer_lines, item_lines, summary_of
+from ..._report.pages.inversion_page import inversion_page
+from ..results import records_of
+
+
+@dataclass(frozen=True)
+class InversionResult:
+    """InvMM of some items under one model.
+
+    Attributes:
+        scores: a row for each item and each held-out item, the most memorized first, with the columns of invmm.csv.
+            The score is in nats per dimension, and infinite for an item that was not replicated.
+        summary: the counts, the AUC against the held-out items, the settings and the notes, as in invmm.json.
+        html: the page.
+        page: where it was saved; None without `out`.
+    """
+
+    scores: pd.DataFrame = field(repr=False)
+    summary: dict[str, Any]
+    html: str = field(repr=False)
+    page: Path | None = None
+
+    @classmethod
+    def of_items(
+        cls, scores: pd.DataFrame, settings: dict[str, Any], items: Sequence[InvertedItem], notes: Sequence[str]
+    ) -> InversionResult:
+        """The result of a finished inversion."""
+        summary = summary_of(scores, settings, notes)
+        return cls(scores, summary, inversion_page(summary, scores, items))
+
+    def record(self) -> dict[str, Any]:
+        """The content of invmm.json, in which an infinite score is null."""
+        return self.summary | {"scores": records_of(self.scores)}
+
+    def __str__(self) -> str:
+        page = [f"The page: {self.page}"] if self.page else []
+        notes = [f"Note: {note}" for note in self.summary["notes"]]
+        return "\n".join([*answer_lines(self.summary), "", *item_lines(self.scores), "", *notes, *page]).rstrip()
+
+    def _repr_html_(self) -> str:
+        return f'<iframe sandbox srcdoc="{escape(self.html)}" style="width:100%;height:40rem;border:0"></iframe>'
+
+
+def save_result(result: InversionResult, folder: Path) -> InversionResult:
+    """Write invmm.csv, invmm.json and invmm.html, and return the result with the place of its page."""
+    save_csv(folder / "invmm.csv", result.scores)
+    save_json(folder / "invmm.json", result.record())
+    save_text(folder / "invmm.html", result.html)
+    return replace(result, page=folder / "invmm.html")

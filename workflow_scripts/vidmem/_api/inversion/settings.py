@@ -1,0 +1,126 @@
+"""The arguments of `vidmem.invert` as a checked configuration with one corpus and one inversion."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+from ..._config.schema import Config
+from ..._models.inversion.plans import PRESETS, InversionPlan, plan_of
+from ..._models.saved_configs import per_latent
+from ..._workflow.setup.folder_audit import completed_config, with_source_keys
+from ..._workflow.setup.sides import add_keys, settle
+from ...errors import VidmemError
+from .items import ListedItem, listed_items, usual_length
+
+PRESET = "general"
+NAME = "model"
+"""Name of the inversion in the configuration."""
+
+
+@dataclass(frozen=True)
+class Settings:
+    """What is inverted, and how.
+
+    Attributes:
+        corpus, inversion: completed entries of the configuration.
+        items: the items, and after them the held-out ones.
+        notes: what was chosen for the user, in sentences.
+    """
+
+    corpus: Config
+    inversion: Config
+    items: list[ListedItem]
+    notes: list[str]
+
+    @property
+    def plan(self) -> InversionPlan:
+        """The plan of each inversion."""
+        own = self.inversion
+        return plan_of(own["preset"], own["mode"], own["plan"] | {"replays": own["replays"]})
+
+    @property
+    def usable(self) -> list[ListedItem]:
+        """The items that can be read and are long enough."""
+        return [one for one in self.items if not one.why_unfit(self.corpus["frames"])]
+
+
+def settings_of(
+    sides: Mapping[str, Config], entry: Config, folder: Path | None, is_prompted: bool, stated: Mapping[str, Any]
+) -> Settings:
+    """Complete and check the settings, and choose what the caller has left open.
+
+    Args:
+        sides: keys of the sources 'training' and perhaps 'held-out'.
+        entry: keys of the model; folder: its JSON files, or None if it is loaded already.
+        is_prompted: whether its pipeline takes a prompt.
+        stated: frames, mode, preset, plan, steps and descriptor as the caller gave them; None for the default.
+
+    Raises:
+        VidmemError: a wrong setting, or no item that the model could replicate.
+    """
+    config = _configuration(sides, entry, is_prompted, stated)
+    added, notes = settle(config)
+    add_keys(config, added)
+    corpus, inversion = config["corpora"]["training"], config["inversions"][NAME]
+    items = listed_items(corpus)
+    unit = per_latent(folder)[1] if folder else None
+    if not stated["frames"] and unit and unit > 1 and (length := usual_length(items, unit)) < inversion["frames"]:
+        notes.append(f"Most items are shorter than the model's usual {inversion['frames']} frames, so {length} are inverted.")
+        corpus["frames"] = inversion["frames"] = length
+    settings = Settings(corpus, inversion, items, notes)
+    if all(one.is_held_out for one in settings.usable):
+        hint = "--frames N inverts shorter samples" if any(not one.problem for one in items) else ""
+        got = f"{items[0].item.name}: {items[0].why_unfit(corpus['frames'])}"
+        raise VidmemError("an item that can be inverted", got, corpus["sources"][0]["path"], hint)
+    inversion["mode"] = _mode(settings, is_prompted, stated["mode"])
+    return settings
+
+
+def _configuration(sides: Mapping[str, Config], entry: Config, is_prompted: bool, stated: Mapping[str, Any]) -> Config:
+    preset = stated["preset"] or PRESET
+    if preset not in PRESETS:
+        raise VidmemError(f"one of {', '.join(PRESETS)}", preset, "the preset")
+    reading = {"captions": "sidecar"} | ({"fps": entry["fps"]} if entry.get("fps") else {})
+    reading |= {"sequences": "never"} if entry["frames"] == 1 else {}
+    settings = with_source_keys("invert", {name: reading | keys for name, keys in sides.items()}, {})
+    settings["corpora"]["training"] |= {"frames": entry["frames"], "size": list(entry["size"])}
+    inversion = {key: value for key, value in entry.items() if key != "steps"}
+    inversion |= {"corpus": "training", "preset": preset, "slots": 1, "replays": 1}
+    inversion |= {"mode": stated["mode"] or ("" if is_prompted else "none"), "plan": _plan(entry, preset, is_prompted, stated)}
+    inversion |= {"descriptor": stated["descriptor"]} if stated["descriptor"] else {}
+    del settings["models"]  # nothing is generated from prompts; the schema allows that where `duplicates` names the corpus
+    return completed_config(settings | {"duplicates": "training", "inversions": {NAME: inversion}})
+
+
+def _plan(entry: Config, preset: str, is_prompted: bool, stated: Mapping[str, Any]) -> Config:
+    """Changes of a preset. Those of the paper stay as they are, unless the caller changes them."""
+    own, changes = PRESETS[preset], dict(stated["plan"] or {})
+    if stated["steps"]:
+        changes.setdefault("sampler_steps", stated["steps"])
+    if preset == PRESET:
+        changes.setdefault("sampler_steps", min(own.sampler_steps, entry.get("steps") or own.sampler_steps))
+        if is_prompted and entry.get("guidance", 1) > 1:
+            changes.setdefault("scales", [1.0, float(entry["guidance"])])
+    steps, period = changes.get("steps"), own.weights.check_every
+    if isinstance(steps, int) and steps > 0 and "check_every" not in changes:  # the last step must end with a test
+        tests = next(count for count in range(math.ceil(steps / period), steps + 1) if steps % count == 0)
+        changes["check_every"] = steps // tests
+    return changes
+
+
+def _mode(settings: Settings, is_prompted: bool, stated: str | None) -> str:
+    """How the model is conditioned. All items get the same mode, because scores of different modes do not compare."""
+    mode = settings.plan.mode
+    bare = [one.item.name for one in settings.usable if not one.item.caption]
+    if not is_prompted or mode != "caption" or not bare:
+        return mode
+    if stated:
+        hint = "put a .txt beside each file, or take the mode empty"
+        raise VidmemError("a caption of every item", f"none of {bare[0]}", "the mode caption", hint)
+    lacking = "The items have no captions" if len(bare) == len(settings.usable) else f"{bare[0]} has no caption"
+    settings.notes.append(f"{lacking}, so the model gets the empty prompt for all items. Captions reveal more memorization.")
+    return "empty"

@@ -1,0 +1,120 @@
+"""The command `vidmem invert`, which runs in this process, as `vidmem compare` does."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import sys
+import tempfile
+from dataclasses import asdict
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import yaml
+
+from .._base.machine.installed import require
+from .._workflow.setup.folder_options import COUNT, OF_MODEL, POSITIVE
+
+if TYPE_CHECKING:
+    from .._api.inversion.call import Prepared
+
+
+def _setting(text: str) -> tuple[str, Any]:
+    key, equals, value = text.partition("=")
+    try:
+        if equals:
+            return key, yaml.safe_load(value)
+    except yaml.YAMLError:
+        pass
+    raise argparse.ArgumentTypeError(f"expected KEY=VALUE, got {text}")
+
+
+def add_invert_options(parser: argparse.ArgumentParser) -> None:
+    """Give a parser the arguments of `vidmem invert`."""
+    parser.add_argument("items", metavar="ITEMS", help="a video, an image, or a folder or list of them, with their captions")
+    parser.add_argument("--model", required=True, metavar="FOLDER_OR_REPO", help="a diffusers pipeline")
+    parser.add_argument("--adapter", **OF_MODEL["adapter"])
+    parser.add_argument("--held-out", metavar="FOLDER", help="items of the same kind that the model never saw: the baseline")
+    parser.add_argument("-n", "--estimate", "--dry-run", action="store_true", help="only estimate time and memory")
+    parser.add_argument("--name", help="results go to results/NAME; default: the names of the model and the items")
+    parser.add_argument("--json", action="store_true", help="print the result as JSON, and all else to stderr")
+    model = parser.add_argument_group("the model; give the size, length and rate at which it was trained")
+    for key in ("size", "frames", "sampler"):
+        model.add_argument(f"--{key}", **OF_MODEL[key])
+    model.add_argument(
+        "--frame-rate", "--fps", type=POSITIVE, metavar="HZ", help="at which videos are read; default: the model's"
+    )
+    model.add_argument("--guidance", type=POSITIVE, metavar="SCALE", help="of the samples; default: that of the pipeline")
+    model.add_argument(
+        "--steps", type=COUNT, metavar="N", help="denoising steps of a sample; default: the pipeline's, up to 20"
+    )
+    model.add_argument("--argument", type=_setting, action="append", metavar="KEY=VALUE", help="for the pipeline's call")
+    model.add_argument("--dtype", choices=OF_MODEL["dtype"]["choices"], help="default: bfloat16 where float32 is too large")
+    model.add_argument("--device", choices=["auto", "cpu", "cuda"], default="auto")
+    search = parser.add_argument_group("the inversion")
+    search.add_argument("--max-steps", type=COUNT, metavar="N", help="optimization steps after which an item is given up (200)")
+    search.add_argument(
+        "--mode", choices=["caption", "empty", "prompt", "embedding"], help="conditioning; default: caption, if all have one"
+    )
+    search.add_argument("--preset", metavar="NAME", help="hyperparameters: general (the default), or the paper's, such as ddpm")
+    search.add_argument("--plan", type=_setting, action="append", metavar="KEY=VALUE", help="change one of them")
+    search.add_argument("--seed", type=int, default=0, metavar="N", help="of the optimization (0)")
+    search.add_argument("--weights", metavar="FILE", help="SSCD's weights in place of a download")
+
+
+def run_invert_command(given: argparse.Namespace) -> int:
+    """Invert the items, or estimate what that takes. Returns the exit status.
+
+    Raises:
+        VidmemError: see vidmem.invert.
+    """
+    require("vidmem invert")
+    from .._api.inversion.call import prepare, run
+    from .._api.inversion.result import save_result
+    from .._base.machine.faults import naming_machine_faults
+    from .._workflow.setup.folder_audit import name_of
+
+    _quiet_libraries()
+    plan = dict(given.plan or ()) | ({"steps": given.max_steps} if given.max_steps else {})
+    stated = {"size": given.size, "frames": given.frames, "sampler": given.sampler}
+    called = {"fps": given.frame_rate, "guidance": given.guidance, "arguments": dict(given.argument or ()) or None}
+    planned = {key: getattr(given, key) for key in ("frames", "mode", "preset", "steps")} | {"plan": plan, "descriptor": None}
+    with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch, naming_machine_faults():
+        prepared = prepare(given.items, given.model, given.held_out, given.adapter, stated, called, planned, Path(scratch))
+        if given.estimate:
+            return _print_estimate(prepared, given)
+        folder = Path("results", name_of(given.name or f"invmm-{prepared.label}-{Path(given.items).resolve().stem}"))
+        result = save_result(run(prepared, folder, given.seed, given.dtype, given.device, given.weights, True), folder)
+    print(result, file=sys.stderr if given.json else sys.stdout)
+    if given.json:
+        print(json.dumps(result.record(), indent=2))
+    return 0
+
+
+def _quiet_libraries() -> None:
+    """Pipelines warn at every call, and an inversion makes hundreds."""
+    from diffusers.utils import logging as of_diffusers
+    from transformers.utils import logging as of_transformers
+
+    for library in (of_diffusers, of_transformers):
+        library.set_verbosity_error()
+        library.disable_progress_bar()
+
+
+def _print_estimate(prepared: Prepared, given: argparse.Namespace) -> int:
+    """Without a GPU here, the estimate for one is added: people plan on a laptop, and run elsewhere."""
+    from .._api.calls import has_gpu
+
+    devices = [given.device] if given.device != "auto" else ["cuda"] if has_gpu("auto") else ["cpu", "cuda"]
+    costs = [cost for device in devices if (cost := prepared.cost(device, given.dtype))]
+    settings, items = prepared.settings, len(prepared.settings.usable)
+    if given.json:
+        print(json.dumps({"items": items, "estimates": [asdict(cost) | {"fits": cost.fits} for cost in costs]}, indent=2))
+        return 0
+    (height, width), frames = settings.inversion["size"], settings.inversion["frames"]
+    print(
+        f"{prepared.label}: {items} to invert, each of {frames} x {height} x {width}, in at most {settings.plan.steps} steps."
+    )
+    lines = [line for cost in costs for line in cost.lines(items)] or ["The files of this model do not tell its cost."]
+    print("\n".join([*settings.notes, *lines]))
+    return 0

@@ -1,0 +1,171 @@
+"""What `vidmem invert` says: the table of its items, the summary, and both in words. The page reads the same."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+import numpy as np
+import pandas as pd
+
+from .._base.statistics import IntervalRule
+from .._base.text import on_one_line, percent, short_name, some
+from .._models.inversion.outcome import ranks
+
+if TYPE_CHECKING:
+    from .._models.inversion.engine import Inversion
+
+COLUMNS = [
+    "item", "split", "status", "score", "best_similarity", "p_value", "autoencoder_similarity", "guidance", "steps",
+    "network_calls", "seconds", "caption", "reason",
+]  # fmt: skip
+MEMBER, HELD_OUT, SKIPPED = "member", "heldout", "skipped"
+LISTED = 20
+"""Most items that a terminal lists."""
+FEW_HELD_OUT = 19
+"""With fewer held-out items, no p-value can reach 0.05."""
+
+
+@dataclass(frozen=True)
+class InvertedItem:
+    """An item and what became of it.
+
+    Attributes:
+        name, caption: those of its file.
+        reason: why it was not inverted; '' if it was.
+        inversion: the outcome; None if it was not inverted.
+        autoencoder_similarity: similarity of the item to its own reconstruction; NaN for a model of pixels.
+        shown: frames side by side, uint8 [h, w, 3], of the item, of a sample from the found noise, and of one from the prior.
+    """
+
+    name: str
+    is_held_out: bool
+    caption: str
+    reason: str
+    inversion: Inversion | None = None
+    autoencoder_similarity: float = math.nan
+    shown: Sequence[np.ndarray] = ()
+
+
+def inversion_table(items: Sequence[InvertedItem]) -> pd.DataFrame:
+    """A row of COLUMNS for each item, the most memorized first. The index is the item's place in `items`.
+
+    The p-value of an item is (k + 1) / (n + 1), if k of n held-out items rank at least as high.
+    """
+    table = pd.DataFrame(map(_row, items), columns=COLUMNS)
+    is_inverted, is_held_out = table["status"] != SKIPPED, table["split"] == HELD_OUT
+    rank = pd.Series(ranks(table), index=table.index).where(is_inverted)
+    baseline = rank[is_inverted & is_held_out].to_numpy()
+    if len(baseline):
+        as_high = (baseline[None] >= rank.to_numpy()[:, None]).sum(1)
+        table["p_value"] = pd.Series((as_high + 1) / (len(baseline) + 1)).where(is_inverted & ~is_held_out)
+    order = table.assign(rank=rank).sort_values(["rank", "best_similarity"], ascending=False, kind="stable").index
+    return table.loc[order].astype({"steps": "Int64", "network_calls": "Int64"})
+
+
+def _row(item: InvertedItem) -> dict[str, Any]:
+    row = {"item": item.name, "split": HELD_OUT if item.is_held_out else MEMBER, "caption": item.caption, "reason": item.reason}
+    if (found := item.inversion) is None:
+        return row | {"status": SKIPPED}
+    costs = {name: getattr(found, name) for name in ("status", "score", "best_similarity", "steps", "network_calls", "seconds")}
+    return row | costs | {"autoencoder_similarity": item.autoencoder_similarity, "guidance": found.scale}
+
+
+def summary_of(table: pd.DataFrame, settings: Mapping[str, Any], notes: Sequence[str]) -> dict[str, Any]:
+    """The keys of invmm.json but for `scores`; docs/reference/files.md explains them."""
+    inverted = table[table["status"] != SKIPPED]
+    items, held_out = (inverted[inverted["split"] == split] for split in (MEMBER, HELD_OUT))
+    area = None
+    if len(items) and len(held_out):
+        found = IntervalRule().auc(ranks(items), ranks(held_out), items.index.to_numpy(), held_out.index.to_numpy(), 0)
+        area = {key: None if math.isnan(value) else value for key, value in zip(("value", "low", "high"), found, strict=True)}
+    return {
+        "format": 1,
+        "items": _counts(table[table["split"] == MEMBER]),
+        "held_out": _counts(table[table["split"] == HELD_OUT]),
+        "auc": area,
+        "settings": dict(settings),
+        "notes": [*notes, *_cautions(table, settings)],
+    }
+
+
+def _counts(rows: pd.DataFrame) -> dict[str, Any]:
+    scores, skipped = rows.loc[rows["status"] == "replicated", "score"], int((rows["status"] == SKIPPED).sum())
+    return {
+        "inverted": len(rows) - skipped,
+        "skipped": skipped,
+        "replicated": len(scores),
+        "replicated_from_prior": int((scores == 0).sum()),
+        "median_score": float(scores.median()) if len(scores) else None,
+    }
+
+
+def _cautions(table: pd.DataFrame, settings: Mapping[str, Any]) -> list[str]:
+    """What was not measured, or cannot be read from the scores."""
+    notes, skipped = [], table[table["status"] == SKIPPED]
+    if len(skipped):
+        name, reason = short_name(skipped["item"].iloc[0], 60), on_one_line(skipped["reason"].iloc[0], 120)
+        notes.append(f"Not inverted: {some(len(skipped), 'file')}, such as {name}: {reason}.")
+    if lost := int(((table["autoencoder_similarity"] < settings["threshold"]) & (table["status"] == "not_replicated")).sum()):
+        notes.append(f"The autoencoder alone loses too much of {some(lost, 'item')} for a test to pass. Try a larger size.")
+    if diverged := int((table["status"] == "diverged").sum()):
+        notes.append(
+            f"The optimization diverged for {some(diverged, 'item')}, which says nothing about memorization. Try float32."
+        )
+    if settings["frames"] > 1:
+        notes.append(f"Of each video, the first {settings['frames']} frames at {settings['fps']:g} Hz were inverted.")
+    if settings["given_frames"]:
+        notes.append("The model was given each item's first frame, so it also replicates unseen videos in which little moves.")
+    return notes
+
+
+def answer_lines(summary: Mapping[str, Any]) -> list[str]:
+    """The answer in sentences: the items, their baseline, and how to read a score."""
+    items, held_out, settings = summary["items"], summary["held_out"], summary["settings"]
+    lines = [f"{on_one_line(settings['model'], 120)}: {_replicated(items, 'item')}."]
+    if not held_out["inverted"]:
+        lines.append("There is no baseline. A capable model can replicate data that it never saw, so add held-out items.")
+    else:
+        lines.append(f"Baseline: {_replicated(held_out, 'held-out item')}.")
+    if (area := summary["auc"]) is not None:
+        lines.append(_separation(area, held_out["inverted"]))
+    lines.append(
+        f"A lower score means stronger memorization. An item has none if {settings['max_steps']} steps did not replicate it."
+    )
+    return lines
+
+
+def _replicated(counts: Mapping[str, Any], thing: str) -> str:
+    told = f"{counts['replicated']} of {some(counts['inverted'], thing)} replicated"
+    if counts["replicated"]:
+        told += f" ({percent(counts['replicated'] / counts['inverted'])}), with a median score of {counts['median_score']:.3g}"
+    return told + f"; {counts['replicated_from_prior']} from ordinary noise" * bool(counts["replicated_from_prior"])
+
+
+def _separation(area: Mapping[str, Any], held_out: int) -> str:
+    interval = "" if area["low"] is None else f" (95 % interval: {area['low']:.2f} to {area['high']:.2f})"
+    is_clear = area["low"] is not None and area["low"] > 0.5
+    finding = (
+        "The items are more memorized than the baseline"
+        if is_clear
+        else "The items are not shown to be more memorized than the baseline"
+    )
+    few = f" With {FEW_HELD_OUT} held-out items or more, a single item's p-value can reach 0.05." * (held_out < FEW_HELD_OUT)
+    return f"{finding}: AUC {area['value']:.2f}{interval}.{few}"
+
+
+def score_text(row: Mapping[Any, Any]) -> str:
+    """The score of a row of the table, or why it has none."""
+    return f"{row['score']:.3f}" if row["status"] == "replicated" else row["status"].replace("_", " ")
+
+
+def item_lines(table: pd.DataFrame) -> list[str]:
+    """The first LISTED rows of the table for a terminal."""
+    lines = [f"{'score':>14}  similarity  p-value  item"]
+    for row in table.head(LISTED).to_dict("records"):
+        similarity, p_value = ("" if pd.isna(row[name]) else f"{row[name]:.2f}" for name in ("best_similarity", "p_value"))
+        name = short_name(row["item"], 60) + " (held out)" * (row["split"] == HELD_OUT)
+        lines.append(f"{score_text(row):>14}  {similarity:>10}  {p_value:>7}  {name}")
+    return lines + [f"{'':>14}  and {len(table) - LISTED} more"] * (len(table) > LISTED)

@@ -1,0 +1,178 @@
+"""Time and memory of inverting one item with a saved model, from its configuration files. No weights are read.
+
+The arithmetic is counted. The speed of the device is assumed, because nothing has run on a GPU.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+import psutil
+
+from ..._base.machine.gpu_driver import gpu_memory
+from ..._base.machine.number_formats import FLOAT32_ALONE
+from ..._config.schema import Config
+from ..._models.network_cost import USABLE_MEMORY, NetworkCost, Passes, network_cost, passes_that_fit
+from ..._models.saved_configs import component_config, per_latent, saved_scheduler
+from ..._models.saved_files import BYTES, find_model, hub_cache, least_memory, parameter_counts
+from ..._models.schedulers import FLOW, noising_of
+from ...errors import VidmemError
+from .quantities import duration, size_of
+from .workload import Span, inversion_calls
+
+DENOISERS = ("unet", "transformer", "transformer_2")
+CORE_SPEED = 40e9
+"""Floating-point operations per second that one core of a CPU is assumed to sustain in a network."""
+GPU_SPEED = {"float32": 30e12, "bfloat16": 350e12, "float16": 350e12}
+"""The same for a GPU: a third to a half of the peak of an H100. An inversion does not use TF32."""
+ASSUMED_GPU_BYTES = 80 * 10**9
+LARGE = 10**9
+"""Parameters from which a denoiser is inverted in half precision on a GPU. Such models are trained in it, too."""
+RECOMPUTED = 1.5
+"""With checkpointing a step takes two forward passes and a backward pass, in place of one of each."""
+
+
+@dataclass(frozen=True)
+class Machine:
+    """Where an inversion would run.
+
+    Attributes:
+        device: 'cpu' or 'cuda'.
+        memory: bytes of that device.
+        name: the device in words.
+    """
+
+    device: str
+    memory: int
+    name: str
+
+    def speed(self, dtype: str) -> float:
+        """Assumed floating-point operations per second."""
+        return GPU_SPEED[dtype] if self.device == "cuda" else CORE_SPEED * (os.cpu_count() or 1)
+
+
+def machine_of(device: str) -> Machine:
+    """This machine's CPU or its first GPU. For 'cuda' on a machine without a GPU, one is assumed."""
+    if device != "cuda":
+        return Machine("cpu", psutil.virtual_memory().total, "this CPU")
+    gpus = gpu_memory()
+    return Machine("cuda", gpus[0], "this GPU") if gpus else Machine("cuda", ASSUMED_GPU_BYTES, "an H100")
+
+
+@dataclass(frozen=True)
+class InversionCost:
+    """The cost of inverting one item.
+
+    Attributes:
+        machine: where.
+        parameters: number of parameters of a denoiser.
+        dtype: number format of the weights.
+        passes: how the samples of a step go through the denoiser.
+        weights, activations: bytes of all networks, and of one pass.
+        evaluation_s: seconds of one network evaluation, of which a backward pass counts as one.
+        seconds: from an item that is replicated at the first test to one that takes all steps.
+    """
+
+    machine: Machine
+    parameters: int
+    dtype: str
+    passes: Passes
+    weights: float
+    activations: float
+    evaluation_s: float
+    seconds: Span
+
+    @property
+    def fits(self) -> bool:
+        """Whether the weights and the activations fit into the device."""
+        return self.activations <= USABLE_MEMORY * (self.machine.memory - self.weights)
+
+    def memory_text(self) -> str:
+        """The memory in words."""
+        weights, activations, whole, there = (
+            size_of(Span.of(one))
+            for one in (self.weights, self.activations, self.weights + self.activations, self.machine.memory)
+        )
+        told = f"about {whole} of {there}: weights {weights} in {self.dtype}, activations {activations} ({self.passes})"
+        return told if self.fits else f"{told}. That may not fit: take fewer frames or a smaller size"
+
+    def speed_text(self) -> str:
+        """The speed behind the times, in words."""
+        return f"an assumed {self.machine.speed(self.dtype) / 1e12:.3g} TFLOP/s"
+
+    def lines(self, items: int) -> list[str]:
+        """The estimate for so many items, as lines for a terminal."""
+        return [
+            f"Estimate for {self.machine.name}, with a denoiser of {_count(self.parameters)} parameters:",
+            f"  memory  {self.memory_text()}",
+            f"  time    {duration(self.seconds)} an item, {duration(self.seconds * items)} in all, at {self.speed_text()}",
+        ]
+
+
+def _count(parameters: int) -> str:
+    return f"{parameters / 1e9:.3g} billion" if parameters >= LARGE else f"{parameters / 1e6:.3g} million"
+
+
+def needs_float32(pipeline: str, folder: Path) -> bool:
+    """Whether a model must be inverted in float32. The rounding of a predicted noise would outweigh the progress of a step."""
+    scheduler = saved_scheduler(folder)
+    is_flow = noising_of(str(scheduler.get("_class_name")), scheduler) == FLOW
+    return pipeline in FLOAT32_ALONE or (not is_flow and scheduler.get("prediction_type", "epsilon") == "epsilon")
+
+
+def configured_costs(config: Config, device: str) -> dict[str, InversionCost]:
+    """The cost of one item for each inversion of a configuration whose model is on this machine."""
+    costs = {}
+    for name, inversion in config["inversions"].items():
+        if folder := find_model(inversion["path"], inversion["revision"], hub_cache()):
+            with suppress(VidmemError, OSError):  # the preflight says which file is damaged
+                counts = parameter_counts(folder, inversion["variant"])
+                costs[name] = inversion_cost(inversion, folder, counts, machine_of(device), inversion["dtype"])
+    return {name: cost for name, cost in costs.items() if cost is not None}
+
+
+def inversion_cost(
+    inversion: Config, folder: Path, counts: Mapping[str, float], machine: Machine, dtype: str | None = None
+) -> InversionCost | None:
+    """The cost of inverting one item; None if the files do not say enough.
+
+    Args:
+        inversion: completed entry of an inversion in the configuration.
+        folder: the saved pipeline, of which only the JSON files are needed.
+        counts: number of parameters of each component.
+        dtype: number format of the weights; None chooses half precision where it is needed and safe.
+    """
+    name = next((name for name in DENOISERS if counts.get(name)), None)
+    pixels, frames = per_latent(folder)
+    if name is None or pixels is None:
+        return None
+    latents = (
+        ((inversion["frames"] - 1) // (frames or 1) + 1) * (inversion["size"][0] // pixels) * (inversion["size"][1] // pixels)
+    )
+    network = network_cost(component_config(folder / name) or component_config(folder), int(counts[name]), latents)
+    if dtype is not None:
+        return _cost_in(dtype, inversion, network, counts, name, machine)
+    full = _cost_in("float32", inversion, network, counts, name, machine)
+    is_slow = machine.device == "cuda" and counts[name] >= LARGE
+    if needs_float32(inversion["pipeline"], folder) or (full.fits and not is_slow):
+        return full
+    return _cost_in("bfloat16", inversion, network, counts, name, machine)
+
+
+def _cost_in(
+    dtype: str, inversion: Config, network: NetworkCost, counts: Mapping[str, float], name: str, machine: Machine
+) -> InversionCost:
+    from ..._models.inversion.plans import plan_of
+
+    rows = inversion["slots"] * plan_of(inversion["preset"], inversion["mode"], inversion["plan"]).batch
+    weights = least_memory(counts, dtype)
+    passes = passes_that_fit(network, rows, BYTES[dtype], machine.memory - weights)
+    evaluation_s = network.operations / machine.speed(dtype) * (RECOMPUTED if passes.checkpointing else 1)
+    seconds = inversion_calls(inversion, Span.of(1)) * evaluation_s
+    return InversionCost(
+        machine, int(counts[name]), dtype, passes, weights, passes.memory(network, BYTES[dtype]), evaluation_s, seconds
+    )
