@@ -9,7 +9,7 @@ import sys
 import time
 
 from vidmem._compat.conversions import read_object
-from vidmem._compat.parameters import earlier_parameters
+from vidmem._compat.parameters import earlier_parameters, with_valid_recipe
 from vidmem._workflow.snakemake_internals.patches.finished_jobs import record_finished_jobs
 
 CORRECTED = "CHANGELOG.md says what was corrected since, and docs/how-to/upgrade.md how to make it again."
@@ -23,6 +23,8 @@ def wordings(job, recorded=()):
     """
     stated = dict(job.params.items())
     yield stated
+    if former := with_valid_recipe(job.rule_name, stated):
+        yield former
     earlier = earlier_parameters(job.rule_name, stated)
     if earlier is None or (recorded and "code" in earlier and repr(earlier["code"]) not in recorded):
         return

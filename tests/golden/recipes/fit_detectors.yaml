@@ -1,4 +1,4 @@
-recipe: 2
+recipe: 3
 outputs:
   detection/tiny-text.json:
     draws: '1'
@@ -18,6 +18,14 @@ outputs:
       float64: [0.809524, 0.809524]
     quantities.content.negatives:
       float64 7: [31.8039, 83.2664, 34.0815, -25.7344, 14.3804]
+    quantities.joint.auc:
+      float64: [0.809524, 0.809524]
+    quantities.joint.negatives:
+      float64 7: [0.92582, -0.421349, 0.497273, -2.3931, -0.496138]
+    quantities.joint.scales.content:
+      float64 2: [22.5396, 31.3688, 5.66266]
+    quantities.joint.scales.stability:
+      float64 2: [0.441847, 0.4532, 0.430194]
     quantities.motion.auc:
       float64: [0.428571, 0.428571]
     quantities.motion.negatives:

@@ -12,6 +12,7 @@ from vidmem._base.seeding import torch_stream
 from vidmem._detection.adjustment import AdjustmentPlan
 from vidmem._detection.detectors import Detector, save_detectors
 from vidmem._detection.guard import Guard, samples_of
+from vidmem._models.generation.detector_records import STABILITY_WEIGHT, STABLE_FROM
 from vidmem._models.generation.guidance import guidance_magnitudes, with_settings
 from vidmem.errors import VidmemError
 
@@ -130,6 +131,20 @@ def test_a_further_draw_costs_its_two_steps_and_the_score_is_the_mean(adapter):
     assert found.scores == pytest.approx(np.mean(alone, axis=0))
     plain = adapter.pipeline(**seeded())
     assert np.array_equal(np.asarray(found.output.frames), np.asarray(plain.frames))
+
+
+def test_the_joint_score_combines_the_means_of_the_draws_without_a_call_more(adapter):
+    content, stability = (
+        Guard(adapter.pipeline, Detector("m", name, np.zeros(100), 0.9, draws=2))(**seeded()).scores
+        for name in ("content", "stability")
+    )
+    # One sample lies above the level from which stability counts, and the other below it.
+    scales = {"content": [3.0, 2.0], "stability": [stability.mean() - 0.5 * STABLE_FROM, 0.5]}
+    guarded = Guard(adapter.pipeline, Detector("m", "joint", np.zeros(100), 0.9, draws=2, scales=scales))
+    found, calls = counted(adapter, lambda: guarded(**seeded()))
+    assert calls == 3 + 2
+    excess = np.maximum(stability - stability.mean(), 0) / 0.5
+    assert found.scores == pytest.approx((content - 3) / 2 + STABILITY_WEIGHT * excess)
 
 
 def test_another_guidance_scale_is_refused_where_the_score_depends_on_it(adapter):

@@ -69,6 +69,26 @@ def earlier_parameters(rule: str, stated: Mapping[str, Any]) -> Parameters | Non
     return told | {"code": CODE[rule]} if rule in CODE else told
 
 
+VALID_RECIPES = {"fit_detectors": (3, 2)}
+"""Rule -> its recipe of today, and a recipe of later releases than c2f3d33 whose results still hold.
+
+A file of detectors without `joint` keeps its default and its numbers. Fitting it again would also repeat the mitigations.
+"""
+
+
+def with_valid_recipe(rule: str, stated: Mapping[str, Any]) -> Parameters | None:
+    """Parameters of a job with the former recipe of VALID_RECIPES; None if the rule has none.
+
+    >>> [with_valid_recipe("fit_detectors", {"code": code}) for code in (3, "3+plugin", 4)]
+    [{'code': 2}, {'code': '2+plugin'}, None]
+    """
+    if rule not in VALID_RECIPES:
+        return None
+    today, former = VALID_RECIPES[rule]
+    recipe, _, plugins = str(stated["code"]).partition("+")
+    return {**stated, "code": f"{former}+{plugins}" if plugins else former} if recipe == str(today) else None
+
+
 def without_added(value: Any) -> Any:
     """A value as c2f3d33 stated it: without the keys of ADDED that change nothing, at every depth."""
     if not isinstance(value, dict):

@@ -9,23 +9,29 @@ import json
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import numpy as np
 
 from .._base.statistics import negatives_needed, threshold_at
 from .._base.store import save_json
 from .._compat.formats import KNOWN, check_format, current_settings
+from .._models.generation.detector_records import DETECTORS
 from ..errors import VidmemError
+from .standard_scores import Scales, standard_scores
+
+if TYPE_CHECKING:
+    import pandas as pd
 
 FORMAT = KNOWN["detectors"]
 KINDS = ("content", "motion")
-PREFERRED = ("stability", "content")
+PREFERRED = ("joint", "stability", "content")
 """Detectors that a guard uses unless it is told another: the first that a file has."""
 
 
 @dataclass(frozen=True)
 class Detector:
-    """Detector of memorised prompts by one quantity of the first steps of one model.
+    """Detector of memorised prompts by one score of the first steps of one model.
 
     Attributes:
         model: name of the model in the audit.
@@ -35,6 +41,11 @@ class Detector:
         made_for: settings of the audit's calls: frames and elements (values of a frame) of the latents, times of the probed
             steps, negative_prompt, guidance_scale. Scores of calls with other settings cannot be compared.
         draws: number of generations, each from other noise, whose mean is a score.
+        scales: for a detector of standardized quantities, such as 'joint': quantity -> mean and standard deviation of the
+            negatives. The quantities are averaged over the draws before they are combined.
+
+    Raises:
+        VidmemError: a detector of standardized quantities lacks the scale of one.
     """
 
     model: str
@@ -43,9 +54,19 @@ class Detector:
     auc: float
     made_for: dict = field(default_factory=dict)
     draws: int = 1
+    scales: Scales = field(default_factory=dict)
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "made_for", current_settings(self.made_for))
+        record = DETECTORS.get(self.quantity)
+        if record is not None and record.standardized and set(self.scales) != set(record.quantities):
+            where = f"detector {self.quantity} of {self.model}"
+            raise VidmemError(f"scales of {list(record.quantities)}", sorted(self.scales), where, "an audit's file has them")
+
+    @property
+    def quantities(self) -> tuple[str, ...]:
+        """Quantities of the first steps that the score is made of."""
+        return tuple(self.scales) or (self.quantity,)
 
     def threshold(self, rate: float) -> float:
         """Smallest score that is flagged at a false-positive rate.
@@ -73,10 +94,22 @@ class Detector:
         return (higher + 1) / (len(self.negatives) + 1)
 
 
+def guard_scores(name: str, values: pd.DataFrame, scales: Scales) -> pd.Series:
+    """Scores of a detector that guards, for a table with a column for each of its quantities; NaN where one is missing.
+
+    Args:
+        name: name of the detector.
+        scales: see Detector.scales; empty if the score is the quantity itself.
+    """
+    combine = DETECTORS[name].score if scales else None
+    return values[name].astype(float) if combine is None else combine(standard_scores(values, scales))
+
+
 def save_detectors(path: Path | str, detectors: Sequence[Detector]) -> None:
     """Save the detectors of one model as JSON. A model without guidance has an empty list."""
     entries = {
         one.quantity: {"negatives": sorted(map(float, one.negatives)), "auc": None if np.isnan(one.auc) else float(one.auc)}
+        | ({"scales": dict(one.scales)} if one.scales else {})
         for one in detectors
     }
     first = detectors[0] if detectors else Detector(Path(path).stem, "", np.zeros(0), float("nan"))
@@ -101,7 +134,8 @@ def load_detector(path: Path | str, quantity: str | None = None) -> Detector:
     entry = record["quantities"][quantity]
     auc = float("nan") if entry["auc"] is None else entry["auc"]
     negatives = np.array(entry["negatives"], float)
-    return Detector(record["model"], quantity, negatives, auc, record["made_for"], record.get("draws", 1))
+    draws, scales = record.get("draws", 1), entry.get("scales", {})
+    return Detector(record["model"], quantity, negatives, auc, record["made_for"], draws, scales)
 
 
 def recorded_quantities(path: Path | str) -> list[str]:

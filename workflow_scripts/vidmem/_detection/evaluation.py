@@ -19,6 +19,7 @@ from .._base.statistics import Interval, IntervalRule, negatives_needed, tpr_at_
 from .._config.audit import BY_CLASS
 from .._datasets.samples.skipped_stages import NOT_DONE
 from .._models.generation.detector_records import DETECTORS, DetectorRecord
+from .standard_scores import fit_scales, standard_scores
 
 RATE = 0.01
 STEPS = {"1": 1, "first 10": 10, "all": None}
@@ -148,14 +149,27 @@ def detector_scores(values: pd.DataFrame, case: Case, prompts: pd.DataFrame, see
 
     Args:
         values: table that prompt_magnitudes returns.
-        prompts: prompt_id, prompt, target.
+        prompts: prompt_id, prompt, target, split. Without a split there are no negatives that could standardize a quantity.
     """
     about = prompts.set_index("prompt_id").reindex(case.labels.index)
     seen, groups = values.reindex(case.labels.index).join(about["prompt"]), _groups(about)
-    return {name: _scores(record, seen, case.labels, groups, seed) for name, record in DETECTORS.items()}
+    negatives = of_negatives(values, prompts) if "split" in prompts else values.iloc[:0]
+    return {name: _scores(record, seen, negatives, case.labels, groups, seed) for name, record in DETECTORS.items()}
 
 
-def _scores(record: DetectorRecord, seen: pd.DataFrame, labels: pd.Series, groups: pd.Series, seed: int) -> pd.Series:
+def of_negatives(values: pd.DataFrame, prompts: pd.DataFrame) -> pd.DataFrame:
+    """Rows of a table indexed by prompt id that belong to negatives; see is_negative."""
+    return values[values.index.isin(prompts.loc[is_negative(prompts), "prompt_id"])]
+
+
+def _scores(
+    record: DetectorRecord, seen: pd.DataFrame, negatives: pd.DataFrame, labels: pd.Series, groups: pd.Series, seed: int
+) -> pd.Series:
+    if record.standardized:
+        scales = fit_scales(negatives[list(record.quantities)])
+        if not scales:
+            return pd.Series(np.nan, index=seen.index)
+        seen = standard_scores(seen, scales)
     scores = seen[record.quantities[0]] if record.score is None else record.score(seen)
     if record.learnt:
         return combined_scores(scores, labels, groups, seed)
@@ -175,7 +189,7 @@ def detection_rows(
 
     Args:
         values: table that prompt_magnitudes returns.
-        prompts: prompt_id, prompt, target.
+        prompts: prompt_id, prompt, target, split.
         setting: steps in words, and number of generations.
         overhead: detector -> additional network calls, percent of the calls of a generation.
     """
@@ -203,6 +217,8 @@ def _lacking(record: DetectorRecord, known: pd.DataFrame) -> str:
         return "no guidance recorded"
     if known[list(record.quantities)].isna().all().any():
         return record.lacking
+    if record.standardized:
+        return "fewer than two negative prompts that differ, by which its quantities are standardized"
     return "fewer than two targets of a class" if record.learnt else "not recorded"
 
 

@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import numpy as np
+import pandas as pd
 import torch
 
 from .._base.seeding import torch_stream
@@ -24,7 +25,7 @@ from .._models.signatures import own_scale
 from ..errors import VidmemError
 from .adjustment import AdjustmentPlan, FirstStep, adjust_first_step, check_adjustable
 from .borrowing import borrowed
-from .detectors import Detector, load_detector
+from .detectors import Detector, guard_scores, load_detector
 from .mitigation import harmless_magnitude
 
 if TYPE_CHECKING:
@@ -109,35 +110,43 @@ class Guard:
         self._check_negative_prompt(given)
         self._check_guidance(given)
         rewind = _rewinder(given) if self.action == "mitigate" else None
-        output, scores = self._watch(given, self._further_scores(given), ENDS[self.action])
+        output, drawn = self._watch(given, self._further_draws(given), ENDS[self.action])
+        scores = self._scores(drawn)
         flagged = still = self.is_flagged(scores)
         if rewind is not None and flagged.any():
             output, still = self._mitigated(given, flagged, rewind)
         return GuardedOutput(output, flagged, scores, self.detector.harmless_shares(scores), still)
 
-    def _further_scores(self, given: dict) -> list[np.ndarray]:
-        """Scores of the samples of a call from other noise, one array for every further draw of the detector."""
-        return [self._watch(_other_noise(given, draw), [], ENDS["check"])[1] for draw in range(1, self.detector.draws)]
+    def _scores(self, drawn: list[np.ndarray]) -> np.ndarray:
+        """Score of each sample, float64 [N], from the detector's quantities of each draw, float64 [N, quantities]."""
+        means = pd.DataFrame(np.mean(drawn, axis=0), columns=list(self.detector.quantities))
+        return guard_scores(self.detector.quantity, means, self.detector.scales).to_numpy(copy=True)
 
-    def _watch(self, given: dict, further: list[np.ndarray], ends: Callable[[np.ndarray], Any]) -> tuple[Any, np.ndarray]:
-        """Call the pipeline. Returns its output, and the score of each sample, mean over this call and the further ones.
+    def _further_draws(self, given: dict) -> list[np.ndarray]:
+        """Quantities of the samples of a call from other noise, one array for every further draw of the detector."""
+        return [self._watch(_other_noise(given, draw), [], ENDS["check"])[1][0] for draw in range(1, self.detector.draws)]
+
+    def _watch(self, given: dict, further: list[np.ndarray], ends: Callable[[np.ndarray], Any]) -> tuple[Any, list[np.ndarray]]:
+        """Call the pipeline. Returns its output, and the quantities of the further draws and of this one; see _scores.
 
         Args:
             given: arguments of the call by name.
-            further: scores of the samples from other noise.
+            further: quantities of the samples from other noise.
             ends: tells from the flags of the samples whether the call ends after the first steps.
         """
         seen: list[np.ndarray] = []
+        read: dict[str, torch.Tensor] = {}
 
         def look(number: int, quantities: dict[str, torch.Tensor]) -> None:
             self._check_settings(number, quantities)
+            read.update(quantities)
             if number + 1 < self.steps:
                 return
-            if self.detector.quantity not in quantities:
+            if absent := [name for name in self.detector.quantities if name not in read]:
                 hint = "the noising of its scheduler is not known: use the detector 'content'"
-                raise VidmemError(f"a pipeline with {self.detector.quantity}", "none", type(self.pipeline).__name__, hint)
-            seen.append(quantities[self.detector.quantity].mean(1).cpu().double().numpy())
-            if ends(self.is_flagged(np.mean([*further, *seen], axis=0))):
+                raise VidmemError(f"a pipeline with {absent[0]}", "none", type(self.pipeline).__name__, hint)
+            seen.append(np.stack([read[name].mean(1).cpu().double().numpy() for name in self.detector.quantities], axis=1))
+            if ends(self.is_flagged(self._scores([*further, *seen]))):
                 raise StopGeneration
 
         reduce = with_settings(probing(guidance_magnitudes, getattr(self.pipeline, "scheduler", None), ()))
@@ -146,7 +155,7 @@ class Guard:
         if not seen:
             hint = "guidance must be on; distilled and unconditional models have none"
             raise VidmemError("a guidance pass", "none in the first calls", type(self.pipeline).__name__, hint)
-        return output, np.mean([*further, *seen], axis=0)
+        return output, [*further, *seen]
 
     def is_flagged(self, scores: np.ndarray) -> np.ndarray:
         """Whether scores, float [N], reach the threshold, bool [N]. A score of NaN is flagged, too."""
@@ -169,10 +178,10 @@ class Guard:
             embeddings[place] = one.embedding
         own = {name: value for name, value in given.items() if name not in ("prompt", "negative_prompt", *REPEATS)}
         own |= {"prompt_embeds": embeddings, "negative_prompt_embeds": step.empty}
-        further = self._further_scores(own)
+        further = self._further_draws(own)
         rewind()
-        output, scores = self._watch(own, further, ENDS["flag"])
-        return output, flagged & self.is_flagged(scores)
+        output, drawn = self._watch(own, further, ENDS["flag"])
+        return output, flagged & self.is_flagged(self._scores(drawn))
 
     def _check_negative_prompt(self, given: dict) -> None:
         expected = self.detector.made_for.get("negative_prompt", "")

@@ -10,9 +10,10 @@ import pandas as pd
 
 from .._base.statistics import auc
 from .._base.store import load_tables
-from .._models.generation.detector_records import guarding
-from .detectors import Detector
-from .evaluation import is_negative, planted_cases, prompt_magnitudes, sample_numbers
+from .._models.generation.detector_records import DETECTORS, guarding
+from .detectors import Detector, guard_scores
+from .evaluation import of_negatives, planted_cases, prompt_magnitudes, sample_numbers
+from .standard_scores import fit_scales
 
 
 @dataclass(frozen=True)
@@ -47,8 +48,7 @@ class ProbedModel:
 
     def negative_scores(self) -> pd.DataFrame:
         """Quantities of the first steps of all draws, for the negatives that have some; means indexed by prompt id."""
-        values, prompts = self.first_steps(self.draws), self.prompts
-        return values[values.index.isin(prompts.loc[is_negative(prompts), "prompt_id"])]
+        return of_negatives(self.first_steps(self.draws), self.prompts)
 
     def made_for(self, call: Mapping[str, Any]) -> dict:
         """Settings of the probed calls; see Detector.made_for.
@@ -69,13 +69,17 @@ class ProbedModel:
         """Detectors of the recorded quantities. Their AUC is measured on videos with at least `least` planted copies."""
         values, prompts = self.first_steps(self.draws), self.prompts
         cases = [case.labels for case in planted_cases(prompts, least) if (case.data, case.copies) == ("video", f"{least}+")]
-        planted, harmless = cases[0][cases[0]].index if cases else [], prompts[is_negative(prompts)]["prompt_id"]
+        planted = values[values.index.isin(cases[0][cases[0]].index if cases else [])]
+        harmless = of_negatives(values, prompts)
         found, made_for = [], self.made_for(call)
         for quantity in guarding():
-            known = values[quantity].dropna().astype(float)
-            positive, negative = (known[known.index.isin(chosen)].to_numpy() for chosen in (planted, harmless))
+            record = DETECTORS[quantity]
+            scales = fit_scales(harmless[list(record.quantities)]) if record.standardized else {}
+            if record.standardized and not scales:
+                continue
+            positive, negative = (guard_scores(quantity, side, scales).dropna().to_numpy() for side in (planted, harmless))
             if len(negative):
-                found.append(Detector(name, quantity, negative, auc(positive, negative), made_for, self.draws))
+                found.append(Detector(name, quantity, negative, auc(positive, negative), made_for, self.draws, scales))
         return found
 
 

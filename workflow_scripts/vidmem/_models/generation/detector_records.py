@@ -42,12 +42,14 @@ class DetectorRecord:
             that are always recorded: content, motion, conditional, unconditional and latent.
             A reader takes a GuidancePass, and returns a tensor float [N, frames] or [N, 1], or None if it has no value.
         step: denoising step, from 1 on, at which a probe reads the quantity.
-        guards: whether the guard can use the detector. The score is then the quantity itself, which costs no further pass.
+        guards: whether the guard can use the detector. It must then cost no further pass, and its score must be the quantity
+            itself, or be made of standardized quantities.
         attention: whether the reader needs the cross-attention. A generation then records the quantity at every step.
         further_pass: whether the detector needs one more guidance pass. Only the first step of one generation is then read.
         at_end: whether the quantity is only known after the last step, from the reader's method finish. A probe of one step
             then has no such quantity.
         per_frame: whether the reader gives a value for every frame; False for one value per step.
+        standardized: whether `score` gets the quantities in standard deviations from the mean of the model's negatives.
     """
 
     name: str
@@ -66,6 +68,7 @@ class DetectorRecord:
     further_pass: bool = False
     at_end: bool = False
     per_frame: bool = True
+    standardized: bool = False
 
     def built(self, scheduler: SchedulerMixin | None) -> Reader:
         """Reader of the detector's own quantity, for the scheduler of a pipeline.
@@ -76,6 +79,17 @@ class DetectorRecord:
         if self.reader is None:
             raise ValueError(f"the detector {self.name} has no reader")
         return self.reader(scheduler)
+
+
+STABLE_FROM = 2.0
+"""Standard deviations above the negatives' mean from which stability raises the joint score (docs/results/detection)."""
+STABILITY_WEIGHT = 2.0
+"""What each further standard deviation of stability adds, in standard deviations of the content magnitude."""
+
+
+def _joint(seen: pd.DataFrame) -> pd.Series:
+    """The content magnitude, raised by unusual stability. Low stability does not lower it, because some copies emerge late."""
+    return seen["content"] + STABILITY_WEIGHT * (seen["stability"] - STABLE_FROM).clip(lower=0)
 
 
 def _ratio(seen: pd.DataFrame) -> pd.Series:
@@ -150,6 +164,10 @@ for _record in (
     DetectorRecord(
         "motion_stability", "stability of motion", ("motion_stability",), curve=2, reader=_motion_stability_reader, step=2,
         guards=True, per_frame=False, lacking=SECOND_STEP,
+    ),
+    DetectorRecord(
+        "joint", "magnitude and stability", ("content", "stability"), _joint, gain_over="content", step=2, guards=True,
+        standardized=True, lacking=SECOND_STEP,
     ),
     # Magnitudes of the guidance.
     DetectorRecord("content", "content magnitude", ("content",), guards=True, curve=3),
