@@ -3,7 +3,7 @@
     python benchmarks/invert_duplicates.py run/
 
 It draws the clips, fits an autoencoder, trains a transformer, and calls vidmem.invert with its default plan. That takes about
-half an hour on one core. run/model is a saved WanPipeline, and run/invmm has the scores and the page.
+half an hour on one core. run/model has the weights, and run/invmm has the scores and the page.
 
 The autoencoder is fitted to all clips equally, the held-out ones too, so that only the transformer can tell them apart.
 """
@@ -38,6 +38,13 @@ TOKENS = 8
 """Length of an embedded prompt. Wan's 512 would cost more than the 80 tokens of a clip."""
 WORDS = 6
 """Clips share so many captions, so that a caption narrows the choice and does not name a clip."""
+
+
+class FramewiseWanPipeline(diffusers.WanPipeline):
+    """WanPipeline rounds a length to 4 n + 1 frames. With one frame per latent, its formula adds a frame, which is taken back."""
+
+    def prepare_latents(self, batch_size, channels, height, width, num_frames, *others):
+        return super().prepare_latents(batch_size, channels, height, width, num_frames - 1, *others)
 
 
 def draw_clips(count: int, stream: np.random.Generator) -> list[np.ndarray]:
@@ -111,7 +118,7 @@ def fit_autoencoder(clips: torch.Tensor) -> diffusers.AutoencoderKLWan:
     for layer in (vae.quant_conv, vae.post_quant_conv):
         layer.weight[:, :, 0, 0, 0] = torch.eye(len(layer.weight))
     codes = vae.encode(clips).latent_dist.mode().transpose(0, 1).flatten(1)
-    vae.register_to_config(latents_mean=codes.mean(1).tolist(), latents_std=codes.std(1).tolist())
+    vae.register_to_config(latents_mean=codes.mean(1).tolist(), latents_std=[float(codes.var(1).mean().sqrt())] * 16)
     return vae.eval()
 
 
@@ -161,14 +168,15 @@ def findings(scores: pd.DataFrame, table: pd.DataFrame) -> tuple[pd.DataFrame, d
     return by_copies, figures
 
 
-def study(folder: Path, seed: int, each: int = 4, steps: int = 2000, **inverting) -> tuple:
+def study(folder: Path, seed: int, each: int = 4, steps: int = 1500, **inverting) -> tuple:
     """Train a model unless `folder` has one, and invert all clips. Returns the `findings`."""
     torch.manual_seed(seed)
     table, clips = write_clips(folder, each, np.random.default_rng(seed))
     if not (folder / "model").is_dir():
         train_model(table, clips, fit_autoencoder(clips), steps).save_pretrained(folder / "model")
+    diffusers.utils.logging.set_verbosity_error()
     result = vidmem.invert(
-        folder / "training", folder / "model", folder / "held-out", size=(SIDE, SIDE), frames=FRAMES, fps=RATE,
+        folder / "training", FramewiseWanPipeline.from_pretrained(folder / "model"), folder / "held-out", size=(SIDE, SIDE), frames=FRAMES, fps=RATE,
         arguments={"max_sequence_length": TOKENS}, out=folder / "invmm", **inverting,
     )  # fmt: skip
     print(result)

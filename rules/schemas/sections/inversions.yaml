@@ -124,6 +124,7 @@ $defs:
           batch: {type: integer, minimum: 1, description: Noise and timestep draws per image and step (B).}
           rate: {type: number, exclusiveMinimum: 0, description: Learning rate of Adam.}
           check_every: {type: integer, minimum: 1, description: Steps between acceptance tests (C).}
+          start: {type: number, exclusiveMinimum: 0, description: First weight of the KL divergence.}
           delta: {type: number, minimum: 0, description: Increase of the KL weight per step.}
           stall: {type: number, minimum: 0, description: The weight halves if the loss falls by less than this (ksi).}
           monitor: {enum: [prediction, total], description: Loss monitored for a stall.}

@@ -17,17 +17,20 @@ import image_to_video
 import recent_pipelines
 import unencoded_pipelines
 from inverted_cases import describe
+from modular_folders import CLASSIC_OF
 from refusals import refused
 from vidmem._models.denoising.latent_layout import origins_of, probes
 from vidmem._models.generation.adapter import find_denoisers
 from vidmem._models.generation.denoiser_calls import DenoiserCall, denoiser_input, denoiser_output
 from vidmem._models.generation.output import as_frames
+from vidmem._models.generation_spec import GenerationSpec
 from vidmem._models.inversion.adapters import InvertibleModel
 from vidmem._models.inversion.engine import Inverter, Target
 from vidmem._models.inversion.orientation import upright_evidence
 from vidmem._models.inversion.pipeline_sampler import deterministic_scheduler, pipeline_samples
 from vidmem._models.inversion.plans import plan_of
 from vidmem._models.inversion.sampling import sample
+from vidmem._models.loading import load_pipeline
 
 SHAPES = checkpoints.SHAPES | recent_pipelines.SHAPES | image_to_video.SHAPES
 NAMED = ["StableDiffusionXLPipeline", "FluxPipeline", "Flux2Pipeline", "QwenImagePipeline", "WanPipeline", "CogVideoXPipeline",
@@ -221,6 +224,44 @@ def test_the_pipeline_is_left_as_it_was():
     assert (pipeline.scheduler is scheduler, pipeline._progress_bar_config) == (True, {"desc": "mine"})
     assert (vars(scheduler).keys(), len(scheduler.timesteps)) == (before.keys(), len(before["timesteps"]))
     assert not {"forward", "decode"} & {*vars(pipeline.transformer), *vars(pipeline.vae)}
+
+
+@pytest.mark.parametrize("name", ["WanImageToVideoPipeline", "LTXImageToVideoPipeline"])
+def test_a_clip_upside_down_starts_from_its_own_first_frame(name):
+    """Then turning the clip only swaps the two views, which negates the evidence."""
+    model = model_of(name)
+    clips = clips_for(model)
+    evidence, of_turned = (upright_evidence(model, view, [PROMPT]) for view in (clips, clips[:, :, ::-1]))
+    assert (abs(evidence[0]) > 1e-4, of_turned) == (True, pytest.approx(-evidence, abs=1e-6))
+
+
+def test_the_released_class_still_takes_whole_calls(monkeypatch):
+    from vidmem.detection import called_model as released
+
+    monkeypatch.setattr(released, "SPREADS", (0, 1e9))
+    today = model_for(built("WanPipeline"), "WanPipeline", guidance=1.0)
+    model, clips = released.CalledModel(today.adapter), clips_for(today, 2)
+    call = model.embed(["a", "b"])
+    torch.testing.assert_close(model.predict(call.latents, call.time, call), call.prediction)
+    torch.testing.assert_close(model.scaled(today._codes(clips[0]))[0], today.encode(clips[0]))
+    np.testing.assert_allclose(
+        upright_evidence(model, clips, ["a", "b"]), upright_evidence(today, clips, ["a", "b"]), atol=1e-5
+    )
+
+
+@pytest.mark.parametrize("name", ["WanModularPipeline", "QwenImageModularPipeline", "StableDiffusionXLModularPipeline"])
+def test_a_modular_pipeline_is_called_as_the_classic_one(name, saved):
+    found = []
+    for form in (name, CLASSIC_OF[name]):
+        model = model_for(load_pipeline(GenerationSpec(form, str(saved(form)))), CLASSIC_OF[name])
+        clean = model.encode(clips_for(model)[0])[None]
+        with torch.no_grad():
+            output = model.predict(
+                clean, model.path.network_time(model.path.times_at(torch.tensor([0.5]))), model.embed([PROMPT])
+            )
+        found.append((output, pipeline_samples(model, output, [request_of(model)], [GUIDANCE], STEPS).astype(int)))
+    torch.testing.assert_close(found[0][0], found[1][0], atol=1e-4, rtol=1e-3)
+    assert np.abs(found[0][1] - found[1][1]).max() <= 1
 
 
 def test_prompts_of_several_lengths_do_not_share_a_batch():

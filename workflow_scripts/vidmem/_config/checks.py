@@ -258,7 +258,7 @@ def _check_pipeline(kind: str, name: str, model: Config, families: Mapping[str, 
         raise VidmemError("first_frame: target with given_frames", "none", f"config key {kind}.{name}.first_frame")
     if model.get("device_map") and model["offload"] != "none":
         raise VidmemError("offload: none with a device_map", model["offload"], f"config key {kind}.{name}.offload")
-    if model.get("first_frame") and model["unconditional"]:
+    if model.get("first_frame") and model.get("unconditional"):
         raise VidmemError(
             "unconditional: 0 with a first frame", model["unconditional"], f"config key {kind}.{name}.unconditional"
         )

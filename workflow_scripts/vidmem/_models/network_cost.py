@@ -26,12 +26,14 @@ class NetworkCost:
 
     Attributes:
         operations: floating-point operations of a forward pass.
-        saved: values that it keeps for the backward pass; checkpointed: the same with gradient checkpointing.
+        saved: values that it keeps for the backward pass.
+        block_inputs, recomputed: with gradient checkpointing, values that it keeps, and values that exist again at one time.
     """
 
     operations: float
     saved: float
-    checkpointed: float
+    block_inputs: float
+    recomputed: float
 
 
 def network_cost(config: Mapping[str, Any], parameters: int, latent_pixels: int) -> NetworkCost:
@@ -44,14 +46,14 @@ def network_cost(config: Mapping[str, Any], parameters: int, latent_pixels: int)
     """
     if levels := config.get("block_out_channels"):
         saved = UNET_SAVED * latent_pixels * levels[0]
-        return NetworkCost(UNET_OPERATIONS * parameters * latent_pixels, saved, saved / UNET_BLOCKS)
+        return NetworkCost(UNET_OPERATIONS * parameters * latent_pixels, saved, 0, saved / UNET_BLOCKS)
     tokens = latent_pixels / _patch_pixels(config)
     layers = (config.get("num_layers") or 1) + (config.get("num_single_layers") or 0)
     heads = (config.get("num_attention_heads") or 0) * (config.get("attention_head_dim") or 0)
     width = heads or math.sqrt(parameters / layers / 12)
     layer = SAVED_PER_LAYER * tokens * width
     operations = 2 * parameters * tokens + 4 * layers * width * tokens**2
-    return NetworkCost(operations, layers * layer, layers * tokens * width + 2 * layer)
+    return NetworkCost(operations, layers * layer, layers * tokens * width, 2 * layer)  # a layer's values, and their gradients
 
 
 def _patch_pixels(config: Mapping[str, Any]) -> int:
@@ -84,8 +86,11 @@ class Passes:
         return Passes(max(1, self.rows // 2), self.checkpointing or self.rows == 1)
 
     def memory(self, cost: NetworkCost, value_bytes: int) -> float:
-        """Bytes of the activations. About half of them are float32 in any model, because its norms compute in that."""
-        return self.rows * (cost.checkpointed if self.checkpointing else cost.saved) * (value_bytes + 4) / 2
+        """Bytes of the activations. Within a block, half of them are float32, because its norms compute in that."""
+        mixed = (value_bytes + 4) / 2
+        return self.rows * (
+            cost.block_inputs * value_bytes + cost.recomputed * mixed if self.checkpointing else cost.saved * mixed
+        )
 
 
 LEANEST = Passes(1, True)
@@ -96,7 +101,7 @@ USABLE_MEMORY = 0.7
 def passes_that_fit(cost: NetworkCost, rows: int, value_bytes: int, free_bytes: float) -> Passes:
     """The fastest way in which so many samples fit into the free memory; LEANEST if none does.
 
-    >>> [str(passes_that_fit(NetworkCost(0, 100, 10), 4, 4, free)) for free in (1200, 200)]
+    >>> [str(passes_that_fit(NetworkCost(0, 100, 5, 5), 4, 4, free)) for free in (1200, 200)]
     ['2 samples a pass, without gradient checkpointing', '1 sample a pass, with gradient checkpointing']
     """
     passes = Passes(rows, False)

@@ -115,7 +115,7 @@ def _cautions(table: pd.DataFrame, settings: Mapping[str, Any]) -> list[str]:
             f"The optimization diverged for {some(diverged, 'item')}, which says nothing about memorization. Try float32."
         )
     if settings["frames"] > 1:
-        notes.append(f"Of each video, the first {settings['frames']} frames at {settings['fps']:g} Hz were inverted.")
+        notes.append(f"The first {settings['frames']} frames of each video were inverted, at {settings['fps']:g} Hz.")
     if settings["given_frames"]:
         notes.append("The model was given each item's first frame, so it also replicates unseen videos in which little moves.")
     return notes

@@ -12,12 +12,11 @@ from PIL import Image
 import checkpoints
 from refusals import refused
 from sampling import samples_of
-from vidmem._detection.called_model import CalledModel
 from vidmem._detection.watch import Watch
+from vidmem._models.denoising.called_model import CalledModel
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.generation.trial import trial_text, tried
 from vidmem._models.generation_spec import GenerationSpec
-from vidmem._models.inversion.adapters import InvertibleModel
 from vidmem._models.inversion.orientation import upright_evidence
 from vidmem._workflow import gpus as gpus_module
 from vidmem._workflow.snakemake_internals.patches.slurm_gpu_models import with_hyphens
@@ -34,11 +33,8 @@ def adapter_of(folder, name, device="cpu", **keys):
 def test_an_offloaded_model_is_asked_as_any_other(saved, cuda, stream, name, offload):
     clips, found = stream.integers(0, 256, (1, 1 if name == SD else 5, 32, 32, 3), np.uint8), []
     for device, own in (("cpu", "none"), (cuda, offload)):
-        made = adapter_of(saved(name), name, device, offload=own, guidance=1.0)
-        model = InvertibleModel(made.pipeline, (32, 32)) if name == SD else CalledModel(made)
-        if name != SD:
-            model.pipeline.vae.register_to_config(latents_mean=[0.0] * 16, latents_std=[0.3] * 16)
-        found.append(upright_evidence(model, clips, ["a ball"]))
+        made = adapter_of(saved(name), name, device, offload=own, guidance=1.0, frames=clips.shape[1])
+        found.append(upright_evidence(CalledModel(made), clips, ["a ball"]))
     np.testing.assert_allclose(*found, rtol=1e-4)
 
 
@@ -48,8 +44,8 @@ def test_each_expert_is_asked_at_its_own_noise(tmp_path):
     other.proj_out.weight.data.zero_(), other.proj_out.bias.data.zero_()
     type(wan)(**wan.components | {"transformer_2": other}, boundary_ratio=0.875).save_pretrained(tmp_path)
     model = CalledModel(adapter_of(tmp_path, "WanPipeline", guidance=1.0))
-    call = model.embed(["a", "b"])
-    assert model.predict(call.latents, torch.tensor([900.0, 800.0]), call).flatten(1).any(1).tolist() == [True, False]
+    noisy, told = torch.randn(2, *model.shape), model.embed(["a", "b"])
+    assert model.predict(noisy, torch.tensor([900.0, 800.0]), told).flatten(1).any(1).tolist() == [True, False]
 
 
 def fail_above(monkeypatch, network, most):

@@ -136,7 +136,7 @@ def test_bad_input_is_named_before_any_step(pixel_pipeline, video_pipeline, stre
         Inverter(pixels, replace(PLAN, steps=PLAN.steps + 1), describe, 0)
     with pytest.raises(VidmemError, match="float32 weights"):
         Inverter(InvertibleModel(copy.deepcopy(pixel_pipeline).to(torch.bfloat16)), PLAN, describe, 0)
-    with pytest.raises(VidmemError, match="UNetMotionModel"):
+    with pytest.raises(VidmemError, match="a pipeline that runs with stand-ins"):
         InvertibleModel(SimpleNamespace(unet=motion_network(), scheduler=DDIMScheduler(), components={}))
     with pytest.raises(VidmemError, match="monitor one of"):
         WeightRule(5, 0.1, monitor="eye")

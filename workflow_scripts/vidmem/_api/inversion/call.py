@@ -32,9 +32,8 @@ from ..._weights.fetch import user_weights
 from ..._workflow.estimate.inversion_cost import InversionCost, inversion_cost, machine_of
 from ...errors import VidmemError
 from ..calls import has_gpu
-from ..inputs import real_items
 from ..python_objects import is_path
-from .items import ListedItem, read_items
+from .items import ListedItem, read_items, side_of
 from .models import check_saved, count_parameters, fetch_and_load, loaded_entry, saved_entry
 from .result import InversionResult, save_result
 from .settings import Settings, settings_of
@@ -92,7 +91,7 @@ def invert(
     """Measure how strongly a model has memorized each item, by InvMM (Ma et al. 2405.05846).
 
     The score is the distance from the prior of a distribution of initial noise from which the model replicates the item.
-    A low score means strong memorization. Of a video, the first frames are inverted, cropped to the model's aspect ratio.
+    A low score means strong memorization. A video's first frames are inverted, cropped to the model's aspect ratio.
 
     Args:
         items: images or videos, in any form that `scan` takes as training data. A .txt beside a file is its caption.
@@ -146,7 +145,7 @@ def prepare(
     """
     adapters: list[Any] = [adapter] if is_path(adapter) else list(adapter or ())  # type: ignore[arg-type]
     given = {"training": items} | ({} if held_out is None else {"held-out": held_out})
-    sides = {name: real_items(value, scratch / name) for name, value in given.items()}
+    sides = {name: side_of(value, scratch / name) for name, value in given.items()}
     folder: Path | None = None
     if is_path(model):
         entry, folder = saved_entry(model, adapters, stated)

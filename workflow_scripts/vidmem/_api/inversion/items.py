@@ -4,17 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
+from pathlib import Path
 from statistics import median_low
+from typing import Any
 
 import numpy as np
 
 from ..._base.hashes import hash_frames
+from ..._base.machine.system import stand_in
 from ..._config.schema import Config
 from ..._datasets.items.item import Item
 from ..._datasets.listing import list_source, mark_repeats
 from ..._datasets.reading import read_clips
-from ..._video.information import why_empty
 from ...errors import USABLE, VidmemError
+from ..inputs import real_items
 
 SMALL = [16, 16]
 """Size at which videos are read to count their frames."""
@@ -45,6 +48,17 @@ class ListedItem:
         if self.problem or self.count >= frames:
             return self.problem
         return f"{self.count} of the {frames} frames that a sample has, at {self.source['fps']:g} Hz"
+
+
+def side_of(value: Any, folder: Path) -> Config:
+    """Keys of the source for some items; see real_items. Files that are named one by one bring their captions along."""
+    keys = real_items(value, folder)
+    for link in [path for path in folder.rglob("*") if path.is_symlink() and path.is_file()]:
+        for ending in (".txt", ".caption"):
+            caption = link.readlink().with_suffix(ending)
+            if caption.is_file() and not link.with_suffix(ending).exists():
+                stand_in(caption, link.with_suffix(ending))
+    return keys
 
 
 def listed_items(corpus: Config) -> list[ListedItem]:
@@ -89,4 +103,4 @@ def read_items(corpus: Config, items: list[ListedItem]) -> Iterator[tuple[Listed
             yield one, frames, f"the same frames as {first}"
         else:
             seen.setdefault(hash_frames(frames), one.item.name)
-            yield one, frames, why_empty(frames)
+            yield one, frames, ""

@@ -11,6 +11,8 @@ from typing import Any
 from ..._config.schema import Config
 from ..._models.inversion.plans import PRESETS, InversionPlan, plan_of
 from ..._models.saved_configs import per_latent
+from ..._models.trainer_outputs import place_trainings
+from ..._workflow.preflight.inversion_needs import unfit_settings
 from ..._workflow.setup.folder_audit import completed_config, with_source_keys
 from ..._workflow.setup.sides import add_keys, settle
 from ...errors import VidmemError
@@ -77,6 +79,8 @@ def settings_of(
         got = f"{items[0].item.name}: {items[0].why_unfit(corpus['frames'])}"
         raise VidmemError("an item that can be inverted", got, corpus["sources"][0]["path"], hint)
     inversion["mode"] = _mode(settings, is_prompted, stated["mode"])
+    for key, found, remedy in unfit_settings(inversion, folder):
+        raise VidmemError("settings that fit each other and the model", found, f"the setting {key}", remedy)
     return settings
 
 
@@ -93,7 +97,9 @@ def _configuration(sides: Mapping[str, Config], entry: Config, is_prompted: bool
     inversion |= {"mode": stated["mode"] or ("" if is_prompted else "none"), "plan": _plan(entry, preset, is_prompted, stated)}
     inversion |= {"descriptor": stated["descriptor"]} if stated["descriptor"] else {}
     del settings["models"]  # nothing is generated from prompts; the schema allows that where `duplicates` names the corpus
-    return completed_config(settings | {"duplicates": "training", "inversions": {NAME: inversion}})
+    settings |= {"duplicates": "training", "inversions": {NAME: inversion}}
+    place_trainings(settings)
+    return completed_config(settings)
 
 
 def _plan(entry: Config, preset: str, is_prompted: bool, stated: Mapping[str, Any]) -> Config:

@@ -99,7 +99,7 @@ class CalledModel:
         return {name: torch.cat([made[key][name] for key in keys]) for name in self.observed.template.default}
 
     def predict(self, noisy: torch.Tensor, times: torch.Tensor, text: Text) -> torch.Tensor:
-        """Output of the denoiser, float32 [N, *shape]. Of two experts, each sample meets that of its time.
+        """Output of the denoiser, float32 [N, *shape]. Each sample goes to the expert of its time.
 
         Args:
             noisy: noisy latents [N, *shape].

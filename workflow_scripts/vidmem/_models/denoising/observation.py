@@ -19,7 +19,7 @@ from .latent_layout import LatentLayout, Probe, UnservedModel, measure_layout
 STEPS = 4
 """Denoising steps of a dry run. Some schedulers take no fewer."""
 TIME_TOLERANCE = 0.01
-"""Of the whole range of times. A pipeline may round its times to bfloat16, or to whole numbers."""
+"""A fraction of the whole range of times. A pipeline may round its times to bfloat16, or to whole numbers."""
 MIN_CORRELATION = 0.95
 """A perfect denoiser must lead the pipeline to its sample at least so well. Few steps of some samplers leave a little noise."""
 

@@ -320,7 +320,8 @@ class PipelineAdapter:
 
     def arguments(self, requests: list[Request]) -> dict:
         """Arguments of the pipeline's call for the requests of one batch."""
-        spec, embedded = self.spec, bool(getattr(self.denoiser, "config", {}).get("guidance_embeds"))
+        spec, config = self.spec, getattr(self.denoiser, "config", None)
+        embedded = isinstance(config, dict) and bool(config.get("guidance_embeds"))
         negative = negative_prompt(spec, embedded)
         offered = {
             "prompt": [request.prompt for request in requests],

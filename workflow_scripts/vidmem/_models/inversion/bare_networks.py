@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from inspect import signature
 from types import SimpleNamespace
 from typing import Any
 
 import torch
 from diffusers.utils.torch_utils import randn_tensor
 
+from ..._base.machine.number_formats import FLOAT32_ALONE
 from ..denoising.dry_runs import autoencoder_of
 from ..generation.adapter import find_denoiser
 from ..generation.limits import pixels_of_latent
@@ -66,11 +66,18 @@ class PromptedNetworks(BareNetworks):
         return self.output(self.denoise(len(prompt), height, width, num_inference_steps, generator, told))
 
 
+def _is_too_narrow(pipeline: Any, size: tuple[int, int] | None) -> bool:
+    """Whether the networks can do what the call cannot. DDPMPipeline and its like know one size and one number format."""
+    if type(pipeline).__name__ not in FLOAT32_ALONE:
+        return False
+    network = find_denoiser(pipeline)
+    side = getattr(network.config, "sample_size", None)
+    is_other_size = isinstance(side, int) and size not in (None, (side * pixels_of_latent(pipeline),) * 2)
+    return is_other_size or main_dtype(network) != torch.float32
+
+
 def as_pipeline(parts: Any, size: tuple[int, int] | None) -> Any:
-    """A pipeline as it is, or one around its networks: if it cannot be called, or not be told a size that is asked for."""
-    if callable(parts):
-        side = getattr(find_denoiser(parts).config, "sample_size", None)
-        is_other_size = isinstance(side, int) and size not in (None, (side * pixels_of_latent(parts),) * 2)
-        if not is_other_size or {"height", "prompt", "class_labels"} & {*signature(type(parts).__call__).parameters}:
-            return parts
+    """A pipeline as it is, or one around its networks if it has no call that can use them at this size."""
+    if callable(parts) and not _is_too_narrow(parts, size):
+        return parts
     return BareNetworks(parts) if getattr(parts, "text_encoder", None) is None else PromptedNetworks(parts)

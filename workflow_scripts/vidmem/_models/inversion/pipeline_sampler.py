@@ -62,9 +62,12 @@ def deterministic_scheduler(model: InvertibleModel) -> diffusers.SchedulerMixin:
 
 @contextmanager
 def _measuring(model: InvertibleModel) -> Iterator[None]:
-    """Let the pipeline sample deterministically, and without an optional safety checker: a black image would hide a copy."""
+    """Sample deterministically, and without Stable Diffusion's safety checker: a black image would hide a copy.
+
+    The checker of Cosmos stays, as its licence demands.
+    """
     pipeline, wanted = model.pipeline, {"scheduler": deterministic_scheduler(model)}
-    if "safety_checker" in getattr(pipeline, "_optional_components", ()):
+    if "requires_safety_checker" in getattr(pipeline, "config", ()):
         wanted["safety_checker"] = None
     former = {name: getattr(pipeline, name) for name, part in wanted.items() if getattr(pipeline, name) is not part}
     try:

@@ -7,6 +7,7 @@ module does not import torch.
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass, fields, replace
 from typing import Any
 
@@ -125,8 +126,9 @@ PRESETS = {
         WeightRule(25, 1e-3), AcceptanceRule(), steps=600, batch=8, sampler_steps=20, prior_check=True, refine=4
     ),
     # Our own plan for any pipeline, and that of `vidmem invert`. The pipeline draws the samples of a test itself.
+    # The weight halves at every check, because the paper's rule waits for a stall, and so few steps seldom reach one.
     "general": InversionPlan(
-        WeightRule(20, 1e-3),
+        WeightRule(20, 1e-4, stall=math.inf, start=0.5),
         AcceptanceRule(),
         steps=200,
         batch=4,

@@ -16,7 +16,7 @@ import psutil
 from ..._base.machine.gpu_driver import gpu_memory
 from ..._base.machine.number_formats import FLOAT32_ALONE
 from ..._config.schema import Config
-from ..._models.network_cost import USABLE_MEMORY, NetworkCost, Passes, network_cost, passes_that_fit
+from ..._models.network_cost import NetworkCost, Passes, network_cost, passes_that_fit
 from ..._models.saved_configs import component_config, per_latent, saved_scheduler
 from ..._models.saved_files import BYTES, find_model, hub_cache, least_memory, parameter_counts
 from ..._models.schedulers import FLOW, noising_of
@@ -30,6 +30,8 @@ CORE_SPEED = 40e9
 GPU_SPEED = {"float32": 30e12, "bfloat16": 350e12, "float16": 350e12}
 """The same for a GPU: a third to a half of the peak of an H100. An inversion does not use TF32."""
 ASSUMED_GPU_BYTES = 80 * 10**9
+FULL = 0.95
+"""Fraction of a device's memory beyond which an inversion may not fit."""
 LARGE = 10**9
 """Parameters from which a denoiser is inverted in half precision on a GPU. Such models are trained in it, too."""
 RECOMPUTED = 1.5
@@ -89,7 +91,7 @@ class InversionCost:
     @property
     def fits(self) -> bool:
         """Whether the weights and the activations fit into the device."""
-        return self.activations <= USABLE_MEMORY * (self.machine.memory - self.weights)
+        return self.weights + self.activations <= FULL * self.machine.memory
 
     def memory_text(self) -> str:
         """The memory in words."""

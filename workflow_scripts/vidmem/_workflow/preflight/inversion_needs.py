@@ -17,12 +17,12 @@ def inversion_needs(inversions: Mapping[str, Config], cache: Path) -> list[Need]
     """Needs of inversions whose settings do not fit together, or not the model. Valid settings have no row."""
     rows = []
     for name, inversion in inversions.items():
-        for key, found, remedy in _unfit(inversion, find_model(inversion["path"], inversion["revision"], cache)):
+        for key, found, remedy in unfit_settings(inversion, find_model(inversion["path"], inversion["revision"], cache)):
             rows.append(Need("Models", f"inversions.{name}.{key}", "missing", found, remedy))
     return rows
 
 
-def _unfit(inversion: Config, folder: Path | None) -> Iterator[tuple[str, str, str]]:
+def unfit_settings(inversion: Config, folder: Path | None) -> Iterator[tuple[str, str, str]]:
     """Key, finding and remedy of every setting of an inversion that does not fit.
 
     Args:

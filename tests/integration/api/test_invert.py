@@ -1,0 +1,185 @@
+"""vidmem.invert and vidmem invert: a score for each item, a baseline, a page, and an error before the work."""
+
+import json
+import shutil
+import sys
+
+import diffusers
+import numpy as np
+import pandas as pd
+import pytest
+import torch
+from PIL import Image
+
+import image_to_video
+import vidmem
+from footage import write_video
+from recent_specs import save_lora
+from refusals import refused
+from vidmem._api.inversion import call
+from vidmem._cli.command import main
+from vidmem._models.inversion.engine import Inverter
+from wan_sizes import save_configurations
+
+QUICK = {"steps": 2, "batch": 1, "samples": 1, "sampler_steps": 2}
+OPTIONS = ["--size", "32x32", "--max-steps", "2", "--steps", "2", "--plan", "batch=1", "--plan", "samples=1"]
+OPTIONS += ["--argument", "max_sequence_length=8"]
+HOSTILE = "=<img src=x>&.mp4"
+
+
+@pytest.fixture(autouse=True)
+def pixels_for_sscd(monkeypatch):
+    from inverted_cases import describe
+
+    monkeypatch.setattr(call, "user_weights", lambda *given: "")
+    monkeypatch.setattr(call, "load_describer", lambda *given: describe)
+
+
+@pytest.fixture
+def command(tmp_path, monkeypatch, capsys):
+    """Runs `vidmem invert` in a folder with two captioned videos of 9 frames, and gives its status and its two outputs."""
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr("vidmem._cli.invert_command._quiet_libraries", lambda: None)  # other tests read their messages
+    (tmp_path / "clips").mkdir()
+    for name, size in (("a.mp4", (48, 64)), (HOSTILE, (64, 48))):
+        write_video(tmp_path / "clips" / name, 10, 16, size).with_suffix(".txt").write_text("a <b>wall</b>")
+
+    def run(*words):
+        monkeypatch.setattr(sys, "argv", ["vidmem", "invert", *map(str, words)])
+        return main(), *capsys.readouterr()
+
+    return run
+
+
+class Recaller(diffusers.UNet2DModel):
+    """A model that has memorized one image, which it generates from any noise."""
+
+    image = np.random.default_rng(0).integers(0, 256, (16, 16, 3), dtype=np.uint8)
+
+    def forward(self, sample, timestep):
+        clean = torch.from_numpy(self.image).permute(2, 0, 1) / 127.5 - 1
+        return diffusers.models.unets.unet_2d.UNet2DOutput(clean + 0 * sample)
+
+
+@pytest.fixture
+def recalling():
+    blocks = {"block_out_channels": (8,), "down_block_types": ("DownBlock2D",), "up_block_types": ("UpBlock2D",)}
+    return diffusers.DDPMPipeline(Recaller(16, norm_num_groups=4, **blocks), diffusers.DDPMScheduler(prediction_type="sample"))
+
+
+def test_a_memorized_image_scores_zero_and_ranks_above_the_baseline(recalling, stream):
+    others = [*map(Image.fromarray, stream.integers(0, 256, (4, 16, 16, 3), dtype=np.uint8))]
+    items = {"other": others[0], "known": Image.fromarray(Recaller.image)}
+    with torch.inference_mode():  # as in a trainer's validation
+        result = vidmem.invert(
+            items, recalling, {"x": others[1], "y": others[2], "again": others[0]}, plan=QUICK, progress=False
+        )
+    first, last = result.scores.iloc[0], result.scores.iloc[-1]
+    assert (first["item"][:5], first["status"], first["score"], first["steps"]) == ("known", "replicated", 0, 0)
+    assert first["p_value"] == pytest.approx(1 / 3)
+    assert (last["status"], last["reason"][:24]) == ("skipped", "the same frames as other")
+    assert np.isinf(result.scores["score"]).sum() == 3
+    assert result.summary["items"] == {
+        "inverted": 2,
+        "skipped": 0,
+        "replicated": 1,
+        "replicated_from_prior": 1,
+        "median_score": 0,
+    }
+    assert (result.summary["held_out"]["inverted"], result.summary["settings"]["mode"], result.page) == (2, "none", None)
+    assert "1 of 2 items replicated" in str(result)
+    assert (type(recalling.scheduler), recalling.unet.training) == (diffusers.DDPMScheduler, True)
+    assert all(value.requires_grad and not value.is_inference() for value in recalling.unet.parameters())
+
+
+def test_the_command_writes_its_files_and_goes_on_without_repeating_work(command, saved, tmp_path, monkeypatch):
+    (tmp_path / "clips/broken.mp4").write_bytes(b"no video")
+    write_video(tmp_path / "clips/short.mp4", 3, 16)
+    write_video(tmp_path / "clips/c.mp4", 10, 16, (32, 32)).with_suffix(".txt").write_text("a wall")
+    status, out, err = command("clips", "--model", saved("WanPipeline"), "--name", "mine", *OPTIONS)
+    assert status == 0, err
+    assert ("so 9 are inverted" in err, "Estimate for this CPU" in err) == (True, True)
+    assert all(
+        part in out for part in ("0 of 3 items replicated", "There is no baseline", "Not inverted: 2 files", "invmm.html")
+    )
+    table = pd.read_csv("results/mine/invmm.csv").set_index("item")
+    assert table["status"].to_dict() == {
+        **dict.fromkeys(("a.mp4", "c.mp4", f"'{HOSTILE}"), "not_replicated"),
+        **dict.fromkeys(("broken.mp4", "short.mp4"), "skipped"),
+    }
+    assert table.loc["short.mp4", "reason"] == "3 of the 9 frames that a sample has, at 16 Hz"
+    page = (tmp_path / "results/mine/invmm.html").read_text(encoding="utf-8")
+    assert ("<img src=x>" in page, "<b>wall" in page, page.count('<img src="data:')) == (False, False, 9)
+
+    stepped, advance = [], Inverter._advance
+    monkeypatch.setattr(Inverter, "_advance", lambda self: stepped.append(len(self.active)) or advance(self))
+    (tmp_path / "unseen").mkdir()
+    write_video(tmp_path / "unseen/u.mp4", 10, 16, (40, 80)).with_suffix(".txt").write_text("a wall")
+    status, out, err = command(
+        "clips", "--model", saved("WanPipeline"), "--name", "mine", "--held-out", "unseen", "--json", *OPTIONS
+    )
+    record = json.loads(out)
+    assert (sum(stepped), record["held_out"]["inverted"], record["settings"]["guidance_scales"]) == (1, 1, [1, 5])
+    assert record == json.loads((tmp_path / "results/mine/invmm.json").read_text(encoding="utf-8"))
+    again = next(row for row in record["scores"] if row["item"] == "a.mp4")
+    assert (again["score"], again["best_similarity"]) == (None, pytest.approx(table.loc["a.mp4", "best_similarity"], abs=1e-5))
+
+
+def test_an_adapter_and_a_first_frame_reach_the_model(command, tmp_path):
+    pipeline = image_to_video.build("WanImageToVideoPipeline-5B")
+    pipeline.save_pretrained(tmp_path / "wan")
+    save_lora(pipeline.transformer, tmp_path / "lora.safetensors")
+    (tmp_path / "clips/a.txt").unlink()
+    found = []
+    for adapter in ([], ["--adapter", "lora.safetensors"]):
+        status, out, err = command(
+            "clips/a.mp4", "--model", "wan", "--frames", 5, "--name", "one", "--json", *adapter, *OPTIONS
+        )
+        assert status == 0, err
+        found.append(json.loads(out))
+    assert [one["settings"]["model"] for one in found] == ["wan", "wan with lora"]
+    assert (found[0]["settings"]["given_frames"], found[0]["settings"]["mode"]) == (1, "empty")
+    assert found[0]["scores"][0]["best_similarity"] != found[1]["scores"][0]["best_similarity"]
+
+
+def test_a_single_file_has_its_caption(command, saved):
+    status, out, err = command("clips/a.mp4", "--model", saved("QwenImagePipeline"), "--json", *OPTIONS[:-2])
+    assert status == 0, err
+    assert (json.loads(out)["scores"][0]["caption"], json.loads(out)["settings"]["mode"]) == ("a <b>wall</b>", "caption")
+
+
+@pytest.mark.parametrize(("name", "billions", "gigabytes"), [("1.3B", 1.42, (14, 40)), ("14B", 14.3, (40, 80))])
+def test_the_estimate_needs_no_weights(command, tmp_path, name, billions, gigabytes):
+    write_video(tmp_path / "long.mp4", 90, 16)
+    model = save_configurations(tmp_path / name, name)
+    status, out, err = command("long.mp4", "--model", model, "--estimate", "--device", "cuda", "--json")
+    assert status == 0, err
+    (cost,) = json.loads(out)["estimates"]
+    assert (cost["parameters"] / 1e9, cost["dtype"], cost["fits"]) == (pytest.approx(billions, rel=0.01), "bfloat16", True)
+    assert cost["passes"] == {"rows": 1, "checkpointing": True}
+    assert gigabytes[0] < (cost["weights"] + cost["activations"]) / 1e9 < gigabytes[1]
+    assert not (tmp_path / "results").exists()
+
+
+@pytest.mark.parametrize(("model", "words", "told"), [
+    ("LTX2Pipeline", ["--size", "64x64"], "denoises sound"),
+    ("CosmosTextToWorldPipeline", ["--size", "32x32"], "adds noise in another way"),
+    ("WanPipeline", ["--size", "40x40"], "multiples of 16"),
+    ("WanPipeline", ["--frames", "6"], "4 n + 1 frames"),
+    ("WanPipeline", ["--frames", "49"], "--frames N inverts shorter samples"),
+    ("WanPipeline", ["--plan", "stps=3"], "stps"),
+    ("WanPipeline", ["--preset", "best"], "one of ddpm"),
+    ("WanPipeline", ["--mode", "embedding"], "a scheduler class"),
+    ("WanPipeline", ["--adapter", "absent.safetensors"], "absent.safetensors"),
+    ("WanPipeline", ["--held-out", "absent"], "nothing there"),
+    ("WanPipeline", ["--cores", "2"], "only the arguments of vidmem invert"),
+])  # fmt: skip
+def test_what_cannot_work_is_said_before_the_model_is_loaded(command, saved, monkeypatch, model, words, told):
+    monkeypatch.setattr(call, "fetch_and_load", lambda *given: pytest.fail("the model was loaded"))
+    status, _, err = command("clips", "--model", saved(model), *words)
+    assert (status, told in err) == (2, True), err
+
+
+def test_a_stated_mode_needs_its_captions(command, saved, tmp_path):
+    shutil.copy(tmp_path / "clips/a.mp4", tmp_path / "clips/bare.mp4")
+    refused(lambda: vidmem.invert("clips", saved("WanPipeline"), mode="caption"), "a caption of every item", "bare.mp4")
