@@ -41,7 +41,7 @@ WORDS = 6
 
 
 class FramewiseWanPipeline(diffusers.WanPipeline):
-    """WanPipeline rounds a length to 4 n + 1 frames. With one frame per latent, its formula adds a frame, which is taken back."""
+    """WanPipeline rounds a length to 4 n + 1 frames. With one frame per latent it adds a frame, which is taken back."""
 
     def prepare_latents(self, batch_size, channels, height, width, num_frames, *others):
         return super().prepare_latents(batch_size, channels, height, width, num_frames - 1, *others)
@@ -175,8 +175,9 @@ def study(folder: Path, seed: int, each: int = 4, steps: int = 1500, **inverting
     if not (folder / "model").is_dir():
         train_model(table, clips, fit_autoencoder(clips), steps).save_pretrained(folder / "model")
     diffusers.utils.logging.set_verbosity_error()
+    pipeline = FramewiseWanPipeline.from_pretrained(folder / "model")
     result = vidmem.invert(
-        folder / "training", FramewiseWanPipeline.from_pretrained(folder / "model"), folder / "held-out", size=(SIDE, SIDE), frames=FRAMES, fps=RATE,
+        folder / "training", pipeline, folder / "held-out", size=(SIDE, SIDE), frames=FRAMES, fps=RATE,
         arguments={"max_sequence_length": TOKENS}, out=folder / "invmm", **inverting,
     )  # fmt: skip
     print(result)

@@ -1,6 +1,7 @@
 """vidmem.invert and vidmem invert: a score for each item, a baseline, a page, and an error before the work."""
 
 import json
+import re
 import shutil
 import sys
 
@@ -17,6 +18,8 @@ from footage import write_video
 from recent_specs import save_lora
 from refusals import refused
 from vidmem._api.inversion import call
+from vidmem._api.inversion.models import label_of, loaded_entry, saved_entry
+from vidmem._api.inversion.options import Options
 from vidmem._cli.command import main
 from vidmem._models.inversion.engine import Inverter
 from wan_sizes import save_configurations
@@ -31,7 +34,7 @@ HOSTILE = "=<img src=x>&.mp4"
 def pixels_for_sscd(monkeypatch):
     from inverted_cases import describe
 
-    monkeypatch.setattr(call, "user_weights", lambda *given: "")
+    monkeypatch.setattr(call, "user_weights", lambda *given: __file__)
     monkeypatch.setattr(call, "load_describer", lambda *given: describe)
 
 
@@ -130,16 +133,17 @@ def test_an_adapter_and_a_first_frame_reach_the_model(command, tmp_path):
     pipeline.save_pretrained(tmp_path / "wan")
     save_lora(pipeline.transformer, tmp_path / "lora.safetensors")
     (tmp_path / "clips/a.txt").unlink()
-    found = []
+    found, pages = [], set()
     for adapter in ([], ["--adapter", "lora.safetensors"]):
         status, out, err = command(
             "clips/a.mp4", "--model", "wan", "--frames", 5, "--name", "one", "--json", *adapter, *OPTIONS
         )
         assert status == 0, err
         found.append(json.loads(out))
+        pages.add(tuple(re.findall(r"base64,(\S+)", (tmp_path / "results/one/invmm.html").read_text(encoding="utf-8"))))
     assert [one["settings"]["model"] for one in found] == ["wan", "wan with lora"]
     assert (found[0]["settings"]["given_frames"], found[0]["settings"]["mode"]) == (1, "empty")
-    assert found[0]["scores"][0]["best_similarity"] != found[1]["scores"][0]["best_similarity"]
+    assert len(pages) == 2
 
 
 def test_a_single_file_has_its_caption(command, saved):
@@ -164,6 +168,7 @@ def test_the_estimate_needs_no_weights(command, tmp_path, name, billions, gigaby
 @pytest.mark.parametrize(("model", "words", "told"), [
     ("LTX2Pipeline", ["--size", "64x64"], "denoises sound"),
     ("CosmosTextToWorldPipeline", ["--size", "32x32"], "adds noise in another way"),
+    ("StableDiffusionXLPipeline", ["--dtype", "bfloat16"], "float32 for a model that predicts noise"),
     ("WanPipeline", ["--size", "40x40"], "multiples of 16"),
     ("WanPipeline", ["--frames", "6"], "4 n + 1 frames"),
     ("WanPipeline", ["--frames", "49"], "--frames N inverts shorter samples"),
@@ -178,6 +183,16 @@ def test_what_cannot_work_is_said_before_the_model_is_loaded(command, saved, mon
     monkeypatch.setattr(call, "fetch_and_load", lambda *given: pytest.fail("the model was loaded"))
     status, _, err = command("clips", "--model", saved(model), *words)
     assert (status, told in err) == (2, True), err
+
+
+@pytest.mark.parametrize("name", ["WanPipeline", "CogVideoXPipeline", "FluxPipeline"])
+def test_a_loaded_pipeline_has_the_defaults_of_the_saved_one(saved, name):
+    loaded, stored = loaded_entry(vidmem.load_pipeline(name, saved(name)), Options()), saved_entry(saved(name), Options())[0]
+    assert loaded | {"path": ""} == stored | {"path": "", "trust_remote_code": True}
+
+
+def test_adapters_of_two_checkpoints_have_two_names():
+    assert label_of("wan", ["run/checkpoint-500/pytorch_lora_weights.safetensors"]) == "wan with checkpoint-500"
 
 
 def test_a_stated_mode_needs_its_captions(command, saved, tmp_path):

@@ -6,6 +6,7 @@ import copy
 from contextlib import ExitStack
 from dataclasses import replace
 from functools import cache
+from types import SimpleNamespace
 
 import diffusers
 import numpy as np
@@ -169,13 +170,15 @@ def test_an_inversion_moves_the_noise_and_dataset_inference_has_evidence(name):
     assert np.isfinite(upright_evidence(model, clips[:1], captions[:1])).all()
 
 
-@pytest.mark.parametrize("name", ["StableDiffusionXLPipeline", "HunyuanVideoPipeline", "WanPipeline"])
+@pytest.mark.parametrize("name", ["StableDiffusionXLPipeline", "HunyuanVideoPipeline", "WanPipeline", "FluxPipeline"])
 def test_a_named_sampler_is_the_pipelines_with_that_scheduler(name):
     pipeline = built(name)
     kind = "DDIMScheduler" if name == "StableDiffusionXLPipeline" else type(pipeline.scheduler).__name__
     model = model_for(pipeline, name, guidance=1.0)
     pipeline.scheduler = model.other_scheduler(getattr(diffusers, kind))
-    steps = 1 if name == "HunyuanVideoPipeline" else 4  # its pipeline spaces further steps in its own way
+    steps = (
+        4 if name in ("StableDiffusionXLPipeline", "WanPipeline") else 1
+    )  # the others space steps in their own way
     starts, told = torch.randn(2, *model.shape, generator=torch.Generator().manual_seed(0)), model.embed([PROMPT] * 2)
     ours = sample(model, starts, told, model.embed([""]), torch.ones(2), kind, steps)
     theirs = pipeline_samples(model, starts, [request_of(model)] * 2, [1.0] * 2, steps)
@@ -212,6 +215,40 @@ def test_a_reversed_velocity_and_time_are_served():
     model = InvertibleModel(unencoded_pipelines.lumina2(), (32, 32), guidance=2.0)
     assert model.path.sense.to_data
     assert (model.observed.layout.decoder.scale > 0).all()
+    starts, told = torch.randn(1, *model.shape, generator=torch.Generator().manual_seed(0)), model.embed([""])
+    ours = sample(model, starts, told, told, torch.ones(1), "FlowMatchEulerDiscreteScheduler", 1)
+    assert np.abs(ours.astype(int) - pipeline_samples(model, starts, [model.request("", None)], [1.0], 1)).max() <= 1
+
+
+def test_an_autoencoder_that_runs_out_of_memory_goes_on_in_tiles():
+    model = model_for(built("StableDiffusionPipeline"), "StableDiffusionPipeline")
+
+    def full(decoder, given):
+        if not model.autoencoder.use_tiling:
+            raise torch.OutOfMemoryError("CUDA out of memory")
+
+    model.autoencoder.decoder.register_forward_pre_hook(full)
+    made = pipeline_samples(model, torch.ones(2, *model.shape), [request_of(model)] * 2, [1.0] * 2, 2)
+    assert (len(made), model.uses_tiling, model.autoencoder.use_tiling) == (2, True, False)
+
+
+@pytest.mark.parametrize("form", ["parts", "parts of video", "image to image", "compiled"])
+def test_what_releases_inverted_through_its_parts_is_still_inverted(form):
+    name = "TextToVideoSDPipeline" if form == "parts of video" else "StableDiffusionPipeline"
+    plain, parts = model_of(name), model_of(name).pipeline.components
+    if form == "image to image":
+        other = diffusers.StableDiffusionImg2ImgPipeline(**parts, requires_safety_checker=False)
+    elif form == "compiled":
+        other = diffusers.StableDiffusionPipeline(**parts, requires_safety_checker=False)
+        other.unet = torch.compile(other.unet, backend="eager")
+    else:
+        other = SimpleNamespace(components=parts, **parts)
+    with torch.compiler.set_stance("force_eager"), torch.no_grad():
+        found = [
+            model.predict(model.encode(clips_for(plain)[0])[None], torch.tensor([500]), model.embed([PROMPT]))
+            for model in (plain, model_for(other, name))
+        ]
+    torch.testing.assert_close(*found)
 
 
 def test_the_pipeline_is_left_as_it_was():

@@ -70,21 +70,26 @@ def run_invert_command(given: argparse.Namespace) -> int:
     """
     require("vidmem invert")
     from .._api.inversion.call import prepare, run
+    from .._api.inversion.options import Options
     from .._api.inversion.result import save_result
     from .._base.machine.faults import naming_machine_faults
     from .._workflow.setup.folder_audit import name_of
 
     _quiet_libraries()
-    plan = dict(given.plan or ()) | ({"steps": given.max_steps} if given.max_steps else {})
-    stated = {"size": given.size, "frames": given.frames, "sampler": given.sampler}
-    called = {"fps": given.frame_rate, "guidance": given.guidance, "arguments": dict(given.argument or ()) or None}
-    planned = {key: getattr(given, key) for key in ("frames", "mode", "preset", "steps")} | {"plan": plan, "descriptor": None}
+    alike = ("size", "frames", "guidance", "steps", "sampler", "mode", "preset", "seed", "dtype", "device", "weights")
+    options = Options(
+        adapters=given.adapter or (),
+        fps=given.frame_rate,
+        arguments=dict(given.argument or ()),
+        plan=dict(given.plan or ()) | ({"steps": given.max_steps} if given.max_steps else {}),
+        **{name: getattr(given, name) for name in alike},
+    )
     with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch, naming_machine_faults():
-        prepared = prepare(given.items, given.model, given.held_out, given.adapter, stated, called, planned, Path(scratch))
+        prepared = prepare(given.items, given.model, given.held_out, options, Path(scratch))
         if given.estimate:
             return _print_estimate(prepared, given)
         folder = Path("results", name_of(given.name or f"invmm-{prepared.label}-{Path(given.items).resolve().stem}"))
-        result = save_result(run(prepared, folder, given.seed, given.dtype, given.device, given.weights, True), folder)
+        result = save_result(run(prepared, folder), folder)
     print(result, file=sys.stderr if given.json else sys.stdout)
     if given.json:
         print(json.dumps(result.record(), indent=2))
@@ -106,7 +111,7 @@ def _print_estimate(prepared: Prepared, given: argparse.Namespace) -> int:
     from .._api.calls import has_gpu
 
     devices = [given.device] if given.device != "auto" else ["cuda"] if has_gpu("auto") else ["cpu", "cuda"]
-    costs = [cost for device in devices if (cost := prepared.cost(device, given.dtype))]
+    costs = [cost for device in devices if (cost := prepared.cost(device))]
     settings, items = prepared.settings, len(prepared.settings.usable)
     if given.json:
         print(json.dumps({"items": items, "estimates": [asdict(cost) | {"fits": cost.fits} for cost in costs]}, indent=2))

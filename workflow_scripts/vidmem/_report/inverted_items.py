@@ -114,6 +114,8 @@ def _cautions(table: pd.DataFrame, settings: Mapping[str, Any]) -> list[str]:
         notes.append(
             f"The optimization diverged for {some(diverged, 'item')}, which says nothing about memorization. Try float32."
         )
+    if settings.get("tiling"):
+        notes.append("The autoencoder worked in tiles, because a whole sample did not fit into memory.")
     if settings["frames"] > 1:
         notes.append(f"The first {settings['frames']} frames of each video were inverted, at {settings['fps']:g} Hz.")
     if settings["given_frames"]:

@@ -16,7 +16,7 @@ import numpy as np
 import torch
 from tqdm import tqdm
 
-from ..._base.hashes import hash_frames
+from ..._base.hashes import hash_file, hash_frames
 from ..._base.identity import hash_text
 from ..._base.machine.devices import Device
 from ..._base.machine.faults import naming_machine_faults
@@ -30,11 +30,11 @@ from ..._report.inverted_items import InvertedItem, inversion_table
 from ..._video.frames import fit_frames
 from ..._weights.fetch import user_weights
 from ..._workflow.estimate.inversion_cost import InversionCost, inversion_cost, machine_of
-from ...errors import VidmemError
 from ..calls import has_gpu
 from ..python_objects import is_path
 from .items import ListedItem, read_items, side_of
-from .models import check_saved, count_parameters, fetch_and_load, loaded_entry, saved_entry
+from .models import check_saved, count_parameters, fetch_and_load, label_of, loaded_entry, saved_entry
+from .options import Options
 from .result import InversionResult, save_result
 from .settings import Settings, settings_of
 
@@ -53,15 +53,17 @@ class Prepared:
     """
 
     label: str
+    options: Options
     settings: Settings
     pipeline: Any
     folder: Path | None
 
-    def cost(self, device: str, dtype: str | None) -> InversionCost | None:
+    def cost(self, device: str) -> InversionCost | None:
         """The cost of one item on 'cpu' or 'cuda'; None if the model is loaded already, or its files do not tell."""
         if self.folder is None:
             return None
-        return inversion_cost(self.settings.inversion, self.folder, count_parameters(self.folder), machine_of(device), dtype)
+        counts = count_parameters(self.folder)
+        return inversion_cost(self.settings.inversion, self.folder, counts, machine_of(device), self.options.dtype)
 
 
 def invert(
@@ -117,77 +119,57 @@ def invert(
     Raises:
         VidmemError: a wrong argument, no item that can be inverted, or a model that cannot be served. The message says why.
     """
-    stated = {"size": size and list(size), "frames": frames, "sampler": sampler}
-    called = {"fps": fps, "guidance": guidance, "arguments": arguments and dict(arguments)}
-    planned = {"frames": frames, "mode": mode, "preset": preset, "plan": plan, "steps": steps, "descriptor": descriptors}
+    adapters: Any = [adapter] if is_path(adapter) else adapter or ()
+    options = Options(
+        adapters=adapters, size=size, frames=frames, fps=fps, guidance=guidance, steps=steps, sampler=sampler,
+        arguments=arguments, mode=mode, preset=preset, plan=plan, seed=seed, dtype=dtype, device=device,
+        descriptors=descriptors, weights=weights, progress=progress,
+    )  # fmt: skip
     with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch, naming_machine_faults():
-        prepared = prepare(items, model, held_out, adapter, stated, called, planned, Path(scratch))
         folder = Path(scratch) if out is None else Path(out)
-        result = run(prepared, folder, seed, dtype, device, weights, progress)
+        result = run(prepare(items, model, held_out, options, Path(scratch)), folder)
     return result if out is None else save_result(result, folder)
 
 
-def prepare(
-    items: Any,
-    model: Any,
-    held_out: Any,
-    adapter: Path | str | Sequence[Path | str] | None,
-    stated: Mapping[str, Any],
-    called: Mapping[str, Any],
-    planned: Mapping[str, Any],
-    scratch: Path,
-) -> Prepared:
+def prepare(items: Any, model: Any, held_out: Any, options: Options, scratch: Path) -> Prepared:
     """Check all that can be checked without the weights of a model. See `invert` for the arguments and the errors.
 
     Args:
-        stated: size, frames and sampler; called: fps, guidance and arguments; planned: see settings_of.
         scratch: folder for items that are in memory.
     """
-    adapters: list[Any] = [adapter] if is_path(adapter) else list(adapter or ())  # type: ignore[arg-type]
     given = {"training": items} | ({} if held_out is None else {"held-out": held_out})
     sides = {name: side_of(value, scratch / name) for name, value in given.items()}
-    folder: Path | None = None
-    if is_path(model):
-        entry, folder = saved_entry(model, adapters, stated)
-        label = " with ".join([Path(model).resolve().name, *(Path(one).stem for one in adapters)])
-        is_prompted = "prompt" in (call_of(entry["pipeline"]) or {"prompt"})
-    elif adapters or stated["sampler"]:
-        raise VidmemError(
-            "a saved model with an adapter or a sampler", "a loaded one", "vidmem.invert", "set them on the pipeline"
-        )
-    else:
-        entry, label = loaded_entry(model, stated), type(model).__name__
-        is_prompted = "prompt" in signature(type(model).__call__).parameters
-    entry |= {key: value for key, value in called.items() if value is not None}
-    settings = settings_of(sides, entry, folder, is_prompted, planned)
-    if folder is not None:
-        check_saved(settings.inversion, folder)
-    return Prepared(label, settings, None if folder else model, folder)
+    if not is_path(model):
+        entry = loaded_entry(model, options)
+        settings = settings_of(sides, entry, None, "prompt" in signature(type(model).__call__).parameters, options)
+        return Prepared(type(model).__name__, options, settings, model, None)
+    entry, folder = saved_entry(model, options)
+    settings = settings_of(sides, entry, folder, "prompt" in (call_of(entry["pipeline"]) or {"prompt"}), options)
+    check_saved(settings.inversion, folder, options.dtype)
+    return Prepared(label_of(model, options.adapters), options, settings, None, folder)
 
 
-def run(
-    prepared: Prepared, folder: Path, seed: int, dtype: str | None, device: str, weights: Path | str | None, progress: bool
-) -> InversionResult:
+def run(prepared: Prepared, folder: Path) -> InversionResult:
     """Load the model and invert all items. `folder` keeps what a later run needs to go on."""
-    settings, on = prepared.settings, "cuda" if has_gpu(device) else "cpu"
-    cost = prepared.cost(on, dtype)
-    for line in [*settings.notes, *(cost.lines(len(settings.usable)) if cost else ())] if progress else ():
+    settings, options = prepared.settings, prepared.options
+    device = "cuda" if has_gpu(options.device) else "cpu"
+    cost = prepared.cost(device)
+    for line in [*settings.notes, *(cost.lines(len(settings.usable)) if cost else ())] if options.progress else ():
         print(line, file=sys.stderr)
-    inversion = settings.inversion | {"dtype": dtype or (cost.dtype if cost else "float32")}
-    descriptor, threads = inversion["descriptor"], torch.get_num_threads()
-    describe = load_describer(str(user_weights(sscd_weights(descriptor), weights, folder)), descriptor, threads)
+    inversion = settings.inversion | {"dtype": options.dtype or (cost.dtype if cost else "float32")}
+    weights = user_weights(sscd_weights(inversion["descriptor"]), options.weights, folder)
+    describe = load_describer(str(weights), inversion["descriptor"], torch.get_num_threads())
     lent: AbstractContextManager = nullcontext() if prepared.pipeline is None else borrowed(prepared.pipeline)
     with lent, torch.inference_mode(False), torch.enable_grad():
         if prepared.pipeline is None:
-            model = fetch_and_load(inversion, Device(on), folder / "model.json")
-            identity = hash_text(
-                (folder / "model.json").read_text(encoding="utf-8"), inversion_keys(inversion), RECIPES["invert_images"]
-            )
+            model = fetch_and_load(inversion, Device(device), folder / "model.json")
+            files = [hash_file(path) for path in (folder / "model.json", weights)]
+            identity = hash_text(files, inversion_keys(inversion), RECIPES["invert_images"])
         else:
             model, identity = model_around(prepared.pipeline, inversion), ""  # its weights may change between two calls
-        inverter = Inverter(model, settings.plan, describe, seed, slots=1)
-        found = list(_inverted(inverter, settings, folder / "inversions" if identity else None, identity, progress))
-    about = _about(prepared.label, settings, inverter, seed)
+        inverter = Inverter(model, settings.plan, describe, options.seed, slots=1)
+        found = list(_inverted(inverter, settings, folder / "inversions" if identity else None, identity, options.progress))
+    about = _about(prepared.label, settings, inverter, options.seed)
     return InversionResult.of_items(inversion_table(found), about, found, settings.notes)
 
 
@@ -253,4 +235,5 @@ def _about(label: str, settings: Settings, inverter: Inverter, seed: int) -> dic
         "plan": inversion["plan"],
         "descriptor": inversion["descriptor"],
         "seed": seed,
+        "tiling": model.uses_tiling,
     }

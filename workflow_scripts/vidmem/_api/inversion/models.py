@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from argparse import Namespace
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from inspect import signature
 from pathlib import Path
@@ -15,11 +15,13 @@ from ..._config.model_locations import hub_repository, parts_of
 from ..._config.schema import Config
 from ..._models.download import record_of_files
 from ..._models.generation.adapter import find_denoiser
-from ..._models.inversion.adapters import InvertibleModel, trained_size
+from ..._models.generation.limits import pixels_of_latent
+from ..._models.inversion.adapters import InvertibleModel
 from ..._models.inversion.inputs import load_model
 from ..._models.saved_configs import component_config
 from ..._models.saved_files import component_folder, components_of, parameter_counts, with_commits
-from ..._models.signatures import FRAMES, RATES, configured_scale, starts_from_image
+from ..._models.signatures import defaults_of
+from ..._workflow.estimate.inversion_cost import needs_float32
 from ..._workflow.preflight.model_sizes import (
     check_adapters,
     check_invertible,
@@ -27,61 +29,59 @@ from ..._workflow.preflight.model_sizes import (
     check_saved_frames,
     check_saved_size,
 )
-from ..._workflow.setup.saved_model import model_entry, settings_of_model
+from ..._workflow.setup.folder_options import OF_MODEL
+from ..._workflow.setup.saved_model import first_frame_of, model_entry, settings_of_model, usual_settings
 from ...errors import VidmemError
+from .options import Options
 
 KEYS = ("pipeline", "path", "adapters", "size", "frames", "fps", "guidance", "scheduler", "first_frame", "steps")
 """Keys of a model that an inversion takes over."""
+USUAL_NAMES = ("pytorch_lora_weights", "adapter_model")
+"""Names that diffusers and peft give to every adapter."""
 
 
-def saved_entry(model: Path | str, adapters: Sequence[Path | str], stated: Mapping[str, Any]) -> tuple[Config, Path]:
-    """KEYS of a saved model, as `vidmem audit --model` finds them, and a folder with its JSON files. No weights are fetched.
-
-    Args:
-        stated: size, frames and sampler; None where the model's own counts.
-    """
-    for path in (model, *adapters):
+def saved_entry(model: Path | str, options: Options) -> tuple[Config, Path]:
+    """KEYS of a saved model, as `vidmem audit --model` finds them, and a folder with its JSON files. No weights are fetched."""
+    for path in (model, *options.adapters):
         if not Path(path).exists() and not hub_repository(str(path)):
             raise VidmemError("a file, a folder or a repository of the hub", "nothing there", str(path))
-    unused = dict.fromkeys(("prompts", "samples", "steps", "dtype"))
-    given = Namespace(model=str(model), adapter=[*map(str, adapters)], **unused, **stated)
-    entry = model_entry(given, Path.cwd())
+    given = dict.fromkeys(OF_MODEL) | {"adapter": [*map(str, options.adapters)], "sampler": options.sampler}
+    entry = model_entry(Namespace(model=str(model), **given | options.model_keys()), Path.cwd())
     for keys in (entry, *entry.get("adapters", ())):
         keys["path"] = str(Path(keys["path"]).resolve()) if Path(keys["path"]).exists() else keys["path"]
-    return {key: entry[key] for key in KEYS if key in entry}, settings_of_model(str(model))
+    return {key: entry[key] for key in KEYS if key in entry} | options.model_keys(), settings_of_model(str(model))
 
 
-def loaded_entry(pipeline: Any, stated: Mapping[str, Any]) -> Config:
-    """The same for a pipeline that the caller has loaded."""
+def loaded_entry(pipeline: Any, options: Options) -> Config:
+    """The same keys for a pipeline that the caller has loaded."""
+    name, where = type(pipeline).__name__, "the argument model"
     if not callable(pipeline) or not hasattr(pipeline, "components"):
-        raise VidmemError(
-            "a folder, a repository of the hub or a diffusers pipeline", type(pipeline).__name__, "the argument model"
-        )
-    name, call = type(pipeline).__name__, signature(type(pipeline).__call__).parameters
-    defaults = {key: one.default for key, one in call.items() if one.default is not one.empty}
-
-    def default(*names: str) -> Any:
-        return next((defaults[key] for key in names if defaults.get(key)), None)
-
-    frames = default(*FRAMES) or find_denoiser(pipeline).config.get("num_frames") or 16
-    size = stated["size"] or ([default("height"), default("width")] if default("height") else [*trained_size(pipeline)])
-    entry = {
-        "pipeline": name,
-        "path": ".",
-        "trust_remote_code": True,  # its class is loaded already, whoever wrote it
-        "size": size,
-        "frames": stated["frames"] or (frames if call.keys() & FRAMES else 1),
-        "fps": default(*RATES),
-        "steps": default("num_inference_steps"),
-        "guidance": configured_scale(name, defaults),
-        "first_frame": "target" if starts_from_image(name) or ("image" in call and "prompt" not in call) else None,
-    }
+        raise VidmemError("a folder, a repository of the hub or a diffusers pipeline", name, where)
+    if options.adapters or options.sampler or options.dtype:
+        raise VidmemError("a saved model with adapter, sampler or dtype", "a loaded one", where, "set them on the pipeline")
+    call = signature(type(pipeline).__call__).parameters
+    defaults = {key: one.default for key, one in call.items() if one.default not in (None, one.empty)}
+    network, pixels = find_denoiser(pipeline).config, pixels_of_latent(pipeline)
+    entry = usual_settings(name, call, defaults_of(name) | defaults, pipeline.config, network, pixels) | options.model_keys()
+    if not entry["size"]:
+        raise VidmemError("a model that states the size of its samples", name, where, "add size=(height, width)")
+    # Its class is loaded already, whoever wrote it.
+    entry |= {"pipeline": name, "path": ".", "trust_remote_code": True, "first_frame": first_frame_of(name, call)}
     return {key: value for key, value in entry.items() if value is not None}
 
 
-def check_saved(inversion: Config, folder: Path) -> None:
+def label_of(model: Path | str, adapters: Sequence[Path | str]) -> str:
+    """A saved model in words. Trainers give each checkpoint's adapter the same file name, so its folder names it."""
+    paths = [Path(adapter).resolve() for adapter in adapters]
+    names = [path.parent.name if path.stem in USUAL_NAMES else path.stem for path in paths]
+    return " with ".join([Path(model).resolve().name, *names])
+
+
+def check_saved(inversion: Config, folder: Path, dtype: str | None) -> None:
     """Raise VidmemError for what the files of a model already rule out, before its weights are fetched and loaded."""
     check_invertible("model", folder)
+    if dtype not in (None, "float32") and needs_float32(inversion["pipeline"], folder):
+        raise VidmemError("float32 for a model that predicts noise", dtype, "--dtype", "its rounding would hide the progress")
     try:
         for check in (check_saved_size, check_saved_frames, check_other_scheduler):
             check("model", inversion, folder)

@@ -6,10 +6,9 @@ import math
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
 
 from ..._config.schema import Config
-from ..._models.inversion.plans import PRESETS, InversionPlan, plan_of
+from ..._models.inversion.plans import OWN_SAMPLER, PRESETS, InversionPlan, plan_of
 from ..._models.saved_configs import per_latent
 from ..._models.trainer_outputs import place_trainings
 from ..._workflow.preflight.inversion_needs import unfit_settings
@@ -17,6 +16,7 @@ from ..._workflow.setup.folder_audit import completed_config, with_source_keys
 from ..._workflow.setup.sides import add_keys, settle
 from ...errors import VidmemError
 from .items import ListedItem, listed_items, usual_length
+from .options import Options
 
 PRESET = "general"
 NAME = "model"
@@ -51,7 +51,7 @@ class Settings:
 
 
 def settings_of(
-    sides: Mapping[str, Config], entry: Config, folder: Path | None, is_prompted: bool, stated: Mapping[str, Any]
+    sides: Mapping[str, Config], entry: Config, folder: Path | None, is_prompted: bool, options: Options
 ) -> Settings:
     """Complete and check the settings, and choose what the caller has left open.
 
@@ -59,18 +59,17 @@ def settings_of(
         sides: keys of the sources 'training' and perhaps 'held-out'.
         entry: keys of the model; folder: its JSON files, or None if it is loaded already.
         is_prompted: whether its pipeline takes a prompt.
-        stated: frames, mode, preset, plan, steps and descriptor as the caller gave them; None for the default.
 
     Raises:
         VidmemError: a wrong setting, or no item that the model could replicate.
     """
-    config = _configuration(sides, entry, is_prompted, stated)
+    config = _configuration(sides, entry, is_prompted, options)
     added, notes = settle(config)
     add_keys(config, added)
     corpus, inversion = config["corpora"]["training"], config["inversions"][NAME]
     items = listed_items(corpus)
     unit = per_latent(folder)[1] if folder else None
-    if not stated["frames"] and unit and unit > 1 and (length := usual_length(items, unit)) < inversion["frames"]:
+    if not options.frames and unit and unit > 1 and (length := usual_length(items, unit)) < inversion["frames"]:
         notes.append(f"Most items are shorter than the model's usual {inversion['frames']} frames, so {length} are inverted.")
         corpus["frames"] = inversion["frames"] = length
     settings = Settings(corpus, inversion, items, notes)
@@ -78,14 +77,14 @@ def settings_of(
         hint = "--frames N inverts shorter samples" if any(not one.problem for one in items) else ""
         got = f"{items[0].item.name}: {items[0].why_unfit(corpus['frames'])}"
         raise VidmemError("an item that can be inverted", got, corpus["sources"][0]["path"], hint)
-    inversion["mode"] = _mode(settings, is_prompted, stated["mode"])
+    inversion["mode"] = _mode(settings, is_prompted, options.mode)
     for key, found, remedy in unfit_settings(inversion, folder):
         raise VidmemError("settings that fit each other and the model", found, f"the setting {key}", remedy)
     return settings
 
 
-def _configuration(sides: Mapping[str, Config], entry: Config, is_prompted: bool, stated: Mapping[str, Any]) -> Config:
-    preset = stated["preset"] or PRESET
+def _configuration(sides: Mapping[str, Config], entry: Config, is_prompted: bool, options: Options) -> Config:
+    preset = options.preset or PRESET
     if preset not in PRESETS:
         raise VidmemError(f"one of {', '.join(PRESETS)}", preset, "the preset")
     reading = {"captions": "sidecar"} | ({"fps": entry["fps"]} if entry.get("fps") else {})
@@ -94,23 +93,25 @@ def _configuration(sides: Mapping[str, Config], entry: Config, is_prompted: bool
     settings["corpora"]["training"] |= {"frames": entry["frames"], "size": list(entry["size"])}
     inversion = {key: value for key, value in entry.items() if key != "steps"}
     inversion |= {"corpus": "training", "preset": preset, "slots": 1, "replays": 1}
-    inversion |= {"mode": stated["mode"] or ("" if is_prompted else "none"), "plan": _plan(entry, preset, is_prompted, stated)}
-    inversion |= {"descriptor": stated["descriptor"]} if stated["descriptor"] else {}
+    inversion |= {"mode": options.mode or ("" if is_prompted else "none"), "plan": _plan(entry, preset, is_prompted, options)}
+    inversion |= {"descriptor": options.descriptors} if options.descriptors else {}
     del settings["models"]  # nothing is generated from prompts; the schema allows that where `duplicates` names the corpus
     settings |= {"duplicates": "training", "inversions": {NAME: inversion}}
     place_trainings(settings)
     return completed_config(settings)
 
 
-def _plan(entry: Config, preset: str, is_prompted: bool, stated: Mapping[str, Any]) -> Config:
+def _plan(entry: Config, preset: str, is_prompted: bool, options: Options) -> Config:
     """Changes of a preset. Those of the paper stay as they are, unless the caller changes them."""
-    own, changes = PRESETS[preset], dict(stated["plan"] or {})
-    if stated["steps"]:
-        changes.setdefault("sampler_steps", stated["steps"])
+    own, changes = PRESETS[preset], dict(options.plan or {})
+    if options.steps:
+        changes.setdefault("sampler_steps", options.steps)
     if preset == PRESET:
         changes.setdefault("sampler_steps", min(own.sampler_steps, entry.get("steps") or own.sampler_steps))
-        if is_prompted and entry.get("guidance", 1) > 1:
-            changes.setdefault("scales", [1.0, float(entry["guidance"])])
+    if is_prompted and (preset == PRESET or options.guidance):
+        changes.setdefault("scales", sorted({1.0, max(1.0, float(entry.get("guidance", 1)))}))
+    if options.sampler and (own.sampler != OWN_SAMPLER or options.mode in ("prompt", "embedding")):
+        changes.setdefault("sampler", options.sampler)  # else the pipeline samples, with that scheduler
     steps, period = changes.get("steps"), own.weights.check_every
     if isinstance(steps, int) and steps > 0 and "check_every" not in changes:  # the last step must end with a test
         tests = next(count for count in range(math.ceil(steps / period), steps + 1) if steps % count == 0)

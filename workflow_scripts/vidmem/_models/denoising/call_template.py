@@ -46,7 +46,8 @@ class CallTemplate:
 
     def __init__(self, network: torch.nn.Module, first: DenoiserCall, later: DenoiserCall, layout: LatentLayout):
         self._first, self._layout = first, layout
-        self._names = list(signature(type(network).forward).parameters)[1:]
+        named = list(signature(type(getattr(network, "_orig_mod", network)).forward).parameters)[1:]  # also if it is compiled
+        self._names = [*named, *map(str, range(len(named), len(first.given)))]
         self._arguments = self._arguments_of(first)
         self._time = torch.as_tensor(first.time)
         # The tokens of a given frame are clean, so their time stays where it is.

@@ -7,26 +7,29 @@ Its first call of the denoiser is then repeated with other latents and other tim
 from __future__ import annotations
 
 import copy
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import cached_property
-from typing import Any
+from typing import Any, TypeVar
 
 import numpy as np
 import torch
 
-from ..._base.machine.faults import raise_if_machine_fault
+from ..._base.logs import LOGGER
+from ..._base.machine.faults import is_out_of_memory, raise_if_machine_fault
 from ...errors import VidmemError
 from ..generation.adapter import PipelineAdapter, Request, find_denoiser
 from ..generation.denoiser_calls import DenoiserCall
 from ..generation.guidance_scale import guiders_of, set_guiders
+from ..generation.memory import free_memory
 from ..networks.precision import computing_device, main_dtype
 from .call_template import Text
 from .dry_runs import DecoderCall, autoencoder_of, dry_run
 from .latent_layout import UnservedModel
 from .observation import STEPS, experts_at, observe
 
+Result = TypeVar("Result")
 TRIAL_PROMPT = "a prompt that is much longer than the empty one, " * 2
 """It shows which arguments of the denoiser depend on the prompt, and whether their length does."""
 
@@ -44,6 +47,7 @@ class CalledModel:
         given_frames: how many of these frames the pipeline is given; 0 if it starts from noise alone.
         prompted: whether the pipeline takes a prompt.
         mixes_prompts: whether different prompts can share a batch. They cannot if their embeddings differ in length.
+        uses_tiling: whether the autoencoder works in tiles, because it has run out of memory with a single sample.
 
     Raises:
         UnservedModel: the denoiser cannot be called apart from its pipeline; the message says why.
@@ -55,7 +59,7 @@ class CalledModel:
         self.autoencoder, self.prompted = autoencoder_of(self.pipeline), adapter.prompted
         self.size, self.frames, self.video = (spec.size[0], spec.size[1]), spec.frames, spec.frames > 1
         self.given_frames = spec.given_frames or int(bool(spec.first_frame))
-        self._guidance = 1.0
+        self.uses_tiling, self._guidance = False, 1.0
         try:
             with self.guided(1.0, STEPS) as unguided:
                 self.observed = observe(self.pipeline, lambda: unguided.arguments([self.request("", None)]), self.device)
@@ -119,7 +123,7 @@ class CalledModel:
         if self.autoencoder is None:
             pixels = self._pixels(frames)
             return (pixels.transpose(0, 1) if len(self.shape) == 4 else pixels[0]).float()
-        return self.observed.layout.from_codes(self._codes(frames))
+        return self.observed.layout.from_codes(self.with_autoencoder(lambda: self._codes(frames)))
 
     def decode(self, samples: torch.Tensor) -> np.ndarray:
         """Decode latents [N, *shape] to frames uint8 [N, T, H, W, 3]; T is 1 for images.
@@ -132,11 +136,31 @@ class CalledModel:
         if self.given_frames:
             hint = "sampler: pipeline"
             raise VidmemError("a model that starts from noise alone", "given frames", type(self.pipeline).__name__, hint)
-        return self._decoded(self.observed.layout.to_codes(samples))
+        return self.with_autoencoder(lambda: self._decoded(self.observed.layout.to_codes(samples)))
 
     def reconstruct(self, frames: np.ndarray) -> np.ndarray:
         """Frames uint8 [T, H, W, 3] after encoding and decoding. No sample can be expected to come closer to them."""
-        return frames if self.autoencoder is None else self._decoded(self._codes(frames)[None])[0]
+        if self.autoencoder is None:
+            return frames
+        return self.with_autoencoder(lambda: self._decoded(self._codes(frames)[None])[0])
+
+    def with_autoencoder(self, work: Callable[[], Result], may_tile: bool = True) -> Result:
+        """Do some work that uses the autoencoder. If memory runs out, this and all later work is done with tiling."""
+        can_tile = hasattr(self.autoencoder, "enable_tiling") and not getattr(self.autoencoder, "use_tiling", False)
+        if not self.uses_tiling:
+            try:
+                return work()
+            except (RuntimeError, MemoryError) as error:
+                if not (may_tile and can_tile and is_out_of_memory(error)):
+                    raise
+            LOGGER.warning("out of memory with one sample: the autoencoder goes on in tiles")
+            self.uses_tiling = True
+            free_memory()
+        self.autoencoder.enable_tiling()
+        try:
+            return work()
+        finally:
+            self.autoencoder.disable_tiling()
 
     def request(self, prompt: str, first_frames: np.ndarray | None, sample: int = 0) -> Request:
         """The request for one sample; see `embed`."""

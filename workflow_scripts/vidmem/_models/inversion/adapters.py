@@ -49,8 +49,8 @@ class InvertibleModel(CalledModel):
         self, pipeline: diffusers.DiffusionPipeline, size: tuple[int, int] | None = None, frames: int = 1, **settings: Any
     ):
         check_weights(pipeline)
-        called = as_pipeline(pipeline, size)
-        size = size or trained_size(called)
+        called = as_pipeline(pipeline, size, frames)
+        size = size or _trained_size(called)
         batch = max(1, BATCH_PIXELS // (frames * size[0] * size[1]))
         stated = {"guidance": 1.0, "batch": batch, "frames": frames, "size": size} | settings
         with frozen(called):
@@ -141,7 +141,7 @@ class InvertibleModel(CalledModel):
         return self.tokenizer.model_max_length - 2
 
 
-def trained_size(pipeline: Any) -> tuple[int, int]:
+def _trained_size(pipeline: Any) -> tuple[int, int]:
     """Height and width in pixels of the samples that the network was trained on."""
     side = getattr(find_denoiser(pipeline).config, "sample_size", None)
     if side is None:

@@ -11,6 +11,7 @@ import torch
 
 from ..._base.logs import LOGGER
 from ..._base.machine.faults import is_out_of_memory
+from ..generation.adapter import find_denoisers
 from ..generation.memory import free_memory
 from ..network_cost import LEANEST, NetworkCost, network_cost, passes_that_fit
 from .adapters import InvertibleModel
@@ -47,6 +48,8 @@ class Gradients:
         self._model = model
         # The loss is a mean over all elements, so the gradient of each would be too small for float16.
         self._loss_scale = math.prod(model.shape) if model.dtype == torch.float16 else 1
+        if find_denoisers(model.pipeline)[1:] and hasattr(model.network, "_hf_hook"):
+            rows = 1  # with offload, one expert would move the other away before the backward pass
         self.passes = passes_that_fit(cost_of(model), rows, model.dtype.itemsize, _free_bytes(model.device))
 
     def checkpointing(self) -> AbstractContextManager[None]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
+from functools import partial
 from itertools import groupby
 
 import diffusers
@@ -42,7 +43,7 @@ def pipeline_samples(
             places = list(group)
             with model.guided(scale, steps) as adapter:
                 made += _in_batches(model, adapter, starts[places], requests[places[0]])
-    return np.round(np.nan_to_num(np.concatenate(made)).clip(0, 1) * 255).astype(np.uint8)
+    return np.concatenate(made)
 
 
 def deterministic_scheduler(model: InvertibleModel) -> diffusers.SchedulerMixin:
@@ -80,12 +81,13 @@ def _measuring(model: InvertibleModel) -> Iterator[None]:
 
 
 def _in_batches(model: InvertibleModel, adapter: PipelineAdapter, starts: torch.Tensor, request: Request) -> list[np.ndarray]:
-    """Samples of one request, float [n, T, H, W, 3] for each batch. If memory runs out, later batches are halved, too."""
+    """Samples of one request, uint8 [n, T, H, W, 3] for each batch. If memory runs out, later batches are halved, too."""
     made, first = [], 0
     while first < len(starts):
         batch = starts[first : first + model.adapter.batch]
         try:
-            made.append(_generate(model, adapter, batch, request))
+            generate = partial(_generate, model, adapter, batch, request)
+            made.append(model.with_autoencoder(generate, may_tile=len(batch) == 1))
             first += len(batch)
             continue
         except (RuntimeError, MemoryError) as error:
@@ -106,4 +108,4 @@ def _generate(model: InvertibleModel, adapter: PipelineAdapter, starts: torch.Te
         raise VidmemError("initial noise from the generator of each sample", "fewer draws in a batch", adapter.spec.pipeline)
     if frames.shape[1:4] != (model.frames, *model.size):
         raise VidmemError(f"samples of {model.frames} frames of {model.size}", frames.shape[1:4], adapter.spec.pipeline)
-    return frames
+    return np.round(np.nan_to_num(frames, copy=False).clip(0, 1) * 255).astype(np.uint8)

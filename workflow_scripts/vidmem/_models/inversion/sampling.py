@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from dataclasses import replace
 from inspect import signature
 
 import numpy as np
 import torch
+from diffusers import SchedulerMixin
 
 from ..._base.machine.faults import raise_if_machine_fault
 from ...errors import VidmemError
 from ..denoising.call_template import Text
 from ..generation.adapter import Request
+from ..noising import FlowPath, path_of
 from .adapters import InvertibleModel
 from .pipeline_sampler import pipeline_samples
 from .plans import OWN_SAMPLER
@@ -53,15 +56,24 @@ def sample(
     scale = scales.to(starts.device).reshape(-1, *[1] * (starts.ndim - 1))
     drawn = {"generator": streams} if "generator" in signature(sampler.step).parameters else {}
     latents = starts * sampler.init_noise_sigma if hasattr(sampler, "init_noise_sigma") else starts
+    network_time, sign = _as_the_pipeline(model, sampler)
     for time in sampler.timesteps:
         given = sampler.scale_model_input(latents, time) if hasattr(sampler, "scale_model_input") else latents
-        times = time.expand(len(given))
+        times = network_time(time).expand(len(given))
         output = model.predict(given, times, told)
         if len(guided):
             unguided = model.predict(given[guided], times[guided], quiet)
             output[guided] = unguided + scale[guided] * (output[guided] - unguided)
-        latents = sampler.step(output, time, latents, **drawn).prev_sample
+        latents = sampler.step(sign * output, time, latents, **drawn).prev_sample
     return model.decode(latents)
+
+
+def _as_the_pipeline(model: InvertibleModel, sampler: SchedulerMixin) -> tuple[Callable[[torch.Tensor], torch.Tensor], int]:
+    """What a pipeline does between its scheduler and its network: it converts the time, and may negate the velocity."""
+    own, scheduled = model.path, path_of(sampler, told=True)
+    if not (isinstance(own, FlowPath) and isinstance(scheduled, FlowPath)) or replace(own, shift=scheduled.shift) == scheduled:
+        return lambda time: time, 1
+    return lambda time: own.network_time(time / scheduled.scale), -1 if own.sense.to_data else 1
 
 
 def dry_step(model: InvertibleModel, name: str, steps: int) -> int:

@@ -34,8 +34,6 @@ FULL = 0.95
 """Fraction of a device's memory beyond which an inversion may not fit."""
 LARGE = 10**9
 """Parameters from which a denoiser is inverted in half precision on a GPU. Such models are trained in it, too."""
-RECOMPUTED = 1.5
-"""With checkpointing a step takes two forward passes and a backward pass, in place of one of each."""
 
 
 @dataclass(frozen=True)
@@ -170,11 +168,14 @@ def _cost_in(
 ) -> InversionCost:
     from ..._models.inversion.plans import plan_of
 
-    rows = inversion["slots"] * plan_of(inversion["preset"], inversion["mode"], inversion["plan"]).batch
+    plan = plan_of(inversion["preset"], inversion["mode"], inversion["plan"])
+    rows = inversion["slots"] * plan.batch
     weights = least_memory(counts, dtype)
     passes = passes_that_fit(network, rows, BYTES[dtype], machine.memory - weights)
-    evaluation_s = network.operations / machine.speed(dtype) * (RECOMPUTED if passes.checkpointing else 1)
-    seconds = inversion_calls(inversion, Span.of(1)) * evaluation_s
+    evaluation_s = network.operations / machine.speed(dtype)
+    steps = Span(0 if plan.prior_check else plan.weights.check_every, plan.steps)
+    recomputed = steps * (plan.batch * inversion["seeds"] * passes.checkpointing)  # a further forward pass for each noise
+    seconds = (inversion_calls(inversion, Span.of(1)) + recomputed) * evaluation_s
     return InversionCost(
         machine, int(counts[name]), dtype, passes, weights, passes.memory(network, BYTES[dtype]), evaluation_s, seconds
     )

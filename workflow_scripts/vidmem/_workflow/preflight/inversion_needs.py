@@ -43,7 +43,11 @@ def unfit_settings(inversion: Config, folder: Path | None) -> Iterator[tuple[str
         yield "frames", f"1 expected of {pipeline}, which makes images, {inversion['frames']}", "frames: 1"
     is_own = plan.sampler == OWN_SAMPLER
     if is_own and plan.mode in ("prompt", "embedding"):
-        yield "plan.sampler", f"a scheduler class expected in mode {plan.mode}, {plan.sampler}", "or mode: caption"
+        yield (
+            "plan.sampler",
+            f"a scheduler class expected in mode {plan.mode}, {plan.sampler}",
+            "name one as the sampler, or take mode caption",
+        )
     if starts_from_image(pipeline) and not inversion.get("first_frame"):
         yield "first_frame", "the model starts from an image", "first_frame: target"
     if inversion.get("first_frame") and not is_own:

@@ -162,11 +162,13 @@ def check_invertible(key: str, folder: Path) -> None:
         key: config key of the inversion, such as inversions.mine; folder: folder of the saved pipeline.
 
     Raises:
-        VidmemError: the pipeline has no denoiser, generates sound with its video, or adds noise in an unknown way.
+        VidmemError: the pipeline has no denoiser, edits a video, generates sound with its video, or adds noise in an unknown way.
     """
     parts = {name: listed.kind for name, listed in listed_components(read_object(index_file(folder))).items()}
     if parts and not parts.keys() & {"unet", "transformer", "transformer_2"}:
         raise VidmemError("a pipeline with a unet or a transformer", f"one with {', '.join(parts)}", key)
+    if {"video", "strength"} <= {*(call_of(str(read_object(index_file(folder)).get("_class_name"))) or ())}:
+        raise VidmemError("a pipeline that starts from pure noise", "one that edits a video", key)
     if "audio_vae" in parts:
         raise VidmemError("a denoiser of images or video alone", "one that denoises sound with them", key)
     name = parts.get("scheduler", "")

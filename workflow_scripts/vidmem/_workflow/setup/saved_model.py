@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import subprocess
+from collections.abc import Collection, Mapping
 from pathlib import Path
 from typing import Any
 
@@ -42,33 +43,20 @@ def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
         )
         raise VidmemError("a diffusers pipeline, with model_index.json", given.model, "--model", hint)
     check_components_here(folder)
-    call, defaults = call_of(pipeline) or {"prompt": None}, _defaults(pipeline, index)
-
-    def default(*names: str) -> Any:
-        return next((defaults[name] for name in names if defaults.get(name)), None)
+    call = call_of(pipeline) or {"prompt": None}
 
     def placed(path: str) -> str:
         return path if hub_repository(path) else relative(path, results)
 
     network = component_config(folder / "unet") or component_config(folder / "transformer") or component_config(folder)
-    frames = default(*FRAMES) or network.get("num_frames") or network.get("sample_frames") or default("usual_num_frames") or 16
-    usual = [default("usual_height"), default("usual_width")] if default("usual_height") else None
-    found = {
-        "size": [default("height"), default("width")] if default("height") else _size(folder, network) or usual,
-        "frames": frames if call.keys() & FRAMES else 1,
-        "fps": default(*RATES) or next((rate for start, rate in NATIVE_HZ.items() if pipeline.startswith(start)), None),
-        "steps": default("num_inference_steps"), "guidance": configured_scale(pipeline, defaults),
-    }  # fmt: skip
-    if index.get("is_distilled"):
-        found |= next((keys for start, keys in DISTILLED.items() if pipeline.startswith(start)), {})
+    found = usual_settings(pipeline, call, _defaults(pipeline, index), index, network, per_latent(folder)[0])
     official = official_call({"pipeline": pipeline, "path": str(folder)})
     found |= {key: official[key] for key in found if key in official}
     found |= {key: value for key in ("size", "frames", "steps", "dtype") if (value := getattr(given, key))}
     found["scheduler"] = given.sampler or found.get("scheduler")  # --scheduler is an option of Snakemake
     if not found["size"]:
         raise VidmemError("a model that states the size of its samples", pipeline, given.model, "add --size HEIGHTxWIDTH")
-    if starts_from_image(pipeline) or ("image" in call and "prompt" not in call):
-        found["first_frame"] = "target"
+    found["first_frame"] = first_frame_of(pipeline, call)
     if call.keys() & {"prompt", "class_labels", "image"}:
         found["prompts"] = {"file": relative(given.prompts, results)} if given.prompts else {"limit": PROMPTS}
         found["samples"] = given.samples or SAMPLES
@@ -79,6 +67,44 @@ def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
     found["adapters"] = [{"path": placed(path)} for path in given.adapter or ()] or None
     entry = {"kind": "diffusers", "corpus": "training", "pipeline": pipeline, "path": placed(given.model)}
     return entry | {key: value for key, value in found.items() if value is not None}
+
+
+def usual_settings(
+    pipeline: str,
+    call: Collection[str],
+    defaults: Mapping[str, Any],
+    index: Mapping[str, Any],
+    network: Mapping[str, Any],
+    pixels: int | None,
+) -> dict[str, Any]:
+    """The keys size, frames, fps, steps and guidance with which a model generates by itself; None where that is not known.
+
+    Args:
+        pipeline: its class; call: the parameters of its call; defaults: their defaults.
+        index, network: the configurations of the pipeline and of its denoiser.
+        pixels: pixels per latent along each side.
+    """
+
+    def default(*names: str) -> Any:
+        return next((defaults[name] for name in names if defaults.get(name)), None)
+
+    frames = default(*FRAMES) or network.get("num_frames") or network.get("sample_frames") or default("usual_num_frames") or 16
+    usual = [default("usual_height"), default("usual_width")] if default("usual_height") else None
+    found = {
+        "size": [default("height"), default("width")] if default("height") else _size(network, pixels) or usual,
+        "frames": frames if {*call} & {*FRAMES} else 1,
+        "fps": default(*RATES) or next((rate for start, rate in NATIVE_HZ.items() if pipeline.startswith(start)), None),
+        "steps": default("num_inference_steps"),
+        "guidance": configured_scale(pipeline, defaults),
+    }
+    if index.get("is_distilled"):
+        found |= next((keys for start, keys in DISTILLED.items() if pipeline.startswith(start)), {})
+    return found
+
+
+def first_frame_of(pipeline: str, call: Collection[str]) -> str | None:
+    """The key first_frame of a pipeline whose call has these parameters."""
+    return "target" if starts_from_image(pipeline) or ("image" in call and "prompt" not in call) else None
 
 
 def _defaults(pipeline: str, index: dict[str, Any]) -> dict[str, Any]:
@@ -103,9 +129,9 @@ def settings_of_model(model: str) -> Path:
     return download(model, commit_of(model, None), [CLASSIC, MODULAR, "config.json", "*/*config.json"])
 
 
-def _size(folder: Path, network: dict[str, Any]) -> list[int] | None:
+def _size(network: Mapping[str, Any], pixels: int | None) -> list[int] | None:
     """Height and width that a network was built for, in pixels; None if its files do not say it."""
-    side, pixels = network.get("sample_size"), per_latent(folder)[0]
+    side = network.get("sample_size")
     sides = [network.get("sample_height"), network.get("sample_width")] if side is None else side
     if side is None and "axes_dims_rope" in network and not sides[0]:  # Flux and its relatives have no size of their own
         return [1024, 1024]
