@@ -1,0 +1,37 @@
+"""The options of an inversion, as the caller has given them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+
+@dataclass(frozen=True)
+class Options:
+    """The keyword arguments of `vidmem.invert`, which describes them. None leaves the choice to vidmem."""
+
+    adapters: Sequence[Path | str] = ()
+    size: Sequence[int] | None = None
+    frames: int | None = None
+    fps: float | None = None
+    guidance: float | None = None
+    steps: int | None = None
+    sampler: str | None = None
+    arguments: Mapping[str, Any] | None = None
+    mode: str | None = None
+    preset: str | None = None
+    plan: Mapping[str, Any] | None = None
+    seed: int = 0
+    dtype: str | None = None
+    device: str = "auto"
+    descriptors: str | None = None
+    weights: Path | str | None = None
+    progress: bool = True
+
+    def model_keys(self) -> dict[str, Any]:
+        """The keys of a model that these options state."""
+        keys = {"size": self.size and list(self.size), "frames": self.frames, "fps": self.fps, "guidance": self.guidance}
+        keys["arguments"] = dict(self.arguments) if self.arguments else None
+        return {key: value for key, value in keys.items() if value is not None}
