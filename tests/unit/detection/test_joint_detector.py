@@ -7,9 +7,11 @@ import pandas as pd
 import pytest
 
 from guidance_cases import guidance_table, some_prompts
+from vidmem._base.statistics import auc
 from vidmem._detection.detectors import Detector, guard_scores, load_detector, save_detectors
 from vidmem._detection.evaluation import detector_scores, planted_cases
 from vidmem._detection.probed_model import ProbedModel
+from vidmem._detection.standard_scores import fit_scales
 from vidmem._models.generation.detector_records import STABILITY_WEIGHT, STABLE_FROM
 from vidmem.errors import VidmemError
 
@@ -68,3 +70,14 @@ def test_negatives_without_a_spread_give_no_joint_detector(tmp_path):
 def test_a_joint_detector_needs_its_scales():
     with pytest.raises(VidmemError, match="scales of"):
         Detector("m", "joint", np.zeros(100), 0.9)
+
+
+@pytest.mark.parametrize("model", ["first", "retrained"])
+def test_the_study_states_the_areas_of_todays_joint_score(root, model):
+    folder = root / "docs/results/detection"
+    table = pd.read_csv(folder / f"prompts-{model}.csv")
+    scores = guard_scores("joint", table, fit_scales(table.loc[table["copies"] == 0, ["content", "stability"]]))
+    copied = table["gsscd"] >= 0.5
+    counts = f"| {copied.sum()} / {(~copied).sum()} |"
+    (row,) = [line for line in (folder / "README.md").read_text(encoding="utf-8").splitlines() if counts in line]
+    assert row.split(" | ")[4].startswith(f"{auc(scores[copied].to_numpy(), scores[~copied].to_numpy()):.3f},")
