@@ -101,16 +101,17 @@ def test_the_command_writes_its_files_and_goes_on_without_repeating_work(command
     write_video(tmp_path / "clips/c.mp4", 10, 16, (32, 32)).with_suffix(".txt").write_text("a wall")
     status, out, err = command("clips", "--model", saved("WanPipeline"), "--name", "mine", *OPTIONS)
     assert status == 0, err
-    assert ("so 9 are inverted" in err, "Estimate for this CPU" in err) == (True, True)
+    assert all(part in err for part in ("3 items of 9 frames at 32x32", "Estimate for this CPU", "item 5 of 5"))
     assert all(
-        part in out for part in ("0 of 3 items replicated", "There is no baseline", "Not inverted: 2 files", "invmm.html")
+        part in out
+        for part in ("0 of 3 items replicated", "There is no baseline", "2 more skipped", "so 9 are inverted", "invmm.html")
     )
     table = pd.read_csv("results/mine/invmm.csv").set_index("item")
     assert table["status"].to_dict() == {
         **dict.fromkeys(("a.mp4", "c.mp4", f"'{HOSTILE}"), "not_replicated"),
         **dict.fromkeys(("broken.mp4", "short.mp4"), "skipped"),
     }
-    assert table.loc["short.mp4", "reason"] == "3 of the 9 frames that a sample has, at 16 Hz"
+    assert table.loc["short.mp4", "reason"] == "too short: 3 of 9 frames at 16 Hz"
     page = (tmp_path / "results/mine/invmm.html").read_text(encoding="utf-8")
     assert ("<img src=x>" in page, "<b>wall" in page, page.count('<img src="data:')) == (False, False, 9)
 
@@ -144,6 +145,14 @@ def test_an_adapter_and_a_first_frame_reach_the_model(command, tmp_path):
     assert [one["settings"]["model"] for one in found] == ["wan", "wan with lora"]
     assert (found[0]["settings"]["given_frames"], found[0]["settings"]["mode"]) == (1, "empty")
     assert len(pages) == 2
+    (earlier,) = (tmp_path / "results/one").glob("earlier-*/invmm.json")
+    assert json.loads(earlier.read_text(encoding="utf-8")) == found[0]
+
+
+def test_parts_of_one_video_are_told_apart(command, saved, tmp_path):
+    (tmp_path / "list.csv").write_text("path,start_s\nclips/a.mp4,0\nclips/a.mp4,0.25\n")
+    status, out, err = command("list.csv", "--model", saved("StableDiffusionPipeline"), *OPTIONS[:-2])
+    assert (status, "a.mp4 from 0:00.2" in out, "Only the first frame of each video" in out) == (0, True, True), out + err
 
 
 def test_a_single_file_has_its_caption(command, saved):
@@ -171,7 +180,7 @@ def test_the_estimate_needs_no_weights(command, tmp_path, name, billions, gigaby
     ("StableDiffusionXLPipeline", ["--dtype", "bfloat16"], "float32 for a model that predicts noise"),
     ("WanPipeline", ["--size", "40x40"], "multiples of 16"),
     ("WanPipeline", ["--frames", "6"], "4 n + 1 frames"),
-    ("WanPipeline", ["--frames", "49"], "--frames N inverts shorter samples"),
+    ("WanPipeline", ["--frames", "49"], "--frames 9 inverts shorter samples"),
     ("WanPipeline", ["--plan", "stps=3"], "stps"),
     ("WanPipeline", ["--preset", "best"], "one of ddpm"),
     ("WanPipeline", ["--mode", "embedding"], "a scheduler class"),

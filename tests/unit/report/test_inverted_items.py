@@ -34,7 +34,7 @@ def test_order_p_values_and_auc_are_those_of_comparing_all_pairs(seed):
 
 
 @pytest.mark.parametrize(
-    ("own", "held", "told"), [(8, 8, "are more memorized"), (1, 1, "not shown to be"), (3, 0, "no baseline")]
+    ("own", "held", "told"), [(8, 8, "are more memorized"), (1, 1, "too few to rule out"), (3, 0, "no baseline")]
 )
 def test_the_answer_needs_a_baseline_of_some_size(own, held, told):
     table = inversion_table([*(item(f"own{n}", 0.1 * n) for n in range(own)), *(item(f"held{n}") for n in range(held))])

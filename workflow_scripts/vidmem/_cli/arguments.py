@@ -115,6 +115,8 @@ def parser() -> Parser:
             own.add_argument(
                 "--follow", action="store_true", help="audit each new sample of --generated while a training runs, until Ctrl-C"
             )
+        if name == "collection":
+            own.add_argument("--held-out", dest="unseen", metavar="FOLDER", help="in place of the audit's own held-out data")
         if name == "gate":
             own.add_argument("--fail-on-memorized", action="store_true", help="also fail if a training source is newly exposed")
         if name in ("audit", "content", "gate", *BEFORE_TRAINING):
@@ -247,6 +249,8 @@ def _check_options(rest: Sequence[str], given: argparse.Namespace) -> None:
     ours = [f"--{name.replace('_', '-')}" for name in vars(given) if name not in ("command", "subject")]
     for word in words:
         meant = MISTYPED.get(word.replace("-", "").replace("_", ""))
+        if meant == word:
+            raise VidmemError(f"an option of vidmem {given.command}", word, "vidmem", f"vidmem {given.command} --help")
         if meant or not any(option.startswith(word) for option in theirs):  # Snakemake takes abbreviations
             near = [meant] if meant else difflib.get_close_matches(word, [*ours, *theirs], n=1, cutoff=0.75)
             expected = near[0] if near else "an option of vidmem or of Snakemake"

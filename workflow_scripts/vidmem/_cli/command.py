@@ -221,6 +221,8 @@ def _call(given: Namespace) -> list[str]:
         if not (Path(given.subject).is_file() or (command == "collection" and Path(given.subject).is_dir())):
             raise VidmemError(f"a file after vidmem {command}", given.subject, os.getcwd())
         asked.append(f"{ASKED[command]}={given.subject}")
+    if getattr(given, "unseen", None):
+        asked.append(f"unseen={given.unseen}")
     if given.weights is not None:
         if not Path(given.weights).is_file():
             raise VidmemError("a file after --weights", given.weights, os.getcwd())

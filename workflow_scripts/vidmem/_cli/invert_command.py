@@ -6,6 +6,7 @@ import argparse
 import json
 import sys
 import tempfile
+import warnings
 from dataclasses import asdict
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -39,8 +40,9 @@ def add_invert_options(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--name", help="results go to results/NAME; default: the names of the model and the items")
     parser.add_argument("--json", action="store_true", help="print the result as JSON, and all else to stderr")
     model = parser.add_argument_group("the model; give the size, length and rate at which it was trained")
-    for key in ("size", "frames", "sampler"):
-        model.add_argument(f"--{key}", **OF_MODEL[key])
+    model.add_argument("--size", **OF_MODEL["size"])
+    model.add_argument("--frames", type=COUNT, metavar="N", help="default: the pipeline's, or fewer if most videos are shorter")
+    model.add_argument("--sampler", **OF_MODEL["sampler"])
     model.add_argument(
         "--frame-rate", "--fps", type=POSITIVE, metavar="HZ", help="at which videos are read; default: the model's"
     )
@@ -57,7 +59,9 @@ def add_invert_options(parser: argparse.ArgumentParser) -> None:
         "--mode", choices=["caption", "empty", "prompt", "embedding"], help="conditioning; default: caption, if all have one"
     )
     search.add_argument("--preset", metavar="NAME", help="hyperparameters: general (the default), or the paper's, such as ddpm")
-    search.add_argument("--plan", type=_setting, action="append", metavar="KEY=VALUE", help="change one of them")
+    search.add_argument(
+        "--plan", type=_setting, action="append", metavar="KEY=VALUE", help="change one, such as batch=8 or samples=4"
+    )
     search.add_argument("--seed", type=int, default=0, metavar="N", help="of the optimization (0)")
     search.add_argument("--weights", metavar="FILE", help="SSCD's weights in place of a download")
 
@@ -81,7 +85,8 @@ def run_invert_command(given: argparse.Namespace) -> int:
         adapters=given.adapter or (),
         fps=given.frame_rate,
         arguments=dict(given.argument or ()),
-        plan=dict(given.plan or ()) | ({"steps": given.max_steps} if given.max_steps else {}),
+        plan=dict(given.plan or ()),
+        max_steps=given.max_steps,
         **{name: getattr(given, name) for name in alike},
     )
     with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch, naming_machine_faults():
@@ -101,6 +106,7 @@ def _quiet_libraries() -> None:
     from diffusers.utils import logging as of_diffusers
     from transformers.utils import logging as of_transformers
 
+    warnings.filterwarnings("ignore", category=FutureWarning, module="diffusers")
     for library in (of_diffusers, of_transformers):
         library.set_verbosity_error()
         library.disable_progress_bar()
@@ -116,10 +122,6 @@ def _print_estimate(prepared: Prepared, given: argparse.Namespace) -> int:
     if given.json:
         print(json.dumps({"items": items, "estimates": [asdict(cost) | {"fits": cost.fits} for cost in costs]}, indent=2))
         return 0
-    (height, width), frames = settings.inversion["size"], settings.inversion["frames"]
-    print(
-        f"{prepared.label}: {items} to invert, each of {frames} x {height} x {width}, in at most {settings.plan.steps} steps."
-    )
-    lines = [line for cost in costs for line in cost.lines(items)] or ["The files of this model do not tell its cost."]
-    print("\n".join([*settings.notes, *lines]))
+    unknown = [] if costs else ["The files of this model do not tell its cost."]
+    print(*prepared.lines(costs), *unknown, *settings.notes, sep="\n")
     return 0

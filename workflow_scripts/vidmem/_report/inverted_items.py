@@ -11,19 +11,21 @@ import numpy as np
 import pandas as pd
 
 from .._base.statistics import IntervalRule
-from .._base.text import on_one_line, percent, short_name, some
+from .._base.text import clock, on_one_line, percent, short_name, some
 from .._models.inversion.outcome import ranks
 
 if TYPE_CHECKING:
     from .._models.inversion.engine import Inversion
 
 COLUMNS = [
-    "item", "split", "status", "score", "best_similarity", "p_value", "autoencoder_similarity", "guidance", "steps",
+    "item", "start_s", "split", "status", "score", "best_similarity", "p_value", "autoencoder_similarity", "guidance", "steps",
     "network_calls", "seconds", "caption", "reason",
 ]  # fmt: skip
 MEMBER, HELD_OUT, SKIPPED = "member", "heldout", "skipped"
 LISTED = 20
 """Most items that a terminal lists."""
+LARGE_AUC = 0.75
+"""From this AUC on, an interval that includes chance is put down to the number of items."""
 FEW_HELD_OUT = 19
 """With fewer held-out items, no p-value can reach 0.05."""
 
@@ -38,6 +40,7 @@ class InvertedItem:
         inversion: the outcome; None if it was not inverted.
         autoencoder_similarity: similarity of the item to its own reconstruction; NaN for a model of pixels.
         shown: frames side by side, uint8 [h, w, 3], of the item, of a sample from the found noise, and of one from the prior.
+        start_s: where it begins in its file, seconds.
     """
 
     name: str
@@ -47,6 +50,7 @@ class InvertedItem:
     inversion: Inversion | None = None
     autoencoder_similarity: float = math.nan
     shown: Sequence[np.ndarray] = ()
+    start_s: float = 0.0
 
 
 def inversion_table(items: Sequence[InvertedItem]) -> pd.DataFrame:
@@ -66,7 +70,13 @@ def inversion_table(items: Sequence[InvertedItem]) -> pd.DataFrame:
 
 
 def _row(item: InvertedItem) -> dict[str, Any]:
-    row = {"item": item.name, "split": HELD_OUT if item.is_held_out else MEMBER, "caption": item.caption, "reason": item.reason}
+    row: dict[str, Any] = {
+        "item": item.name,
+        "split": HELD_OUT if item.is_held_out else MEMBER,
+        "caption": item.caption,
+        "reason": item.reason,
+    }
+    row["start_s"] = item.start_s
     if (found := item.inversion) is None:
         return row | {"status": SKIPPED}
     costs = {name: getattr(found, name) for name in ("status", "score", "best_similarity", "steps", "network_calls", "seconds")}
@@ -106,8 +116,7 @@ def _cautions(table: pd.DataFrame, settings: Mapping[str, Any]) -> list[str]:
     """What was not measured, or cannot be read from the scores."""
     notes, skipped = [], table[table["status"] == SKIPPED]
     if len(skipped):
-        name, reason = short_name(skipped["item"].iloc[0], 60), on_one_line(skipped["reason"].iloc[0], 120)
-        notes.append(f"Not inverted: {some(len(skipped), 'file')}, such as {name}: {reason}.")
+        notes.append(f"{some(len(skipped), 'item')} could not be inverted. The table gives the reasons.")
     if lost := int(((table["autoencoder_similarity"] < settings["threshold"]) & (table["status"] == "not_replicated")).sum()):
         notes.append(f"The autoencoder alone loses too much of {some(lost, 'item')} for a test to pass. Try a larger size.")
     if diverged := int((table["status"] == "diverged").sum()):
@@ -116,8 +125,6 @@ def _cautions(table: pd.DataFrame, settings: Mapping[str, Any]) -> list[str]:
         )
     if settings.get("tiling"):
         notes.append("The autoencoder worked in tiles, because a whole sample did not fit into memory.")
-    if settings["frames"] > 1:
-        notes.append(f"The first {settings['frames']} frames of each video were inverted, at {settings['fps']:g} Hz.")
     if settings["given_frames"]:
         notes.append("The model was given each item's first frame, so it also replicates unseen videos in which little moves.")
     return notes
@@ -133,9 +140,12 @@ def answer_lines(summary: Mapping[str, Any]) -> list[str]:
         lines.append(f"Baseline: {_replicated(held_out, 'held-out item')}.")
     if (area := summary["auc"]) is not None:
         lines.append(_separation(area, held_out["inverted"]))
-    lines.append(
-        f"A lower score means stronger memorization. An item has none if {settings['max_steps']} steps did not replicate it."
-    )
+    lines.append("A lower score means stronger memorization.")
+    if items["replicated"] < items["inverted"]:
+        lines.append(
+            f"Not replicated means that {settings['max_steps']} optimization steps found no noise whose samples all reach "
+            f"a similarity of {settings['threshold']:g}. More steps may."
+        )
     return lines
 
 
@@ -143,19 +153,26 @@ def _replicated(counts: Mapping[str, Any], thing: str) -> str:
     told = f"{counts['replicated']} of {some(counts['inverted'], thing)} replicated"
     if counts["replicated"]:
         told += f" ({percent(counts['replicated'] / counts['inverted'])}), with a median score of {counts['median_score']:.3g}"
-    return told + f"; {counts['replicated_from_prior']} from ordinary noise" * bool(counts["replicated_from_prior"])
+    told += f"; ordinary noise already generates {counts['replicated_from_prior']}" * bool(counts["replicated_from_prior"])
+    return told + f"; {counts['skipped']} more skipped" * bool(counts["skipped"])
 
 
 def _separation(area: Mapping[str, Any], held_out: int) -> str:
     interval = "" if area["low"] is None else f" (95 % interval: {area['low']:.2f} to {area['high']:.2f})"
-    is_clear = area["low"] is not None and area["low"] > 0.5
-    finding = (
-        "The items are more memorized than the baseline"
-        if is_clear
-        else "The items are not shown to be more memorized than the baseline"
-    )
+    if area["low"] is not None and area["low"] > 0.5:
+        finding = "The items are more memorized than the baseline"
+    elif area["value"] >= LARGE_AUC:
+        finding = "The items rank above the baseline, but there are too few to rule out chance"
+    else:
+        finding = "There is no evidence that the items are more memorized than the baseline"
     few = f" With {FEW_HELD_OUT} held-out items or more, a single item's p-value can reach 0.05." * (held_out < FEW_HELD_OUT)
     return f"{finding}: AUC {area['value']:.2f}{interval}.{few}"
+
+
+def item_name(row: Mapping[Any, Any]) -> str:
+    """The item of a row of the table in words. One file may have several items, each with its own start."""
+    start = f" from {clock(row['start_s'])}" if row["start_s"] else ""
+    return f"{short_name(row['item'], 100)}{start}{' (held out)' * (row['split'] == HELD_OUT)}"
 
 
 def score_text(row: Mapping[Any, Any]) -> str:
@@ -164,10 +181,13 @@ def score_text(row: Mapping[Any, Any]) -> str:
 
 
 def item_lines(table: pd.DataFrame) -> list[str]:
-    """The first LISTED rows of the table for a terminal."""
-    lines = [f"{'score':>14}  similarity  p-value  item"]
-    for row in table.head(LISTED).to_dict("records"):
-        similarity, p_value = ("" if pd.isna(row[name]) else f"{row[name]:.2f}" for name in ("best_similarity", "p_value"))
-        name = short_name(row["item"], 60) + " (held out)" * (row["split"] == HELD_OUT)
-        lines.append(f"{score_text(row):>14}  {similarity:>10}  {p_value:>7}  {name}")
-    return lines + [f"{'':>14}  and {len(table) - LISTED} more"] * (len(table) > LISTED)
+    """The first LISTED rows of the table for a terminal, and as many of the skipped ones."""
+    is_skipped, has_baseline = table["status"] == SKIPPED, bool(table["p_value"].notna().any())
+    lines = [f"{'score':>14}  similarity{'  p-value' * has_baseline}  item"]
+    for row in table[~is_skipped].head(LISTED).to_dict("records"):
+        p_value = f"{'':9}" if pd.isna(row["p_value"]) else f"{row['p_value']:9.2f}"
+        lines.append(f"{score_text(row):>14}{row['best_similarity']:12.2f}{p_value * has_baseline}  {item_name(row)}")
+    for row in table[is_skipped].head(LISTED).to_dict("records"):
+        lines.append(f"{SKIPPED:>14}{'':{12 + 9 * has_baseline}}  {item_name(row)}: {on_one_line(row['reason'], 100)}")
+    unlisted = len(table) - (len(lines) - 1)
+    return lines + [f"{'':14}  and {unlisted} more"] * bool(unlisted)

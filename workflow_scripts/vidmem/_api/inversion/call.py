@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 import sys
 import tempfile
+import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, replace
@@ -20,19 +21,20 @@ from ..._base.hashes import hash_file, hash_frames
 from ..._base.identity import hash_text
 from ..._base.machine.devices import Device
 from ..._base.machine.faults import naming_machine_faults
+from ..._base.text import some
 from ..._config.audit import RECIPES, inversion_keys, sscd_weights
 from ..._detection.borrowing import borrowed
 from ..._models.inversion.adapters import InvertibleModel
 from ..._models.inversion.engine import Describe, Inverter, Target
 from ..._models.inversion.inputs import load_describer, model_around
 from ..._models.signatures import call_of
-from ..._report.inverted_items import InvertedItem, inversion_table
+from ..._report.inverted_items import InvertedItem, inversion_table, item_name, score_text
 from ..._video.frames import fit_frames
 from ..._weights.fetch import user_weights
 from ..._workflow.estimate.inversion_cost import InversionCost, inversion_cost, machine_of
 from ..calls import has_gpu
 from ..python_objects import is_path
-from .items import ListedItem, read_items, side_of
+from .items import read_items, side_of
 from .models import check_saved, count_parameters, fetch_and_load, label_of, loaded_entry, saved_entry
 from .options import Options
 from .result import InversionResult, save_result
@@ -65,6 +67,17 @@ class Prepared:
         counts = count_parameters(self.folder)
         return inversion_cost(self.settings.inversion, self.folder, counts, machine_of(device), self.options.dtype)
 
+    def lines(self, costs: Sequence[InversionCost]) -> list[str]:
+        """What is about to be inverted, and what that costs."""
+        settings, (height, width) = self.settings, self.settings.inversion["size"]
+        count, frames = len(settings.usable), some(settings.inversion["frames"], "frame")
+        lines = [
+            f"{self.label}: {some(count, 'item')} of {frames} at {height}x{width}, in at most {settings.plan.steps} steps each."
+        ]
+        if not (self.options.size and (self.options.frames or settings.inversion["frames"] == 1)):
+            lines.append("If your training had another size or length, give it with --size and --frames.")
+        return [*lines, *(line for cost in costs for line in cost.lines(count))]
+
 
 def invert(
     items: Any,
@@ -79,6 +92,7 @@ def invert(
     steps: int | None = None,
     sampler: str | None = None,
     arguments: Mapping[str, Any] | None = None,
+    max_steps: int | None = None,
     mode: str | None = None,
     preset: str | None = None,
     plan: Mapping[str, Any] | None = None,
@@ -106,15 +120,16 @@ def invert(
         steps: denoising steps of a sample in a test; by default the model's own, but at most 20.
         sampler: a scheduler class of diffusers in place of the saved one.
         arguments: further arguments of the pipeline's call.
+        max_steps: optimization steps after which an item counts as not replicated; 200 by default.
         mode: how the model is conditioned: 'caption', or 'empty' if an item has no caption.
             docs/reference/methods/inversion.md has further modes.
-        preset, plan: hyperparameters, and changes of them such as ``{"steps": 500}``. The default preset is 'general'.
+        preset, plan: hyperparameters, and changes of them such as ``{"batch": 8}``. The default preset is 'general'.
         seed: seed of the optimization.
         dtype: number format of a saved model's weights. By default bfloat16 where float32 would be too large or too slow.
         device: 'auto', 'cpu' or 'cuda', for a saved model.
         descriptors, weights: the preset of SSCD that compares samples with items, and its weights; see `compare`.
         out: folder for invmm.csv, invmm.json and invmm.html. With a saved model, a second call resumes the first.
-        progress: whether the estimate and a progress bar are shown.
+        progress: whether the estimate, a progress bar and a line for each finished item are shown.
 
     Raises:
         VidmemError: a wrong argument, no item that can be inverted, or a model that cannot be served. The message says why.
@@ -123,7 +138,7 @@ def invert(
     options = Options(
         adapters=adapters, size=size, frames=frames, fps=fps, guidance=guidance, steps=steps, sampler=sampler,
         arguments=arguments, mode=mode, preset=preset, plan=plan, seed=seed, dtype=dtype, device=device,
-        descriptors=descriptors, weights=weights, progress=progress,
+        max_steps=max_steps, descriptors=descriptors, weights=weights, progress=progress,
     )  # fmt: skip
     with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch, naming_machine_faults():
         folder = Path(scratch) if out is None else Path(out)
@@ -154,8 +169,8 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
     settings, options = prepared.settings, prepared.options
     device = "cuda" if has_gpu(options.device) else "cpu"
     cost = prepared.cost(device)
-    for line in [*settings.notes, *(cost.lines(len(settings.usable)) if cost else ())] if options.progress else ():
-        print(line, file=sys.stderr)
+    if options.progress:
+        print(*prepared.lines([cost] if cost else []), sep="\n", file=sys.stderr)
     inversion = settings.inversion | {"dtype": options.dtype or (cost.dtype if cost else "float32")}
     weights = user_weights(sscd_weights(inversion["descriptor"]), options.weights, folder)
     describe = load_describer(str(weights), inversion["descriptor"], torch.get_num_threads())
@@ -177,20 +192,29 @@ def _inverted(
     inverter: Inverter, settings: Settings, kept: Path | None, identity: str, progress: bool
 ) -> Iterator[InvertedItem]:
     """Invert one item after the other. Each has its own checkpoint, so that further items do not repeat the work."""
-    with tqdm(total=len(settings.items), desc="inverting", unit="item", leave=False, disable=None if progress else True) as bar:
-        for one, frames, reason in read_items(settings.corpus, settings.items):
-            listed = InvertedItem(one.item.name, one.is_held_out, one.item.caption, reason)
-            yield listed if reason else _invert_one(inverter, one, listed, frames, kept, identity)
-            bar.update()
+    for number, (one, frames, reason) in enumerate(read_items(settings.corpus, settings.items), 1):
+        item = InvertedItem(one.item.name, one.is_held_out, one.item.caption, reason, start_s=one.item.start_s)
+        place, began = f"item {number} of {len(settings.items)}", time.monotonic()
+        if not reason:
+            tests = inverter.plan.steps // inverter.plan.weights.check_every
+            with tqdm(total=tests, desc=place, unit="test", leave=False, disable=None if progress else True) as bar:
+                item = _invert_one(inverter, item, frames, kept, identity, bar)
+        if progress:
+            (row,) = inversion_table([item]).to_dict("records")
+            is_resumed = item.inversion is not None and item.inversion.seconds > time.monotonic() - began
+            print(f"{place}, {item_name(row)}: {score_text(row)}{' (resumed)' * is_resumed}", file=sys.stderr)
+        yield item
 
 
 def _invert_one(
-    inverter: Inverter, one: ListedItem, listed: InvertedItem, frames: np.ndarray, kept: Path | None, identity: str
+    inverter: Inverter, listed: InvertedItem, frames: np.ndarray, kept: Path | None, identity: str, bar: tqdm
 ) -> InvertedItem:
     # The pixels seed the optimization, so a score does not depend on the name of a file, nor on the other items.
-    target = Target(hash_frames(frames), frames, inverter.conditioning.prompt(one.item.caption))
+    target = Target(hash_frames(frames), frames, inverter.conditioning.prompt(listed.caption))
     name = hash_text(identity, target.image_id, target.caption, inverter.seed)[:20]
-    (found,) = inverter.run([target], kept and kept / f"{name}.checkpoint", every=1, identity=identity, keep=True)
+    (found,) = inverter.run(
+        [target], kept and kept / f"{name}.checkpoint", 1, lambda *counts: bar.update(), identity, keep=True
+    )
     shown = [_thumbnails(clip) for clip in (frames, *found.replays[:, 0])]
     ceiling = _autoencoder_similarity(inverter.model, inverter.describe, frames)
     lean = replace(found, mean=np.zeros(0), log_variance=np.zeros(0), replays=np.zeros(0), prompt={})  # memory must not grow

@@ -14,10 +14,12 @@ from ..._base.hashes import hash_frames
 from ..._base.machine.system import stand_in
 from ..._config.schema import Config
 from ..._datasets.items.item import Item
+from ..._datasets.layouts import is_still
 from ..._datasets.listing import list_source, mark_repeats
 from ..._datasets.reading import read_clips
 from ...errors import USABLE, VidmemError
 from ..inputs import real_items
+from ..python_objects import is_path
 
 SMALL = [16, 16]
 """Size at which videos are read to count their frames."""
@@ -47,11 +49,15 @@ class ListedItem:
         """Why it cannot be inverted by a model whose samples have so many frames; '' if it can."""
         if self.problem or self.count >= frames:
             return self.problem
-        return f"{self.count} of the {frames} frames that a sample has, at {self.source['fps']:g} Hz"
+        if is_still(self.item):
+            return f"an image, and a sample has {frames} frames"
+        return f"too short: {self.count} of {frames} frames at {self.source['fps']:g} Hz"
 
 
 def side_of(value: Any, folder: Path) -> Config:
     """Keys of the source for some items; see real_items. Files that are named one by one bring their captions along."""
+    if is_path(value) and not Path(value).exists():
+        raise VidmemError("a file or a folder", "nothing there", str(value))
     keys = real_items(value, folder)
     for link in [path for path in folder.rglob("*") if path.is_symlink() and path.is_file()]:
         for ending in (".txt", ".caption"):

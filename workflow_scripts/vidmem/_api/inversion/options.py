@@ -7,6 +7,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ...errors import VidmemError
+
 
 @dataclass(frozen=True)
 class Options:
@@ -20,6 +22,7 @@ class Options:
     steps: int | None = None
     sampler: str | None = None
     arguments: Mapping[str, Any] | None = None
+    max_steps: int | None = None
     mode: str | None = None
     preset: str | None = None
     plan: Mapping[str, Any] | None = None
@@ -30,8 +33,13 @@ class Options:
     weights: Path | str | None = None
     progress: bool = True
 
+    def __post_init__(self) -> None:
+        if self.size is not None and not (isinstance(self.size, list | tuple) and len(self.size) == 2):
+            raise VidmemError("(height, width) in pixels", repr(self.size), "the argument size")
+
     def model_keys(self) -> dict[str, Any]:
         """The keys of a model that these options state."""
-        keys = {"size": self.size and list(self.size), "frames": self.frames, "fps": self.fps, "guidance": self.guidance}
+        keys: dict[str, Any] = {"frames": self.frames, "fps": self.fps, "guidance": self.guidance}
+        keys["size"] = list(self.size) if self.size else None
         keys["arguments"] = dict(self.arguments) if self.arguments else None
         return {key: value for key, value in keys.items() if value is not None}

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+import sys
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from html import escape
@@ -10,7 +12,9 @@ from typing import Any
 
 import pandas as pd
 
+from ..._base.identity import hash_text
 from ..._base.store import save_csv, save_json, save_text
+from ..._compat.conversions import read_object
 from ..._report.inverted_items import InvertedItem, answer_lines, item_lines, summary_of
 from ..._report.pages.inversion_page import inversion_page
 from ..results import records_of
@@ -55,7 +59,17 @@ class InversionResult:
 
 
 def save_result(result: InversionResult, folder: Path) -> InversionResult:
-    """Write invmm.csv, invmm.json and invmm.html, and return the result with the place of its page."""
+    """Write invmm.csv, invmm.json and invmm.html, and return the result with the place of its page.
+
+    An earlier result with other settings is not lost: its files move to a folder of their own.
+    """
+    earlier = read_object(folder / "invmm.json").get("settings")
+    if earlier and earlier != json.loads(json.dumps(result.summary["settings"])):
+        aside = folder / f"earlier-{hash_text(earlier)[:8]}"
+        aside.mkdir(exist_ok=True)
+        for file in folder.glob("invmm.*"):
+            file.replace(aside / file.name)
+        print(f"The result with other settings has moved to {aside}.", file=sys.stderr)
     save_csv(folder / "invmm.csv", result.scores)
     save_json(folder / "invmm.json", result.record())
     save_text(folder / "invmm.html", result.html)

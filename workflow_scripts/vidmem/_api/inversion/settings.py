@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import math
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
 from ..._config.schema import Config
+from ..._datasets.layouts import is_still
 from ..._models.inversion.plans import OWN_SAMPLER, PRESETS, InversionPlan, plan_of
 from ..._models.saved_configs import per_latent
 from ..._models.trainer_outputs import place_trainings
@@ -74,9 +76,15 @@ def settings_of(
         corpus["frames"] = inversion["frames"] = length
     settings = Settings(corpus, inversion, items, notes)
     if all(one.is_held_out for one in settings.usable):
-        hint = "--frames N inverts shorter samples" if any(not one.problem for one in items) else ""
+        longest = max(one.count for one in items if not one.is_held_out)
+        hint = f"--frames {(longest - 1) // (unit or 1) * (unit or 1) + 1} inverts shorter samples" if longest else ""
         got = f"{items[0].item.name}: {items[0].why_unfit(corpus['frames'])}"
         raise VidmemError("an item that can be inverted", got, corpus["sources"][0]["path"], hint)
+    if inversion.get("first_frame") and inversion["frames"] == 1:
+        raise VidmemError("videos for a model that is given their first frame", "one frame", inversion["pipeline"])
+    if not all(is_still(one.item) for one in settings.usable):
+        first = "frame" if corpus["frames"] == 1 else f"{corpus['frames']} frames, at {corpus['sources'][0]['fps']:g} Hz,"
+        notes.append(f"Only the first {first} of each video or listed part {'counts' if corpus['frames'] == 1 else 'count'}.")
     inversion["mode"] = _mode(settings, is_prompted, options.mode)
     for key, found, remedy in unfit_settings(inversion, folder):
         raise VidmemError("settings that fit each other and the model", found, f"the setting {key}", remedy)
@@ -88,8 +96,10 @@ def _configuration(sides: Mapping[str, Config], entry: Config, is_prompted: bool
     if preset not in PRESETS:
         raise VidmemError(f"one of {', '.join(PRESETS)}", preset, "the preset")
     reading = {"captions": "sidecar"} | ({"fps": entry["fps"]} if entry.get("fps") else {})
-    reading |= {"sequences": "never"} if entry["frames"] == 1 else {}
     settings = with_source_keys("invert", {name: reading | keys for name, keys in sides.items()}, {})
+    for source in settings["corpora"]["training"]["sources"]:
+        if source["kind"] == "folder" and entry["frames"] == 1:  # for a model of images, numbered images are no video
+            source["sequences"] = "never"
     settings["corpora"]["training"] |= {"frames": entry["frames"], "size": list(entry["size"])}
     inversion = {key: value for key, value in entry.items() if key != "steps"}
     inversion |= {"corpus": "training", "preset": preset, "slots": 1, "replays": 1}
@@ -98,12 +108,19 @@ def _configuration(sides: Mapping[str, Config], entry: Config, is_prompted: bool
     del settings["models"]  # nothing is generated from prompts; the schema allows that where `duplicates` names the corpus
     settings |= {"duplicates": "training", "inversions": {NAME: inversion}}
     place_trainings(settings)
-    return completed_config(settings)
+    try:
+        return completed_config(settings)
+    except VidmemError as error:  # the caller has written no configuration
+        key = re.sub(r"^config key (inversions\.model|corpora\.training)\.", "", error.where)
+        where = error.where if key == error.where else f"the option {key.replace('scheduler', 'sampler')}"
+        raise VidmemError(error.expected, error.got, where, error.hint) from error
 
 
 def _plan(entry: Config, preset: str, is_prompted: bool, options: Options) -> Config:
     """Changes of a preset. Those of the paper stay as they are, unless the caller changes them."""
     own, changes = PRESETS[preset], dict(options.plan or {})
+    if options.max_steps:
+        changes["steps"] = options.max_steps
     if options.steps:
         changes.setdefault("sampler_steps", options.steps)
     if preset == PRESET:

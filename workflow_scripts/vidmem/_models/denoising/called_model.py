@@ -30,7 +30,7 @@ from .latent_layout import UnservedModel
 from .observation import STEPS, experts_at, observe
 
 Result = TypeVar("Result")
-TRIAL_PROMPT = "a prompt that is much longer than the empty one, " * 2
+TRIAL_PROMPT = "a prompt of some words"
 """It shows which arguments of the denoiser depend on the prompt, and whether their length does."""
 
 

@@ -52,7 +52,7 @@ class InvertibleModel(CalledModel):
         called = as_pipeline(pipeline, size, frames)
         size = size or _trained_size(called)
         batch = max(1, BATCH_PIXELS // (frames * size[0] * size[1]))
-        stated = {"guidance": 1.0, "batch": batch, "frames": frames, "size": size} | settings
+        stated: dict[str, Any] = {"guidance": 1.0, "batch": batch, "frames": frames, "size": size} | settings
         with frozen(called):
             super().__init__(PipelineAdapter(GenerationSpec(type(called).__name__, "", **stated), 0, pipeline=called))
         self.tokenizer: Any = getattr(pipeline, "tokenizer", None)

@@ -54,9 +54,9 @@ def model_around(pipeline: DiffusionPipeline, inversion: dict) -> InvertibleMode
     Raises:
         VidmemError: the pipeline cannot make samples as the entry states them, or cannot be served.
     """
-    settings = {key: inversion[key] for key in CALLED if key in inversion}
+    settings: dict = {"guidance": 1.0} | {key: inversion[key] for key in CALLED if key in inversion}
     size, frames = (inversion["size"][0], inversion["size"][1]), inversion["frames"]
-    check_request(pipeline, GenerationSpec(inversion["pipeline"], "", size=size, frames=frames, **{"guidance": 1.0} | settings))
+    check_request(pipeline, GenerationSpec(inversion["pipeline"], "", size=size, frames=frames, **settings))
     return InvertibleModel(pipeline, size, frames, **settings)
 
 

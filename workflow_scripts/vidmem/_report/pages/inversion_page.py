@@ -10,7 +10,7 @@ import numpy as np
 import pandas as pd
 
 from ..._base.text import on_one_line
-from ..inverted_items import HELD_OUT, MEMBER, SKIPPED, InvertedItem, answer_lines, score_text
+from ..inverted_items import HELD_OUT, MEMBER, SKIPPED, InvertedItem, answer_lines, item_name, score_text
 from .rendering import data_address, render_page
 from .thumbnails import JPEG_OPTIONS
 
@@ -27,7 +27,12 @@ LANES = {MEMBER: 38, HELD_OUT: 78}
 def inversion_page(summary: Mapping[str, Any], table: pd.DataFrame, items: Sequence[InvertedItem]) -> str:
     """The page as HTML. The index of `table` is each row's place in `items`."""
     rows = [
-        row | {"told": score_text(row), "images": [*map(_address, items[place].shown)] if number < PICTURED else []}
+        row
+        | {
+            "name": item_name(row),
+            "told": score_text(row),
+            "images": [*map(_address, items[place].shown)] if number < PICTURED else [],
+        }
         for number, (place, row) in enumerate(zip(table.index, table.to_dict("records"), strict=True))
     ]
     parts = {"model": on_one_line(summary["settings"]["model"], 120), "lines": answer_lines(summary), "rows": rows}
@@ -58,7 +63,7 @@ def _plot(table: pd.DataFrame, settings: Mapping[str, Any]) -> dict[str, Any]:
             else place("similarity", 1 - row["best_similarity"] / closest),
             "y": LANES[row["split"]] + 6 * (number % 3 - 1),  # so that equal scores do not hide each other
             "split": row["split"],
-            "title": f"{row['item']}: {score_text(row)}",
+            "title": f"{item_name(row)}: {score_text(row)}",
         }
         for number, (row, replicated) in enumerate(zip(inverted.to_dict("records"), is_replicated, strict=True))
     ]

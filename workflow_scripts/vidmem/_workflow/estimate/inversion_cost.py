@@ -29,6 +29,8 @@ CORE_SPEED = 40e9
 """Floating-point operations per second that one core of a CPU is assumed to sustain in a network."""
 GPU_SPEED = {"float32": 30e12, "bfloat16": 350e12, "float16": 350e12}
 """The same for a GPU: a third to a half of the peak of an H100. An inversion does not use TF32."""
+PASS_S, FRAME_S = 0.01, 0.1
+"""Seconds that even the smallest network takes for a pass, and that one core takes to describe a frame by SSCD."""
 ASSUMED_GPU_BYTES = 80 * 10**9
 FULL = 0.95
 """Fraction of a device's memory beyond which an inversion may not fit."""
@@ -106,15 +108,16 @@ class InversionCost:
 
     def lines(self, items: int) -> list[str]:
         """The estimate for so many items, as lines for a terminal."""
+        in_all = f", {duration(self.seconds * items)} in all" * (items > 1)
         return [
             f"Estimate for {self.machine.name}, with a denoiser of {_count(self.parameters)} parameters:",
             f"  memory  {self.memory_text()}",
-            f"  time    {duration(self.seconds)} an item, {duration(self.seconds * items)} in all, at {self.speed_text()}",
+            f"  time    {duration(self.seconds)} an item{in_all}, at {self.speed_text()}, without loading and decoding",
         ]
 
 
 def _count(parameters: int) -> str:
-    return f"{parameters / 1e9:.3g} billion" if parameters >= LARGE else f"{parameters / 1e6:.3g} million"
+    return f"{parameters / 1e9:.3g} billion" if parameters >= LARGE else f"{parameters:,}"
 
 
 def needs_float32(pipeline: str, folder: Path) -> bool:
@@ -172,10 +175,13 @@ def _cost_in(
     rows = inversion["slots"] * plan.batch
     weights = least_memory(counts, dtype)
     passes = passes_that_fit(network, rows, BYTES[dtype], machine.memory - weights)
-    evaluation_s = network.operations / machine.speed(dtype)
+    evaluation_s = network.operations / machine.speed(dtype) + PASS_S
     steps = Span(0 if plan.prior_check else plan.weights.check_every, plan.steps)
     recomputed = steps * (plan.batch * inversion["seeds"] * passes.checkpointing)  # a further forward pass for each noise
     seconds = (inversion_calls(inversion, Span.of(1)) + recomputed) * evaluation_s
+    tests = plan.steps // plan.weights.check_every + plan.prior_check
+    samples = Span(plan.acceptance.samples, plan.acceptance.samples * tests * len(plan.acceptance.scales))
+    seconds += samples * (inversion["frames"] * FRAME_S / (os.cpu_count() or 1))
     return InversionCost(
         machine, int(counts[name]), dtype, passes, weights, passes.memory(network, BYTES[dtype]), evaluation_s, seconds
     )

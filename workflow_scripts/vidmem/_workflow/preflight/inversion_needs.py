@@ -37,7 +37,7 @@ def unfit_settings(inversion: Config, folder: Path | None) -> Iterator[tuple[str
         takes = "takes a prompt" if prompted else "takes no prompt"
         remedy = "empty, caption, prompt or embedding" if prompted else "mode: none"
         yield "mode", f"a model for mode {plan.mode} expected, {pipeline} {takes}", remedy
-    if not (prompted or inversion.get("first_frame")) and set(plan.acceptance.scales) != {1.0}:
+    if call is not None and not (prompted or inversion.get("first_frame")) and set(plan.acceptance.scales) != {1.0}:
         yield "plan.scales", f"{list(plan.acceptance.scales)} of a model without a prompt", "leave it out, or mode: none"
     if call is not None and inversion["frames"] > 1 and not any(name in call for name in FRAMES):
         yield "frames", f"1 expected of {pipeline}, which makes images, {inversion['frames']}", "frames: 1"

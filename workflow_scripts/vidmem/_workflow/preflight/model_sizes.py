@@ -162,7 +162,7 @@ def check_invertible(key: str, folder: Path) -> None:
         key: config key of the inversion, such as inversions.mine; folder: folder of the saved pipeline.
 
     Raises:
-        VidmemError: the pipeline has no denoiser, edits a video, generates sound with its video, or adds noise in an unknown way.
+        VidmemError: the pipeline has no denoiser, edits a video, generates sound, or adds noise in an unknown way.
     """
     parts = {name: listed.kind for name, listed in listed_components(read_object(index_file(folder))).items()}
     if parts and not parts.keys() & {"unet", "transformer", "transformer_2"}:
