@@ -30,7 +30,9 @@ def test_order_p_values_and_auc_are_those_of_comparing_all_pairs(seed):
     expected = [(sum(held >= own for held in keys[:6]) + 1) / 7 for own in keys[6:]]
     assert table["p_value"].sort_index().dropna().tolist() == pytest.approx(expected)
     area = np.mean([(own > held) + (own == held) / 2 for own in keys[6:] for held in keys[:6]])
-    assert summary_of(table, SETTINGS, [])["auc"]["value"] == pytest.approx(area)
+    summary = summary_of(table, SETTINGS, [])
+    assert summary["auc"]["value"] == pytest.approx(area)
+    assert summary["above_baseline"] == sum(own > max(keys[:6]) for own in keys[6:])
 
 
 @pytest.mark.parametrize(

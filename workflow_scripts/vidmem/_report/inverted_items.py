@@ -96,6 +96,7 @@ def summary_of(table: pd.DataFrame, settings: Mapping[str, Any], notes: Sequence
         "items": _counts(table[table["split"] == MEMBER]),
         "held_out": _counts(table[table["split"] == HELD_OUT]),
         "auc": area,
+        "above_baseline": int((ranks(items) > ranks(held_out).max()).sum()) if len(held_out) else None,
         "settings": dict(settings),
         "notes": [*notes, *_cautions(table, settings)],
     }
@@ -123,6 +124,8 @@ def _cautions(table: pd.DataFrame, settings: Mapping[str, Any]) -> list[str]:
         notes.append(
             f"The optimization diverged for {some(diverged, 'item')}, which says nothing about memorization. Try float32."
         )
+    if 0 < ((table["split"] == HELD_OUT) & (table["status"] != SKIPPED)).sum() < FEW_HELD_OUT:
+        notes.append(f"A single item's p-value can reach 0.05 only with {FEW_HELD_OUT} held-out items or more.")
     if settings.get("tiling"):
         notes.append("The autoencoder worked in tiles, because a whole sample did not fit into memory.")
     if settings["given_frames"]:
@@ -139,7 +142,8 @@ def answer_lines(summary: Mapping[str, Any]) -> list[str]:
     else:
         lines.append(f"Baseline: {_replicated(held_out, 'held-out item')}.")
     if (area := summary["auc"]) is not None:
-        lines.append(_separation(area, held_out["inverted"]))
+        lines.append(f"Above every held-out item: {summary['above_baseline']} of {some(items['inverted'], 'item')}.")
+        lines.append(_separation(area))
     lines.append("A lower score means stronger memorization.")
     if items["replicated"] < items["inverted"]:
         lines.append(
@@ -157,16 +161,15 @@ def _replicated(counts: Mapping[str, Any], thing: str) -> str:
     return told + f"; {counts['skipped']} more skipped" * bool(counts["skipped"])
 
 
-def _separation(area: Mapping[str, Any], held_out: int) -> str:
+def _separation(area: Mapping[str, Any]) -> str:
     interval = "" if area["low"] is None else f" (95 % interval: {area['low']:.2f} to {area['high']:.2f})"
     if area["low"] is not None and area["low"] > 0.5:
-        finding = "The items are more memorized than the baseline"
+        finding = "As a group, the items are more memorized than the baseline"
     elif area["value"] >= LARGE_AUC:
-        finding = "The items rank above the baseline, but there are too few to rule out chance"
+        finding = "As a group, the items rank above the baseline, but there are too few to rule out chance"
     else:
-        finding = "There is no evidence that the items are more memorized than the baseline"
-    few = f" With {FEW_HELD_OUT} held-out items or more, a single item's p-value can reach 0.05." * (held_out < FEW_HELD_OUT)
-    return f"{finding}: AUC {area['value']:.2f}{interval}.{few}"
+        finding = "As a group, the items do not rank clearly above the baseline"
+    return f"{finding}: AUC {area['value']:.2f}{interval}."
 
 
 def item_name(row: Mapping[Any, Any]) -> str:

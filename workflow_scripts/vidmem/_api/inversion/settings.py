@@ -83,8 +83,8 @@ def settings_of(
     if inversion.get("first_frame") and inversion["frames"] == 1:
         raise VidmemError("videos for a model that is given their first frame", "one frame", inversion["pipeline"])
     if not all(is_still(one.item) for one in settings.usable):
-        first = "frame" if corpus["frames"] == 1 else f"{corpus['frames']} frames, at {corpus['sources'][0]['fps']:g} Hz,"
-        notes.append(f"Only the first {first} of each video or listed part {'counts' if corpus['frames'] == 1 else 'count'}.")
+        several = f"{corpus['frames']} frames of each video are inverted, at {corpus['sources'][0]['fps']:g} Hz"
+        notes.append(f"Only the first {several if corpus['frames'] > 1 else 'frame of each video is inverted'}.")
     inversion["mode"] = _mode(settings, is_prompted, options.mode)
     for key, found, remedy in unfit_settings(inversion, folder):
         raise VidmemError("settings that fit each other and the model", found, f"the setting {key}", remedy)
