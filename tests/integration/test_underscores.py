@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-OF_OTHER_LIBRARIES = {"_replace", "_parameters"}
-"""Attributes of named tuples and of torch's modules, whose names the library happens to define, too."""
+OF_OTHER_LIBRARIES = {"_replace", "_parameters", "_blocks"}
+"""Attributes of named tuples, torch's modules and modular pipelines, whose names the library happens to define, too."""
 
 
 def is_private(name: str) -> bool:

@@ -176,9 +176,7 @@ def test_a_named_sampler_is_the_pipelines_with_that_scheduler(name):
     kind = "DDIMScheduler" if name == "StableDiffusionXLPipeline" else type(pipeline.scheduler).__name__
     model = model_for(pipeline, name, guidance=1.0)
     pipeline.scheduler = model.other_scheduler(getattr(diffusers, kind))
-    steps = (
-        4 if name in ("StableDiffusionXLPipeline", "WanPipeline") else 1
-    )  # the others space steps in their own way
+    steps = 4 if name in ("StableDiffusionXLPipeline", "WanPipeline") else 1  # the others space steps in their own way
     starts, told = torch.randn(2, *model.shape, generator=torch.Generator().manual_seed(0)), model.embed([PROMPT] * 2)
     ours = sample(model, starts, told, model.embed([""]), torch.ones(2), kind, steps)
     theirs = pipeline_samples(model, starts, [request_of(model)] * 2, [1.0] * 2, steps)

@@ -43,7 +43,9 @@ def test_a_value_is_no_option_and_no_command():
 
 
 def test_no_option_hides_one_of_snakemake():
-    ours = {option for one in parser()._subparsers._group_actions[0].choices.values() for option in one._option_string_actions}
+    commands = dict(parser()._subparsers._group_actions[0].choices)
+    del commands["invert"]  # it passes nothing on, and its dry run has Snakemake's name on purpose
+    ours = {option for one in commands.values() for option in one._option_string_actions}
     assert ours & set(get_argument_parser()._option_string_actions) == {"-h", "--help", "--verbose"}
 
 

@@ -33,7 +33,7 @@ class Listed(NamedTuple):
 
 
 def index_file(folder: Path) -> Path:
-    """The index of a saved pipeline, which may not exist. Of a folder with both forms it is the classic one."""
+    """The index of a saved pipeline, which may not exist. If a folder has both forms, the classic one counts."""
     is_modular = (folder / MODULAR).is_file() and not (folder / CLASSIC).is_file()
     return folder / (MODULAR if is_modular else CLASSIC)
 

@@ -119,11 +119,13 @@ def test_a_network_that_cannot_be_inverted_is_told(tiny, schema, tmp_path):
     (tmp_path / "pixels").mkdir()
     config = changed(tiny, schema, inversions=only(tiny["inversions"], "back", path=str(tmp_path / "pixels")))
     for entry, told in (
-        ('"transformer": ["diffusers", "DiTTransformer2DModel"]', "DiTTransformer2DModel"),
-        ('"vae": ["diffusers", "AutoencoderKL"]', "no unet and no transformer"),
+        ('"transformer": ["diffusers", "WanTransformer3DModel"]', ""),
+        ('"vae": ["diffusers", "AutoencoderKL"]', "a unet or a transformer"),
         ('"unet": ["diffusers", "UNet2DModel"]', ""),
         ('"unet": ["mine", "MyNetwork"]', ""),
-        ('"unet": ["diffusers", "UNet2DConditionModel"], "text_encoder_2": ["transformers", "CLIPTextModel"]', "two text"),
+        ('"unet": ["diffusers", "UNet2DConditionModel"], "text_encoder_2": ["transformers", "CLIPTextModel"]', ""),
+        ('"transformer": ["diffusers", "A"], "audio_vae": ["diffusers", "B"]', "denoises sound"),
+        ('"transformer": ["diffusers", "A"], "scheduler": ["diffusers", "EDMEulerScheduler"]', "adds noise in another way"),
     ):
         (tmp_path / "pixels/model_index.json").write_text(f'{{"_class_name": "P", {entry}}}')
         found = [need.found for need in setting_needs(config, config["inversions"], Path()) if need.name.endswith("pipeline")]

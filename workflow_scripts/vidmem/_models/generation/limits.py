@@ -22,7 +22,7 @@ TEMPORAL = ("vae_scale_factor_temporal", "vae_temporal_compression_ratio", "vae_
 TEXT_OF_ONE = {"LattePipeline": "it cuts the text of one prompt to its tokens, and that of several to none"}
 """Pipelines that treat one prompt differently from several. They get one prompt per call: no sample depends on its batch."""
 ONE_PROMPT = ("Cosmos3", "Flux3", "KandinskyS2V", "MiniMaxH3", "PAN2", "PH3", "PikaH3")
-"""Beginnings of the names of pipelines that take one prompt. Of a list, Cosmos3OmniPipeline would take only the first."""
+"""Beginnings of the names of pipelines that take one prompt. Cosmos3OmniPipeline would take only the first of a list."""
 TAKE_LISTS = ("StableVideoDiffusionPipeline", "CogVideoXImageToVideoPipeline", "LTXImageToVideoPipeline", "I2VGenXLPipeline")
 """Pipelines that take an image for each sample of a batch."""
 

@@ -80,7 +80,7 @@ class InvertibleModel(CalledModel):
 
     @contextmanager
     def checkpointing(self) -> Iterator[None]:
-        """Let the denoisers recompute their activations in the backward pass. Those that cannot stay as they are."""
+        """Let the denoisers recompute their activations in the backward pass. A denoiser that cannot stays as it is."""
         able = [one for one in find_denoisers(self.pipeline) if getattr(one, "_supports_gradient_checkpointing", False)]
         switched = [network for network in able if not network.is_gradient_checkpointing]
         for network in switched:

@@ -77,7 +77,7 @@ class PromptedNetworks(BareNetworks):
 def _is_too_narrow(pipeline: Any, size: tuple[int, int] | None) -> bool:
     """Whether the networks can do what the call cannot.
 
-    DDPMPipeline and its like know one size and one number format. Those that edit or control an image of Stable Diffusion
+    DDPMPipeline and its like know one size and one number format. Stable Diffusion's pipelines that take an image
     cannot start from noise alone.
     """
     name = type(pipeline).__name__

@@ -36,7 +36,7 @@ def in_classic_form(pipeline: ModularPipeline) -> ModularPipeline:
 class ClassicForm(ModularPipeline):
     """The methods of a DiffusionPipeline that vidmem uses, and that a ModularPipeline lacks or has in another form."""
 
-    _offloaded: tuple[torch.nn.Module, ...] = ()
+    offloaded: tuple[torch.nn.Module, ...] = ()
 
     def __call__(self, **arguments: Any) -> BaseOutput:
         """Run the blocks. The output has `videos` or `images`."""
@@ -59,7 +59,7 @@ class ClassicForm(ModularPipeline):
         """Keep only the network that is computing on the device. The blocks state no order of their networks."""
         from accelerate.hooks import CpuOffload, add_hook_to_module
 
-        self._offloaded = networks = tuple(networks_of(self).values())
+        self.offloaded = networks = tuple(networks_of(self).values())
 
         class Alone(CpuOffload):
             def pre_forward(self, module: torch.nn.Module, *given: Any, **named: Any) -> Any:
@@ -78,7 +78,7 @@ class ClassicForm(ModularPipeline):
 
     def maybe_free_model_hooks(self) -> None:
         """Take the last network of a call off the device, if whole networks are offloaded."""
-        _to_cpu(self._offloaded)
+        _to_cpu(self.offloaded)
 
 
 def _to_cpu(networks: tuple[torch.nn.Module, ...]) -> None:

@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
+from ..._compat.conversions import read_object
 from ..._config.schema import Config
 from ..._models.saved_configs import saved_scheduler
 from ..._models.saved_files import find_model
+from ..._models.saved_index import index_file, listed_components
 from ..._models.schedulers import DIFFUSION, FLOW, noising_of
 from ..._models.signatures import FRAMES, call_of, settings_of, starts_from_image
 from .needs import Need
@@ -68,7 +70,8 @@ def unfit_settings(inversion: Config, folder: Path | None) -> Iterator[tuple[str
 def _other_sampler(folder: Path, sampler: str) -> Iterator[tuple[str, str, str]]:
     """Finding for a sampler of flow matching on a diffusion model, or the other way round."""
     saved, other = saved_scheduler(folder), settings_of(sampler)
-    name = str(saved.get("_class_name", ""))
+    listed = listed_components(read_object(index_file(folder))).get("scheduler")
+    name = listed.kind if listed else ""
     if not name or other is None:  # the pipeline's own sampler, or the row of the model says which file is damaged
         return
     is_flow = noising_of(name, saved) == FLOW
