@@ -3,7 +3,7 @@
     python benchmarks/invert_duplicates.py run/
 
 It draws the clips, fits an autoencoder, trains a transformer, and calls vidmem.invert with its default plan. That takes about
-half an hour on one core. run/model has the weights, and run/invmm has the scores and the page.
+25 minutes on one core. run/model has the weights, and run/invmm has the scores and the page.
 
 The autoencoder is fitted to all clips equally, the held-out ones too, so that only the transformer can tell them apart.
 """
