@@ -79,7 +79,8 @@ class Inquiry:
             return shown | {"told": told, "plot": b"", "lines": [f"{shown['label']}: inconclusive. {told['reason']}"]}
         told = answer(own, unseen, members, seed_of("collection", self._config["seed"]), left_out)
         plot = self._plot({"held-out data": unseen.evidence, "your collection": own.evidence}) if told["p"] is not None else b""
-        return shown | {"told": told, "plot": plot, "lines": lines_of(about["label"], told)}
+        given = ["  The model was given the beginning of each video, as when it generates."] * bool(model.given_frames)
+        return shown | {"told": told, "plot": plot, "lines": [*lines_of(about["label"], told), *given]}
 
     def _model(self, about: Mapping[str, Any]) -> CalledModel:
         """A model without guidance, as it is trained."""
