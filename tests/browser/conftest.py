@@ -19,11 +19,20 @@ def browser():
 
 
 @pytest.fixture(scope="session")
-def firefox(tmp_path_factory):
+def firefox_program():
     path = shutil.which("firefox-esr") or shutil.which("firefox")
     if path is None:
         pytest.skip("no Firefox: install the package firefox-esr")
-    with running_firefox(path, tmp_path_factory.mktemp("firefox")) as running:
+    return path
+
+
+@pytest.fixture(scope="session")
+def firefox(firefox_program, tmp_path_factory):
+    with running_firefox(firefox_program, tmp_path_factory.mktemp("firefox")) as running:
+        tab = running.new_tab("about:blank")
+        if not tab.evaluate("(type) => document.createElement('video').canPlayType(type)", 'video/mp4; codecs="avc1.64001F"'):
+            pytest.skip("no Firefox that plays H.264: install the package ffmpeg")
+        tab.close()
         yield running
 
 

@@ -112,9 +112,10 @@ class Tab:
 
 
 @contextmanager
-def running_firefox(program: str, profile: Path) -> Iterator[Firefox]:
-    """Start Firefox without a screen, with a new profile in an empty folder."""
-    lines = [f"user_pref({json.dumps(name)}, {json.dumps(value)});\n" for name, value in PREFERENCES.items()]
+def running_firefox(program: str, profile: Path, preferences: dict[str, Any] | None = None) -> Iterator[Firefox]:
+    """Start Firefox without a screen, with a new profile in an empty folder, and perhaps with further preferences."""
+    chosen = PREFERENCES | (preferences or {})
+    lines = [f"user_pref({json.dumps(name)}, {json.dumps(value)});\n" for name, value in chosen.items()]
     (profile / "user.js").write_text("".join(lines))
     # Without the last variable, a release of Firefox ignores the preference services.settings.server.
     environment = os.environ | {"HOME": str(profile), "MOZ_CRASHREPORTER_DISABLE": "1", "MOZ_REMOTE_SETTINGS_DEVTOOLS": "1"}

@@ -3,6 +3,7 @@
 import time
 
 import pytest
+from firefox import running_firefox
 from viewing import FPS, PATIENCE_S, eventually, numbers_shown, page_of_files, press, scrub_to, text_of, write_numbered
 
 NUMBERS = range(40, 88)
@@ -35,6 +36,7 @@ def test_a_file_with_a_late_first_frame_plays_the_right_seconds_on_either_side(n
     shows_frames(tab, (0, 2.875, 0.625), (48, 71, 53))
     is_in_doubt = browser_name == "firefox" and name.endswith(".mkv")  # Firefox seeks wrongly among their B-frames
     assert ("(preview)" in text_of(tab, "#stage")) == is_in_doubt
+    assert "H.264" not in text_of(tab, "#pair-words")
 
 
 def test_the_end_of_a_long_segment_can_be_reached(new_tab, tmp_path):
@@ -66,6 +68,19 @@ def test_without_a_preview_a_file_in_doubt_is_not_played_and_the_page_says_why(n
     tab = new_tab(page)
     assert eventually(lambda: "may show other seconds" in text_of(tab, "#pair-words"), True)
     assert "(no preview)" in text_of(tab, "#stage figcaption")
+
+
+def test_a_browser_without_a_decoder_says_why_a_picture_is_empty(firefox_program, tmp_path):
+    h264, vp9 = (write_numbered(tmp_path / name, NUMBERS) for name in ("clip.mp4", "clip.webm"))
+    (tmp_path / "profile").mkdir()
+    with running_firefox(firefox_program, tmp_path / "profile", {"media.mp4.enabled": False}) as firefox:
+        for with_previews in (True, False):
+            tab = firefox.new_tab(page_of_files(vp9, h264, [1, 1, 3, 1], with_previews).as_uri())
+            assert eventually(lambda tab=tab: "cannot play H.264" in text_of(tab, "#pair-words"), True)
+            assert "report.pairs" not in text_of(tab, "#pair-words")  # more previews would not help
+        tab = firefox.new_tab(page_of_files(vp9, vp9, [1, 1, 3, 1]).as_uri())
+        shows_frames(tab, (0, 2.875), (48, 71))
+        assert "H.264" not in text_of(tab, "#pair-words")
 
 
 def frames_while_playing(tab, count):

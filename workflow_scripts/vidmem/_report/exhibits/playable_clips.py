@@ -1,4 +1,4 @@
-"""Playable clips: H.264 in MP4, which every browser plays."""
+"""Playable clips: H.264 in MP4, the format that most browsers play."""
 
 from __future__ import annotations
 

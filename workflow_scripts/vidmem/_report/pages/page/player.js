@@ -4,6 +4,9 @@ const clamp = (value, low, high) => Math.max(low, Math.min(high, value));
 
 const newVideo = () => Object.assign(document.createElement("video"), {muted: true, playsInline: true, preload: "auto"});
 
+// Previews are H.264, as most source files are. On Linux, some browsers leave its decoder to the system, which may have none.
+const PLAYS_H264 = newVideo().canPlayType('video/mp4; codecs="avc1.64001F"') !== "";
+
 // Waits for an event of a video; false if the video fails first.
 const reaches = (video, event) => new Promise((resolve) => {
   video.addEventListener(event, () => resolve(true), {once: true});
@@ -138,6 +141,11 @@ class Player {
   get isBusy() {
     const {video} = this;
     return Boolean(video && !video.error && (this.origin === null || video.seeking || video.readyState < 2));
+  }
+
+  // Whether it shows nothing, because it would need the preview of a video and this browser cannot decode one.
+  get lacksDecoder() {
+    return !PLAYS_H264 && !this.isSource && (this.element ? Boolean(this.video) : this.side.seconds > 0);
   }
 
   // Programs for releases give one preview with both sides, of which `part` names one half.

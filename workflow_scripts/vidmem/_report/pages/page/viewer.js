@@ -166,7 +166,8 @@ const startViewer = (pairs, videos, labels, stem = "decisions") => {
     const blank = players.filter((own) => !own.element);
     const lost = typeof media === "string" ? `No preview: ${media}.` : blank.length > 0 && "Only the strongest pairs have previews; report.pairs sets their number.";
     const doubt = players.some((own) => own.isInDoubt) && "A source file is not played, because this browser may show other seconds of it than were compared.";
-    byId("pair-words").textContent = [pair.words, told, isLaid && !(media || {}).warp && "They could not be registered, so they lie frame on frame.", doubt, lost].filter(Boolean).join(" ");
+    const noDecoder = players.some((own) => own.lacksDecoder) && "This browser cannot play H.264 videos, so a picture stays empty. Install FFmpeg and restart the browser, or use another one.";
+    byId("pair-words").textContent = [pair.words, told, isLaid && !(media || {}).warp && "They could not be registered, so they lie frame on frame.", doubt, noDecoder || lost].filter(Boolean).join(" ");
     const pressed = {[Object.keys(MODES).find((key) => MODES[key] === mode)]: true, o: state.other, p: state.previews};
     const absent = {4: !players.some((own) => own.preview && own.preview.flow), o: players.length < 3, p: !players.some((own) => own.preview && own.side.url)};
     for (const button of root.querySelectorAll("#decisions button, #modes button")) {
