@@ -14,6 +14,7 @@ import pytest
 import torch
 
 import checkpoints
+import cosmos_pipelines
 import image_to_video
 import recent_pipelines
 import unencoded_pipelines
@@ -32,11 +33,13 @@ from vidmem._models.inversion.pipeline_sampler import deterministic_scheduler, p
 from vidmem._models.inversion.plans import plan_of
 from vidmem._models.inversion.sampling import sample
 from vidmem._models.loading import load_pipeline
+from vidmem._models.signatures import starts_from_image
+from vidmem._workflow.preflight.model_sizes import check_invertible
 
 SHAPES = checkpoints.SHAPES | recent_pipelines.SHAPES | image_to_video.SHAPES
 NAMED = ["StableDiffusionXLPipeline", "FluxPipeline", "Flux2Pipeline", "QwenImagePipeline", "WanPipeline", "CogVideoXPipeline",
          "LTXPipeline", "HunyuanVideoPipeline", *image_to_video.VARIANTS, *image_to_video.BUILDERS]  # fmt: skip
-SERVED = list(dict.fromkeys([*NAMED, *checkpoints.SHAPES, "Flux2KleinPipeline"]))
+SERVED = list(dict.fromkeys([*NAMED, *checkpoints.SHAPES, "Flux2KleinPipeline", "Cosmos2_5_PredictBasePipeline"]))
 STEPS, GUIDANCE, PROMPT = 3, 2.5, "two cats on a wall"
 
 
@@ -48,6 +51,8 @@ def built(name):
     for part in pipeline.components.values():
         if isinstance(part, torch.nn.Module):
             part.eval()
+    if name in cosmos_pipelines.BUILDERS:
+        pipeline.register_modules(safety_checker=cosmos_pipelines.Guardrail())
     vae = getattr(pipeline, "vae", None)
     if isinstance(vae, diffusers.AutoencoderKLLTXVideo):  # they are 0 and 1 as built
         vae.latents_mean.normal_(), vae.latents_std.uniform_(0.5, 2)
@@ -337,6 +342,17 @@ UNSERVED = {
 def test_what_cannot_be_served_is_refused_with_the_reason(kind):
     build, shaped_as, reason = UNSERVED[kind]
     refused(lambda: model_for(build(), shaped_as), reason)
+
+
+@pytest.mark.parametrize("name", [*checkpoints.SHAPES, *recent_pipelines.SHAPES])
+def test_the_saved_files_refuse_just_what_the_loaded_model_would(saved, name):
+    """So a workflow refuses before its first job."""
+    if name in SERVED:
+        check_invertible("inversions.mine", saved(name))
+        return
+    refused(lambda: check_invertible("inversions.mine", saved(name)), "inversions.mine")
+    given = {"first_frame": "target"} if starts_from_image(name) else {}
+    refused(lambda: model_for(built(name), name, **given), "Expected")
 
 
 def test_a_pipeline_that_edits_a_video_is_refused():

@@ -97,6 +97,15 @@ def starts_from_image(pipeline: str) -> bool:
     return "image" in (call_of(pipeline) or {}) and bool(re.search("Image(To|2)Video|I2V|VideoToWorld", pipeline))
 
 
+def preconditions(pipeline: str) -> bool:
+    """Whether a pipeline itself scales what its denoiser takes and returns, by the coefficients of EDM (Karras et al., 2022).
+
+    >>> preconditions("Cosmos2TextToImagePipeline"), preconditions("Cosmos2_5_PredictBasePipeline")
+    (True, False)
+    """
+    return bool(re.search(r"\bc_skip = ", _whole_source(pipeline)))
+
+
 def is_guarded(pipeline: str) -> bool:
     """Whether a pipeline loads the safety checker of Cosmos, which is a package of its own."""
     return "CosmosSafetyChecker()" in _whole_source(pipeline)

@@ -6,13 +6,13 @@ from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
 import torch
 
+from ..denoiser_signatures import LATENTS
+
 if TYPE_CHECKING:
     from diffusers.utils import BaseOutput
 
     DenoiserOutput: TypeAlias = torch.Tensor | tuple | BaseOutput
 
-LATENTS = ("hidden_states", "sample")
-"""Argument names that denoisers of diffusers use for the latents."""
 PERTURBATIONS = ("isolate_modalities", "spatio_temporal_guidance_blocks")
 """Arguments by which LTX-2 weakens its network for further passes. These are no branches of classifier-free guidance."""
 

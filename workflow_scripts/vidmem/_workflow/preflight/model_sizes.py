@@ -12,13 +12,14 @@ from pathlib import Path
 from typing import Any
 
 from ..._compat.conversions import read_object
+from ..._models.denoiser_signatures import unusual_inputs
 from ..._models.experts import expert_of
 from ..._models.modular.declarations import is_modular
 from ..._models.saved_configs import component_config, per_latent, saved_scheduler
 from ..._models.saved_files import part_files, pipeline_weights, read_header
 from ..._models.saved_index import index_file, listed_components
 from ..._models.schedulers import DIFFUSION, FLOW, check_scheduler, noising_of
-from ..._models.signatures import FRAMES, call_of, network_of, packed_side, settings_of, side_unit
+from ..._models.signatures import FRAMES, call_of, network_of, packed_side, preconditions, settings_of, side_unit
 from ...errors import VidmemError
 
 RENAMED = "Transformer2DModel"
@@ -162,16 +163,26 @@ def check_invertible(key: str, folder: Path) -> None:
         key: config key of the inversion, such as inversions.mine; folder: folder of the saved pipeline.
 
     Raises:
-        VidmemError: the pipeline has no denoiser, edits a video, generates sound, or adds noise in an unknown way.
+        VidmemError: the pipeline has no denoiser or one with unusual inputs, edits a video, generates sound, scales its
+            latents itself, or adds noise in an unknown way.
     """
-    parts = {name: listed.kind for name, listed in listed_components(read_object(index_file(folder))).items()}
-    if parts and not parts.keys() & {"unet", "transformer", "transformer_2"}:
+    index = read_object(index_file(folder))
+    pipeline, parts = str(index.get("_class_name")), listed_components(index)
+    denoisers = [parts[name] for name in ("unet", "transformer", "transformer_2") if name in parts]
+    if parts and not denoisers:
         raise VidmemError("a pipeline with a unet or a transformer", f"one with {', '.join(parts)}", key)
-    if {"video", "strength"} <= {*(call_of(str(read_object(index_file(folder)).get("_class_name"))) or ())}:
+    if {"video", "strength"} <= {*(call_of(pipeline) or ())}:
         raise VidmemError("a pipeline that starts from pure noise", "one that edits a video", key)
     if "audio_vae" in parts:
         raise VidmemError("a denoiser of images or video alone", "one that denoises sound with them", key)
-    name = parts.get("scheduler", "")
+    for denoiser in denoisers:
+        if denoiser.library == "diffusers" and (inputs := unusual_inputs(denoiser.kind)):
+            got = f"{denoiser.kind}, which takes {inputs}"
+            raise VidmemError("a denoiser that takes one tensor of latents and a timestep", got, key)
+    if preconditions(pipeline):
+        got = f"{pipeline}, which scales them in its own way"
+        raise VidmemError("a pipeline that hands its latents and timesteps to the denoiser as they are", got, key)
+    name = parts["scheduler"].kind if "scheduler" in parts else ""
     if (usual := settings_of(name)) is not None:
         noising = noising_of(name, {**usual, **saved_scheduler(folder)})
         if noising not in (FLOW, DIFFUSION):
