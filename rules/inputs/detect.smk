@@ -1,5 +1,6 @@
 """What the rules of detect.smk take: functions of their wildcards."""
 
+from vidmem._models.generation.guidance_scale import guided_call
 from vidmem._models.signatures import call_of, told_rate
 
 
@@ -25,5 +26,4 @@ def probing_keys(wildcards):
 
 def probed_call(wildcards):
     """Arguments of the probed calls that the scores depend on, as the guard compares them."""
-    model = config["models"][wildcards.model]
-    return {"negative_prompt": model["negative_prompt"] or "", "guidance_scale": model["guidance"]}
+    return guided_call(config["models"][wildcards.model])

@@ -28,6 +28,13 @@ def save_modular(name: str, classic: Path, folder: Path) -> None:
     pipeline.save_pretrained(str(folder), overwrite_modular_index=True)
 
 
+def load_modular(folder: Path) -> diffusers.ModularPipeline:
+    """A saved modular pipeline, loaded by diffusers itself, as a user does."""
+    pipeline = diffusers.ModularPipeline.from_pretrained(str(folder))
+    pipeline.load_components()
+    return pipeline
+
+
 def change_index(folder: Path, **entries) -> None:
     """Replace entries of a modular index."""
     (folder / MODULAR).write_text(json.dumps(json.loads((folder / MODULAR).read_text()) | entries))

@@ -20,8 +20,9 @@ from .._compat.old_tuples import FormerTuple
 from .._models.generation.adapter import Request, find_denoiser, find_denoisers, first_call, stopped
 from .._models.generation.detector_records import DETECTORS
 from .._models.generation.guidance import GuidanceRecorder, StopGeneration, guidance_magnitudes, with_settings
+from .._models.generation.guidance_scale import guider_scale, guiders_of
 from .._models.generation.readings import probing
-from .._models.signatures import own_scale
+from .._models.signatures import has_true_scale, own_scale
 from ..errors import VidmemError
 from .adjustment import AdjustmentPlan, FirstStep, adjust_first_step, check_adjustable
 from .borrowing import borrowed
@@ -196,14 +197,24 @@ class Guard:
 
     def _check_guidance(self, given: dict) -> None:
         """The first step of a call is the same at every guidance scale; its second step is not."""
-        parameters = signature(type(self.pipeline).__call__).parameters
-        name = next((name for name in SCALES if name in parameters), None)
         expected = self.detector.made_for.get("guidance_scale")
-        if self.steps == 1 or name is None or expected is None:
+        if self.steps == 1 or expected is None:
             return
-        scale, told = given.get(name, parameters[name].default), own_scale(type(self.pipeline).__name__, expected)
-        if not np.isclose(scale, told):
-            raise VidmemError(f"{name}={told:g} as in the audit", scale, "guarded call", "or use the detector 'content'")
+        for name, (scale, told) in self._guidance_scales(given, expected).items():
+            if scale is None or not np.isclose(scale, told):
+                raise VidmemError(f"{name}={told:g} as in the audit", scale, "guarded call", "or use the detector 'content'")
+
+    def _guidance_scales(self, given: dict, audited: float) -> dict[str, tuple[float | None, float]]:
+        """Argument or guider that states the scale -> its value in a call, and the value that means the audit's scale."""
+        kind = type(self.pipeline)
+        parameters = signature(kind.__call__).parameters
+        for name in ("true_cfg_scale",) if has_true_scale(kind.__name__) else SCALES:
+            if name in parameters:
+                return {name: (given.get(name, parameters[name].default), own_scale(kind.__name__, audited))}
+        return {
+            f"{name}.guidance_scale": (getattr(guider, "guidance_scale", None), guider_scale(guider, audited))
+            for name, guider in guiders_of(self.pipeline).items()
+        }
 
     def _check_settings(self, number: int, quantities: dict[str, torch.Tensor]) -> None:
         """Compare the settings of a step with those of the audit's probes."""

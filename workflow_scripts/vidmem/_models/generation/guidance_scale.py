@@ -3,17 +3,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, Any
 
 from ..._base.logs import LOGGER
 from ...errors import VidmemError
+from ..generation_spec import GenerationSpec
 from ..signatures import has_true_scale, own_scale
 
 if TYPE_CHECKING:
     from diffusers import DiffusionPipeline
-
-    from ..generation_spec import GenerationSpec
 
 ALWAYS_GUIDED, BARELY = ("Wan",), 1e-6
 """Modular pipelines whose text encoder fails without guidance in diffusers 0.43, and what is added to their scale for that."""
@@ -42,16 +41,33 @@ def negative_prompt(spec: GenerationSpec, embedded: bool) -> str | None:
     Args:
         embedded: whether the network takes the scale as an input.
     """
-    needs_one = (
-        has_true_scale(spec.pipeline) and not embedded and float(spec.arguments.get("true_cfg_scale", spec.guidance)) > 1
-    )
+    needs_one = has_true_scale(spec.pipeline) and not embedded and _guiding_scale(spec) > 1
     return " " if spec.negative_prompt is None and needs_one else spec.negative_prompt
+
+
+def guided_call(model: Mapping[str, Any]) -> dict[str, Any]:
+    """The negative prompt and the scale with which a model of the configuration is guided. A guarded call must have them."""
+    keys = {name: model[name] for name in ("guidance", "negative_prompt", "arguments")}
+    spec = GenerationSpec(model["pipeline"], "", **keys)
+    return {"negative_prompt": negative_prompt(spec, False) or "", "guidance_scale": _guiding_scale(spec)}
+
+
+def _guiding_scale(spec: GenerationSpec) -> float:
+    """The configured scale. Where true_cfg_scale is that scale, `arguments` may state another."""
+    is_replaced = "true_cfg_scale" in spec.arguments and has_true_scale(spec.pipeline)
+    return float(spec.arguments["true_cfg_scale"]) if is_replaced else spec.guidance
 
 
 def guiders_of(pipeline: DiffusionPipeline) -> dict[str, Any]:
     """The guiders of a pipeline's images or video, by name."""
-    parts = pipeline.components.items()
+    parts = getattr(pipeline, "components", {}).items()
     return {name: part for name, part in parts if re.search(r"(?<!audio_)guider(_\d)?$", name) and part is not None}
+
+
+def guider_scale(guider: Any, guidance: float) -> float:
+    """The configured scale in the form in which a guider takes it; see own_scale."""
+    adds = getattr(guider, "use_original_formulation", False)  # c + scale (c - u)
+    return max(guidance - 1, 0.0) if adds else max(guidance, 1.0)
 
 
 def set_guiders(pipeline: DiffusionPipeline, guidance: float) -> None:
@@ -68,9 +84,7 @@ def set_guiders(pipeline: DiffusionPipeline, guidance: float) -> None:
             raise VidmemError(
                 "a guider with a guidance_scale", type(part).__name__, where, "save the model with another guider"
             )
-        added = getattr(part, "use_original_formulation", False)  # c + scale (c - u), see own_scale
-        scale = max(guidance - 1, 0.0) if added else max(guidance, 1.0)
-        scale += BARELY * (guidance <= 1 and type(pipeline).__name__.startswith(ALWAYS_GUIDED))
+        scale = guider_scale(part, guidance) + BARELY * (guidance <= 1 and type(pipeline).__name__.startswith(ALWAYS_GUIDED))
         if scale != part.guidance_scale:
             LOGGER.info("%s: guidance scale %g in place of the saved %g", name, scale, part.guidance_scale)
         part.guidance_scale = scale
