@@ -5,6 +5,7 @@ diffusers' own load_components would download from whatever repository the index
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from functools import partial
 from pathlib import Path
@@ -21,12 +22,12 @@ from .generation_spec import GenerationSpec
 from .modular.classic_form import in_classic_form
 from .networks.strict_loading import OWN_CODE, load_whole
 from .saved_files import check_components_here, weight_files
-from .saved_index import OWN_BLOCKS, Listed, index_file, listed_components
+from .saved_index import OWN_BLOCKS, UNNAMED_BLOCKS, Listed, index_file, listed_components
 
 ESSENTIAL = ("unet", "transformer", "transformer_2", "vae", "scheduler", "text_encoder", "tokenizer", "text_tokenizer")
 """Components without which no sample is made, if the blocks have them. Others, such as a ControlNet, serve other tasks."""
-UNNAMED_BLOCKS = (None, "SequentialPipelineBlocks")
-"""What an index says of blocks that are the default of its class, or a selection from them."""
+NETWORK_FINDERS = ("AutoModel", "AutoBackbone")
+"""Classes whose names begin so are no networks, but load one. They need its options, which rule out pickles."""
 
 
 def empty_pipeline(kind: type[diffusers.ModularPipeline], spec: GenerationSpec, folder: Path) -> diffusers.ModularPipeline:
@@ -91,11 +92,13 @@ def add_components(
 
 def _component(home: str, listed: Listed, spec: GenerationSpec, options: dict) -> Any:
     kind = _class_of(listed, spec)
-    if not issubclass(kind, torch.nn.Module | diffusers.AutoModel):
-        return kind.from_pretrained(home, local_files_only=True)
+    is_network = issubclass(kind, torch.nn.Module)
+    # Classes such as AutoTokenizer find the real class in the files, which may name code. transformers would ask the terminal.
+    code = {"trust_remote_code": spec.trust_remote_code} if re.match("Auto[A-Z]", kind.__name__) and not is_network else {}
+    if not (is_network or kind.__name__.startswith(NETWORK_FINDERS)):
+        return kind.from_pretrained(home, local_files_only=True, **code)
     variant = spec.variant or listed.variant
     has_variant = weight_files(Path(home), variant) != weight_files(Path(home))
-    code = {"trust_remote_code": True} if spec.trust_remote_code and kind is diffusers.AutoModel else {}
     return kind.from_pretrained(home, variant=variant if has_variant else None, **options, **code)
 
 

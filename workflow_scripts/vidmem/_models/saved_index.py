@@ -12,6 +12,8 @@ from typing import Any, NamedTuple
 CLASSIC, MODULAR = "model_index.json", "modular_model_index.json"
 OWN_BLOCKS = "modular_config.json"
 """File in which a modular pipeline names the code of its own blocks."""
+UNNAMED_BLOCKS = (None, "SequentialPipelineBlocks")
+"""What an index says of blocks that are the default of its class, or a selection from them."""
 
 
 class Listed(NamedTuple):

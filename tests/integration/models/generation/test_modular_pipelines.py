@@ -175,6 +175,22 @@ def test_pickled_weights_are_not_loaded(folder):
     refused(lambda: load_pipeline(recent_spec(WAN, folder)), "a saved vae", "pickles")
 
 
+def test_a_network_of_an_auto_class_gets_its_number_format_and_is_no_pickle(folder):
+    change_index(folder, text_encoder=elsewhere("transformers", "AutoModelForTextEncoding", str(folder), "text_encoder"))
+    network = load_pipeline(recent_spec(WAN, folder, dtype="bfloat16")).text_encoder
+    assert main_dtype(network) == torch.bfloat16
+    torch.save(network.state_dict(), folder / "text_encoder/pytorch_model.bin")
+    (folder / "text_encoder/model.safetensors").unlink()
+    refused(lambda: load_pipeline(recent_spec(WAN, folder)), "a saved text_encoder", "pickles")
+
+
+def test_a_second_expert_is_loaded_or_the_class_is_refused(saved, tmp_path):
+    wan = diffusers.WanPipeline.from_pretrained(saved("WanPipeline"))
+    diffusers.WanPipeline(**wan.components | {"transformer_2": wan.transformer}, boundary_ratio=0.875).save_pretrained(tmp_path)
+    refused(lambda: load_pipeline(recent_spec(WAN, tmp_path)), "transformer_2", "Wan22ModularPipeline")
+    assert load_pipeline(recent_spec(WAN, tmp_path, pipeline="Wan22ModularPipeline")).transformer_2 is not None
+
+
 def test_blocks_of_the_repository_run_only_if_they_are_trusted(folder, saved):
     (folder / "block.py").write_text(BLOCKS)
     (folder / OWN_BLOCKS).write_text(json.dumps({"auto_map": {"ModularPipelineBlocks": "block.MyBlocks"}}))
