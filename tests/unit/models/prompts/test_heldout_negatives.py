@@ -7,7 +7,7 @@ from vidmem._models.prompts.heldout_negatives import heldout_negatives
 CLIPS = pd.DataFrame(
     [("m", "member", "seen"), ("a", "heldout", "a cat"), ("b", "heldout", " "), ("c", "heldout", "a dog")],
     columns=["clip_id", "split", "caption"],
-)
+).assign(status="ok")
 
 
 def listed(audited=(), sentences=None, count=0, clips=CLIPS):
@@ -35,3 +35,9 @@ def test_the_choice_does_not_depend_on_the_order_of_the_clips():
 
 def test_a_corpus_without_held_out_videos_has_no_negatives():
     assert listed(clips=CLIPS[:1]) == []
+
+
+def test_a_video_that_cannot_be_read_does_not_use_up_the_count():
+    for broken in "abc":
+        clips = CLIPS.assign(status=CLIPS["status"].where(CLIPS["clip_id"] != broken, "failed"))
+        assert {target for target, *_ in listed(count=2, clips=clips)} == {*"abc"} - {broken}

@@ -10,7 +10,7 @@ from collections.abc import Collection, Sequence
 
 import pandas as pd
 
-from ..._base.clip_table import choose_negatives
+from ..._base.clip_table import choose_negatives, usable
 from .audit_prompts import COLUMNS
 
 
@@ -20,7 +20,7 @@ def heldout_negatives(
     """Table of negatives whose targets are held-out videos.
 
     Args:
-        clips: clip tables of the corpus, with clip_id, split and caption.
+        clips: clip tables of the corpus, with clip_id, split, status and caption. Videos that cannot be read are left out.
         audited: targets of the audit's own prompts. They are left out: the held-out ones are negatives already.
         sentences: prompts for the videos without a caption, used in turn; None for a model that takes no prompt.
         count: largest number of videos, which are drawn at random; 0 for all.
@@ -29,7 +29,7 @@ def heldout_negatives(
     Returns:
         Table of audit_prompts.COLUMNS, with the split 'negative'. A video that lacks a prompt has the status 'skipped'.
     """
-    heldout = clips[(clips["split"] == "heldout") & ~clips["clip_id"].isin(audited)]
+    heldout = usable(clips[~clips["clip_id"].isin(audited)], ["heldout"])
     captions = dict(zip(heldout["clip_id"], heldout["caption"], strict=True))
     # Videos that would be skipped must not use up the count.
     lacking = {clip_id for clip_id, caption in captions.items() if sentences == [] and not caption.strip()}
