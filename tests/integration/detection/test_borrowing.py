@@ -6,10 +6,12 @@ import copy
 import numpy as np
 import pytest
 import torch
+from diffusers import WanPipeline
 from diffusers.hooks import apply_group_offloading
 from PIL import Image
 
 import checkpoints
+from modular_folders import load_modular
 from vidmem._detection.adjustment import AdjustmentPlan
 from vidmem._detection.detectors import Detector
 from vidmem._detection.guard import Guard
@@ -141,3 +143,15 @@ def test_a_server_in_inference_mode_gets_the_same_mitigation(request):
     with torch.inference_mode():
         served = guard("a ball", generator=torch.Generator().manual_seed(0), output_type="np", **CALL).output.images
     assert np.array_equal(plain, served)
+
+
+def test_a_modular_pipeline_is_watched_as_the_classic_one_and_stays_as_it_is(watch_of, saved):
+    modular = load_modular(saved("WanModularPipeline"))
+    before = type(modular), state_of(modular)
+    samples = []
+    for pipeline in (modular, WanPipeline.from_pretrained(saved("WanPipeline"))):
+        watch = watch_of(pipeline, num_frames=5)
+        watch._found = lambda step, clips, began: samples.append(clips) or Look(step, 0, 0, "", "", 0)
+        watch(1)
+    assert samples[0] == pytest.approx(samples[1], abs=1 / 255)
+    assert (type(modular), state_of(modular)) == before

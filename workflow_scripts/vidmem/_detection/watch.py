@@ -34,6 +34,7 @@ from .._metrics.registry import GSSCD
 from .._models.generation.adapter import out_of_memory
 from .._models.generation.memory import check_decoder, free_memory
 from .._models.generation.output import as_frames
+from .._models.modular.classic_form import classic_view
 from .._pipeline.calibrate import search_negatives
 from .._pipeline.decide import decide_on
 from .._pipeline.extract import extract
@@ -116,7 +117,7 @@ class Watch:
     ):  # fmt: skip
         if samples < 1 or (every is not None and every < 1):
             raise VidmemError("samples and every >= 1", (samples, every), "vidmem.watch")
-        self.pipeline, self.threshold, self.stop = pipeline, threshold, False
+        self.pipeline, self.threshold, self.stop = classic_view(pipeline), threshold, False
         self.last: Look | None = None
         self._path, self._every, self._cost, self._stop_at, self._log = Path(corpus), every, cost, stop_at, log
         self._call = {"num_inference_steps": 10, **(call or {})}

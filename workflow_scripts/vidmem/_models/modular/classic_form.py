@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 from inspect import Parameter, Signature
 from typing import Any
 
@@ -31,6 +32,12 @@ def in_classic_form(pipeline: ModularPipeline) -> ModularPipeline:
     kind = type(pipeline)
     pipeline.__class__ = type(kind.__name__, (ClassicForm, kind), {"__call__": call, "__module__": kind.__module__})
     return pipeline
+
+
+def classic_view(pipeline: Any) -> Any:
+    """A caller's pipeline as vidmem calls it. A modular one stays as it is, and shares its components with the view."""
+    is_raw = isinstance(pipeline, ModularPipeline) and not isinstance(pipeline, ClassicForm)
+    return in_classic_form(copy.copy(pipeline)) if is_raw else pipeline
 
 
 class ClassicForm(ModularPipeline):
