@@ -15,7 +15,7 @@ def invert_images(inputs, params, corpora: dict, slots: int, name: str, shard: i
     from vidmem._models.inversion.inputs import load_describer, load_model, load_targets
     from vidmem._models.inversion.noise_files import save_noise
     from vidmem._models.inversion.outcome import inversion_rows
-    from vidmem._models.inversion.plans import plan_of
+    from vidmem._models.inversion.plans import configured_plan
     from vidmem._models.inversion.repeats import invert_with_seeds, noise_arrays
     from vidmem._models.saved_files import with_commits
 
@@ -25,7 +25,7 @@ def invert_images(inputs, params, corpora: dict, slots: int, name: str, shard: i
     frames = Frames.listed([inputs.corpus], corpora)
     chosen, targets = load_targets(frames, inversion, seed, shard, params.shards)
     describe = load_describer(inputs.weights, inversion["descriptor"], threads)
-    plan = plan_of(inversion["preset"], inversion["mode"], inversion["plan"] | {"replays": inversion["replays"]})
+    plan = configured_plan(inversion, replays=inversion["replays"])
     identity = Path(inputs.model).read_text(encoding="utf-8") + inversion["descriptor"] + str(params.recipe)
     checkpoints = {seed + number: Path(f"{output.scores}.{number}.checkpoint") for number in range(inversion["seeds"])}
     found = invert_with_seeds(model, plan, describe, targets, checkpoints, slots, identity, name)

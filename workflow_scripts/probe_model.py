@@ -16,14 +16,14 @@ def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, 
     from vidmem._models.inversion.chance import COLUMNS, COMPARED, chance_rows, middle_frames, plain_sample_count
     from vidmem._models.inversion.inputs import load_describer, load_model, load_targets, plain_samples
     from vidmem._models.inversion.membership import membership_scores
-    from vidmem._models.inversion.plans import plan_of
+    from vidmem._models.inversion.plans import configured_plan
     from vidmem._models.loading import frozen
     from vidmem._models.saved_files import with_commits
 
     torch.set_num_threads(threads)
     inversion, seed = params.inversion, params.seed
     model = load_model(with_commits(inversion, inputs.model), device)
-    plan = plan_of(inversion["preset"], inversion["mode"], inversion["plan"])
+    plan = configured_plan(inversion)
     compared = inversion | {"splits": ["member", "heldout", "image"], "images_each": COMPARED}
     frames = Frames.listed([inputs.corpus], corpora)
     (chosen, targets), (clips, every) = (load_targets(frames, spec, seed) for spec in (inversion, compared))

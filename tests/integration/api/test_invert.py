@@ -15,6 +15,7 @@ from PIL import Image
 import image_to_video
 import vidmem
 from footage import write_video
+from modular_folders import load_modular
 from recent_specs import save_lora
 from refusals import refused
 from vidmem._api.inversion import call
@@ -147,6 +148,44 @@ def test_an_adapter_and_a_first_frame_reach_the_model(command, tmp_path):
     assert len(pages) == 2
     (earlier,) = (tmp_path / "results/one").glob("earlier-*/invmm.json")
     assert json.loads(earlier.read_text(encoding="utf-8")) == found[0]
+
+
+def test_a_result_is_kept_unless_the_weights_and_all_settings_are_equal(command, saved, tmp_path):
+    network = diffusers.WanTransformer3DModel.from_pretrained(saved("WanPipeline") / "transformer")
+    for folder, adapted in (("a", network), ("moved", network), ("b", torch.nn.ModuleDict({"blocks": network.blocks}))):
+        (tmp_path / folder).mkdir()
+        save_lora(adapted, tmp_path / folder / "lora.safetensors")
+    runs = [("a", [], 0), ("moved", [], 0), ("b", [], 1), ("b", ["--sampler", "FlowMatchEulerDiscreteScheduler"], 2)]
+    for folder, words, kept in [*runs, ("b", ["--argument", "max_sequence_length=6"], 3)]:
+        model = ["--model", saved("WanPipeline"), "--adapter", f"{folder}/lora.safetensors"]
+        status, _, err = command("clips/a.mp4", *model, "--frames", 1, "--name", "one", *OPTIONS, *words)
+        assert (status, len([*tmp_path.glob("results/one/earlier-*")])) == (0, kept), err
+
+
+def test_an_adapter_beside_the_model_is_named_before_the_work_and_in_the_result(command, saved, tmp_path):
+    folder = shutil.copytree(saved("WanPipeline"), tmp_path / "run")
+    save_lora(diffusers.WanTransformer3DModel.from_pretrained(folder / "transformer"), folder / "mine.safetensors")
+    told = '"mine.safetensors" lies beside the model and is not loaded'
+    status, out, err = command("clips/a.mp4", "--model", "run", "--frames", 1, *OPTIONS)
+    assert (status, told in err.partition("item 1 of 1")[0], told in out) == (0, True, True), err
+    status, out, err = command("clips/a.mp4", "--model", "run", "--adapter", "run/mine.safetensors", "--estimate", *OPTIONS)
+    assert (status, told in out) == (0, False), err
+
+
+def test_a_model_without_a_prompt_is_tested_at_its_guidance_scale(command):
+    pipeline, scales = image_to_video.build("StableVideoDiffusionPipeline"), set()
+    pipeline.unet.register_forward_hook(lambda *_: scales.add(float(torch.as_tensor(pipeline.guidance_scale).max())))
+    result = vidmem.invert("clips/a.mp4", pipeline, size=(32, 32), frames=4, fps=16, guidance=2.5, plan=QUICK, progress=False)
+    assert (result.summary["settings"]["guidance_scales"], scales) == ([1, 2.5], {1, 2.5})
+
+
+def test_a_modular_pipeline_of_the_caller_scores_as_its_folder_does(command, saved):
+    folder, keys = saved("WanModularPipeline"), {"size": (32, 32), "frames": 5, "fps": 16, "guidance": 2, "plan": QUICK}
+    pipeline = load_modular(folder)
+    kind, scale = type(pipeline), pipeline.guider.guidance_scale
+    loaded, stored = (vidmem.invert("clips/a.mp4", model, **keys, progress=False).scores for model in (pipeline, folder))
+    assert loaded["best_similarity"][0] == pytest.approx(stored["best_similarity"][0], abs=1e-4)
+    assert (type(pipeline), pipeline.guider.guidance_scale) == (kind, scale)
 
 
 def test_parts_of_one_video_are_told_apart(command, saved, tmp_path):

@@ -118,10 +118,10 @@ def _print_estimate(prepared: Prepared, given: argparse.Namespace) -> int:
 
     devices = [given.device] if given.device != "auto" else ["cuda"] if has_gpu("auto") else ["cpu", "cuda"]
     costs = [cost for device in devices if (cost := prepared.cost(device))]
-    settings, items = prepared.settings, len(prepared.settings.usable)
+    items = len(prepared.settings.usable)
     if given.json:
         print(json.dumps({"items": items, "estimates": [asdict(cost) | {"fits": cost.fits} for cost in costs]}, indent=2))
         return 0
     unknown = [] if costs else ["The files of this model do not tell its cost."]
-    print(*prepared.lines(costs), *unknown, *settings.notes, sep="\n")
+    print(*prepared.lines(costs), *unknown, sep="\n")
     return 0

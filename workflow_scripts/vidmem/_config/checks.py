@@ -213,7 +213,7 @@ def _check_inversion(name: str, inversion: Config) -> None:
         raise VidmemError("a number of steps > 0", repr(study["level"]), f"{where}.study.level")
     if inversion["plan"].get("sampler", "pipeline") != "pipeline":
         _check_class(inversion["plan"]["sampler"], diffusers_classes("Scheduler"), f"{where}.plan.sampler")
-    if inversion["mode"] == "none" and "scales" in inversion["plan"]:
+    if inversion["mode"] == "none" and "scales" in inversion["plan"] and not inversion.get("first_frame"):
         raise VidmemError("no guidance scales in mode none", inversion["plan"]["scales"], f"{where}.plan.scales")
 
 

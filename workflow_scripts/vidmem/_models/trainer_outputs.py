@@ -221,14 +221,19 @@ def loose_notices(config: Mapping[str, Any]) -> list[str]:
     return list(dict.fromkeys(filter(None, map(loose_notice, loaded))))
 
 
-def loose_notice(model: Mapping[str, Any]) -> str:
-    """Notice for one model; '' if nothing lies beside it. File names are quoted, so that they stay text in a terminal."""
+def unloaded_weights(model: Mapping[str, Any]) -> dict[str, str]:
+    """The loose_weights of a model that none of its keys loads."""
     taken = [(place["path"], place.get("weight_name")) for place in parts_of(model).values()]
-    loose = {
+    return {
         file: key
         for file, key in loose_weights(Path(model["path"])).items()
         if not {(model["path"], file), (model["path"], None)} & {*taken}
     }
+
+
+def loose_notice(model: Mapping[str, Any]) -> str:
+    """Notice for one model; '' if nothing lies beside it. File names are quoted, so that they stay text in a terminal."""
+    loose = unloaded_weights(model)
     told = [f"{json.dumps(file)} (to load it: {key}: [{{path: {model['path']}}}])" for file, key in loose.items()]
     return f"{model['path']} has weights that its pipeline does not load: {', '.join(told)}" if told else ""
 

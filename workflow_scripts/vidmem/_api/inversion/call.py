@@ -27,6 +27,7 @@ from ..._detection.borrowing import borrowed
 from ..._models.inversion.adapters import InvertibleModel
 from ..._models.inversion.engine import Describe, Inverter, Target
 from ..._models.inversion.inputs import load_describer, model_around
+from ..._models.modular.classic_form import classic_view
 from ..._models.signatures import call_of
 from ..._report.inverted_items import InvertedItem, inversion_table, item_name, score_text
 from ..._video.frames import fit_frames
@@ -35,7 +36,7 @@ from ..._workflow.estimate.inversion_cost import InversionCost, inversion_cost, 
 from ..calls import has_gpu
 from ..python_objects import is_path
 from .items import read_items, side_of
-from .models import check_saved, count_parameters, fetch_and_load, label_of, loaded_entry, saved_entry
+from .models import check_saved, count_parameters, digest_of_record, fetch_and_load, label_of, loaded_entry, saved_entry
 from .options import Options
 from .result import InversionResult, save_result
 from .settings import Settings, settings_of
@@ -68,7 +69,7 @@ class Prepared:
         return inversion_cost(self.settings.inversion, self.folder, counts, machine_of(device), self.options.dtype)
 
     def lines(self, costs: Sequence[InversionCost]) -> list[str]:
-        """What is about to be inverted, and what that costs."""
+        """What is about to be inverted, what that costs, and what was chosen for the user."""
         settings, (height, width) = self.settings, self.settings.inversion["size"]
         count, frames = len(settings.usable), some(settings.inversion["frames"], "frame")
         lines = [
@@ -76,7 +77,7 @@ class Prepared:
         ]
         if not (self.options.size and (self.options.frames or settings.inversion["frames"] == 1)):
             lines.append("If your training had another size or length, give it with --size and --frames.")
-        return [*lines, *(line for cost in costs for line in cost.lines(count))]
+        return [*lines, *(line for cost in costs for line in cost.lines(count)), *settings.notes]
 
 
 def invert(
@@ -155,6 +156,7 @@ def prepare(items: Any, model: Any, held_out: Any, options: Options, scratch: Pa
     given = {"training": items} | ({} if held_out is None else {"held-out": held_out})
     sides = {name: side_of(value, scratch / name) for name, value in given.items()}
     if not is_path(model):
+        model = classic_view(model)
         entry = loaded_entry(model, options)
         settings = settings_of(sides, entry, None, "prompt" in signature(type(model).__call__).parameters, options)
         return Prepared(type(model).__name__, options, settings, model, None)
@@ -180,11 +182,12 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
             model = fetch_and_load(inversion, Device(device), folder / "model.json")
             files = [hash_file(path) for path in (folder / "model.json", weights)]
             identity = hash_text(files, inversion_keys(inversion), RECIPES["invert_images"])
-        else:
-            model, identity = model_around(prepared.pipeline, inversion), ""  # its weights may change between two calls
+            digest = digest_of_record(folder / "model.json")
+        else:  # its weights may change between two calls
+            model, identity, digest = model_around(prepared.pipeline, inversion), "", None
         inverter = Inverter(model, settings.plan, describe, options.seed, slots=1)
         found = list(_inverted(inverter, settings, folder / "inversions" if identity else None, identity, options.progress))
-    about = _about(prepared.label, settings, inverter, options.seed)
+    about = _about(prepared.label, digest, settings, inverter, options.seed)
     return InversionResult.of_items(inversion_table(found), about, found, settings.notes)
 
 
@@ -237,12 +240,16 @@ def _thumbnails(frames: np.ndarray) -> np.ndarray:
     return np.concatenate(list(fit_frames(chosen, (height, width), "stretch")), axis=1)
 
 
-def _about(label: str, settings: Settings, inverter: Inverter, seed: int) -> dict[str, Any]:
+def _about(label: str, digest: str | None, settings: Settings, inverter: Inverter, seed: int) -> dict[str, Any]:
     """What a score depends on; docs/reference/files.md explains the keys."""
     model, plan, inversion = inverter.model, inverter.plan, settings.inversion
     return {
         "model": label,
+        "model_digest": digest,
         "pipeline": inversion["pipeline"],
+        "scheduler": type(model.pipeline.scheduler).__name__,
+        "guidance": model.adapter.spec.guidance,
+        "arguments": model.adapter.spec.arguments,
         "size": list(model.size),
         "frames": model.frames,
         "fps": settings.corpus["sources"][0]["fps"] if model.video else None,

@@ -9,8 +9,10 @@ from inspect import signature
 from pathlib import Path
 from typing import Any
 
+from ..._base.identity import hash_text
 from ..._base.machine.devices import Device
 from ..._base.store import save_json
+from ..._compat.conversions import read_object
 from ..._config.model_locations import hub_repository, parts_of
 from ..._config.schema import Config
 from ..._models.download import record_of_files
@@ -123,3 +125,9 @@ def fetch_and_load(inversion: Config, device: Device, record: Path) -> Invertibl
     """Load the model of an inversion. `record` gets the revisions and the hashes of its files."""
     save_json(record, record_of_files(inversion["path"], inversion["revision"], parts_of(inversion)))
     return load_model(with_commits(inversion, record), device)
+
+
+def digest_of_record(record: Path) -> str:
+    """One hash of all files of a model and its adapters, wherever they lie. `record` is that of fetch_and_load."""
+    model = read_object(record)
+    return hash_text([part["files"] for part in (model, *model.get("components", {}).values())])

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import math
 import re
 from collections.abc import Mapping
@@ -10,9 +11,9 @@ from pathlib import Path
 
 from ..._config.schema import Config
 from ..._datasets.layouts import is_still
-from ..._models.inversion.plans import OWN_SAMPLER, PRESETS, InversionPlan, plan_of
+from ..._models.inversion.plans import OWN_SAMPLER, PRESETS, InversionPlan, configured_plan
 from ..._models.saved_configs import per_latent
-from ..._models.trainer_outputs import place_trainings
+from ..._models.trainer_outputs import place_trainings, unloaded_weights
 from ..._workflow.preflight.inversion_needs import unfit_settings
 from ..._workflow.setup.folder_audit import completed_config, with_source_keys
 from ..._workflow.setup.sides import add_keys, settle
@@ -43,8 +44,7 @@ class Settings:
     @property
     def plan(self) -> InversionPlan:
         """The plan of each inversion."""
-        own = self.inversion
-        return plan_of(own["preset"], own["mode"], own["plan"] | {"replays": own["replays"]})
+        return configured_plan(self.inversion, replays=self.inversion["replays"])
 
     @property
     def usable(self) -> list[ListedItem]:
@@ -69,6 +69,9 @@ def settings_of(
     added, notes = settle(config)
     add_keys(config, added)
     corpus, inversion = config["corpora"]["training"], config["inversions"][NAME]
+    for file, key in (unloaded_weights(inversion) if folder else {}).items():
+        remedy = " If it is your fine-tuning, give it with --adapter." * (key == "adapters")
+        notes.append(f"{json.dumps(file)} lies beside the model and is not loaded.{remedy}")
     items = listed_items(corpus)
     unit = per_latent(folder)[1] if folder else None
     if not options.frames and unit and unit > 1 and (length := usual_length(items, unit)) < inversion["frames"]:
@@ -125,7 +128,7 @@ def _plan(entry: Config, preset: str, is_prompted: bool, options: Options) -> Co
         changes.setdefault("sampler_steps", options.steps)
     if preset == PRESET:
         changes.setdefault("sampler_steps", min(own.sampler_steps, entry.get("steps") or own.sampler_steps))
-    if is_prompted and (preset == PRESET or options.guidance):
+    if (is_prompted or entry.get("first_frame")) and (preset == PRESET or options.guidance):
         changes.setdefault("scales", sorted({1.0, max(1.0, float(entry.get("guidance", 1)))}))
     if options.sampler and (own.sampler != OWN_SAMPLER or options.mode in ("prompt", "embedding")):
         changes.setdefault("sampler", options.sampler)  # else the pipeline samples, with that scheduler

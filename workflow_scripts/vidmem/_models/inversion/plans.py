@@ -140,16 +140,22 @@ PRESETS = {
 }
 
 
-def plan_of(preset: str, mode: str, changes: dict) -> InversionPlan:
+def configured_plan(inversion: dict, **changes: Any) -> InversionPlan:
+    """Plan of an inversion of the configuration, with some further fields changed. For the errors, see plan_of."""
+    return plan_of(inversion["preset"], inversion["mode"], inversion["plan"] | changes, bool(inversion.get("first_frame")))
+
+
+def plan_of(preset: str, mode: str, changes: dict, has_first_frame: bool = False) -> InversionPlan:
     """Plan of a preset with some fields changed.
 
     Args:
         preset: name in PRESETS.
         mode: how the model is conditioned; '' for the mode of the preset.
         changes: field of the plan, of its weight rule or of its acceptance rule -> new value.
+        has_first_frame: whether the model is given a frame. That can guide it in mode none, too.
 
     Raises:
-        VidmemError: neither the plan nor its rules have such a field; or guidance scales are given in mode none.
+        VidmemError: neither the plan nor its rules have such a field; or guidance scales are given, but nothing guides.
     """
     plan = PRESETS[preset]
     rules: dict[str, Any] = {"weights": plan.weights, "acceptance": plan.acceptance}
@@ -164,8 +170,8 @@ def plan_of(preset: str, mode: str, changes: dict) -> InversionPlan:
         else:
             changed: dict[str, Any] = {key: value}
             plan = replace(plan, **changed)
-    if mode == "none" and "scales" in changes:
+    if mode == "none" and "scales" in changes and not has_first_frame:
         raise VidmemError("no guidance scales in mode none", changes["scales"], "inversions.<name>.plan.scales")
-    if mode == "none":
+    if mode == "none" and "scales" not in changes:
         rules["acceptance"] = replace(rules["acceptance"], scales=(1.0,))
     return replace(plan, **rules, mode=mode or plan.mode)

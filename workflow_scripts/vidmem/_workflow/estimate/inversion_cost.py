@@ -169,9 +169,9 @@ def inversion_cost(
 def _cost_in(
     dtype: str, inversion: Config, network: NetworkCost, counts: Mapping[str, float], name: str, machine: Machine
 ) -> InversionCost:
-    from ..._models.inversion.plans import plan_of
+    from ..._models.inversion.plans import configured_plan
 
-    plan = plan_of(inversion["preset"], inversion["mode"], inversion["plan"])
+    plan = configured_plan(inversion)
     rows = inversion["slots"] * plan.batch
     weights = least_memory(counts, dtype)
     passes = passes_that_fit(network, rows, BYTES[dtype], machine.memory - weights)

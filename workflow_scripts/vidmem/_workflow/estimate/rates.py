@@ -179,9 +179,9 @@ def _mitigated(path: Path, model: Config) -> float:
 
 def _inverted(path: Path, inversion: Config) -> float:
     """Number of network evaluations that inversions took, including backward passes."""
-    from ..._models.inversion.plans import plan_of
+    from ..._models.inversion.plans import configured_plan
 
-    plan = plan_of(inversion["preset"], inversion["mode"], inversion["plan"])
+    plan = configured_plan(inversion)
     table = pd.read_parquet(path, columns=["steps", "network_calls"])
     return float(table["network_calls"].sum() + table["steps"].sum() * plan.batch)
 

@@ -361,9 +361,9 @@ def inversion_calls(inversion: Config, targets: Span) -> Span:
     At best an image passes its first test. At worst it takes all steps, and each of its tests only fails at the last noise. A
     test at a guidance scale other than 1 takes two evaluations for each sampler step.
     """
-    from ..._models.inversion.plans import plan_of
+    from ..._models.inversion.plans import configured_plan
 
-    plan = plan_of(inversion["preset"], inversion["mode"], inversion["plan"])
+    plan = configured_plan(inversion)
     period, costs = plan.weights.check_every, [1 if scale == 1 else 2 for scale in plan.acceptance.scales]
     checks = plan.steps // period
     test = plan.acceptance.samples * plan.sampler_steps
@@ -376,9 +376,9 @@ def inversion_calls(inversion: Config, targets: Span) -> Span:
 def comparison_calls(inversion: Config, targets: Span) -> Span:
     """Network evaluations of the comparisons for inversions: membership scores of the images, and plain samples."""
     from ..._models.inversion.chance import plain_sample_count
-    from ..._models.inversion.plans import HOPS, LEVELS, NOISES, plan_of
+    from ..._models.inversion.plans import HOPS, LEVELS, NOISES, configured_plan
 
-    plan = plan_of(inversion["preset"], inversion["mode"], inversion["plan"])
+    plan = configured_plan(inversion)
     drawn = plain_sample_count(inversion["frames"]) * plan.sampler_steps * (1 if plan.acceptance.scales[0] == 1 else 2)
     return targets * (LEVELS * NOISES + HOPS + 3) + Span.of(drawn)
 

@@ -30,9 +30,9 @@ def unfit_settings(inversion: Config, folder: Path | None) -> Iterator[tuple[str
     Args:
         folder: folder of its saved model, if it is here.
     """
-    from ..._models.inversion.plans import OWN_SAMPLER, plan_of
+    from ..._models.inversion.plans import OWN_SAMPLER, configured_plan
 
-    plan = plan_of(inversion["preset"], inversion["mode"], inversion["plan"])
+    plan = configured_plan(inversion)
     call, pipeline = call_of(inversion["pipeline"]), inversion["pipeline"]
     prompted = call is not None and "prompt" in call
     if call is not None and prompted == (plan.mode == "none"):
