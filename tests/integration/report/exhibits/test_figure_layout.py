@@ -178,3 +178,14 @@ def test_a_still_image_is_one_whatever_its_split(still, found):
                            "query_frame": 0, "reference_frame": 0, "threshold": 0.5, "view": "",
                            "verdict": True})  # fmt: skip
     assert [pair.training for pair in best_pairs("m", scores, Clips, "c", "gsscd", 5, still)] == found
+
+
+@pytest.mark.parametrize("absent", ["", "joint"])
+def test_the_guards_default_leads_the_curves_and_displaces_none_of_the_papers(absent):
+    labels = pd.Series([False, True], index=["a", "b"])
+    scores = {name: labels.astype(float) for name in DETECTORS if name != absent}  # programs for 0.3.0 know no joint score
+    figure = detection_roc([{"title": "t", "labels": labels, "scores": scores}])
+    drawn = [line.get_label() for line in figure.axes[0].lines]
+    assert drawn[0] == DETECTORS["stability" if absent else "joint"].label
+    assert {DETECTORS["content"].label, DETECTORS["motion"].label} < {*drawn}
+    plt.close(figure)

@@ -158,28 +158,28 @@ def register_detector(record: DetectorRecord) -> None:
 for _record in (
     # Ours: the clean prediction of the first step, and how little the second step changes it.
     DetectorRecord(
-        "stability", "stability", ("stability",), curve=1, reader=_stability_reader, step=2, guards=True, per_frame=False,
+        "stability", "stability", ("stability",), curve=2, reader=_stability_reader, step=2, guards=True, per_frame=False,
         lacking=SECOND_STEP,
     ),
     DetectorRecord(
-        "motion_stability", "stability of motion", ("motion_stability",), curve=2, reader=_motion_stability_reader, step=2,
+        "motion_stability", "stability of motion", ("motion_stability",), curve=3, reader=_motion_stability_reader, step=2,
         guards=True, per_frame=False, lacking=SECOND_STEP,
     ),
     DetectorRecord(
         "joint", "magnitude and stability", ("content", "stability"), _joint, gain_over="content", step=2, guards=True,
-        standardized=True, lacking=SECOND_STEP,
+        standardized=True, curve=1, lacking=SECOND_STEP,
     ),
     # Magnitudes of the guidance.
-    DetectorRecord("content", "content magnitude", ("content",), guards=True, curve=3),
-    DetectorRecord("motion", "motion magnitude", ("motion",), guards=True, curve=4, lacking=STILL),
+    DetectorRecord("content", "content magnitude", ("content",), guards=True, curve=4),
+    DetectorRecord("motion", "motion magnitude", ("motion",), guards=True, curve=5, lacking=STILL),
     DetectorRecord("ratio", "motion / content", ("content", "motion"), _ratio, lacking=STILL),
     DetectorRecord(
         "combined", "combined", ("content", "motion"), lambda seen: _logarithm(seen[["content", "motion"]]), learnt=True,
-        gain_over="content", curve=5, lacking=STILL,
+        gain_over="content", curve=6, lacking=STILL,
     ),
     # Published detectors: papers and formulas are in _models/generation/baselines.py.
     DetectorRecord(
-        "attention_entropy", "attention entropy", ("attention_entropy",), curve=6, reader=_entropy_reader, attention=True,
+        "attention_entropy", "attention entropy", ("attention_entropy",), curve=7, reader=_entropy_reader, attention=True,
         per_frame=False, lacking="no cross-attention read: none there, or not asked for (detection.baselines)",
     ),
     DetectorRecord(
@@ -190,17 +190,17 @@ for _record in (
         "alignment", "alignment", ("alignment",), reader=_alignment_reader, further_pass=True, lacking=FIRST_STEP
     ),
     DetectorRecord(
-        "curvature", "curvature", ("curvature",), curve=8, reader=_curvature_reader, further_pass=True, lacking=FIRST_STEP
+        "curvature", "curvature", ("curvature",), curve=9, reader=_curvature_reader, further_pass=True, lacking=FIRST_STEP
     ),
     DetectorRecord(
         "anisotropy", "anisotropy", ("content", "alignment"),
-        lambda seen: _logarithm(seen[["content"]]).join(seen["alignment"]), learnt=True, curve=7, further_pass=True,
+        lambda seen: _logarithm(seen[["content"]]).join(seen["alignment"]), learnt=True, curve=8, further_pass=True,
         lacking=FIRST_STEP,
     ),
     # Trivial detectors, which the others have to beat.
-    DetectorRecord("prediction_norm", "norm of the prediction", ("conditional",), curve=9),
+    DetectorRecord("prediction_norm", "norm of the prediction", ("conditional",), curve=10),
     DetectorRecord("latent_norm", "norm of the latents", ("latent",)),
-    DetectorRecord("prompt_length", "length of the prompt", (), lambda seen: seen["prompt"].str.len(), curve=10),
+    DetectorRecord("prompt_length", "length of the prompt", (), lambda seen: seen["prompt"].str.len(), curve=11),
 ):  # fmt: skip
     register_detector(_record)
 

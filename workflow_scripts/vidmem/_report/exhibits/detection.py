@@ -18,7 +18,8 @@ from .figures import HELDOUT, MEMBER, PALETTE, STYLE, empty_figure, plain_text, 
 from .run import Run
 from .table_files import NOTHING, Exhibit, area, cut_exhibit, level_words, percent
 
-CURVES = 4
+LINE_STYLES = ("-", "--", "-.", ":", (0, (5, 1, 1, 1, 1, 1)))
+CURVES = len(LINE_STYLES)
 """Most curves of a panel of Figure 7."""
 
 
@@ -145,7 +146,7 @@ def detection_roc(panels: list[dict]) -> plt.Figure:
             if panel["labels"].nunique() < 2:
                 say_nothing(axis, f"{panel['title']}: no prompts of both classes")
                 continue
-            known = {record.label: panel["scores"][record.name].dropna() for record in shown}
+            known = {record.label: panel["scores"][record.name].dropna() for record in shown if record.name in panel["scores"]}
             drawn = {label: own for label, own in known.items() if len(own) and panel["labels"][own.index].nunique() == 2}
             for place, (label, own) in enumerate(list(drawn.items())[:CURVES]):
                 false, true, _ = roc_curve(panel["labels"][own.index], own, drop_intermediate=False)
@@ -160,8 +161,8 @@ def detection_roc(panels: list[dict]) -> plt.Figure:
 
 def _labelled_curve(axis: plt.Axes, false: np.ndarray, true: np.ndarray, label: str, place: int) -> None:
     """A curve with its name on it. `place` is its number in the panel, so that names stand apart."""
-    axis.plot(false, true, color=PALETTE[place], linewidth=1.3, linestyle=("-", "--", "-.", ":")[place], label=label)
-    height = 0.15 + 0.2 * place
+    axis.plot(false, true, color=PALETTE[place], linewidth=1.3, linestyle=LINE_STYLES[place], label=label)
+    height = 0.15 + 0.16 * place
     reached = float(false[np.searchsorted(true, height)])
     ground = {"fc": "white", "ec": "none", "pad": 0.6, "alpha": 0.85}
     side, at = ("right", reached - 0.02) if reached > 0.65 else ("left", reached + 0.02)
