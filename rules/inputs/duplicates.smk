@@ -1,6 +1,6 @@
 """What the rules of duplicates.smk take, and what is checked before their first job."""
 
-DEDUPLICATED = config.get("duplicates") or next(iter(config["models"].values()))["corpus"]
+DEDUPLICATED = config.get("duplicates") or [*config["models"].values(), *config["inversions"].values()][0]["corpus"]
 ITS_FEATURES = audit.corpus_list("content", DEDUPLICATED)
 ITS_INDEX = [f"{audit.root}/index/{DEDUPLICATED}/content.{ending}" for ending in ("faiss", "lists")]
 ITS_INDEX, ITS_RECALL = (
@@ -26,7 +26,8 @@ def check_duplicates():
                 "coverage: whole", "windows", "config key coverage", "vidmem duplicates FOLDER needs no configuration"
             )
         if not audit.models and due & {"write_verdict", "write_content", "write_thresholds"}:
-            raise VidmemError("a model to audit", "none", "config key models", "without one, ask for duplicates or split")
+            targets = "inversion" if config["inversions"] else "duplicates or split"
+            raise VidmemError("a model to audit", "none", "config key models", f"without one, ask for {targets}")
         if "split" in due:
             from vidmem._pipeline.split_files import split_folder
 

@@ -51,8 +51,8 @@ def complete_config(
     if errors:
         raise explain_violation(errors[0])
     config = over_preset(_preset_of(config, schema), config)
-    if not config.setdefault("models", {}) and "duplicates" not in config:
-        raise VidmemError("the key models", "none", "the configuration", "only a search for duplicates needs no model")
+    if not config.setdefault("models", {}) and "duplicates" not in config and not config.get("inversions"):
+        raise VidmemError("the key models", "none", "the configuration", "only duplicates and inversions go without it")
     shared = fill_defaults(config.get("descriptors", {}), schema["properties"]["descriptors"], schema)["preset"]
     for inversion in config.get("inversions", {}).values():
         inversion.setdefault("descriptor", shared)
