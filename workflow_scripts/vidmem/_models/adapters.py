@@ -168,6 +168,9 @@ def _add_diffusers(pipeline: DiffusionPipeline, path: str, name: str) -> Callabl
     except (ValueError, KeyError, NotImplementedError) as error:
         if others := [key for key in read_header(file) if any(part in key for part in METHODS)]:
             raise _unapplied(file, others) from error
+        if isinstance(error, KeyError):  # some of its conversions expect every layer, and a trainer may leave layers out
+            got = f"one without the tensor {error}"
+            raise VidmemError("an adapter that diffusers can convert", got, str(file), MERGE) from error
         raise
     networks = networks_of(pipeline)
 

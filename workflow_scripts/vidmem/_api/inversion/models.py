@@ -81,7 +81,7 @@ def label_of(model: Path | str, adapters: Sequence[Path | str]) -> str:
 
 def check_saved(inversion: Config, folder: Path, dtype: str | None) -> None:
     """Raise VidmemError for what the files of a model already rule out, before its weights are fetched and loaded."""
-    check_invertible("model", folder)
+    check_invertible("--model", folder)
     if dtype not in (None, "float32") and needs_float32(inversion["pipeline"], folder):
         raise VidmemError("float32 for a model that predicts noise", dtype, "--dtype", "its rounding would hide the progress")
     try:

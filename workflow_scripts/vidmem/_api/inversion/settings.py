@@ -82,7 +82,7 @@ def settings_of(
         longest = max(one.count for one in items if not one.is_held_out)
         hint = f"--frames {(longest - 1) // (unit or 1) * (unit or 1) + 1} inverts shorter samples" if longest else ""
         got = f"{items[0].item.name}: {items[0].why_unfit(corpus['frames'])}"
-        raise VidmemError("an item that can be inverted", got, corpus["sources"][0]["path"], hint)
+        raise VidmemError("an item that can be inverted", got, "the items", hint)
     if inversion.get("first_frame") and inversion["frames"] == 1:
         raise VidmemError("videos for a model that is given their first frame", "one frame", inversion["pipeline"])
     if not all(is_still(one.item) for one in settings.usable):

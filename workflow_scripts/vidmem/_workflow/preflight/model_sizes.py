@@ -17,7 +17,7 @@ from ..._models.experts import expert_of
 from ..._models.modular.declarations import is_modular
 from ..._models.saved_configs import component_config, per_latent, saved_scheduler
 from ..._models.saved_files import part_files, pipeline_weights, read_header
-from ..._models.saved_index import index_file, listed_components
+from ..._models.saved_index import Listed, index_file, listed_components
 from ..._models.schedulers import DIFFUSION, FLOW, check_scheduler, noising_of
 from ..._models.signatures import FRAMES, call_of, network_of, packed_side, preconditions, settings_of, side_unit
 from ...errors import VidmemError
@@ -167,23 +167,28 @@ def check_invertible(key: str, folder: Path) -> None:
             latents itself, or adds noise in an unknown way.
     """
     index = read_object(index_file(folder))
-    pipeline, parts = str(index.get("_class_name")), listed_components(index)
+    pipeline = str(index.get("_class_name"))
+    if obstacle := _obstacle_to_inversion(pipeline, listed_components(index), folder):
+        hint = "audit its samples instead, with vidmem audit --model or under the config key models"
+        raise VidmemError("a model that can be inverted", f"{pipeline}: {obstacle}", key, hint)
+
+
+def _obstacle_to_inversion(pipeline: str, parts: Mapping[str, Listed], folder: Path) -> str:
+    """Why a saved pipeline cannot be inverted; '' if its files and its source show no reason."""
     denoisers = [parts[name] for name in ("unet", "transformer", "transformer_2") if name in parts]
     if parts and not denoisers:
-        raise VidmemError("a pipeline with a unet or a transformer", f"one with {', '.join(parts)}", key)
+        return f"it lacks a unet or a transformer, and has {', '.join(parts)}"
     if {"video", "strength"} <= {*(call_of(pipeline) or ())}:
-        raise VidmemError("a pipeline that starts from pure noise", "one that edits a video", key)
+        return "it edits a video, and an inversion starts from pure noise"
     if "audio_vae" in parts:
-        raise VidmemError("a denoiser of images or video alone", "one that denoises sound with them", key)
+        return "it denoises sound together with the video"
     for denoiser in denoisers:
         if denoiser.library == "diffusers" and (inputs := unusual_inputs(denoiser.kind)):
-            got = f"{denoiser.kind}, which takes {inputs}"
-            raise VidmemError("a denoiser that takes one tensor of latents and a timestep", got, key)
+            return f"its denoiser takes {inputs}"
     if preconditions(pipeline):
-        got = f"{pipeline}, which scales them in its own way"
-        raise VidmemError("a pipeline that hands its latents and timesteps to the denoiser as they are", got, key)
+        return "it scales its latents and timesteps in its own way"
     name = parts["scheduler"].kind if "scheduler" in parts else ""
-    if (usual := settings_of(name)) is not None:
-        noising = noising_of(name, {**usual, **saved_scheduler(folder)})
-        if noising not in (FLOW, DIFFUSION):
-            raise VidmemError(f"a scheduler of {DIFFUSION} or {FLOW}", f"{name}, which adds noise in another way", key)
+    usual = settings_of(name)
+    if usual is not None and noising_of(name, {**usual, **saved_scheduler(folder)}) not in (FLOW, DIFFUSION):
+        return f"its {name} adds noise in another way than {DIFFUSION} or {FLOW}"
+    return ""
