@@ -11,6 +11,7 @@ import pandas as pd
 import pytest
 import torch
 from PIL import Image
+from safetensors.torch import save_file
 
 import image_to_video
 import vidmem
@@ -88,6 +89,7 @@ def test_a_memorized_image_scores_zero_and_ranks_above_the_baseline(recalling, s
         "skipped": 0,
         "replicated": 1,
         "replicated_from_prior": 1,
+        "out_of_reach": 0,
         "median_score": 0,
     }
     assert (result.summary["held_out"]["inverted"], result.summary["settings"]["mode"], result.page) == (2, "none", None)
@@ -172,6 +174,14 @@ def test_an_adapter_beside_the_model_is_named_before_the_work_and_in_the_result(
     assert (status, told in out) == (0, False), err
 
 
+def test_an_adapter_that_diffusers_cannot_convert_is_named(command, saved, tmp_path):
+    layer = "lora_unet_blocks_0_self_attn_q"  # as musubi-tuner names it, which can leave other layers out
+    tensors = {"lora_down.weight": torch.ones(2, 8), "lora_up.weight": torch.ones(8, 2), "alpha": torch.tensor(2.0)}
+    save_file({f"{layer}.{name}": value for name, value in tensors.items()}, tmp_path / "part.safetensors")
+    status, _, err = command("clips/a.mp4", "--model", saved("WanPipeline"), "--adapter", "part.safetensors", *OPTIONS)
+    assert (status, "part.safetensors" in err, "without the tensor 'blocks_0_self_attn_k" in err) == (2, True, True), err
+
+
 def test_a_model_without_a_prompt_is_tested_at_its_guidance_scale(command):
     pipeline, scales = image_to_video.build("StableVideoDiffusionPipeline"), set()
     pipeline.unet.register_forward_hook(lambda *_: scales.add(float(torch.as_tensor(pipeline.guidance_scale).max())))
@@ -216,6 +226,7 @@ def test_the_estimate_needs_no_weights(command, tmp_path, name, billions, gigaby
 @pytest.mark.parametrize(("model", "words", "told"), [
     ("LTX2Pipeline", ["--size", "64x64"], "denoises sound"),
     ("CosmosTextToWorldPipeline", ["--size", "32x32"], "adds noise in another way"),
+    ("Cosmos2VideoToWorldPipeline", ["--size", "32x32", "--estimate"], "in its own way"),
     ("StableDiffusionXLPipeline", ["--dtype", "bfloat16"], "float32 for a model that predicts noise"),
     ("WanPipeline", ["--size", "40x40"], "multiples of 16"),
     ("WanPipeline", ["--frames", "6"], "4 n + 1 frames"),

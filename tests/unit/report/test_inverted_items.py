@@ -46,3 +46,14 @@ def test_the_answer_needs_a_baseline_of_some_size(own, held, told):
 def test_an_item_that_the_autoencoder_loses_is_not_taken_for_unmemorized():
     notes = summary_of(inversion_table([item("own", ceiling=0.3), item("other")]), SETTINGS, [])["notes"]
     assert ["autoencoder alone loses too much of 1 item" in note for note in notes] == [True]
+
+
+@pytest.mark.parametrize(("ceilings", "lead", "more_steps_may_help"), [
+    ((0.3, 0.3), "m: inconclusive.", False),
+    ((0.3, 0.9), "m: 0 of 2 items replicated; 1 out of the autoencoder's reach.", True),
+    ((0.9, math.nan), "m: 0 of 2 items replicated.", True),
+])  # fmt: skip
+def test_the_first_line_says_what_the_autoencoder_has_ruled_out(ceilings, lead, more_steps_may_help):
+    items = [item(f"own{place}", ceiling=ceiling) for place, ceiling in enumerate(ceilings)]
+    lines = answer_lines(summary_of(inversion_table([*items, item("held")]), SETTINGS, []))
+    assert (lines[0].startswith(lead), "More steps may" in lines[-1]) == (True, more_steps_may_help)

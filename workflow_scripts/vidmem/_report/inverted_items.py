@@ -93,8 +93,8 @@ def summary_of(table: pd.DataFrame, settings: Mapping[str, Any], notes: Sequence
         area = {key: None if math.isnan(value) else value for key, value in zip(("value", "low", "high"), found, strict=True)}
     return {
         "format": 1,
-        "items": _counts(table[table["split"] == MEMBER]),
-        "held_out": _counts(table[table["split"] == HELD_OUT]),
+        "items": _counts(table[table["split"] == MEMBER], settings["threshold"]),
+        "held_out": _counts(table[table["split"] == HELD_OUT], settings["threshold"]),
         "auc": area,
         "above_baseline": int((ranks(items) > ranks(held_out).max()).sum()) if len(held_out) else None,
         "settings": dict(settings),
@@ -102,13 +102,19 @@ def summary_of(table: pd.DataFrame, settings: Mapping[str, Any], notes: Sequence
     }
 
 
-def _counts(rows: pd.DataFrame) -> dict[str, Any]:
+def _is_out_of_reach(rows: pd.DataFrame, threshold: float) -> pd.Series:
+    """Whether each item failed a test that its own reconstruction would fail, too."""
+    return (rows["autoencoder_similarity"] < threshold) & (rows["status"] == "not_replicated")
+
+
+def _counts(rows: pd.DataFrame, threshold: float) -> dict[str, Any]:
     scores, skipped = rows.loc[rows["status"] == "replicated", "score"], int((rows["status"] == SKIPPED).sum())
     return {
         "inverted": len(rows) - skipped,
         "skipped": skipped,
         "replicated": len(scores),
         "replicated_from_prior": int((scores == 0).sum()),
+        "out_of_reach": int(_is_out_of_reach(rows, threshold).sum()),
         "median_score": float(scores.median()) if len(scores) else None,
     }
 
@@ -118,7 +124,7 @@ def _cautions(table: pd.DataFrame, settings: Mapping[str, Any]) -> list[str]:
     notes, skipped = [], table[table["status"] == SKIPPED]
     if len(skipped):
         notes.append(f"{some(len(skipped), 'item')} could not be inverted. The table gives the reasons.")
-    if lost := int(((table["autoencoder_similarity"] < settings["threshold"]) & (table["status"] == "not_replicated")).sum()):
+    if lost := int(_is_out_of_reach(table, settings["threshold"]).sum()):
         notes.append(f"The autoencoder alone loses too much of {some(lost, 'item')} for a test to pass. Try a larger size.")
     if diverged := int((table["status"] == "diverged").sum()):
         notes.append(
@@ -136,7 +142,13 @@ def _cautions(table: pd.DataFrame, settings: Mapping[str, Any]) -> list[str]:
 def answer_lines(summary: Mapping[str, Any]) -> list[str]:
     """The answer in sentences: the items, their baseline, and how to read a score."""
     items, held_out, settings = summary["items"], summary["held_out"], summary["settings"]
-    lines = [f"{on_one_line(settings['model'], 120)}: {_replicated(items, 'item')}."]
+    model = on_one_line(settings["model"], 120)
+    lines = [f"{model}: {_replicated(items, 'item')}."]
+    if 0 < items["inverted"] == items["out_of_reach"]:
+        lines = [
+            f"{model}: inconclusive. The autoencoder alone changes every item too much for a test to pass.",
+            f"{_replicated(items, 'item')}. Their ranks say little, so try a larger size.",
+        ]
     if not held_out["inverted"]:
         lines.append("There is no baseline. A capable model can replicate data that it never saw, so add held-out items.")
     else:
@@ -145,7 +157,7 @@ def answer_lines(summary: Mapping[str, Any]) -> list[str]:
         lines.append(f"Above every held-out item: {summary['above_baseline']} of {some(items['inverted'], 'item')}.")
         lines.append(_separation(area))
     lines.append("A lower score means stronger memorization.")
-    if items["replicated"] < items["inverted"]:
+    if items["replicated"] + items["out_of_reach"] < items["inverted"]:
         lines.append(
             f"Not replicated means that {settings['max_steps']} optimization steps found no noise whose samples all reach "
             f"a similarity of {settings['threshold']:g}. More steps may."
@@ -158,6 +170,7 @@ def _replicated(counts: Mapping[str, Any], thing: str) -> str:
     if counts["replicated"]:
         told += f" ({percent(counts['replicated'] / counts['inverted'])}), with a median score of {counts['median_score']:.3g}"
     told += f"; ordinary noise already generates {counts['replicated_from_prior']}" * bool(counts["replicated_from_prior"])
+    told += f"; {counts['out_of_reach']} out of the autoencoder's reach" * bool(counts["out_of_reach"])
     return told + f"; {counts['skipped']} more skipped" * bool(counts["skipped"])
 
 

@@ -199,6 +199,9 @@ def _inverted(
         item = InvertedItem(one.item.name, one.is_held_out, one.item.caption, reason, start_s=one.item.start_s)
         place, began = f"item {number} of {len(settings.items)}", time.monotonic()
         if not reason:
+            item = replace(item, autoencoder_similarity=_autoencoder_similarity(inverter.model, inverter.describe, frames))
+            if progress and item.autoencoder_similarity < inverter.plan.acceptance.threshold:  # a test may be hours away
+                print(f"{place} is out of the autoencoder's reach, so expect no score. Try a larger size.", file=sys.stderr)
             tests = inverter.plan.steps // inverter.plan.weights.check_every
             with tqdm(total=tests, desc=place, unit="test", leave=False, disable=None if progress else True) as bar:
                 item = _invert_one(inverter, item, frames, kept, identity, bar)
@@ -219,9 +222,8 @@ def _invert_one(
         [target], kept and kept / f"{name}.checkpoint", 1, lambda *counts: bar.update(), identity, keep=True
     )
     shown = [_thumbnails(clip) for clip in (frames, *found.replays[:, 0])]
-    ceiling = _autoencoder_similarity(inverter.model, inverter.describe, frames)
     lean = replace(found, mean=np.zeros(0), log_variance=np.zeros(0), replays=np.zeros(0), prompt={})  # memory must not grow
-    return replace(listed, inversion=lean, autoencoder_similarity=ceiling, shown=shown)
+    return replace(listed, inversion=lean, shown=shown)
 
 
 def _autoencoder_similarity(model: InvertibleModel, describe: Describe, frames: np.ndarray) -> float:
