@@ -91,6 +91,12 @@ def _listed_between(job, known):
     return os.path.getmtime(table) if stays else math.inf, math.inf
 
 
+def _takes_only_captions(job):
+    """The negatives of a model that starts from a frame also depend on which held-out videos could be read."""
+    takes_videos = job.rule_name == "list_negatives" and config["models"][job.wildcards.model]["first_frame"]
+    return job.rule_name in _CAPTIONED and not takes_videos
+
+
 def _same_captions(known, read_again):
     """Yield the edges from the lists of shards that are read again to the jobs that only took their captions."""
     from vidmem._base.job_recipes import digest_parameters
@@ -105,7 +111,7 @@ def _same_captions(known, read_again):
         if any(str(job.output.clips) in known for job in readers):
             since, until = zip(*(_listed_between(job, known) for job in readers))
             for job in plan.consumers(listing):
-                if job.rule_name in _CAPTIONED and max(since) <= (_made_at(job) or -1) <= min(until):
+                if _takes_only_captions(job) and max(since) <= (_made_at(job) or -1) <= min(until):
                     yield listing, job
 
 

@@ -112,6 +112,24 @@ def test_generations_stay_if_that_run_ends_halfway_and_not_if_a_caption_changes(
     assert {"list_prompts", "generate_clips"} <= {*planned(run, folder, *CALL, "--", *TARGETS)}
 
 
+def test_a_held_out_video_becomes_a_negative_once_it_can_be_read(project, run, saved):
+    folder, pipeline = with_clips(project()), "StableVideoDiffusionPipeline"
+    for number in (7, 8):
+        write_clip(folder / f"unseen/{number}.mp4", number)
+    unseen = {"name": "unseen", "kind": "folder", "path": "unseen", "split": "heldout", "captions": "none"}
+    corpus = CONFIG["corpora"]["own"] | {"sources": [*CONFIG["corpora"]["own"]["sources"], unseen]}
+    model = CONFIG["models"]["text"] | {"pipeline": pipeline, "path": str(saved(pipeline)), "first_frame": "target"}
+    model |= {"frames": 5, "prompts": {"splits": ["member"]}}
+    (folder / "own.yaml").write_text(yaml.safe_dump(CONFIG | {"corpora": {"own": corpus}, "models": {"framed": model}}))
+    target, counts = "results/own/prompts/framed.negatives.parquet", []
+    sound = break_reader(folder, "file.name == '7.mp4'")
+    for _ in range(2):
+        run(folder, *CALL, "--", target)
+        counts.append(len(pd.read_parquet(folder / target)))
+        (folder / READER).write_text(sound)
+    assert counts == [1, 2]
+
+
 def test_another_decoder_reads_samples_again(project, run):
     """Our code stays as it is. A variable stands for a PyAV with which it fails on one sample."""
     folder = with_clips(project())
