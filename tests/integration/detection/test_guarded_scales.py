@@ -22,10 +22,19 @@ def audited(saved, name, **keys):
 @pytest.mark.parametrize("keys", [{}, {"negative_prompt": "blurred"}, {"arguments": {"true_cfg_scale": 5.0}}])
 def test_qwen_image_guides_by_its_true_scale(saved, keys):
     pipeline, call, detector = audited(saved, "QwenImagePipeline", **keys)
+    pipeline.__class__ = type("Served", (type(pipeline),), {})  # a server may have a class of its own
     guard = Guard(pipeline, detector, action="check")
     assert np.isfinite(guard(**call).scores).all()
     refused(lambda: guard(**call | {"true_cfg_scale": 9.0}), f"true_cfg_scale={call['true_cfg_scale']:g} as in the audit")
     refused(lambda: guard(**call | {"negative_prompt": None}), "the negative prompt")
+
+
+def test_a_released_detector_of_qwen_image_takes_the_call_that_it_took(saved):
+    """Its guidance_scale had no effect, so its probes ran at the pipeline's own true_cfg_scale."""
+    pipeline, call, _ = audited(saved, "QwenImagePipeline", negative_prompt="blurred")
+    released = Detector("m", "stability", np.zeros(100), 0.9, {"negative_prompt": "blurred", "guidance_scale": 7.5})
+    del call["true_cfg_scale"]
+    assert np.isfinite(Guard(pipeline, released, action="check")(**call, guidance_scale=7.5).scores).all()
 
 
 def test_a_modular_pipeline_guides_by_its_guider(saved):

@@ -22,7 +22,7 @@ from .._models.generation.detector_records import DETECTORS
 from .._models.generation.guidance import GuidanceRecorder, StopGeneration, guidance_magnitudes, with_settings
 from .._models.generation.guidance_scale import guider_scale, guiders_of
 from .._models.generation.readings import probing
-from .._models.signatures import has_true_scale, own_scale
+from .._models.signatures import own_scale
 from ..errors import VidmemError
 from .adjustment import AdjustmentPlan, FirstStep, adjust_first_step, check_adjustable
 from .borrowing import borrowed
@@ -208,7 +208,9 @@ class Guard:
         """Argument or guider that states the scale -> its value in a call, and the value that means the audit's scale."""
         kind = type(self.pipeline)
         parameters = signature(kind.__call__).parameters
-        for name in ("true_cfg_scale",) if has_true_scale(kind.__name__) else SCALES:
+        if (true := self.detector.made_for.get("true_cfg_scale")) and "true_cfg_scale" in parameters:
+            return {"true_cfg_scale": (given.get("true_cfg_scale", parameters["true_cfg_scale"].default), true)}
+        for name in SCALES:
             if name in parameters:
                 return {name: (given.get(name, parameters[name].default), own_scale(kind.__name__, audited))}
         return {

@@ -54,7 +54,7 @@ class ProbedModel:
         """Settings of the probed calls; see Detector.made_for.
 
         Args:
-            call: negative_prompt and guidance_scale.
+            call: negative_prompt and guidance_scale, and true_cfg_scale where that guides.
         """
         probes, known = self.probes, {}
         elements, times = (probes[probes["quantity"] == kind] for kind in ("elements", "time"))

@@ -41,7 +41,7 @@ def negative_prompt(spec: GenerationSpec, embedded: bool) -> str | None:
     Args:
         embedded: whether the network takes the scale as an input.
     """
-    needs_one = has_true_scale(spec.pipeline) and not embedded and _guiding_scale(spec) > 1
+    needs_one = has_true_scale(spec.pipeline) and not embedded and _true_scale(spec) > 1
     return " " if spec.negative_prompt is None and needs_one else spec.negative_prompt
 
 
@@ -49,13 +49,12 @@ def guided_call(model: Mapping[str, Any]) -> dict[str, Any]:
     """The negative prompt and the scale with which a model of the configuration is guided. A guarded call must have them."""
     keys = {name: model[name] for name in ("guidance", "negative_prompt", "arguments")}
     spec = GenerationSpec(model["pipeline"], "", **keys)
-    return {"negative_prompt": negative_prompt(spec, False) or "", "guidance_scale": _guiding_scale(spec)}
+    call = {"negative_prompt": negative_prompt(spec, False) or "", "guidance_scale": spec.guidance}
+    return call | {"true_cfg_scale": _true_scale(spec)} if has_true_scale(spec.pipeline) else call
 
 
-def _guiding_scale(spec: GenerationSpec) -> float:
-    """The configured scale. Where true_cfg_scale is that scale, `arguments` may state another."""
-    is_replaced = "true_cfg_scale" in spec.arguments and has_true_scale(spec.pipeline)
-    return float(spec.arguments["true_cfg_scale"]) if is_replaced else spec.guidance
+def _true_scale(spec: GenerationSpec) -> float:
+    return float(spec.arguments.get("true_cfg_scale", spec.guidance))
 
 
 def guiders_of(pipeline: DiffusionPipeline) -> dict[str, Any]:
