@@ -155,3 +155,12 @@ def test_a_modular_pipeline_is_watched_as_the_classic_one_and_stays_as_it_is(wat
         watch(1)
     assert samples[0] == pytest.approx(samples[1], abs=1 / 255)
     assert (type(modular), state_of(modular)) == before
+
+
+def test_a_look_uses_the_network_that_a_modular_pipeline_has_then(watch_of, saved):
+    pipeline, calls = load_modular(saved("WanModularPipeline")), []
+    watch, averaged = watch_of(pipeline, num_frames=5), copy.deepcopy(pipeline.transformer)
+    averaged.register_forward_hook(lambda *_: calls.append(1))
+    pipeline.update_components(transformer=averaged)
+    watch(1)
+    assert calls

@@ -117,7 +117,8 @@ class Watch:
     ):  # fmt: skip
         if samples < 1 or (every is not None and every < 1):
             raise VidmemError("samples and every >= 1", (samples, every), "vidmem.watch")
-        self.pipeline, self.threshold, self.stop = classic_view(pipeline), threshold, False
+        self.pipeline, self.threshold, self.stop = pipeline, threshold, False
+        self._called = classic_view(pipeline)
         self.last: Look | None = None
         self._path, self._every, self._cost, self._stop_at, self._log = Path(corpus), every, cost, stop_at, log
         self._call = {"num_inference_steps": 10, **(call or {})}
@@ -161,7 +162,8 @@ class Watch:
     def look(self, step: int) -> Look:
         """Generate clips now, and compare them with the training clips."""
         began = time.monotonic()
-        with borrowed(self.pipeline), torch.random.fork_rng(), self._own_settings():
+        self._called = classic_view(self.pipeline)  # anew, because a trainer may exchange components
+        with borrowed(self._called), torch.random.fork_rng(), self._own_settings():
             clips = self._generate()
         with using(self._cache), naming_machine_faults("vidmem.watch"):
             self.last = self._found(step, clips, began)
@@ -191,39 +193,39 @@ class Watch:
     @contextmanager
     def _own_settings(self) -> Iterator[None]:
         """Let the pipeline have a scheduler of its own, and one number format, as a training in mixed precision has."""
-        trained, bar = self.pipeline.scheduler, getattr(self.pipeline, "_progress_bar_config", {})
-        parts = [part for part in self.pipeline.components.values() if isinstance(part, torch.nn.Module)]
+        trained, bar = self._called.scheduler, getattr(self._called, "_progress_bar_config", {})
+        parts = [part for part in self._called.components.values() if isinstance(part, torch.nn.Module)]
         kinds = {value.dtype for part in parts for value in part.parameters() if value.is_floating_point()}
         half = next(iter(kinds - {torch.float32}), torch.bfloat16)
-        self.pipeline.scheduler = copy.deepcopy(trained)
+        self._called.scheduler = copy.deepcopy(trained)
         try:
-            device = self.pipeline._execution_device.type
-            with torch.autocast(device, half, enabled=len(kinds) > 1), _decoding_as_stored(self.pipeline, device):
+            device = self._called._execution_device.type
+            with torch.autocast(device, half, enabled=len(kinds) > 1), _decoding_as_stored(self._called, device):
                 yield
         finally:
-            self.pipeline.scheduler = trained
-            self.pipeline.set_progress_bar_config(**bar)
+            self._called.scheduler = trained
+            self._called.set_progress_bar_config(**bar)
 
     @property
     def _prompted(self) -> bool:
-        return "prompt" in signature(type(self.pipeline).__call__).parameters
+        return "prompt" in signature(type(self._called).__call__).parameters
 
     def _generate(self) -> np.ndarray:
         """Clips float [N, T, H, W, 3], from the same noise at every look. Fewer are made at once if memory runs out."""
-        self.pipeline.set_progress_bar_config(disable=True)
+        self._called.set_progress_bar_config(disable=True)
         count, made = len(self._captions) if self._prompted else self._samples, list[np.ndarray]()
         while numbers := range(len(made), min(count, len(made) + self._batch)):
             asked = {"prompt": self._captions[numbers.start : numbers.stop]} if self._prompted else {"batch_size": len(numbers)}
             streams = [torch_stream(0, "watch", number) for number in numbers]
             try:
-                made += [*as_frames(self.pipeline(**asked, generator=streams, output_type="np", **self._call))]
+                made += [*as_frames(self._called(**asked, generator=streams, output_type="np", **self._call))]
                 continue
             except (RuntimeError, MemoryError) as error:
                 if not out_of_memory(error):
                     raise
-                self.pipeline.maybe_free_model_hooks()
+                self._called.maybe_free_model_hooks()
                 if len(numbers) == 1:
-                    check_decoder(self.pipeline, error, "vidmem.watch", "pipeline.vae.enable_tiling()")
+                    check_decoder(self._called, error, "vidmem.watch", "pipeline.vae.enable_tiling()")
                     raise VidmemError(
                         "memory for one sample", "none", "vidmem.watch", "ask for smaller samples in `call`"
                     ) from error
