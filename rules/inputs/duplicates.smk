@@ -21,6 +21,8 @@ def check_duplicates():
     """Stop a run before its first job if its targets do not fit the configuration, or if the split has no folder."""
     due = plan.due_rules()
     try:
+        if "search_duplicates" in due and not audit.audited:
+            raise VidmemError("the corpus to search", "none", "config key duplicates", f"duplicates: {DEDUPLICATED}")
         if "search_duplicates" in due and not audit.whole:
             raise VidmemError(
                 "coverage: whole", "windows", "config key coverage", "vidmem duplicates FOLDER needs no configuration"

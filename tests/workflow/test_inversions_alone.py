@@ -18,3 +18,4 @@ def test_inversions_need_no_model_and_an_audit_names_their_target(project, run):
     planned = run(folder, "-n", "--cores", "2", "inversion", *SMOKE).text
     assert ("invert_images" in planned, "generate_clips" in planned) == (True, False)
     assert "without one, ask for inversion" in run(folder, "--cores", "2", *SMOKE, check=False).text
+    assert "duplicates: tiny" in run(folder, "--cores", "2", "duplicates", *SMOKE, check=False).text

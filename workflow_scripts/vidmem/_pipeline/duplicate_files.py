@@ -27,7 +27,7 @@ BOOLEAN_COLUMNS = ("keep", "leak")
 
 def corpus_name(config: Mapping[str, Any]) -> str:
     """The corpus that is searched for duplicates: the one that the key `duplicates` names, or else that of the first model."""
-    return config.get("duplicates") or [*config["models"].values(), *config.get("inversions", {}).values()][0]["corpus"]
+    return config.get("duplicates") or next(iter(config["models"].values()))["corpus"]
 
 
 def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found: pd.DataFrame, search: str) -> Tables:
