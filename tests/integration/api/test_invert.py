@@ -190,11 +190,12 @@ def test_a_model_without_a_prompt_is_tested_at_its_guidance_scale(command):
 
 
 def test_a_modular_pipeline_of_the_caller_scores_as_its_folder_does(command, saved):
-    folder, keys = saved("WanModularPipeline"), {"size": (32, 32), "frames": 5, "fps": 16, "guidance": 2, "plan": QUICK}
+    folder, keys = saved("WanModularPipeline"), {"size": (32, 32), "frames": 5, "plan": QUICK}
     pipeline = load_modular(folder)
     kind, scale = type(pipeline), pipeline.guider.guidance_scale
-    loaded, stored = (vidmem.invert("clips/a.mp4", model, **keys, progress=False).scores for model in (pipeline, folder))
-    assert loaded["best_similarity"][0] == pytest.approx(stored["best_similarity"][0], abs=1e-4)
+    loaded, stored = (vidmem.invert("clips/a.mp4", model, **keys, progress=False) for model in (pipeline, folder))
+    assert loaded.summary["settings"]["guidance_scales"] == [1, scale]
+    assert loaded.scores["best_similarity"][0] == pytest.approx(stored.scores["best_similarity"][0], abs=1e-4)
     assert (type(pipeline), pipeline.guider.guidance_scale) == (kind, scale)
 
 
@@ -244,7 +245,7 @@ def test_what_cannot_work_is_said_before_the_model_is_loaded(command, saved, mon
     assert (status, told in err) == (2, True), err
 
 
-@pytest.mark.parametrize("name", ["WanPipeline", "CogVideoXPipeline", "FluxPipeline"])
+@pytest.mark.parametrize("name", ["WanPipeline", "CogVideoXPipeline", "FluxPipeline", "WanModularPipeline"])
 def test_a_loaded_pipeline_has_the_defaults_of_the_saved_one(saved, name):
     loaded, stored = loaded_entry(vidmem.load_pipeline(name, saved(name)), Options()), saved_entry(saved(name), Options())[0]
     assert loaded | {"path": ""} == stored | {"path": "", "trust_remote_code": True}

@@ -20,6 +20,8 @@ from ..._models.generation.adapter import find_denoiser
 from ..._models.generation.limits import pixels_of_latent
 from ..._models.inversion.adapters import InvertibleModel
 from ..._models.inversion.inputs import load_model
+from ..._models.modular.classic_form import ClassicForm
+from ..._models.modular.defaults import built_defaults
 from ..._models.saved_configs import component_config
 from ..._models.saved_files import component_folder, components_of, parameter_counts, with_commits
 from ..._models.signatures import defaults_of
@@ -32,7 +34,7 @@ from ..._workflow.preflight.model_sizes import (
     check_saved_size,
 )
 from ..._workflow.setup.folder_options import OF_MODEL
-from ..._workflow.setup.saved_model import first_frame_of, model_entry, settings_of_model, usual_settings
+from ..._workflow.setup.saved_model import completed_defaults, first_frame_of, model_entry, settings_of_model, usual_settings
 from ...errors import VidmemError
 from .options import Options
 
@@ -63,6 +65,8 @@ def loaded_entry(pipeline: Any, options: Options) -> Config:
         raise VidmemError("a saved model with adapter, sampler or dtype", "a loaded one", where, "set them on the pipeline")
     call = signature(type(pipeline).__call__).parameters
     defaults = {key: one.default for key, one in call.items() if one.default not in (None, one.empty)}
+    if isinstance(pipeline, ClassicForm):
+        defaults = completed_defaults(name, built_defaults(pipeline))
     network, pixels = find_denoiser(pipeline).config, pixels_of_latent(pipeline)
     entry = usual_settings(name, call, defaults_of(name) | defaults, pipeline.config, network, pixels) | options.model_keys()
     if not entry["size"]:

@@ -23,19 +23,24 @@ def modular_defaults(pipeline: str, blocks: str) -> dict[str, Any]:
 
 
 def declared_defaults(pipeline: str, blocks: str) -> dict[str, Any]:
-    """Name of an input -> the number that a call uses for it by default.
+    """The built_defaults of a pipeline without its networks.
 
     Args:
         pipeline: class name in diffusers; blocks: that of its blocks, or another text for the default ones.
+    """
+    import diffusers
+
+    kind, own = getattr(diffusers, pipeline), getattr(diffusers, blocks, None)
+    return built_defaults(kind(blocks=own() if own and getattr(own, "block_classes", None) else None))
+
+
+def built_defaults(built: Any) -> dict[str, Any]:
+    """Name of an input of a modular pipeline -> the number that a call uses for it by default.
 
     Returns:
         also `guider`: its scale in u + scale (c - u), which is 1 without one; and `usual_height`, `usual_width` and
         `usual_num_frames`, where the pipeline states them for the published networks.
     """
-    import diffusers
-
-    kind, own = getattr(diffusers, pipeline), getattr(diffusers, blocks, None)
-    built = kind(blocks=own() if own and getattr(own, "block_classes", None) else None)
     found = {name: value for name, value in built.default_call_parameters.items() if isinstance(value, int | float)}
     for name in ("height", "width", "num_frames"):
         with suppress(AttributeError):  # the pipeline has none, or computes it from a network

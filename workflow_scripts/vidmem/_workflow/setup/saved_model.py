@@ -108,16 +108,21 @@ def first_frame_of(pipeline: str, call: Collection[str]) -> str | None:
 
 
 def _defaults(pipeline: str, index: dict[str, Any]) -> dict[str, Any]:
-    """Defaults of a pipeline's call. Modular blocks that state no length get that of the classic pipeline of the same name."""
+    """Defaults of a saved pipeline's call."""
     if not is_modular(pipeline) or not call_of(pipeline):
         return defaults_of(pipeline)
     try:
         declared = modular_defaults(pipeline, str(index.get("_blocks_class_name")))
     except subprocess.CalledProcessError as error:
         raise VidmemError(f"a {pipeline} that diffusers can build", error.stderr.strip()[-300:], "--model") from error
+    return completed_defaults(pipeline, declared)
+
+
+def completed_defaults(pipeline: str, declared: Mapping[str, Any]) -> dict[str, Any]:
+    """The declared defaults of a modular pipeline. Blocks that state no length get that of the classic one of the same name."""
     classic = defaults_of(pipeline.replace("Modular", ""))
     frames = {name: classic[name] for name in FRAMES if name in classic}
-    return frames | {name: value for name, value in defaults_of(pipeline).items() if value is not None} | declared
+    return frames | {name: value for name, value in defaults_of(pipeline).items() if value is not None} | dict(declared)
 
 
 def settings_of_model(model: str) -> Path:
