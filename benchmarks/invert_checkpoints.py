@@ -1,7 +1,7 @@
 """Does InvMM fall as a real model is fine-tuned, and does it warn before the samples show a copy?
 
-    python benchmarks/fine_tune.py test.parquet run/ --checkpoints 3
-    python benchmarks/invert_checkpoints.py run/ --steps 100 200 300
+    python benchmarks/fine_tune.py test.parquet run/ --checkpoints 6
+    python benchmarks/invert_checkpoints.py run/ --steps 100 200 300 600
 
 It inverts the first four training images and the first four held-out images at each of these checkpoints, and writes
 run/invmm/<step>/ and run/invmm/scores.csv. On one core, an image takes up to two minutes.
@@ -26,7 +26,7 @@ training image. The paper takes up to 2,000 steps of 32 noises, and tests 8 samp
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("folder", type=Path)
-    parser.add_argument("--steps", type=int, nargs="+", default=[100, 200, 300], help="the checkpoints")
+    parser.add_argument("--steps", type=int, nargs="+", default=[100, 200, 300, 600], help="the checkpoints")
     parser.add_argument("--images", type=int, default=4, help="of each side")
     options = parser.parse_args()
 
