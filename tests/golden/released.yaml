@@ -1,17 +1,18 @@
 # What the releases could be asked for: their rules, and the files of the smoke audit below results/smoke.
 rules: >-
   all calibrate calibrate_videos certify_duplicates certify_index choose_excerpts choose_negatives cluster_corpus collection
-  compute_flow content convert_model curate_prompts describe_frames describe_regions duplicates estimate explain_figure fetch
-  fetch_corpus fetch_model fetch_weights figures fill_index find fit_background fit_detectors flow_videos gate generate_clips
-  hidden inversion invert_images judge_detectors list_negatives list_prompts list_shards make_controls measure_flow merge_index
-  mitigate_clips plot_calibration plot_detection plot_galleries plot_inversion plot_motion_panel plot_regions plot_scores
-  preflight probe_guidance probe_model read_corpus read_features read_generated read_samples read_training_frames read_videos
-  save_clips score_clips search_content search_duplicates search_motion search_negatives search_regions search_videos
-  sharpen_regions show_calibration show_corpus show_detection show_inversion show_labels show_matches show_memorization
-  show_mitigation show_prompts show_regions show_validation split tables tabulate_calibration tabulate_corpus tabulate_detection
-  tabulate_inversion tabulate_memorization tabulate_mitigation tabulate_omissions tabulate_prompts tabulate_regions
-  tabulate_validation train_autoencoder train_index train_model train_reference trial validate_labels validate_metrics
-  verify_matches write_content write_duplicates write_report write_thresholds write_verdict
+  compute_flow content convert_model curate_prompts decide describe_frames describe_regions duplicates estimate explain_figure
+  fetch fetch_corpus fetch_model fetch_weights figures fill_index find find_sources fit_background fit_detectors flow_videos
+  gate generate_clips hidden inversion invert_images judge_detectors list_negatives list_prompts list_shards make_controls
+  measure_flow merge_index mitigate_clips plot_calibration plot_detection plot_galleries plot_inversion plot_motion_panel
+  plot_regions plot_scores preflight probe_guidance probe_model read_corpus read_features read_generated read_samples
+  read_training_frames read_videos run_checks save_clips score_clips search_content search_duplicates search_motion
+  search_negatives search_regions search_videos sharpen_regions show_calibration show_corpus show_detection show_inversion
+  show_labels show_matches show_memorization show_mitigation show_prompts show_regions show_validation split tables
+  tabulate_calibration tabulate_corpus tabulate_detection tabulate_inversion tabulate_memorization tabulate_mitigation
+  tabulate_omissions tabulate_prompts tabulate_regions tabulate_validation train_autoencoder train_index train_model
+  train_reference trial validate_labels validate_metrics verify_matches write_content write_duplicates write_report
+  write_thresholds write_verdict
 files: >-
   background/tiny.parquet clips/tiny-text-1.mp4 clips/tiny-text-2.mp4 clips/tiny-text-3.mp4 clips/tiny-text-4.mp4
   clips/tiny-text.csv clips/tiny-unconditional-1.mp4 clips/tiny-unconditional-2.mp4 clips/tiny-unconditional-3.mp4
@@ -133,3 +134,23 @@ commands:
   - vidmem split clips/ --held-out 0.1 --out data/
   - vidmem split clips/ --out data/ --against test/ --scenes --copy --seed 1
   - vidmem tables audit.yaml
+  # Further commands and options in the documentation of 4ce4cb46.
+  - "vidmem audit --training clips --generated samples --config 'content={metric: mean}' 'motion={metric: speed}'"
+  - vidmem audit --training clips/ --generated output/sample/
+  - vidmem audit --training clips/ --generated output/sample/ --follow
+  - vidmem audit --training clips/ --generated output/sample/ --follow --fail-on-copies
+  - vidmem audit --training clips/ --generated samples/ --first-frames first/
+  - vidmem audit --training clips/ --generated samples/ --labels '~/Downloads/decisions-20261229-143005.csv'
+  - vidmem audit --training clips/ --generated samples/ --weights sscd_disc_mixup.torchscript.pt
+  - vidmem audit --training images/ --generated samples/ --sample-names '{run}_{step}_{prompt}'
+  - vidmem audit --training run/images --generated run/output/sample
+  - vidmem audit --training run/images --generated step-100/ --generated step-200/
+  - vidmem audit.yaml --force -- '<file>'
+  - vidmem compare samples/cropped.mp4 clips/bigbuckbunny.mp4
+  - vidmem configs/published-samples.yaml
+  - "vidmem configs/published-samples.yaml --config run=published-samples-full shards=16 'corpora={ucf101: {sources: [{name: ucf101, kind: ucf101, path: data/ucf101/UCF-101}]}}'"
+  - vidmem invert clips/ --model my-wan/ --adapter lora.safetensors --held-out unseen/
+  - vidmem invert clips/ --model my-wan/ --adapter lora.safetensors --held-out unseen/ --size 256x448 --frames 33
+  - vidmem invert clips/ --model my-wan/ --estimate
+  - vidmem audit --training clips/ --generated samples/ --sources scenes --fail-on-memorized
+  - vidmem cache clear

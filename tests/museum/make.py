@@ -11,11 +11,16 @@ Each kind is a folder beside this file. Without a kind, all are made.
     splits      `vidmem split` of the same files
     examples    `vidmem.split` of a set with captions, masks, a list, controls and a tar
     caches      the feature cache of a `vidmem.scan`, with its files and its matches
+    checkpoints `vidmem audit --sources` of the samples of three training steps
+    inversions  `vidmem invert` with a model of the hub, because it would store the absolute path of a local one
 
 An exhibit has all that then lies in a user's folder, but for fetched weights, figures and pages, which take many bytes.
+It must hold no path of the machine that made it.
 """
 
+import lzma
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -42,7 +47,7 @@ UNFINISHED = {
     "inversion/pixels/0.parquet": ("inversion/pixels/*.checkpoint", 1),
 }
 """Target -> files that its job keeps for a job that goes on after a kill, and the number of them at which it is killed."""
-LEFT_OUT = {"logs", "figures", "report.html", "duplicates.html"}
+LEFT_OUT = {"logs", "figures", "report.html", "duplicates.html", "invmm.html"}
 QUICK = ("--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}")
 FOLDERS = ("audit", "--training", "clips", "--generated", "samples", *QUICK,
            "controls={clips: 1, twins: 0, camera: 0, scenes: 0}")  # fmt: skip
@@ -53,6 +58,9 @@ DECIDED = {"copy.mp4": "u", "slow.mp4": "s", "stars.jpg": "c"}
 DUPLICATES = ("duplicates", "footage", *QUICK)
 SPLIT = ("split", "footage", "--out", "data", "--held-out", "0.4", *QUICK)
 FOOTAGE_PACKED = ("footage/*", "results/footage-*/**/*", ".snakemake/metadata/**/*")
+CHECKPOINTS = ("audit", "--sources", "^[a-z]+", *FOLDERS[1:])
+INVERT = ("invert", "items", "--model", "google/ddpm-cifar10-32", "--held-out", "unseen", "--name", "inverted",
+          "--device", "cpu", "--max-steps", "1", "--steps", "2", "--plan", "batch=1", "--plan", "samples=1")  # fmt: skip
 
 
 def releases_in(kind: str) -> list[str]:
@@ -137,6 +145,13 @@ def run_until_killed(folder: Path) -> None:
         os.killpg(run.pid, signal.SIGKILL)
 
 
+def machine_paths(exhibit: Path) -> set[str]:
+    """The absolute paths in the files and links of an exhibit that lead to a home, a checkout or a temporary folder."""
+    tops = {"home", "Users", "root", "tmp", "var", *(Path(path).resolve().parts[1] for path in (MUSEUM, tempfile.gettempdir()))}
+    content = lzma.decompress(exhibit.read_bytes()).decode("latin-1")
+    return set(re.findall(rf"/(?<![A-Za-z_.-]/)(?:{'|'.join(map(re.escape, tops))})/[\w./-]{{3,}}", content, re.ASCII))
+
+
 def pack(folder: Path, parts: Iterable[str], exhibit: Path, since: float = 0) -> None:
     """Pack the files of a run that were written after a time, in seconds since 1970.
 
@@ -149,6 +164,9 @@ def pack(folder: Path, parts: Iterable[str], exhibit: Path, since: float = 0) ->
             member.pax_headers["mtime"] = f"{moment // 10**9}.{moment % 10**9:09d}"
             with path.open("rb") as content:
                 archive.addfile(member, content)
+    if paths := machine_paths(exhibit):
+        exhibit.unlink()
+        sys.exit(f"Expected no path of this machine in {exhibit}\nGot {sorted(paths)}")
 
 
 def unpack(exhibit: Path, folder: Path) -> None:
@@ -192,6 +210,8 @@ def make_duplicates(checkout: Path, folder: Path, exhibit: Path) -> None:
 def make_splits(checkout: Path, folder: Path, exhibit: Path) -> None:
     write_footage(folder / "footage")
     run_python(checkout, folder, "-m", "vidmem", *SPLIT)
+    stored = folder / "results/footage-duplicates/duplicates.yaml"  # the command writes the absolute path of --out there
+    stored.write_text(stored.read_text().replace(str(folder.resolve()), "../.."))
     pack(folder, ("data/**/*", *FOOTAGE_PACKED), exhibit)
 
 
@@ -220,6 +240,27 @@ def make_caches(checkout: Path, folder: Path, exhibit: Path) -> None:
     pack(folder, ("clips/*", "samples/*", "cache/*", "matches.parquet"), exhibit)
 
 
+def make_checkpoints(checkout: Path, folder: Path, exhibit: Path) -> None:
+    """Two videos are of one source. The last step copies one of them, and a photograph."""
+    write(folder / "clips/film 1.mp4", seconds("one", 0, 1.5)[:, :64, :96])
+    write(folder / "clips/film 2.mp4", seconds("one", 4, 5)[:, :64, :96])
+    write(folder / "samples/mine_000300_01_20260101120000.mp4", seconds("one", 0.5, 1.5)[:, :64, :96])
+    for name in ("coffee", "chelsea"):
+        write_photograph(name, folder / f"clips/{name}.jpg")
+    for step, name in ((100, "coins"), (200, "camera"), (300, "chelsea")):
+        write_photograph(name, folder / f"samples/mine_{step:06d}_00_20260101120000.png")
+    run_python(checkout, folder, "-m", "vidmem", *CHECKPOINTS)
+    pack(folder, FOLDERS_PACKED, exhibit)
+
+
+def make_inversions(checkout: Path, folder: Path, exhibit: Path) -> None:
+    for side, name in (("items", "chelsea"), ("unseen", "rocket")):
+        (folder / side).mkdir(parents=True)
+        write_photograph(name, folder / side / f"{name}.jpg")
+    run_python(checkout, folder, "-m", "vidmem", *INVERT)
+    pack(folder, ("items/*", "unseen/*", "results/inverted/**/*"), exhibit)
+
+
 MAKERS = {
     "audits": make_audits,
     "folders": make_folders,
@@ -228,6 +269,8 @@ MAKERS = {
     "splits": make_splits,
     "examples": make_examples,
     "caches": make_caches,
+    "checkpoints": make_checkpoints,
+    "inversions": make_inversions,
 }
 
 if __name__ == "__main__":

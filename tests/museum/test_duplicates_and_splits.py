@@ -101,6 +101,17 @@ def test_the_segments_of_a_placed_file_keep_its_side(release, opened):
     assert [own for name, own in sides_in(folder / "data").items() if name.startswith("other.mp4 (")] == [side, side]
 
 
+@pytest.mark.parametrize("release", sorted({*releases_in("examples")} - {"22ea0ed"}))
+def test_a_split_with_examples_stays_as_it_is(release, opened):
+    folder = opened("examples", release)
+    data = folder / "data"
+    before = sides_in(data), contents(data / "training"), contents(data / "held-out")
+    assert all(before)
+    answer = vidmem.split(folder / "set", data, 0.4, seed=1, **FAST).answer
+    assert (answer["removed"], answer["links_replaced"], answer["edited"]) == ([], [], [])
+    assert (sides_in(data), contents(data / "training"), contents(data / "held-out")) == before
+
+
 def test_a_split_of_22ea0ed_is_mended(opened):
     folder = opened("examples", "22ea0ed")
     data = folder / "data"

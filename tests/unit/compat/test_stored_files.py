@@ -25,11 +25,11 @@ from vidmem._report.gate.rows import COLUMNS, gate_text
 from vidmem._report.verdict_file import read_verdict
 
 FIRST, SECOND, THIRD, FOURTH = "c2f3d33", "653d54d", "b8fa1d5", "17c07a6"
-FIFTH = "22ea0ed"
+FIFTH, SIXTH = "22ea0ed", "4ce4cb46"
 MATCHES, SCORES = "matches/generated-text/0.motion.parquet", "scores/generated-text.parquet"
 
 
-@pytest.fixture(params=[FIRST, SECOND, THIRD, FOURTH, FIFTH])
+@pytest.fixture(params=[FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH])
 def files(root, request):
     """Files that a released state wrote: all made the same audit."""
     return root / "tests/museum/files" / request.param

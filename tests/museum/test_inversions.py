@@ -1,0 +1,29 @@
+"""An inversion that a release stored is resumed by the same command: no item is inverted again, and the scores stay."""
+
+import json
+import sys
+
+import pandas as pd
+import pytest
+
+from museum.make import INVERT, MUSEUM, releases_in, unpack
+from vidmem._cli.command import main
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("release", releases_in("inversions"))
+def test_it_is_resumed_with_its_scores(release, weights, user_cache, tmp_path, monkeypatch):
+    unpack(MUSEUM / f"inversions/{release}.tar.xz", tmp_path)
+    results = tmp_path / "results/inverted"
+    scores = pd.read_csv(results / "invmm.csv")
+    summary, model = (json.loads((results / name).read_text()) for name in ("invmm.json", "model.json"))
+    monkeypatch.setattr("vidmem._models.download.commit_of", lambda *_: model["revision"])  # the hub may have a newer one
+    monkeypatch.setattr("vidmem._cli.invert_command._quiet_libraries", lambda: None)  # other tests read their messages
+    monkeypatch.setattr("vidmem._models.inversion.engine.Inverter._advance", lambda _: pytest.fail("it was inverted again"))
+    monkeypatch.setattr(sys, "argv", ["vidmem", *INVERT, "--weights", str(weights / "sscd_int8")])
+    monkeypatch.chdir(tmp_path)
+    assert main() == 0
+    pd.testing.assert_frame_equal(pd.read_csv(results / "invmm.csv")[list(scores)], scores)
+    assert summary.keys() <= json.loads((results / "invmm.json").read_text()).keys()
+    assert (results / "invmm.html").is_file()
+    assert list(results.glob("earlier-*")) == []
