@@ -81,6 +81,18 @@ def test_it_ends_at_the_first_copy(folder):
 
 
 @pytest.mark.slow
+def test_sigterm_finishes_the_audit(folder):
+    save(folder / "clips/a.png", 0)
+    save(sample(folder, 100, "png"), 1)
+    with following(folder) as (process, wait_for):
+        wait_for("no copy; the closest is a.png")
+        process.terminate()
+        assert process.wait(TIMEOUT_S) == 0, (folder / "log.txt").read_text()
+    assert "Finishing the audit" in (folder / "log.txt").read_text()
+    assert len(vidmem.load_results("results/samples").matches) == 1
+
+
+@pytest.mark.slow
 def test_ctrl_c_leaves_the_numbers_of_a_plain_audit(folder, monkeypatch):
     monkeypatch.setenv("VIDMEM_CACHE", str(folder / "cache"))
     write(folder / "clips/one.mp4", seconds("one", 0, 4))

@@ -110,7 +110,7 @@ def test_an_audit_of_folders_stores_its_thresholds(tmp_path, monkeypatch):
 def test_the_status_is_that_of_the_run_s_own_verdict(tmp_path, monkeypatch, words, status):
     verdict = json.dumps({"models": {"m": {"content": {"verified": {"n": 1}}}}})
     monkeypatch.chdir(fill(tmp_path, {"a.yaml": b"run: x", "sub/results/x/verdict.json": verdict.encode()}))
-    monkeypatch.setattr("subprocess.call", lambda *_, **__: 0)
+    monkeypatch.setattr("vidmem._cli.command.run_snakemake", lambda *_, **__: 0)
     assert ended(monkeypatch, "a.yaml", "--fail-on-copies", *words) == status
 
 

@@ -8,7 +8,6 @@ import json
 import os
 import re
 import shutil
-import subprocess
 import sys
 from argparse import Namespace
 from collections.abc import Sequence
@@ -33,6 +32,7 @@ from .arguments import CONFIGURATIONS as CONFIGURATIONS
 from .cache_command import run_cache_command
 from .follow_options import check_follow, threads_of
 from .invert_command import run_invert_command
+from .termination import Terminated, ending_on_signals, run_snakemake
 
 ASKED = {"find": "clip", "gate": "against", "collection": "collection"}
 """Command that asks for a file or a folder -> key of the configuration that names it."""
@@ -52,26 +52,32 @@ def main() -> int:
             stream.reconfigure(errors="backslashreplace")
     os.environ.setdefault("OPENBLAS_THREAD_TIMEOUT", "16")  # idle threads sleep after 2^16 cycles, and not after 2^28
     try:
-        given = parse(sys.argv[1:])
-        if given.command == "init":
-            return write_example(Path(given.file))
-        if given.command == "cache":
-            return run_cache_command(given)
-        if given.command == "invert":
-            return run_invert_command(given)
-        if getattr(given, "follow", False):
-            return _follow(given)
-        return _compare(given) if given.command == "compare" else _run(given)
+        with ending_on_signals():
+            return _dispatch(parse(sys.argv[1:]))
     except VidmemError as error:
         print(error, file=sys.stderr)
         return 2
     except MachineError as error:
         print(error, file=sys.stderr)
         return 1
-    except KeyboardInterrupt:  # a run has said how to go on
+    except Terminated as request:  # a run has said how to go on
+        return 128 + request.number
+    except KeyboardInterrupt:
         return 130
     except SystemExit as end:  # after the help
         return int(end.code or 0)
+
+
+def _dispatch(given: Namespace) -> int:
+    if given.command == "init":
+        return write_example(Path(given.file))
+    if given.command == "cache":
+        return run_cache_command(given)
+    if given.command == "invert":
+        return run_invert_command(given)
+    if getattr(given, "follow", False):
+        return _follow(given)
+    return _compare(given) if given.command == "compare" else _run(given)
 
 
 def _run(given: Namespace) -> int:
@@ -86,7 +92,7 @@ def _run(given: Namespace) -> int:
     command = [sys.executable, *program, *call]
     environment = {"PYTHONUTF8": "1"} if WINDOWS else {}  # Snakemake reads rules and writes logs in the system's encoding
     environment |= os.environ | {BRIEF: "" if shown else "1"}
-    status = subprocess.call(command, env=environment, **({"stdout": 2} if as_json else {}))  # type: ignore[arg-type]
+    status = run_snakemake(command, environment, stdout=2 if as_json else None)
     if status or dry or given.command == "gate":
         return status
     if not (as_json or any(value for name, value in vars(given).items() if name.startswith("fail_on"))):

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import os
-import signal
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, suppress
+
+from .._base.machine.signals import ending_signals, handled_by
 
 SAME_REQUEST_S = 1.0
 """Signals within so many seconds are one request. Wrappers such as `timeout` pass on a signal that the group got, too."""
@@ -26,19 +27,9 @@ class Stop:
         """Whether a signal has come."""
         return self._asked_at is not None
 
-    @contextmanager
-    def listening(self) -> Iterator[None]:
-        """Handle the signals inside a block. SIGINT counts even in a script's background job, which starts with it ignored."""
-        numbers = [signal.SIGINT, signal.SIGTERM]
-        for name in ("SIGHUP", "SIGBREAK"):
-            if hasattr(signal, name) and signal.getsignal(getattr(signal, name)) != signal.SIG_IGN:  # nohup ignores SIGHUP
-                numbers.append(getattr(signal, name))
-        former = {number: signal.signal(number, self._handle) for number in numbers}
-        try:
-            yield
-        finally:
-            for number, handler in former.items():
-                signal.signal(number, handler)
+    def listening(self) -> AbstractContextManager[None]:
+        """Handle the signals inside a block."""
+        return handled_by(self._handle, ending_signals())
 
     @contextmanager
     def postponed(self) -> Iterator[None]:

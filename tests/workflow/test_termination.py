@@ -1,0 +1,84 @@
+"""After `kill` or `docker stop`, no process of the command computes on, and the same command resumes the audit."""
+
+import os
+import signal
+import subprocess
+import sys
+import time
+from contextlib import suppress
+
+import psutil
+import pytest
+
+from long_videos import seconds, write
+from workflow_helpers import ROOT
+
+COMMAND = [sys.executable, "-m", "vidmem", "content", "--training", "clips", "--generated", "samples", "--cores", "1"]
+LIMIT_S = 60
+
+
+def working_in(folder):
+    """The processes whose working directory is a folder. Orphans are among them."""
+    return [process for process in psutil.process_iter(["cwd"]) if process.info["cwd"] == str(folder)]
+
+
+@pytest.fixture
+def folder(weights, tmp_path, monkeypatch):
+    (tmp_path / "results").mkdir()
+    (tmp_path / "results/weights").symlink_to(weights)
+    write(tmp_path / "clips/one.mp4", seconds("one", 0, 6))
+    write(tmp_path / "samples/copy.mp4", seconds("one", 1, 3))
+    monkeypatch.setenv("PYTHONPATH", str(ROOT / "workflow_scripts"))
+    yield tmp_path
+    for process in working_in(tmp_path):
+        with suppress(psutil.Error):
+            process.kill()
+
+
+def stopped_while_reading(folder, number, send=os.kill):
+    """Send a signal while a job reads. Return the command's exit status, once all its processes have ended."""
+    with open(folder / "log.txt", "w") as log:
+        command = subprocess.Popen(COMMAND, cwd=folder, stdout=log, stderr=log, start_new_session=True)
+    while not list(folder.glob("results/samples/logs/read_*/*.log")):
+        assert command.poll() is None, (folder / "log.txt").read_text()
+        time.sleep(0.02)
+    send(command.pid, number)
+    status = command.wait(LIMIT_S)
+    deadline = time.monotonic() + LIMIT_S
+    while working_in(folder):
+        assert time.monotonic() < deadline, working_in(folder)
+        time.sleep(0.1)
+    assert not (folder / "results/samples/content.txt").exists()
+    return status
+
+
+def test_sigterm_ends_the_whole_run(folder):
+    assert stopped_while_reading(folder, signal.SIGTERM) == 143
+    printed = (folder / "log.txt").read_text()
+    assert "Stopped. What was finished is kept" in printed
+    assert "Traceback" not in printed
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("number", "send", "status"),
+    [
+        (signal.SIGHUP, os.kill, 129),
+        (signal.SIGINT, os.kill, 130),
+        (signal.SIGINT, os.killpg, 130),
+        (signal.SIGKILL, os.kill, -9),
+    ],
+)
+def test_other_signals_end_it_too(folder, number, send, status):
+    if signal.getsignal(number) == signal.SIG_IGN and number == signal.SIGHUP:
+        pytest.skip("the tests run under nohup")
+    assert stopped_while_reading(folder, number, send) == status
+
+
+@pytest.mark.slow
+def test_it_ends_without_the_patches_and_is_resumed(folder, monkeypatch):
+    with monkeypatch.context() as unpatched:
+        unpatched.setenv("VIDMEM_PATCHES", "off")
+        assert stopped_while_reading(folder, signal.SIGTERM) == 143
+    assert list(folder.glob(".snakemake/locks/*")) == []
+    assert subprocess.run([*COMMAND, "--fail-on-copies"], cwd=folder).returncode == 3

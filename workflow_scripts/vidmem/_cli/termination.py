@@ -1,0 +1,94 @@
+"""When the command is told to end, so are Snakemake and its jobs.
+
+Ctrl-C reaches all processes of a terminal. `kill` and `docker stop` reach only the command, which has to pass them on.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import signal
+import subprocess
+import sys
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from functools import partial
+from typing import NoReturn
+
+import psutil
+
+from .._base.machine.signals import ending_signals, handled_by
+from .._base.machine.system import WINDOWS
+
+NOTICE_S = 1.0
+"""Seconds in which Snakemake notices an interrupt. It would report a job that ends earlier as failed."""
+GRACE_S = 15.0
+"""Seconds in which it may then cancel the jobs of a cluster and release its locks, before it is killed."""
+_PR_SET_PDEATHSIG = 1
+
+
+class Terminated(KeyboardInterrupt):
+    """A signal has asked the command to end. Whatever cleans up after Ctrl-C does so after this, too."""
+
+    def __init__(self, number: int):
+        super().__init__(number)
+        self.number = number
+
+
+@contextmanager
+def ending_on_signals() -> Iterator[None]:
+    """Raise Terminated inside the block when a signal asks for the end. The first process of a container would ignore it."""
+
+    def end(number: int, _: object) -> NoReturn:
+        raise Terminated(number)
+
+    with handled_by(end, ending_signals()):
+        yield
+
+
+def run_snakemake(command: Sequence[str], environment: Mapping[str, str], stdout: int | None = None) -> int:
+    """Run Snakemake and return its exit status. If this process is terminated meanwhile, the whole run ends first."""
+    snakemake = subprocess.Popen(command, env=environment, stdout=stdout, preexec_fn=_interrupt_when_orphaned())
+    try:
+        return snakemake.wait()
+    except Terminated as request:
+        with handled_by(signal.SIG_IGN, ending_signals()):  # wrappers such as `timeout` send their signal twice
+            _end_run(snakemake, is_interrupted=request.number == signal.SIGINT or WINDOWS)
+        raise
+
+
+def _interrupt_when_orphaned() -> Callable[[], object] | None:
+    """What a child calls so that Linux interrupts it when this process dies. SIGKILL cannot be passed on otherwise."""
+    if sys.platform != "linux":
+        return None
+    return partial(ctypes.CDLL(None).prctl, _PR_SET_PDEATHSIG, int(signal.SIGINT))
+
+
+def _end_run(snakemake: subprocess.Popen, is_interrupted: bool) -> None:
+    """Interrupt Snakemake, terminate its jobs, and kill what is left.
+
+    Args:
+        is_interrupted: whether the terminal has interrupted Snakemake already. A second interrupt would stop its cleanup.
+    """
+    started = _family_of(snakemake)  # now, because an orphan cannot be found, and `scancel` must not be among them
+    if not is_interrupted:
+        snakemake.send_signal(signal.SIGINT)  # after SIGTERM it would wait for its jobs, which may take hours
+    with suppress(subprocess.TimeoutExpired):
+        snakemake.wait(NOTICE_S)
+    for process in started:
+        with suppress(psutil.Error):
+            process.terminate()
+    with suppress(subprocess.TimeoutExpired):
+        snakemake.wait(GRACE_S)
+    for process in [*started, *_family_of(snakemake)]:
+        with suppress(psutil.Error):
+            process.kill()
+    snakemake.wait()
+
+
+def _family_of(child: subprocess.Popen) -> list[psutil.Process]:
+    """A running child and all processes that it has started."""
+    with suppress(psutil.Error):
+        if child.poll() is None:
+            process = psutil.Process(child.pid)
+            return [process, *process.children(recursive=True)]
+    return []
