@@ -86,8 +86,7 @@ class Follower:
         with hold_locks(lock), using(self._cache), naming_machine_faults():
             state = "" if self._folder.is_dir() else ", which does not exist yet"
             self._news.event(f"Following {on_one_line(str(self._folder))}{state}. Ctrl-C finishes the audit.")
-            source = self._weights.source
-            fetch_weights(self._weights.name, self._weights.file, source.get("path", ""), source.get("sha256", ""))
+            fetch_weights(self._weights.name, self._weights.file, report=None, **self._weights.source)
             while snapshot := self._wait():
                 if self._take(snapshot) and has_failed():
                     break

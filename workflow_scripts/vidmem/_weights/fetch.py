@@ -35,17 +35,19 @@ from .pinned import (
     place_in,
     weights_hash,
 )
+from .sscd.converted_file import calibration_of, conversion_hash, conversions_of
 
 
 def cached_weights(name: str, expected: str) -> Path | None:
     """File of weights in the user's cache, if it has them; see place_in for the hash."""
-    files = [user_cache_path("vidmem") / file_name for file_name in (name, f"{name}-{(expected or WEIGHTS[META].sha256)[:8]}")]
+    hashes = [expected] if expected else list(conversions_of(WEIGHTS[META].sha256))
+    files = [user_cache_path("vidmem") / file_name for file_name in (name, *(f"{name}-{one[:8]}" for one in hashes))]
     return next((file for file in files if holds(file, name, expected)), None)
 
 
 def _place_in_cache(folder: Path, name: str, sha256: str) -> Path:
-    """Where weights lie in a cache. A network of neither origin never becomes the default of later calls."""
-    return place_in(folder, name, sha256, "" if is_hash_of_wheel(sha256) else WEIGHTS[META].sha256)
+    """Where weights lie in a cache. Only what a new user would download can become the default of later calls."""
+    return place_in(folder, name, sha256, "" if is_hash_of_wheel(sha256) else conversion_hash(WEIGHTS[META].sha256))
 
 
 @contextmanager
@@ -78,7 +80,9 @@ def user_weights(name: str, path: Path | str | None, scratch: Path) -> Path:
     return destination
 
 
-def fetch_weights(name: str, destination: Path, path: str = "", sha256: str = "", report: Report | None = None) -> str:
+def fetch_weights(
+    name: str, destination: Path, path: str = "", sha256: str = "", report: Report | None = None, kept: str = ""
+) -> str:
     """Bring weights to a path, and check their hash. If several processes ask at once, one fetches and the others wait.
 
     Args:
@@ -87,6 +91,7 @@ def fetch_weights(name: str, destination: Path, path: str = "", sha256: str = ""
         path: file on this machine to take instead of a download; see named_file_hash.
         sha256: digest that replaces the pinned digest. For the default network it also chooses the origin.
         report: called with the progress of the download.
+        kept: hash of the conversion of `path` that a stored run needs; '' for the current one.
 
     Returns:
         SHA-256 of the weights; see weights_hash.
@@ -102,7 +107,7 @@ def fetch_weights(name: str, destination: Path, path: str = "", sha256: str = ""
         )
     expected = sha256 or ("" if name == DEFAULT else WEIGHTS[name].sha256)
     if path:
-        expected = named_file_hash(name, Path(path), sha256)
+        expected = named_file_hash(name, Path(path), sha256, [kept])
     if not holds(destination, name, expected):
         cached = None
         with _as_only_writer(destination) as target:
@@ -121,12 +126,12 @@ def _obtain(name: str, destination: Path, path: Path | None, expected: str, repo
     from . import origins  # it loads requests, which a call that has its weights does not need
 
     weights = WEIGHTS[name]
-    if name == DEFAULT and not path and WEIGHTS[META].sha256.startswith(expected):
+    if name == DEFAULT and not path and calibration_of(WEIGHTS[META].sha256, expected):
         path = cached_weights(META, WEIGHTS[META].sha256)  # a preset that runs Meta's file in torch has downloaded it
     if path and is_wheel_of(weights, path):
         return origins.extract(weights, path, destination, expected)
     if path and name == DEFAULT and zipfile.is_zipfile(path):
-        return origins.convert(path, destination, weights_hash(path))
+        return origins.convert(path, destination, weights_hash(path), expected)
     if path:
         return _copy(path, destination)
     try:

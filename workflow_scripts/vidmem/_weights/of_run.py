@@ -3,14 +3,16 @@
 Other weights have one pinned hash. The default network has two origins, and the first of these decides between them:
 the file or hash that the user names, what the stored run was made with, and what the gate's older verdict was made with.
 Without any, the run takes what the user has, or what the download gives.
+A named file of torch is converted with the calibration of the stored run or the older verdict, if that was made from it.
 """
 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
+from itertools import chain
 from pathlib import Path
 from typing import Any
 
@@ -18,7 +20,7 @@ from .._base.store import load_table
 from .._config.audit import sscd_weights
 from ..errors import VidmemError
 from .fetch import cached_weights
-from .pinned import DEFAULT, META, WEIGHTS, default_network_hash, named_file_hash, place_in
+from .pinned import DEFAULT, WEIGHTS, default_network_hash, downloadable_hashes, named_file_hash, place_in
 
 
 @dataclass(frozen=True)
@@ -41,8 +43,8 @@ class RunWeights:
 
     @property
     def source(self) -> dict[str, str]:
-        """The arguments `path` and `sha256` with which fetch_weights brings them."""
-        return dict(self.given) if "path" in self.given else {"sha256": self.sha256}
+        """The arguments `path`, `sha256` and `kept` with which fetch_weights brings them."""
+        return {**self.given, "kept": self.sha256} if "path" in self.given else {"sha256": self.sha256}
 
 
 def weights_of_run(config: Mapping[str, Any], name: str, results: Path = Path("results")) -> RunWeights:
@@ -53,12 +55,13 @@ def weights_of_run(config: Mapping[str, Any], name: str, results: Path = Path("r
     key = "descriptors" if is_of_preset and "descriptors" in config["weights"] else name
     given = config["weights"].get(key, {})
     file = results / "weights" / name
+    stated = _stated_hashes(results / config["run"], config.get("against"))
     if name != DEFAULT:
         sha256 = given.get("sha256") or WEIGHTS[name].sha256
     elif "sha256" in given:  # the configuration replaces the pinned hash, and so the file with the plain name
-        sha256 = _named_hash(given)
+        sha256 = _named_hash(given, filter(None, chain(stated, [default_network_hash(file)])))
     else:
-        sha256 = _named_hash(given) if given else _kept_hash(config, results)
+        sha256 = _named_hash(given, stated) if given else _kept_hash(stated, results)
         reserved = "" if file.exists() else _reserved_hash(results)
         beside = file.with_name(f"{name}-{sha256[:8]}")
         # A stored run keeps its path, because another one would make Snakemake run its jobs again.
@@ -67,17 +70,17 @@ def weights_of_run(config: Mapping[str, Any], name: str, results: Path = Path("r
     return RunWeights(name, file, sha256, given, f"weights.{key}")
 
 
-def _named_hash(given: Mapping[str, str]) -> str:
+def _named_hash(given: Mapping[str, str], kept: Iterable[str]) -> str:
     with suppress(OSError, VidmemError):  # the check before the first job says what is wrong with the file
         if "path" in given:
-            return named_file_hash(DEFAULT, Path(given["path"]), given.get("sha256", ""))
+            return named_file_hash(DEFAULT, Path(given["path"]), given.get("sha256", ""), kept)
     return given.get("sha256", "")
 
 
-def _kept_hash(config: Mapping[str, Any], results: Path) -> str:
+def _kept_hash(stated_hashes: Iterable[str], results: Path) -> str:
     """The hash of the default network of the stored run, or else of the gate's verdict; '' if neither can be had again."""
-    for stated in _stated_hashes(results / config["run"], config.get("against")):
-        pinned = [WEIGHTS[name].sha256 for name in (DEFAULT, META) if WEIGHTS[name].sha256.startswith(stated)]
+    for stated in stated_hashes:
+        pinned = [sha256 for sha256 in downloadable_hashes() if sha256.startswith(stated)]
         if pinned:
             return pinned[0]
         for file in (
@@ -121,7 +124,7 @@ def _noted(root: Path) -> dict[str, str]:
 def _reserved_hash(results: Path) -> str:
     """The hash of the network that stored runs expect under the plain name; '' if none does."""
     noted = {_noted(notes.parent).get(DEFAULT) for notes in results.glob("*/inputs.json")}
-    return next((WEIGHTS[name].sha256 for name in (DEFAULT, META) if WEIGHTS[name].sha256 in noted), "")
+    return next((sha256 for sha256 in downloadable_hashes() if sha256 in noted), "")
 
 
 def _read_json(path: Path) -> Any:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from .._base.cache import remembered_hash
 from ..errors import VidmemError
-from .sscd.converted_file import source_of
+from .sscd.converted_file import calibration_of, conversions_of, noted_hash
 
 
 @dataclass(frozen=True)
@@ -70,12 +70,15 @@ Report = Callable[[int, int], None]
 
 
 def weights_hash(path: Path) -> str:
-    """The SHA-256 by which results name a file of weights. A converted network has that of the file it was converted from."""
-    return source_of(path) or remembered_hash(path)
+    """The SHA-256 by which results name a file of weights. That of a converted network follows from its source."""
+    return noted_hash(path) or remembered_hash(path)
 
 
 def origin_of(sha256: str) -> str:
     """Where the weights with a hash, or with its first digits, come from, in words."""
+    calibration = calibration_of(WEIGHTS[META].sha256, sha256) if sha256 else None
+    if calibration not in (None, 1):  # the first has the hash of Meta's file itself
+        return f"{origin_of(WEIGHTS[META].sha256)}, calibration {calibration}"
     for weights in WEIGHTS.values():
         if sha256 and weights.sha256 and (sha256.startswith(weights.sha256) or weights.sha256.startswith(sha256)):
             if weights.package:
@@ -96,14 +99,19 @@ def weights_in(computed_by: Iterable[str]) -> str:
 def default_network_hash(path: Path) -> str:
     """The hash of a file that is the default network of either origin; '' if it is missing, damaged, or any other file."""
     with suppress(OSError):
-        if source := source_of(path):
-            return source
+        if noted := noted_hash(path):
+            return noted
         if remembered_hash(path) == WEIGHTS[DEFAULT].sha256:
             return WEIGHTS[DEFAULT].sha256
     return ""
 
 
-def named_file_hash(name: str, path: Path, sha256: str = "") -> str:
+def downloadable_hashes() -> list[str]:
+    """The hashes of the default networks that a download can give: the wheel's, and each conversion of Meta's file."""
+    return [WEIGHTS[DEFAULT].sha256, *conversions_of(WEIGHTS[META].sha256)]
+
+
+def named_file_hash(name: str, path: Path, sha256: str = "", kept: Iterable[str] = ()) -> str:
     """The hash of the weights that a file of the user gives, without converting it.
 
     The file may be the weights themselves or their wheel. For the default network it may be a file of torch, too:
@@ -111,6 +119,7 @@ def named_file_hash(name: str, path: Path, sha256: str = "") -> str:
 
     Args:
         sha256: digest of the file, which replaces the pinned digest.
+        kept: first digits of the hashes of earlier results. A file of torch gets their calibration, or else the current one.
 
     Raises:
         VidmemError: the file is missing, or is another one.
@@ -120,12 +129,16 @@ def named_file_hash(name: str, path: Path, sha256: str = "") -> str:
     if is_wheel_of(WEIGHTS[name], path):
         return WEIGHTS[name].sha256
     found = weights_hash(path) if name == DEFAULT else remembered_hash(path)
+    if name == DEFAULT and zipfile.is_zipfile(path):
+        wanted = (*kept, "") if found.startswith(sha256) else (sha256,)  # the stated hash may be that of a conversion, too
+        if fitting := [own for digits in wanted for own in conversions_of(found) if own.startswith(digits)]:
+            return fitting[0]
     if found.startswith(sha256 or WEIGHTS[name].sha256):
         return found
     if sha256 and remembered_hash(path).startswith(sha256):  # the hash of a converted file itself
         return found
     if name == DEFAULT and not sha256:
-        if source_of(path) or zipfile.is_zipfile(path):
+        if noted_hash(path):
             return found
         expected = f"Meta's {META}.torchscript.pt, or the wheel's network with the SHA-256 {WEIGHTS[name].sha256}"
         raise VidmemError(expected, f"another file, with {found}", str(path), f"download {WEIGHTS[META].url}")

@@ -5,6 +5,7 @@ import os
 import pickle
 import zipfile
 
+import cv2
 import numpy as np
 import onnx
 import pytest
@@ -15,7 +16,7 @@ from refusals import refused
 from sscd_layout import Sscd, describe, save_torchscript
 from vidmem._extract.descriptors import PRESETS, describer, resized
 from vidmem._weights.sscd.check import check_network
-from vidmem._weights.sscd.converted_file import source_of, with_source
+from vidmem._weights.sscd.converted_file import conversion_hash, noted_hash, with_source
 from vidmem._weights.sscd.network import build_network
 from vidmem._weights.sscd.torchscript import read_tensors
 
@@ -82,6 +83,15 @@ def test_the_converted_network_keeps_the_scores_of_floating_point(preset, tensor
     np.testing.assert_allclose(found @ found.T, exact @ exact.T, atol=0.02)
 
 
+def test_line_art_does_not_saturate_the_activations(tensors, converted):
+    photographs = resized([skimage.data.astronaut(), skimage.data.coffee()], PRESETS["sscd-288"])
+    drawings = [np.dstack([255 - cv2.Canny(image, 100, 200)] * 3) for image in photographs]
+    network = Sscd().eval()
+    network.load_state_dict({name: torch.tensor(tensor) for name, tensor in tensors.items()})
+    found = describer(PRESETS["sscd-288"], converted)(drawings)
+    assert (found * describe(network, drawings)).sum(axis=1).min() > 0.98
+
+
 def test_the_check_passes_the_right_weights_only(tensors, converted):
     check_network(converted.read_bytes(), "right")
     one, other = (f"backbone.blocks.2.block2-{block}.convolutional_block.3.weight" for block in (1, 2))
@@ -98,20 +108,21 @@ def test_other_networks_are_refused(tensors):
 
 
 def test_a_converted_file_names_its_source_until_a_byte_changes(converted, tmp_path):
-    assert source_of(converted) == SOURCE
+    assert noted_hash(converted) == conversion_hash(SOURCE) != SOURCE
     assert SOURCE in onnx.load(str(converted)).doc_string
     for place in (0, 10**7, -100, -1):
         damaged = bytearray(converted.read_bytes())
         damaged[place] ^= 1
         (tmp_path / "damaged").write_bytes(damaged)
-        assert source_of(tmp_path / "damaged") == ""
+        assert noted_hash(tmp_path / "damaged") == ""
 
 
-def test_the_conversion_gives_the_same_numbers_everywhere():
-    """Results name a conversion by its source alone. If this fails, stored descriptors no longer fit: give it another name."""
+@pytest.mark.parametrize(("calibration", "digest"), [(1, "053203a4e454988e"), (2, "XXXX")])
+def test_the_conversion_gives_the_same_numbers_everywhere(calibration, digest):
+    """Results name a conversion by its source and calibration. If this fails, stored descriptors no longer fit: add one."""
     stream = np.random.RandomState(0)
     shapes = {name: tensor.shape for name, tensor in Sscd().state_dict().items() if tensor.ndim}
     tensors = {name: stream.randint(1, 1000, shape).astype(np.float32) / 512 for name, shape in shapes.items()}
-    graph = onnx.load_from_string(build_network(tensors, "seeded")).graph
+    graph = onnx.load_from_string(build_network(tensors, "seeded", calibration)).graph
     numbers = b"".join(constant.raw_data for constant in graph.initializer)
-    assert (len(graph.node), hashlib.sha256(numbers).hexdigest()[:16]) == (330, "053203a4e454988e")
+    assert (len(graph.node), hashlib.sha256(numbers).hexdigest()[:16]) == (330, digest)

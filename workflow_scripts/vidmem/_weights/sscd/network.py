@@ -2,7 +2,7 @@
 
 The architecture is that of Pizzi et al., "A Self-Supervised Descriptor for Image Copy Detection" (CVPR 2022): a ResNet-50,
 generalized mean pooling, and a projection to 512 dimensions. The ranges of its activations were measured once, and lie in
-`ranges.json`. So the conversion has no step whose rounding depends on the machine, and gives the same bytes everywhere.
+`ranges-*.json`. So the conversion has no step whose rounding depends on the machine, and gives the same bytes everywhere.
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ import onnx
 from onnx import helper, numpy_helper
 
 from ...errors import VidmemError
+from .converted_file import CALIBRATIONS
 
 STAGES = ((3, 64), (4, 128), (6, 256), (3, 512))
 """Number of bottleneck blocks and their inner channels, for each stage of a ResNet-50."""
@@ -28,8 +29,6 @@ KERNEL_LIMIT = 64
 PIXEL_MEAN = (123.675, 116.28, 103.53)
 PIXEL_STD = (58.395, 57.12, 57.375)
 """ImageNet's normalization, for values from 0 to 255."""
-RANGES = Path(__file__).with_name("ranges.json")
-"""Name of an activation -> its lowest and highest value. benchmarks/sscd_conversion.py measures them."""
 
 
 class Convolution(NamedTuple):
@@ -46,12 +45,18 @@ class Activation(NamedTuple):
     scale: float
 
 
-def build_network(tensors: Mapping[str, np.ndarray], where: str) -> bytes:
+def ranges_file(calibration: int) -> Path:
+    """The JSON file with the lowest and highest value of each activation. benchmarks/sscd_conversion.py measures them."""
+    return Path(__file__).with_name(f"ranges-{calibration}.json")
+
+
+def build_network(tensors: Mapping[str, np.ndarray], where: str, calibration: int = CALIBRATIONS[0]) -> bytes:
     """The ONNX file of a network that takes images, uint8 [N, H, W, 3] RGB, and returns vectors, float32 [N, 512].
 
     Args:
         tensors: those of the ResNet-50, in the order of its modules.
         where: names their file in an error.
+        calibration: one of CALIBRATIONS.
 
     Raises:
         VidmemError: the tensors are those of another network, or are not finite.
@@ -64,7 +69,7 @@ def build_network(tensors: Mapping[str, np.ndarray], where: str) -> bytes:
     if not all(np.isfinite(tensor).all() for tensor in tensors.values()):
         raise VidmemError("finite weights", "NaN or infinity", where, hint)
     try:
-        graph = _Graph(_folded_convolutions(tensors))
+        graph = _Graph(_folded_convolutions(tensors), calibration)
         projection_bias = tensors[projections[0].removesuffix("weight") + "bias"]
     except (KeyError, ValueError) as error:
         raise VidmemError("SSCD's ResNet-50", f"other normalizations or biases ({error})", where, hint) from error
@@ -103,9 +108,9 @@ def _folded_convolutions(tensors: Mapping[str, np.ndarray]) -> list[Convolution]
 class _Graph:
     """An ONNX graph while it is built. ONNX Runtime fuses each operator with the roundings around it into one on integers."""
 
-    def __init__(self, convolutions: list[Convolution]):
+    def __init__(self, convolutions: list[Convolution], calibration: int):
         self._convolutions = iter(convolutions)
-        self._ranges = json.loads(RANGES.read_text(encoding="utf-8"))
+        self._ranges = json.loads(ranges_file(calibration).read_text(encoding="utf-8"))
         self._nodes: list[onnx.NodeProto] = []
         self._constants: list[onnx.TensorProto] = []
 

@@ -93,7 +93,7 @@ def _named_weights(weights: RunWeights) -> Need:
     if not file.is_file():
         return Need("Weights", name, "missing", f"no file at {file}", f"correct config key {weights.key}.path")
     try:
-        return Need("Weights", name, "here", f"{file} ({named_file_hash(name, file, stated)[:8]})")
+        return Need("Weights", name, "here", f"{file} ({named_file_hash(name, file, stated, [weights.sha256])[:8]})")
     except VidmemError:
         found = f"{file} has the digest {weights_hash(file)[:8]}, not {expected[:8]}"
         if name == DEFAULT and not stated:
@@ -336,7 +336,7 @@ def memory_needs(config: Config, models: Mapping[str, Config], cache: Path) -> l
 
 def _memory(model: Config, cache: Path, room: float, device: str) -> tuple[str, str, str]:
     """State, words and remedy for a model's memory. The state is 'here' only if all its weights are counted and fit."""
-    known, offload = _known_weights(model, cache), model.get("offload", "none")  # inversions have no key offload
+    known, offload = _known_weights(model, cache), model.get("offload", "none")
     apart = offload == "none" or "pipeline" not in known.counts
     least = least_memory(known.counts if apart else {}, model["dtype"], offload)
     if not least:
