@@ -6,7 +6,9 @@ from pathlib import Path
 from vidmem._base.machine.devices import claim_device
 
 
-def invert_images(inputs, params, corpora: dict, slots: int, name: str, shard: int, device, threads: int, output) -> None:
+def invert_images(
+    inputs, params, corpora: dict, slots: int, name: str, shard: int, device, threads: int, output, offload: str = "none"
+) -> None:
     import pandas as pd
     import torch
 
@@ -21,7 +23,7 @@ def invert_images(inputs, params, corpora: dict, slots: int, name: str, shard: i
 
     torch.set_num_threads(threads)
     inversion, seed = params.inversion, params.seed
-    model = load_model(with_commits(inversion, inputs.model), device)
+    model = load_model(with_commits(inversion, inputs.model) | {"offload": offload}, device)
     frames = Frames.listed([inputs.corpus], corpora)
     chosen, targets = load_targets(frames, inversion, seed, shard, params.shards)
     describe = load_describer(inputs.weights, inversion["descriptor"], threads)
@@ -53,4 +55,5 @@ if "snakemake" in globals():
         claim_device(snakemake.config["device"], snakemake.resources.get("gpu", 0)),
         snakemake.threads,
         snakemake.output,
+        snakemake.config["inversions"][snakemake.wildcards.inversion].get("offload", "none"),  # it changes no result
     )

@@ -5,7 +5,7 @@ import os
 from vidmem._base.machine.devices import claim_device
 
 
-def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, output) -> None:
+def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, output, offload: str = "none") -> None:
     import numpy as np
     import pandas as pd
     import torch
@@ -22,7 +22,7 @@ def probe_model(inputs, params, corpora: dict, name: str, device, threads: int, 
 
     torch.set_num_threads(threads)
     inversion, seed = params.inversion, params.seed
-    model = load_model(with_commits(inversion, inputs.model), device)
+    model = load_model(with_commits(inversion, inputs.model) | {"offload": offload}, device)
     plan = configured_plan(inversion)
     compared = inversion | {"splits": ["member", "heldout", "image"], "images_each": COMPARED}
     frames = Frames.listed([inputs.corpus], corpora)
@@ -57,4 +57,5 @@ if "snakemake" in globals():
         claim_device(snakemake.config["device"], snakemake.resources.get("gpu", 0)),
         snakemake.threads,
         snakemake.output,
+        snakemake.config["inversions"][snakemake.wildcards.inversion].get("offload", "none"),  # it changes no result
     )

@@ -55,7 +55,7 @@ def checked_place(name, given, named):
 
 
 class FakeCuda(TorchFunctionMode):
-    """Inside this context the device 'cuda' exists. Generators are those of the CPU, as vidmem makes them."""
+    """Inside this context the device 'cuda' exists. Generators are those of the CPU, unless PlacedGenerator makes them."""
 
     def __torch_function__(self, func, types, args=(), kwargs=None):
         named, name = dict(kwargs or {}), getattr(func, "__name__", "")
@@ -68,7 +68,7 @@ class FakeCuda(TorchFunctionMode):
         there = before = checked_place(name, args, named)
         if named.get("device") is not None and (there := names_gpu(named["device"])):
             named["device"] = "cpu"
-        if there and named.get("generator") is not None:
+        if there and named.get("generator") is not None and named["generator"].device != CUDA:
             raise RuntimeError(f"{name}: expected a generator of cuda, but found one of the cpu")
         result = func(*args, **named)
         result = result.clone() if there != before and name in ("as_tensor", "asarray") else result
@@ -77,3 +77,17 @@ class FakeCuda(TorchFunctionMode):
             if id(one.untyped_storage()) not in shared:
                 put_there(one)
         return result
+
+
+class PlacedGenerator(torch.Generator):
+    """Replaces torch.Generator. It draws the numbers of the CPU, but states the device that it was made for."""
+
+    def __new__(cls, device="cpu"):
+        return super().__new__(cls)
+
+    def __init__(self, device="cpu"):
+        self.place = CUDA if names_gpu(device) else torch.device("cpu")
+
+    @property
+    def device(self):
+        return self.place

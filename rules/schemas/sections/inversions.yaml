@@ -99,6 +99,10 @@ $defs:
         properties:
           factor: {enum: [training_steps, sampler, guidance, conditioning, preset], description: What the study varies.}
           level: {type: [number, string], description: Value of the factor. Numbers are ordered.}
+      offload:
+        expert: true
+        description: CPU offloading, as for a model. Without the key, all networks stay on the device.
+        enum: [none, model, sequential]
       slots:
         expert: true
         description: Images per batch.

@@ -224,6 +224,18 @@ def test_the_estimate_needs_no_weights(command, tmp_path, name, billions, gigaby
     assert not (tmp_path / "results").exists()
 
 
+def test_the_estimate_knows_what_offload_saves_and_costs(command, tmp_path):
+    write_video(tmp_path / "long.mp4", 90, 16)
+    words = ("long.mp4", "--model", save_configurations(tmp_path / "wan", "14B"), "--estimate", "--device", "cuda", "--json")
+    answers = [command(*words, *option)[1] for option in ([], ["--offload"], ["--offload", "sequential"])]
+    plain, model, sequential = (json.loads(answer)["estimates"][0] for answer in answers)
+    assert model["weights"] == 2 * model["parameters"] < plain["weights"]
+    assert sequential["weights"] == pytest.approx(model["weights"] * 2 / 40)  # two of its blocks
+    assert model["offloaded"] == sequential["offloaded"] == plain["weights"]
+    assert plain["memory"] > model["memory"] > sequential["memory"]
+    assert plain["evaluation_s"] == model["evaluation_s"] < sequential["evaluation_s"]
+
+
 @pytest.mark.parametrize(("model", "words", "told"), [
     ("LTX2Pipeline", ["--size", "64x64"], "denoises sound"),
     ("CosmosTextToWorldPipeline", ["--size", "32x32"], "adds noise in another way"),
@@ -237,6 +249,7 @@ def test_the_estimate_needs_no_weights(command, tmp_path, name, billions, gigaby
     ("WanPipeline", ["--mode", "embedding"], "a scheduler class"),
     ("WanPipeline", ["--adapter", "absent.safetensors"], "absent.safetensors"),
     ("WanPipeline", ["--held-out", "absent"], "nothing there"),
+    ("WanPipeline", ["--offload", "--device", "cpu"], "a GPU to offload from"),
     ("WanPipeline", ["--cores", "2"], "only the arguments of vidmem invert"),
 ])  # fmt: skip
 def test_what_cannot_work_is_said_before_the_model_is_loaded(command, saved, monkeypatch, model, words, told):

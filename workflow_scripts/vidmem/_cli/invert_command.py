@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 import yaml
 
+from .._api.inversion.options import OFFLOADS, Options
 from .._base.machine.installed import require
 from .._workflow.setup.folder_options import COUNT, OF_MODEL, POSITIVE
 
@@ -53,6 +54,14 @@ def add_invert_options(parser: argparse.ArgumentParser) -> None:
     model.add_argument("--argument", type=_setting, action="append", metavar="KEY=VALUE", help="for the pipeline's call")
     model.add_argument("--dtype", choices=OF_MODEL["dtype"]["choices"], help="default: bfloat16 where float32 is too large")
     model.add_argument("--device", choices=["auto", "cpu", "cuda"], default="auto")
+    model.add_argument(
+        "--offload",
+        nargs="?",
+        choices=OFFLOADS,
+        const="model",
+        default="none",
+        help="keep only one network on the GPU (model, which is meant without a value), or only one block (sequential)",
+    )
     search = parser.add_argument_group("the inversion")
     search.add_argument("--max-steps", type=COUNT, metavar="N", help="optimization steps after which an item is given up (200)")
     search.add_argument(
@@ -74,7 +83,6 @@ def run_invert_command(given: argparse.Namespace) -> int:
     """
     require("vidmem invert")
     from .._api.inversion.call import prepare, run
-    from .._api.inversion.options import Options
     from .._api.inversion.result import save_result
     from .._base.machine.faults import naming_machine_faults
     from .._workflow.setup.folder_audit import name_of
@@ -87,6 +95,7 @@ def run_invert_command(given: argparse.Namespace) -> int:
         arguments=dict(given.argument or ()),
         plan=dict(given.plan or ()),
         max_steps=given.max_steps,
+        offload=given.offload,
         **{name: getattr(given, name) for name in alike},
     )
     with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch, naming_machine_faults():
@@ -116,7 +125,10 @@ def _print_estimate(prepared: Prepared, given: argparse.Namespace) -> int:
     """Without a GPU here, the estimate for one is added: people plan on a laptop, and run elsewhere."""
     from .._api.calls import has_gpu
 
-    devices = [given.device] if given.device != "auto" else ["cuda"] if has_gpu("auto") else ["cpu", "cuda"]
+    if given.device != "auto":
+        devices = [given.device]
+    else:
+        devices = ["cuda"] if given.offload != "none" or has_gpu("auto") else ["cpu", "cuda"]
     costs = [cost for device in devices if (cost := prepared.cost(device))]
     items = len(prepared.settings.usable)
     if given.json:

@@ -79,7 +79,7 @@ OPTIONAL = ("vae", "compile", "components", "first_frame", "drop_frames", "argum
 BY_CLASS = ("DiTPipeline", "ConsistencyModelPipeline")
 """Pipelines that take a class in place of a prompt."""
 _PACKED = (".npy", ".npz", ".zip", ".tar", ".gz", ".tgz", ".bz2", ".tbz2", ".xz", ".txz")
-NOT_INVERTED = ("label", "corpus", "checkpoint", "slots", "study", "base_revision")
+NOT_INVERTED = ("label", "corpus", "checkpoint", "slots", "offload", "study", "base_revision")
 
 
 def is_small(size: Sequence[int], corpus: Sequence[int]) -> bool:

@@ -22,6 +22,7 @@ from .._models.generation.denoiser_calls import DenoiserCall, denoiser_output
 from .._models.generation.guidance import by_frame, guidance_magnitudes
 from .._models.generation.shard import clip_id_of
 from .._models.loading import frozen
+from .._models.networks.offloaded_gradients import differentiable
 from ..errors import VidmemError
 from .detectors import KINDS
 
@@ -92,7 +93,7 @@ def adjust_embeddings(adapter: PipelineAdapter, requests: Sequence[Request], pla
     while first < len(requests):
         part = list(requests[first : first + adapter.batch])
         try:
-            with frozen(adapter.pipeline):
+            with frozen(adapter.pipeline), differentiable([adapter.denoiser]):
                 found = adjust_first_step(FirstStep(adapter.denoiser, adapter.first_call(part), len(part)), part, plan)
         except (torch.OutOfMemoryError, MemoryError, RuntimeError) as error:
             if not out_of_memory(error) or len(part) == 1:

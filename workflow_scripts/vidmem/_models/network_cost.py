@@ -28,32 +28,39 @@ class NetworkCost:
         operations: floating-point operations of a forward pass.
         saved: values that it keeps for the backward pass.
         block_inputs, recomputed: with gradient checkpointing, values that it keeps, and values that exist again at one time.
+        swapped: weights that come to the device only for a pass, which keeps them there until its backward pass.
+        blocks: number of blocks, among which these weights are divided.
     """
 
     operations: float
     saved: float
     block_inputs: float
     recomputed: float
+    swapped: int = 0
+    blocks: int = 1
 
 
-def network_cost(config: Mapping[str, Any], parameters: int, latent_pixels: int) -> NetworkCost:
+def network_cost(config: Mapping[str, Any], parameters: int, latent_pixels: int, swaps_layers: bool = False) -> NetworkCost:
     """The cost of a denoiser.
 
     Args:
         config: its configuration.
         parameters: its number of parameters.
         latent_pixels: frames times height times width of the latents of one sample.
+        swaps_layers: whether a layer gets its weights only for its call, as with sequential offload.
     """
+    swapped = parameters if swaps_layers else 0
     if levels := config.get("block_out_channels"):
         saved = UNET_SAVED * latent_pixels * levels[0]
-        return NetworkCost(UNET_OPERATIONS * parameters * latent_pixels, saved, 0, saved / UNET_BLOCKS)
+        return NetworkCost(UNET_OPERATIONS * parameters * latent_pixels, saved, 0, saved / UNET_BLOCKS, swapped, UNET_BLOCKS)
     tokens = latent_pixels / _patch_pixels(config)
     layers = (config.get("num_layers") or 1) + (config.get("num_single_layers") or 0)
     heads = (config.get("num_attention_heads") or 0) * (config.get("attention_head_dim") or 0)
     width = heads or math.sqrt(parameters / layers / 12)
     layer = SAVED_PER_LAYER * tokens * width
     operations = 2 * parameters * tokens + 4 * layers * width * tokens**2
-    return NetworkCost(operations, layers * layer, layers * tokens * width, 2 * layer)  # a layer's values, and their gradients
+    recomputed = 2 * layer  # a layer's values, and their gradients
+    return NetworkCost(operations, layers * layer, layers * tokens * width, recomputed, swapped, layers)
 
 
 def _patch_pixels(config: Mapping[str, Any]) -> int:
@@ -92,6 +99,10 @@ class Passes:
             cost.block_inputs * value_bytes + cost.recomputed * mixed if self.checkpointing else cost.saved * mixed
         )
 
+    def swapped_bytes(self, cost: NetworkCost, value_bytes: int) -> float:
+        """Bytes of the swapped weights that a pass holds. With checkpointing: one block, and as much for all outside them."""
+        return cost.swapped * value_bytes * (min(1, 2 / cost.blocks) if self.checkpointing else 1)
+
 
 LEANEST = Passes(1, True)
 USABLE_MEMORY = 0.7
@@ -105,6 +116,8 @@ def passes_that_fit(cost: NetworkCost, rows: int, value_bytes: int, free_bytes: 
     ['2 samples a pass, without gradient checkpointing', '1 sample a pass, with gradient checkpointing']
     """
     passes = Passes(rows, False)
-    while passes != LEANEST and passes.memory(cost, value_bytes) > USABLE_MEMORY * free_bytes:
+    while passes != LEANEST:
+        if passes.memory(cost, value_bytes) <= USABLE_MEMORY * (free_bytes - passes.swapped_bytes(cost, value_bytes)):
+            break
         passes = passes.leaner()
     return passes

@@ -12,12 +12,9 @@ from collections.abc import Iterable
 import numpy as np
 import torch
 
+from .._base.machine.torch_precision import full_precision, sums_in_float32
 from ..errors import VidmemError
 from .exact import TopK, merge_topk
-
-# Sums of products must be kept in float32, or BOUND does not hold and the exact products are not exact.
-torch.backends.cuda.matmul.allow_bf16_reduced_precision_reduction = False
-torch.backends.cuda.matmul.allow_tf32 = False
 
 BOUND = 2.0**-6
 """Largest error of an inner product of unit vectors in bfloat16. Both factors are rounded by at most 2^-8 of themselves.
@@ -125,6 +122,8 @@ def pair_scores(asked: DeviceClips, references: DeviceClips, half: bool) -> torc
     return asked.largest(references.largest(second @ first.T).T.contiguous()).float()
 
 
+@full_precision()
+@sums_in_float32()  # else BOUND does not hold
 def _best_of_block(asked: DeviceClips, references: DeviceClips, k: int, best: TopK, first: int) -> TopK:
     """Top-k of the clips of one block, whose first clip has the number `first`; `best` is the top-k of the blocks before."""
     rounded = pair_scores(asked, references, half=True)

@@ -33,6 +33,7 @@ from ..._report.inverted_items import InvertedItem, inversion_table, item_name, 
 from ..._video.frames import fit_frames
 from ..._weights.fetch import user_weights
 from ..._workflow.estimate.inversion_cost import InversionCost, inversion_cost, machine_of
+from ...errors import VidmemError
 from ..calls import has_gpu
 from ..python_objects import is_path
 from .items import read_items, side_of
@@ -100,6 +101,7 @@ def invert(
     seed: int = 0,
     dtype: str | None = None,
     device: str = "auto",
+    offload: str = "none",
     descriptors: str | None = None,
     weights: Path | str | None = None,
     out: Path | str | None = None,
@@ -128,6 +130,8 @@ def invert(
         seed: seed of the optimization.
         dtype: number format of a saved model's weights. By default bfloat16 where float32 would be too large or too slow.
         device: 'auto', 'cpu' or 'cuda', for a saved model.
+        offload: 'model' keeps one network of a saved model on the GPU at a time, and 'sequential' one block of its denoiser.
+            A loaded pipeline keeps its own offload, and its weights in fp8.
         descriptors, weights: the preset of SSCD that compares samples with items, and its weights; see `compare`.
         out: folder for invmm.csv, invmm.json and invmm.html. With a saved model, a second call resumes the first.
         progress: whether the estimate, a progress bar and a line for each finished item are shown.
@@ -139,7 +143,7 @@ def invert(
     options = Options(
         adapters=adapters, size=size, frames=frames, fps=fps, guidance=guidance, steps=steps, sampler=sampler,
         arguments=arguments, mode=mode, preset=preset, plan=plan, seed=seed, dtype=dtype, device=device,
-        max_steps=max_steps, descriptors=descriptors, weights=weights, progress=progress,
+        offload=offload, max_steps=max_steps, descriptors=descriptors, weights=weights, progress=progress,
     )  # fmt: skip
     with tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True) as scratch, naming_machine_faults():
         folder = Path(scratch) if out is None else Path(out)
@@ -170,6 +174,8 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
     """Load the model and invert all items. `folder` keeps what a later run needs to go on."""
     settings, options = prepared.settings, prepared.options
     device = "cuda" if has_gpu(options.device) else "cpu"
+    if options.offload != "none" and device == "cpu":
+        raise VidmemError("a GPU to offload from", "none", "the option offload", "leave it out; --estimate needs no GPU")
     cost = prepared.cost(device)
     if options.progress:
         print(*prepared.lines([cost] if cost else []), sep="\n", file=sys.stderr)

@@ -61,8 +61,9 @@ def loaded_entry(pipeline: Any, options: Options) -> Config:
     name, where = type(pipeline).__name__, "the argument model"
     if not callable(pipeline) or not hasattr(pipeline, "components"):
         raise VidmemError("a folder, a repository of the hub or a diffusers pipeline", name, where)
-    if options.adapters or options.sampler or options.dtype:
-        raise VidmemError("a saved model with adapter, sampler or dtype", "a loaded one", where, "set them on the pipeline")
+    if options.adapters or options.sampler or options.dtype or options.offload != "none":
+        expected = "a saved model with adapter, sampler, dtype or offload"
+        raise VidmemError(expected, "a loaded one", where, "set them on the pipeline")
     call = signature(type(pipeline).__call__).parameters
     defaults = {key: one.default for key, one in call.items() if one.default not in (None, one.empty)}
     if isinstance(pipeline, ClassicForm):

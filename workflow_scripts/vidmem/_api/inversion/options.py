@@ -9,6 +9,8 @@ from typing import Any
 
 from ...errors import VidmemError
 
+OFFLOADS = ("none", "model", "sequential")
+
 
 @dataclass(frozen=True)
 class Options:
@@ -29,6 +31,7 @@ class Options:
     seed: int = 0
     dtype: str | None = None
     device: str = "auto"
+    offload: str = "none"
     descriptors: str | None = None
     weights: Path | str | None = None
     progress: bool = True
@@ -36,6 +39,10 @@ class Options:
     def __post_init__(self) -> None:
         if self.size is not None and not (isinstance(self.size, list | tuple) and len(self.size) == 2):
             raise VidmemError("(height, width) in pixels", repr(self.size), "the argument size")
+        if self.offload not in OFFLOADS:
+            raise VidmemError(f"one of {', '.join(OFFLOADS)}", repr(self.offload), "the argument offload")
+        if self.offload != "none" and self.device == "cpu":
+            raise VidmemError("a GPU to offload from", "the device cpu", "the option offload", "leave out one of the two")
 
     def model_keys(self) -> dict[str, Any]:
         """The keys of a model that these options state."""

@@ -192,7 +192,7 @@ MOVED = {
     "generation.shard": "_models.generation.shard",
     "generation.stability": "_models.generation.stability",
     "inversion.acceptance": "_models.inversion.acceptance",
-    "inversion.adapters": "_models.inversion.adapters",
+    "inversion.adapters": "_models.inversion.adapters _base.machine.torch_precision",
     "inversion.chance": "_models.inversion.chance",
     "inversion.conditioning": "_models.inversion.conditioning",
     "inversion.draws": "_models.inversion.draws",

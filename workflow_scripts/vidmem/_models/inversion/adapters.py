@@ -22,6 +22,8 @@ from ..generation.adapter import PipelineAdapter, find_denoiser, find_denoisers
 from ..generation.limits import pixels_of_latent
 from ..generation_spec import GenerationSpec
 from ..loading import frozen, other_scheduler
+from ..networks.offloaded_gradients import differentiable
+from ..networks.precision import is_offloaded_to_disk, is_quantized, main_dtype, networks_of
 from .bare_networks import as_pipeline
 from .even_ddim import EvenDDIMScheduler
 
@@ -100,16 +102,14 @@ class InvertibleModel(CalledModel):
         """
         if not self.soft:
             raise VidmemError("one CLIP text encoder", type(self.pipeline).__name__, "inversion mode prompt", "mode caption")
-        table = self.encoder.get_input_embeddings()
-        empty = self._empty
-        fixed = table(empty).expand(len(words), -1, -1)
-        embedded = torch.cat([fixed[:, :1], words.to(fixed.dtype) @ table.weight, fixed[:, -1:]], dim=1)
+
+        def soften(table: torch.nn.Module, _: tuple, fixed: torch.Tensor) -> torch.Tensor:
+            vectors = table.forward(torch.arange(self.vocabulary, device=fixed.device))  # its weight may be offloaded
+            return torch.cat([fixed[:, :1], words.to(fixed.dtype) @ vectors, fixed[:, -1:]], dim=1)
+
         # The encoder takes token numbers only. So a hook on the token table replaces its output by the soft embeddings.
-        handle = table.register_forward_hook(lambda module, given, output: embedded)
-        try:
-            return {"encoder_hidden_states": self.encoder(empty.expand(len(words), -1)).last_hidden_state}
-        finally:
-            handle.remove()
+        with self.encoder.get_input_embeddings().register_forward_hook(soften), differentiable([self.encoder]):
+            return {"encoder_hidden_states": self.encoder(self._empty.expand(len(words), -1)).last_hidden_state}
 
     def _tokens(self, prompts: list[str]) -> torch.Tensor:
         length = self.tokenizer.model_max_length
@@ -151,25 +151,19 @@ def _trained_size(pipeline: Any) -> tuple[int, int]:
 
 
 def check_weights(pipeline: diffusers.DiffusionPipeline) -> None:
-    """Raise VidmemError if a weight is NaN or infinite: every score would then be, too."""
-    for name, module in pipeline.components.items():
-        if isinstance(module, torch.nn.Module):
-            bad = [key for key, value in module.named_parameters() if not value.is_meta and not torch.isfinite(value).all()]
-            if bad:
-                raise VidmemError(
-                    "finite weights", f"{len(bad)} tensors with NaN or infinity, e.g. {name}.{bad[0]}", "inversion"
-                )
+    """Raise VidmemError if a network cannot compute, or if a weight is NaN or infinite: every score would then be, too."""
+    for name, network in networks_of(pipeline).items():
+        if main_dtype(network).itemsize == 1 and not is_quantized(network):
+            hint = "load it in bfloat16, and call its enable_layerwise_casting to store the weights in fp8"
+            raise VidmemError("a network that computes in 16 or 32 bits", main_dtype(network), f"the pipeline's {name}", hint)
+        if is_offloaded_to_disk(network):
+            continue
+        if bad := [key for key, value in network.named_parameters() if _is_damaged(value)]:
+            raise VidmemError("finite weights", f"{len(bad)} tensors with NaN or infinity, e.g. {name}.{bad[0]}", "inversion")
 
 
-@contextmanager
-def full_precision() -> Iterator[None]:
-    """Make GPUs multiply float32 in full precision, not as TF32, inside the block."""
-    backends = (torch.backends.cuda.matmul, torch.backends.cudnn)
-    before = [backend.allow_tf32 for backend in backends]
-    try:
-        for backend in backends:
-            backend.allow_tf32 = False
-        yield
-    finally:
-        for backend, allowed in zip(backends, before, strict=True):
-            backend.allow_tf32 = allowed
+def _is_damaged(weight: torch.Tensor) -> bool:
+    """Whether a weight holds NaN or infinity. Those of a quantizer's class, and those under sequential offload, cannot tell."""
+    if weight.is_meta or type(weight) is not torch.nn.Parameter:
+        return False
+    return not torch.isfinite(weight.bfloat16() if weight.itemsize == 1 else weight).all()  # torch cannot test fp8

@@ -20,13 +20,16 @@ import torch
 from ..._base.hashes import hash_frames
 from ..._base.identity import hash_text
 from ..._base.logs import LOGGER
+from ..._base.machine.torch_precision import full_precision
 from ..._base.seeding import seed_of
 from ..._base.store import write_atomic
 from ..._compat.parameters import without_added
 from ...errors import VidmemError
 from ..loading import frozen
+from ..networks.offloaded_gradients import one_network_at_a_time
+from ..networks.precision import networks_of
 from .acceptance import Similarity, accept
-from .adapters import InvertibleModel, full_precision
+from .adapters import InvertibleModel
 from .conditioning import Conditioning
 from .draws import Draws, gradient_profile
 from .gradients import Gradients
@@ -200,9 +203,10 @@ class Inverter:
         self.identity, self.earlier = (hash_text(identity, self._identity(plan)) for plan in (words, without_added(words)))
         if checkpoint is not None and checkpoint.exists():
             self._load(checkpoint)
-        with frozen(self.model.pipeline), full_precision():
+        pipeline = self.model.pipeline
+        with frozen(pipeline), full_precision(), one_network_at_a_time(networks_of(pipeline).values()):
             if self.plan.times == "weighted" and self.profile is None:
-                with self.gradients.checkpointing():
+                with self.gradients.differentiating():
                     most = self.gradients.passes.rows
                     self.profile = gradient_profile(self.model, self.plan.sampler, self.plan.sampler_steps, most)
             self._work(checkpoint, every, report)

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Sequence
-from contextlib import AbstractContextManager, nullcontext
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, nullcontext
 
 import psutil
 import torch
@@ -14,6 +14,8 @@ from ..._base.machine.faults import is_out_of_memory
 from ..generation.adapter import find_denoisers
 from ..generation.memory import free_memory
 from ..network_cost import LEANEST, NetworkCost, network_cost, passes_that_fit
+from ..networks.offloaded_gradients import differentiable
+from ..networks.precision import is_offloaded_whole, swaps_layers
 from .adapters import InvertibleModel
 
 Losses = Callable[[slice], torch.Tensor]
@@ -25,7 +27,8 @@ def cost_of(model: InvertibleModel) -> NetworkCost:
     config = model.network.config if isinstance(model.network.config, dict) else {}  # a researcher's network may have none
     decoder = model.observed.layout.decoder
     codes = (model.frames, 3, *model.size) if decoder is None else decoder.scale.shape
-    return network_cost(config, sum(value.numel() for value in model.network.parameters()), math.prod(codes) // codes[1])
+    parameters = sum(value.numel() for value in model.network.parameters())
+    return network_cost(config, parameters, math.prod(codes) // codes[1], swaps_layers(model.network))
 
 
 def _free_bytes(device: torch.device) -> int:
@@ -48,13 +51,19 @@ class Gradients:
         self._model = model
         # The loss is a mean over all elements, so the gradient of each would be too small for float16.
         self._loss_scale = math.prod(model.shape) if model.dtype == torch.float16 else 1
-        if find_denoisers(model.pipeline)[1:] and hasattr(model.network, "_hf_hook"):
-            rows = 1  # with offload, one expert would move the other away before the backward pass
-        self.passes = passes_that_fit(cost_of(model), rows, model.dtype.itemsize, _free_bytes(model.device))
+        if find_denoisers(model.pipeline)[1:] and is_offloaded_whole(model.network):
+            rows = 1  # a pass through both experts would keep both on the device until its backward pass
+        free_bytes = _free_bytes(model.device)
+        if is_offloaded_whole(model.network):
+            free_bytes -= sum(value.nbytes for value in model.network.parameters() if value.device.type != model.device.type)
+        self.passes = passes_that_fit(cost_of(model), rows, model.dtype.itemsize, free_bytes)
 
-    def checkpointing(self) -> AbstractContextManager[None]:
-        """Context in which the denoiser uses gradient checkpointing, if it needs that."""
-        return self._model.checkpointing() if self.passes.checkpointing else nullcontext()
+    @contextmanager
+    def differentiating(self) -> Iterator[None]:
+        """Context of a forward and a backward pass of the denoiser. It uses gradient checkpointing, if it needs that."""
+        checkpointing = self._model.checkpointing() if self.passes.checkpointing else nullcontext()
+        with checkpointing, differentiable(find_denoisers(self._model.pipeline)):
+            yield
 
     def of(
         self, losses: Losses, rows: int, weight: float, penalty: torch.Tensor, free: Sequence[torch.Tensor]
@@ -66,7 +75,7 @@ class Gradients:
         """
         while True:
             try:
-                with self.checkpointing():
+                with self.differentiating():
                     return self._added_up(losses, rows, weight, penalty, free)
             except (RuntimeError, MemoryError) as error:
                 if not is_out_of_memory(error) or self.passes == LEANEST:

@@ -19,12 +19,45 @@ def networks_of(pipeline: Any) -> dict[str, torch.nn.Module]:
     return {name: part for name, part in pipeline.components.items() if isinstance(part, torch.nn.Module)}
 
 
+def _hook_of_diffusers(network: torch.nn.Module, name: str) -> Any:
+    """The first hook of a name that diffusers has put on a layer of a network; None if there is none."""
+    registries = (vars(layer).get("_diffusers_hook") for layer in network.modules())
+    return next((hook for registry in registries if registry and (hook := registry.get_hook(name))), None)
+
+
 def main_dtype(network: torch.nn.Module) -> torch.dtype:
-    """The number format of most weights. Wan keeps its first parameter, and a few others, in float32."""
+    """The number format in which most of a network computes. Wan keeps its first parameter, and a few others, in float32.
+
+    A format of one byte only stores weights, so it counts only in a network that has no other.
+    """
+    if casting := _hook_of_diffusers(network, "layerwise_casting"):
+        return casting.compute_dtype
     sizes = Counter[torch.dtype]()
     for value in network.parameters():
         sizes[value.dtype] += value.numel()
-    return max(sizes, key=sizes.__getitem__, default=torch.float32)
+    return max(sizes, key=lambda dtype: (dtype.itemsize > 1, sizes[dtype]), default=torch.float32)
+
+
+def is_offloaded_whole(network: torch.nn.Module) -> bool:
+    """Whether a network is under model offload: a call moves all of it to the device, where it stays."""
+    return hasattr(getattr(network, "_hf_hook", None), "prev_module_hook")
+
+
+def is_offloaded_to_disk(network: torch.nn.Module) -> bool:
+    """Whether group offload keeps the weights of a network in files. Between calls, its parameters hold arbitrary numbers."""
+    offload = _hook_of_diffusers(network, "group_offloading")
+    return bool(offload and offload.config.offload_to_disk_path)
+
+
+def swaps_layers(network: torch.nn.Module) -> bool:
+    """Whether each layer gets its weights only for its call: by sequential offload, group offload or layerwise casting."""
+    is_sequential = any(value.is_meta for value in network.parameters())
+    return is_sequential or any(_hook_of_diffusers(network, name) for name in ("group_offloading", "layerwise_casting"))
+
+
+def swaps_weights(network: torch.nn.Module) -> bool:
+    """Whether the weights of a network change their device or their number format between calls."""
+    return is_offloaded_whole(network) or swaps_layers(network)
 
 
 def is_quantized(network: torch.nn.Module) -> bool:
@@ -41,7 +74,9 @@ def cast_inputs(vae: torch.nn.Module) -> None:
 
 
 def computing_device(network: torch.nn.Module) -> torch.device:
-    """Where a network computes. With offload its weights wait elsewhere, and a hook of accelerate knows it."""
+    """Where a network computes. With offload its weights wait elsewhere, and a hook of diffusers or accelerate knows it."""
+    if offload := _hook_of_diffusers(network, "group_offloading"):
+        return torch.device(offload.config.onload_device)
     hooks = (getattr(layer, "_hf_hook", None) for layer in network.modules())
     places = (getattr(hook, "execution_device", None) for hook in hooks)
     found = next((place for place in places if place is not None), None)

@@ -31,7 +31,10 @@ GPU_SPEED = {"float32": 30e12, "bfloat16": 350e12, "float16": 350e12}
 """The same for a GPU: a third to a half of the peak of an H100. An inversion does not use TF32."""
 PASS_S, FRAME_S = 0.01, 0.1
 """Seconds that even the smallest network takes for a pass, and that one core takes to describe a frame by SSCD."""
+TRANSFER_SPEED = 10e9
+"""Bytes per second at which offloaded weights are assumed to move to or from a GPU: a third of the peak of PCIe 4."""
 ASSUMED_GPU_BYTES = 80 * 10**9
+LEANER_OFFLOAD = {"none": "model", "model": "sequential"}
 FULL = 0.95
 """Fraction of a device's memory beyond which an inversion may not fit."""
 LARGE = 10**9
@@ -74,9 +77,12 @@ class InversionCost:
         parameters: number of parameters of a denoiser.
         dtype: number format of the weights.
         passes: how the samples of a step go through the denoiser.
-        weights, activations: bytes of all networks, and of one pass.
+        weights, activations: bytes of the weights that are on the device during a pass, and of its activations.
         evaluation_s: seconds of one network evaluation, of which a backward pass counts as one.
         seconds: from an item that is replicated at the first test to one that takes all steps.
+        offload: 'none', 'model' or 'sequential'.
+        offloaded: bytes of the weights that wait in the CPU's memory.
+        memory: most bytes on the device at one time. With model offload, a text encoder may need more than a pass.
     """
 
     machine: Machine
@@ -87,20 +93,28 @@ class InversionCost:
     activations: float
     evaluation_s: float
     seconds: Span
+    offload: str
+    offloaded: float
+    memory: float
 
     @property
     def fits(self) -> bool:
         """Whether the weights and the activations fit into the device."""
-        return self.weights + self.activations <= FULL * self.machine.memory
+        return self.memory <= FULL * self.machine.memory
 
     def memory_text(self) -> str:
         """The memory in words."""
         weights, activations, whole, there = (
-            size_of(Span.of(one))
-            for one in (self.weights, self.activations, self.weights + self.activations, self.machine.memory)
+            size_of(Span.of(one)) for one in (self.weights, self.activations, self.memory, self.machine.memory)
         )
         told = f"about {whole} of {there}: weights {weights} in {self.dtype}, activations {activations} ({self.passes})"
-        return told if self.fits else f"{told}. That may not fit: take fewer frames or a smaller size"
+        if self.memory > self.weights + self.activations:
+            told += f", but the largest network takes {whole}"
+        if self.offloaded:
+            told += f"; {self.offload} offload keeps {size_of(Span.of(self.offloaded))} in the CPU's memory"
+        leaner = LEANER_OFFLOAD.get(self.offload) if self.machine.device == "cuda" else None
+        remedy = "take fewer frames or a smaller size" + (f", or the offload '{leaner}'" if leaner else "")
+        return told if self.fits else f"{told}. That may not fit: {remedy}"
 
     def speed_text(self) -> str:
         """The speed behind the times, in words."""
@@ -156,7 +170,8 @@ def inversion_cost(
     latents = (
         ((inversion["frames"] - 1) // (frames or 1) + 1) * (inversion["size"][0] // pixels) * (inversion["size"][1] // pixels)
     )
-    network = network_cost(component_config(folder / name) or component_config(folder), int(counts[name]), latents)
+    config = component_config(folder / name) or component_config(folder)
+    network = network_cost(config, int(counts[name]), latents, swaps_layers=inversion.get("offload") == "sequential")
     if dtype is not None:
         return _cost_in(dtype, inversion, network, counts, name, machine)
     full = _cost_in("float32", inversion, network, counts, name, machine)
@@ -173,15 +188,23 @@ def _cost_in(
 
     plan = configured_plan(inversion)
     rows = inversion["slots"] * plan.batch
-    weights = least_memory(counts, dtype)
-    passes = passes_that_fit(network, rows, BYTES[dtype], machine.memory - weights)
-    evaluation_s = network.operations / machine.speed(dtype) + PASS_S
+    offload = inversion.get("offload", "none")
+    resident = least_memory(counts if offload == "none" else {name: counts[name]}, dtype, offload)
+    passes = passes_that_fit(network, rows, BYTES[dtype], machine.memory - resident)
+    evaluation_s = network.operations / machine.speed(dtype) + PASS_S + network.swapped * BYTES[dtype] / TRANSFER_SPEED
     steps = Span(0 if plan.prior_check else plan.weights.check_every, plan.steps)
     recomputed = steps * (plan.batch * inversion["seeds"] * passes.checkpointing)  # a further forward pass for each noise
     seconds = (inversion_calls(inversion, Span.of(1)) + recomputed) * evaluation_s
     tests = plan.steps // plan.weights.check_every + plan.prior_check
     samples = Span(plan.acceptance.samples, plan.acceptance.samples * tests * len(plan.acceptance.scales))
     seconds += samples * (inversion["frames"] * FRAME_S / (os.cpu_count() or 1))
+    offloaded = 0 if offload == "none" else least_memory(counts, dtype)
+    if offload == "model":  # every sample moves all networks there and back, and every other noise changes the expert
+        changes = steps * (rows / 2 if counts.get("transformer_2") else 0)
+        seconds += (samples * offloaded + changes * resident) * (2 / TRANSFER_SPEED)
+    weights = resident + passes.swapped_bytes(network, BYTES[dtype])
+    activations = passes.memory(network, BYTES[dtype])
+    memory = max(weights + activations, least_memory(counts, dtype, offload))
     return InversionCost(
-        machine, int(counts[name]), dtype, passes, weights, passes.memory(network, BYTES[dtype]), evaluation_s, seconds
+        machine, int(counts[name]), dtype, passes, weights, activations, evaluation_s, seconds, offload, offloaded, memory
     )
