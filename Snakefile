@@ -149,6 +149,7 @@ onstart:
         patches.apply(pace_scheduler)
         watch_cluster()
         show_run()
+        interrupt_once()
         run_scripts_in_forks()
         start_estimate()
     note_contents()

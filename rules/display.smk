@@ -9,6 +9,7 @@ import time
 from collections import Counter
 from pathlib import Path
 
+from vidmem._base.machine.signals import ending_signals
 from vidmem._base.machine.system import WINDOWS, as_typed
 from vidmem._workflow.progress.estimate_request import ask_for_seconds
 from vidmem._workflow.progress.gathered_logs import gather
@@ -22,6 +23,24 @@ FEW = 20  # so many jobs are done before an estimate of them would help anybody
 def show_run():
     """Show the run in place of Snakemake's lines. `--quiet host` on the command line brings these back."""
     patches.apply(show_progress, _make_display)
+
+
+def interrupt_once():
+    """Under the command `vidmem`, let no further signal stop the cleanup after the first.
+
+    The command passes on each signal as an interrupt, and cannot know whether the terminal has sent it here, too.
+    """
+    interrupt = signal.getsignal(signal.SIGINT)
+    if BRIEF not in os.environ or not callable(interrupt) or threading.current_thread() is not threading.main_thread():
+        return
+
+    def handle(number, frame):
+        for further in ending_signals():
+            signal.signal(further, lambda *_: None)  # new processes would inherit SIG_IGN
+        interrupt(number, frame)
+
+    for number in ending_signals():
+        signal.signal(number, handle)
 
 
 def _make_display(before, files):

@@ -63,7 +63,7 @@ def test_sigterm_ends_the_whole_run(folder):
 @pytest.mark.parametrize(
     ("number", "send", "status"),
     [
-        (signal.SIGHUP, os.kill, 129),
+        (signal.SIGHUP, os.killpg, 129),
         (signal.SIGINT, os.kill, 130),
         (signal.SIGINT, os.killpg, 130),
         (signal.SIGKILL, os.kill, -9),
@@ -73,6 +73,7 @@ def test_other_signals_end_it_too(folder, number, send, status):
     if signal.getsignal(number) == signal.SIG_IGN and number == signal.SIGHUP:
         pytest.skip("the tests run under nohup")
     assert stopped_while_reading(folder, number, send) == status
+    assert "Stopped. What was finished is kept" in (folder / "log.txt").read_text()
 
 
 @pytest.mark.slow

@@ -19,10 +19,10 @@ import psutil
 from .._base.machine.signals import ending_signals, handled_by
 from .._base.machine.system import WINDOWS
 
-NOTICE_S = 1.0
-"""Seconds in which Snakemake notices an interrupt. It would report a job that ends earlier as failed."""
-GRACE_S = 15.0
-"""Seconds in which it may then cancel the jobs of a cluster and release its locks, before it is killed."""
+NOTICE_S = 4.0
+"""Seconds in which Snakemake may end or cancel its jobs itself. Without the patches it leaves the local ones running."""
+GRACE_S = 12.0
+"""Further seconds in which it may clean up and release its locks, before it is killed."""
 _PR_SET_PDEATHSIG = 1
 
 
@@ -50,9 +50,9 @@ def run_snakemake(command: Sequence[str], environment: Mapping[str, str], stdout
     snakemake = subprocess.Popen(command, env=environment, stdout=stdout, preexec_fn=_interrupt_when_orphaned())
     try:
         return snakemake.wait()
-    except Terminated as request:
+    except Terminated:
         with handled_by(signal.SIG_IGN, ending_signals()):  # wrappers such as `timeout` send their signal twice
-            _end_run(snakemake, is_interrupted=request.number == signal.SIGINT or WINDOWS)
+            _end_run(snakemake)
         raise
 
 
@@ -63,14 +63,10 @@ def _interrupt_when_orphaned() -> Callable[[], object] | None:
     return partial(ctypes.CDLL(None).prctl, _PR_SET_PDEATHSIG, int(signal.SIGINT))
 
 
-def _end_run(snakemake: subprocess.Popen, is_interrupted: bool) -> None:
-    """Interrupt Snakemake, terminate its jobs, and kill what is left.
-
-    Args:
-        is_interrupted: whether the terminal has interrupted Snakemake already. A second interrupt would stop its cleanup.
-    """
-    started = _family_of(snakemake)  # now, because an orphan cannot be found, and `scancel` must not be among them
-    if not is_interrupted:
+def _end_run(snakemake: subprocess.Popen) -> None:
+    """Interrupt Snakemake, terminate its jobs, and kill what is left."""
+    started = _family_of(snakemake)  # now, because an orphan cannot be found later
+    if not WINDOWS:  # there the console has interrupted it, and a process cannot
         snakemake.send_signal(signal.SIGINT)  # after SIGTERM it would wait for its jobs, which may take hours
     with suppress(subprocess.TimeoutExpired):
         snakemake.wait(NOTICE_S)
