@@ -8,7 +8,7 @@ from __future__ import annotations
 import os
 from collections.abc import Mapping
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import psutil
@@ -172,13 +172,11 @@ def inversion_cost(
     )
     config = component_config(folder / name) or component_config(folder)
     network = network_cost(config, int(counts[name]), latents, swaps_layers=inversion.get("offload") == "sequential")
-    if dtype is not None:
-        return _cost_in(dtype, inversion, network, counts, name, machine)
-    full = _cost_in("float32", inversion, network, counts, name, machine)
-    is_slow = machine.device == "cuda" and counts[name] >= LARGE
-    if needs_float32(inversion["pipeline"], folder) or (full.fits and not is_slow):
-        return full
-    return _cost_in("bfloat16", inversion, network, counts, name, machine)
+    if dtype is None:  # it is chosen without the offload, which must change no score
+        full = _cost_in("float32", inversion | {"offload": "none"}, replace(network, swapped=0), counts, name, machine)
+        is_slow = machine.device == "cuda" and counts[name] >= LARGE
+        dtype = "float32" if needs_float32(inversion["pipeline"], folder) or (full.fits and not is_slow) else "bfloat16"
+    return _cost_in(dtype, inversion, network, counts, name, machine)
 
 
 def _cost_in(
