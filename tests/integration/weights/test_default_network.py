@@ -13,6 +13,7 @@ import torch
 
 from file_server import serving, write_wheel
 from refusals import refused
+from vidmem._api.inversion.call import weights_for
 from vidmem._base.hashes import hash_file
 from vidmem._base.machine.faults import MachineError
 from vidmem._base.store import save_table
@@ -58,7 +59,7 @@ def test_a_new_user_gets_metas_weights_once(hosts, meta_file, tmp_path, user_cac
 
 @pytest.mark.parametrize(
     ("fault", "reason"),
-    [("refuses", "404"), ("is silent", "no answer within"), ("sends another file", "SHA-256"), ("fails the check", "1.00")],
+    [("refuses", "404"), ("is silent", "no answer within"), ("sends another file", "SHA-256"), ("fails the check", "0.99")],
 )
 def test_the_wheel_serves_with_one_line_if_meta_fails(fault, reason, hosts, tmp_path, monkeypatch, capsys):
     monkeypatch.setattr(download, "ANSWER_S", 0.5 if fault == "is silent" else 5)
@@ -200,13 +201,31 @@ def test_a_stored_run_rebuilds_its_calibration_and_a_new_run_gets_the_current_on
     config = {"run": "mine", "weights": {"descriptors": given} if given else {}, "descriptors": {"preset": "sscd-288"}}
     write_note(tmp_path / "stored/mine", DEFAULT, source)
     networks = set()
-    for results, expected in (("new", conversion_hash(source)), ("stored", source)):
+    for results, expected in (("stored", source), ("new", conversion_hash(source))):
         wanted = weights_of_run(config, DEFAULT, tmp_path / results)
         assert fetch_weights(DEFAULT, wanted.file, **wanted.source) == expected
         assert wanted.file.name == DEFAULT
         networks.add(wanted.file.read_bytes()[:-200])  # without the note
     assert len(networks) == 2
     assert weights_hash(user_weights(DEFAULT, None, tmp_path)) == conversion_hash(source)
+
+
+def test_an_older_verdict_gets_its_calibration_beside_the_current_one(meta_file, tmp_path):
+    source = hash_file(meta_file)
+    (tmp_path / "weights").mkdir()
+    (tmp_path / "weights" / DEFAULT).write_bytes(with_source(b"network", source))
+    (tmp_path / "old.json").write_text(json.dumps({"provenance": {"computed_by": [f"sscd-288 {source[:16]}"]}}))
+    named = {"descriptors": {"path": str(meta_file), "sha256": source}}
+    assert chosen(tmp_path, weights=named, against=str(tmp_path / "old.json")) == (f"{DEFAULT}-{source[:8]}", source)
+
+
+@pytest.mark.slow
+def test_stored_inversions_keep_their_calibration(meta_file, tmp_path):
+    source = hash_file(meta_file)
+    (tmp_path / "released/inversions").mkdir(parents=True)
+    for name, expected in [("new", conversion_hash(source)), ("released", source)] * 2:
+        assert weights_hash(weights_for(tmp_path / name, DEFAULT, meta_file)) == expected
+        (tmp_path / name / "inversions").mkdir(exist_ok=True)
 
 
 def test_a_stored_run_keeps_its_file_when_the_weights_were_deleted(tmp_path):

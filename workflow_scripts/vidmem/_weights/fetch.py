@@ -35,13 +35,13 @@ from .pinned import (
     place_in,
     weights_hash,
 )
-from .sscd.converted_file import calibration_of, conversion_hash, conversions_of
+from .sscd.converted_file import calibration_of, conversion_hash
 
 
 def cached_weights(name: str, expected: str) -> Path | None:
     """File of weights in the user's cache, if it has them; see place_in for the hash."""
-    hashes = [expected] if expected else list(conversions_of(WEIGHTS[META].sha256))
-    files = [user_cache_path("vidmem") / file_name for file_name in (name, *(f"{name}-{one[:8]}" for one in hashes))]
+    digits = (expected or conversion_hash(WEIGHTS[META].sha256))[:8]
+    files = [user_cache_path("vidmem") / file_name for file_name in (name, f"{name}-{digits}")]
     return next((file for file in files if holds(file, name, expected)), None)
 
 
@@ -60,15 +60,16 @@ def _as_only_writer(destination: Path) -> Iterator[Path]:
             target.replace(destination)
 
 
-def user_weights(name: str, path: Path | str | None, scratch: Path) -> Path:
+def user_weights(name: str, path: Path | str | None, scratch: Path, kept: str = "") -> Path:
     """The file of weights for a call in this process, which lies in the user's cache and is fetched if it is not there.
 
     Args:
         path: a file that the user has named in place of a download.
         scratch: folder for the file if the cache cannot be written.
+        kept: see fetch_weights.
     """
     path = Path(path).expanduser() if path else None
-    expected = named_file_hash(name, path) if path else "" if name == DEFAULT else WEIGHTS[name].sha256
+    expected = named_file_hash(name, path, kept=[kept]) if path else "" if name == DEFAULT else WEIGHTS[name].sha256
     if cached := cached_weights(name, expected):
         return cached
     cache = user_cache_path("vidmem")
@@ -76,7 +77,7 @@ def user_weights(name: str, path: Path | str | None, scratch: Path) -> Path:
     folder = cache if is_writable and not cache.is_file() else scratch
     with waiting_for(folder / f"{name}.choosing"):  # two first calls may name different networks
         destination = _place_in_cache(folder, name, expected)
-        fetch_weights(name, destination, str(path or ""))
+        fetch_weights(name, destination, str(path or ""), kept=kept)
     return destination
 
 

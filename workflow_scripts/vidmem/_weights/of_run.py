@@ -12,7 +12,6 @@ import json
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from itertools import chain
 from pathlib import Path
 from typing import Any
 
@@ -20,7 +19,7 @@ from .._base.store import load_table
 from .._config.audit import sscd_weights
 from ..errors import VidmemError
 from .fetch import cached_weights
-from .pinned import DEFAULT, WEIGHTS, default_network_hash, downloadable_hashes, named_file_hash, place_in
+from .pinned import DEFAULT, WEIGHTS, default_network_hash, downloadable_hashes, is_file_of_torch, named_file_hash, place_in
 
 
 @dataclass(frozen=True)
@@ -58,8 +57,8 @@ def weights_of_run(config: Mapping[str, Any], name: str, results: Path = Path("r
     stated = _stated_hashes(results / config["run"], config.get("against"))
     if name != DEFAULT:
         sha256 = given.get("sha256") or WEIGHTS[name].sha256
-    elif "sha256" in given:  # the configuration replaces the pinned hash, and so the file with the plain name
-        sha256 = _named_hash(given, filter(None, chain(stated, [default_network_hash(file)])))
+    elif "sha256" in given and not is_file_of_torch(Path(given.get("path", ""))):
+        sha256 = _named_hash(given, ())  # the configuration replaces the pinned hash, and so the file with the plain name
     else:
         sha256 = _named_hash(given, stated) if given else _kept_hash(stated, results)
         reserved = "" if file.exists() else _reserved_hash(results)

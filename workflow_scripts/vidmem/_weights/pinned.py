@@ -129,7 +129,7 @@ def named_file_hash(name: str, path: Path, sha256: str = "", kept: Iterable[str]
     if is_wheel_of(WEIGHTS[name], path):
         return WEIGHTS[name].sha256
     found = weights_hash(path) if name == DEFAULT else remembered_hash(path)
-    if name == DEFAULT and zipfile.is_zipfile(path):
+    if name == DEFAULT and is_file_of_torch(path):
         wanted = (*kept, "") if found.startswith(sha256) else (sha256,)  # the stated hash may be that of a conversion, too
         if fitting := [own for digits in wanted for own in conversions_of(found) if own.startswith(digits)]:
             return fitting[0]
@@ -151,6 +151,11 @@ def is_wheel_of(weights: Weights, path: Path) -> bool:
     with suppress(zipfile.BadZipFile), zipfile.ZipFile(path) as archive:
         return weights.member in archive.namelist()
     return False
+
+
+def is_file_of_torch(path: Path) -> bool:
+    """Whether a file that is named as the default network has to be converted."""
+    return zipfile.is_zipfile(path) and not is_wheel_of(WEIGHTS[DEFAULT], path)
 
 
 def is_hash_of_wheel(sha256: str) -> bool:

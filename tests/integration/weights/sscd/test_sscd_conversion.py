@@ -117,7 +117,7 @@ def test_a_converted_file_names_its_source_until_a_byte_changes(converted, tmp_p
         assert noted_hash(tmp_path / "damaged") == ""
 
 
-@pytest.mark.parametrize(("calibration", "digest"), [(1, "053203a4e454988e"), (2, "XXXX")])
+@pytest.mark.parametrize(("calibration", "digest"), [(1, "053203a4e454988e"), (2, "fb4902cd85d3fca8")])
 def test_the_conversion_gives_the_same_numbers_everywhere(calibration, digest):
     """Results name a conversion by its source and calibration. If this fails, stored descriptors no longer fit: add one."""
     stream = np.random.RandomState(0)

@@ -7,7 +7,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, nullcontext
+from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import dataclass, replace
 from inspect import signature
 from pathlib import Path
@@ -21,7 +21,9 @@ from ..._base.hashes import hash_file, hash_frames
 from ..._base.identity import hash_text
 from ..._base.machine.devices import Device
 from ..._base.machine.faults import naming_machine_faults
+from ..._base.store import save_json
 from ..._base.text import some
+from ..._compat.conversions import read_object
 from ..._config.audit import RECIPES, inversion_keys, sscd_weights
 from ..._detection.borrowing import borrowed
 from ..._models.inversion.adapters import InvertibleModel
@@ -32,6 +34,7 @@ from ..._models.signatures import call_of
 from ..._report.inverted_items import InvertedItem, inversion_table, item_name, score_text
 from ..._video.frames import fit_frames
 from ..._weights.fetch import user_weights
+from ..._weights.pinned import weights_hash
 from ..._workflow.estimate.inversion_cost import InversionCost, inversion_cost, machine_of
 from ...errors import VidmemError
 from ..calls import has_gpu
@@ -180,7 +183,7 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
     if options.progress:
         print(*prepared.lines([cost] if cost else []), sep="\n", file=sys.stderr)
     inversion = settings.inversion | {"dtype": options.dtype or (cost.dtype if cost else "float32")}
-    weights = user_weights(sscd_weights(inversion["descriptor"]), options.weights, folder)
+    weights = weights_for(folder, sscd_weights(inversion["descriptor"]), options.weights)
     describe = load_describer(str(weights), inversion["descriptor"], torch.get_num_threads())
     lent: AbstractContextManager = nullcontext() if prepared.pipeline is None else borrowed(prepared.pipeline)
     with lent, torch.inference_mode(False), torch.enable_grad():
@@ -195,6 +198,18 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
         found = list(_inverted(inverter, settings, folder / "inversions" if identity else None, identity, options.progress))
     about = _about(prepared.label, digest, settings, inverter, options.seed)
     return InversionResult.of_items(inversion_table(found), about, found, settings.notes)
+
+
+def weights_for(folder: Path, name: str, named: Path | str | None) -> Path:
+    """The file of SSCD. A named file of torch gets the calibration of the inversions in a folder, so that these are resumed."""
+    note = folder / "weights.json"
+    kept = read_object(note).get("sha256", "")
+    if not kept and named and (folder / "inversions").is_dir():
+        with suppress(OSError):  # user_weights says what is wrong with the file
+            kept = hash_file(Path(named).expanduser())  # 0.4.0 wrote no note, and its calibration has the file's own hash
+    weights = user_weights(name, named, folder, kept)
+    save_json(note, {"sha256": weights_hash(Path(weights))})
+    return weights
 
 
 def _inverted(
