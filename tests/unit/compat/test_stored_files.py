@@ -87,7 +87,7 @@ def test_settings_that_both_versions_had_must_agree(verdicts):
 def test_detectors_are_opened(files):
     found = load_detector(files / "detection/text.json")
     first = files.name == FIRST
-    assert found.quantity == ("content" if first else "stability")
+    assert found.quantity == {FIRST: "content", SIXTH: "joint"}.get(files.name, "stability")
     assert found.draws == 1
     assert found.made_for["times"][0] == 999.0
     assert len(found.made_for["times"]) == (1 if first else 2)
