@@ -101,8 +101,11 @@ def gather_logs():
 
 def warn_of_cache():
     """Say once that the feature cache stopped in some jobs. They may run on other nodes, so only their logs tell."""
+    from vidmem._base.cache import has_warned
     from vidmem._base.logs import cache_warning
 
+    if has_warned():  # Snakemake uses the cache, too, before the first job
+        return
     ran = (job for job in plan.jobs() if plan.has_run(job))
     if warning := cache_warning(log for job in ran for log in job.log):
         print(warning, file=sys.stderr)

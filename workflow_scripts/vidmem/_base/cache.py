@@ -181,6 +181,11 @@ class Cache:
             logging.getLogger("vidmem").warning("%s %s %s", NOTICE, self.folder, words)
 
 
+def has_warned() -> bool:
+    """Whether this process has said that a cache has stopped."""
+    return bool(_SAID)
+
+
 def _why_no_room(error: OSError | sqlite3.Error, path: Path) -> str:
     """Words for an error that comes from a full disk or a used quota; '' for any other error."""
     name = getattr(error, "sqlite_errorname", "")
