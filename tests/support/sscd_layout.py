@@ -11,6 +11,8 @@ import onnx
 import torch
 from onnx import numpy_helper
 from torch import nn
+from torch.jit._script import script  # torch 2.16 has dropped the public names
+from torch.jit._trace import trace
 
 
 class InitialBlock(nn.Module):
@@ -120,5 +122,5 @@ def stand_in(quantized):
 
 def save_torchscript(network, path, traced=False):
     with warnings.catch_warnings(action="ignore"):  # torch deprecates TorchScript
-        compiled = torch.jit.trace(network, torch.zeros(1, 3, 32, 32)) if traced else torch.jit.script(network)
+        compiled = trace(network, torch.zeros(1, 3, 32, 32)) if traced else script(network)
         compiled.save(str(path))

@@ -142,8 +142,9 @@ def _load_integers(weights: Path | str, device: str) -> Encoder:
 
 def _load_torchscript(weights: Path | str, normalisation: str, device: str) -> Encoder:
     import torch
+    from torch.jit._serialization import load  # torch 2.16 has dropped the name torch.jit.load
 
-    network = torch.jit.load(str(weights), map_location=device).eval()
+    network = load(str(weights), map_location=device).eval()
     mean, std = (IMAGENET_MEAN, IMAGENET_STD) if normalisation == "imagenet" else (HALF, HALF)
 
     def encode(images: np.ndarray) -> np.ndarray:

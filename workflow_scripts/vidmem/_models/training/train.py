@@ -340,8 +340,10 @@ class _SinglePrecision(TorchFunctionMode):
     """
 
     def __torch_function__(self, func: Callable, types: Any, args: tuple = (), kwargs: dict | None = None) -> Any:
-        # A copy, as from a real conversion: Muon changes it in place.
-        return args[0].float().clone() if func is torch.Tensor.bfloat16 else func(*args, **(kwargs or {}))
+        kwargs = kwargs or {}
+        if func is torch.Tensor.bfloat16 or (func is torch.Tensor.to and kwargs.get("dtype") is torch.bfloat16):
+            return args[0].float().clone()  # a copy, as from a real conversion: Muon changes it in place
+        return func(*args, **kwargs)
 
 
 def _autocast(device: torch.device) -> torch.autocast:
