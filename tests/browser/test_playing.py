@@ -6,6 +6,8 @@ import pytest
 from firefox import running_firefox
 from viewing import FPS, PATIENCE_S, eventually, numbers_shown, page_of_files, press, scrub_to, text_of, write_numbered
 
+from sweeps import slow_except
+
 NUMBERS = range(40, 88)
 LATE = {
     "plain.mkv": {},
@@ -29,7 +31,7 @@ def shows_frames(tab, times, numbers):
         assert eventually(lambda: numbers_shown(tab), (number, number)) == (number, number), f"at {seconds} s"
 
 
-@pytest.mark.parametrize("name", LATE)
+@pytest.mark.parametrize("name", slow_except(LATE, "segment.mkv", "sound-first.mp4"))
 def test_a_file_with_a_late_first_frame_plays_the_right_seconds_on_either_side(new_tab, browser_name, tmp_path, name):
     late = write_numbered(tmp_path / name, NUMBERS, **LATE[name])
     tab = new_tab(page_of_files(late, late, [1, 1, 3, 1]))
@@ -39,6 +41,16 @@ def test_a_file_with_a_late_first_frame_plays_the_right_seconds_on_either_side(n
     assert "H.264" not in text_of(tab, "#pair-words")
 
 
+def test_a_source_plays_if_its_first_frame_comes_before_its_size(opened, tmp_path):
+    plain = write_numbered(tmp_path / "plain.mp4", NUMBERS)
+    page = opened(page_of_files(plain, plain, [1, 1, 3, 1]), reduced_motion="reduce")
+    page.add_init_script("HTMLVideoElement.prototype.requestVideoFrameCallback = (tell) => tell(0, {mediaTime: 0})")
+    page.reload()
+    shows_frames(page, [0], [48])
+    assert "(preview)" not in text_of(page, "#stage")
+
+
+@pytest.mark.slow
 def test_the_end_of_a_long_segment_can_be_reached(new_tab, tmp_path):
     late = write_numbered(tmp_path / "segment.mp4", range(240), first_s=600)
     tab = new_tab(page_of_files(late, late, [0, 0, 30, 1], with_previews=False))
@@ -55,6 +67,7 @@ def test_frames_that_an_edit_list_hides_are_never_shown(new_tab, browser_name, t
     assert ("(preview)" in text_of(tab, "#stage")) == (browser_name == "firefox")
 
 
+@pytest.mark.slow
 def test_a_file_whose_sound_begins_late_plays_the_right_seconds(new_tab, tmp_path):
     source = write_numbered(tmp_path / "source.mkv", NUMBERS, first_s=3.0, sound_s=4.5)
     copy = write_numbered(tmp_path / "copy.mp4", NUMBERS[:24])
@@ -93,7 +106,7 @@ def frames_while_playing(tab, count):
     return seen
 
 
-@pytest.mark.parametrize("keys", ["", "p"], ids=["sources", "previews"])
+@pytest.mark.parametrize("keys", slow_except(["", "p"], ""), ids=["sources", "previews"])
 def test_a_backward_copy_plays_backwards_and_in_step(new_tab, tmp_path, keys):
     source = write_numbered(tmp_path / "source.mp4", NUMBERS, first_s=2.0)
     copy = write_numbered(tmp_path / "copy.mp4", range(71, 47, -1))
@@ -110,6 +123,7 @@ def test_a_backward_copy_plays_backwards_and_in_step(new_tab, tmp_path, keys):
     assert len(set(seen)) > 1
 
 
+@pytest.mark.slow
 def test_a_backward_copy_is_in_step_where_the_files_have_more_frames_than_were_searched(new_tab, tmp_path):
     source = write_numbered(tmp_path / "source.mp4", range(96), fps=3 * FPS)
     copy = write_numbered(tmp_path / "copy.mp4", range(72, 24, -1), fps=3 * FPS)
@@ -117,7 +131,7 @@ def test_a_backward_copy_is_in_step_where_the_files_have_more_frames_than_were_s
     shows_frames(new_tab(page_of_files(source, copy, [3.125, 0, 2, -1])), (0, 1 / 24, 1.5), (72, 71, 36))
 
 
-@pytest.mark.parametrize("keys", ["", "p"], ids=["sources", "previews"])
+@pytest.mark.parametrize("keys", slow_except(["", "p"], "p"), ids=["sources", "previews"])
 def test_a_ping_pong_turns_with_its_sample(new_tab, tmp_path, keys):
     source = write_numbered(tmp_path / "source.mp4", NUMBERS)
     copy = write_numbered(tmp_path / "copy.mp4", [*range(48, 64), *range(63, 47, -1)])

@@ -42,7 +42,8 @@ const passesTrial = (name) => (trialResults[name] ||= runTrial(name).catch(() =>
 // Chromium keeps the times that the file states. Firefox shifts them, by an amount that depends on the container and the sound.
 // So the browser is asked. `timing` is what vidmem found in the file; see source_files.py.
 const findOrigin = async (video, timing) => {
-  const presented = await firstPresentedTime(video);
+  // A busy Chromium may present a frame before it states the size and the duration.
+  const [presented] = await Promise.all([firstPresentedTime(video), reaches(video, "loadedmetadata")]);
   const passed = await Promise.all(timing.trials.map(passesTrial));
   if (passed.includes(false)) return null;
   if (presented === null) return timing.first_frame_s === 0 ? 0 : null;
