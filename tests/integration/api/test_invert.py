@@ -3,6 +3,7 @@
 import json
 import re
 import shutil
+import signal
 import sys
 
 import diffusers
@@ -19,6 +20,7 @@ from footage import write_video
 from modular_folders import load_modular
 from recent_specs import save_lora
 from refusals import refused
+from sweeps import slow_except
 from vidmem._api.inversion import call
 from vidmem._api.inversion.models import label_of, loaded_entry, saved_entry
 from vidmem._api.inversion.options import Options
@@ -128,8 +130,16 @@ def test_the_command_writes_its_files_and_goes_on_without_repeating_work(command
     record = json.loads(out)
     assert (sum(stepped), record["held_out"]["inverted"], record["settings"]["guidance_scales"]) == (1, 1, [1, 5])
     assert record == json.loads((tmp_path / "results/mine/invmm.json").read_text(encoding="utf-8"))
+    assert f"({record['settings']['weights']})" in page
     again = next(row for row in record["scores"] if row["item"] == "a.mp4")
     assert (again["score"], again["best_similarity"]) == (None, pytest.approx(table.loc["a.mp4", "best_similarity"], abs=1e-5))
+
+
+def test_a_stopped_command_says_how_to_go_on(command, saved, monkeypatch):
+    monkeypatch.setattr(Inverter, "_advance", lambda self: signal.default_int_handler(signal.SIGINT, None))
+    status, _, err = command("clips", "--model", saved("WanPipeline"), *OPTIONS)
+    assert status == 130
+    assert "Go on with the same command" in err
 
 
 def test_an_adapter_and_a_first_frame_reach_the_model(command, tmp_path):
@@ -189,6 +199,7 @@ def test_a_model_without_a_prompt_is_tested_at_its_guidance_scale(command):
     assert (result.summary["settings"]["guidance_scales"], scales) == ([1, 2.5], {1, 2.5})
 
 
+@pytest.mark.slow
 def test_a_modular_pipeline_of_the_caller_scores_as_its_folder_does(command, saved):
     folder, keys = saved("WanModularPipeline"), {"size": (32, 32), "frames": 5, "plan": QUICK}
     pipeline = load_modular(folder)
@@ -258,7 +269,9 @@ def test_what_cannot_work_is_said_before_the_model_is_loaded(command, saved, mon
     assert (status, told in err) == (2, True), err
 
 
-@pytest.mark.parametrize("name", ["WanPipeline", "CogVideoXPipeline", "FluxPipeline", "WanModularPipeline"])
+@pytest.mark.parametrize(
+    "name", slow_except(["WanPipeline", "CogVideoXPipeline", "FluxPipeline", "WanModularPipeline"], "WanPipeline")
+)
 def test_a_loaded_pipeline_has_the_defaults_of_the_saved_one(saved, name):
     loaded, stored = loaded_entry(vidmem.load_pipeline(name, saved(name)), Options()), saved_entry(saved(name), Options())[0]
     assert loaded | {"path": ""} == stored | {"path": "", "trust_remote_code": True}

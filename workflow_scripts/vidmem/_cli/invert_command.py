@@ -103,7 +103,11 @@ def run_invert_command(given: argparse.Namespace) -> int:
         if given.estimate:
             return _print_estimate(prepared, given)
         folder = Path("results", name_of(given.name or f"invmm-{prepared.label}-{Path(given.items).resolve().stem}"))
-        result = save_result(run(prepared, folder), folder)
+        try:
+            result = save_result(run(prepared, folder), folder)
+        except KeyboardInterrupt:
+            print(f"\nStopped. What was finished is kept in {folder}. Go on with the same command.", file=sys.stderr)
+            raise
     print(result, file=sys.stderr if given.json else sys.stdout)
     if given.json:
         print(json.dumps(result.record(), indent=2))

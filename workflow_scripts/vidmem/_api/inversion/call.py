@@ -34,7 +34,7 @@ from ..._models.signatures import call_of
 from ..._report.inverted_items import InvertedItem, inversion_table, item_name, score_text
 from ..._video.frames import fit_frames
 from ..._weights.fetch import user_weights
-from ..._weights.pinned import weights_hash
+from ..._weights.pinned import origin_of, weights_hash
 from ..._workflow.estimate.inversion_cost import InversionCost, inversion_cost, machine_of
 from ...errors import VidmemError
 from ..calls import has_gpu
@@ -196,7 +196,7 @@ def run(prepared: Prepared, folder: Path) -> InversionResult:
             model, identity, digest = model_around(prepared.pipeline, inversion), "", None
         inverter = Inverter(model, settings.plan, describe, options.seed, slots=1)
         found = list(_inverted(inverter, settings, folder / "inversions" if identity else None, identity, options.progress))
-    about = _about(prepared.label, digest, settings, inverter, options.seed)
+    about = _about(prepared.label, digest, settings, inverter, options.seed) | {"weights": origin_of(weights_hash(weights))}
     return InversionResult.of_items(inversion_table(found), about, found, settings.notes)
 
 
@@ -207,8 +207,8 @@ def weights_for(folder: Path, name: str, named: Path | str | None) -> Path:
     if not kept and named and (folder / "inversions").is_dir():
         with suppress(OSError):  # user_weights says what is wrong with the file
             kept = hash_file(Path(named).expanduser())  # 0.4.0 wrote no note, and its calibration has the file's own hash
-    weights = user_weights(name, named, folder, kept)
-    save_json(note, {"sha256": weights_hash(Path(weights))})
+    weights = Path(user_weights(name, named, folder, kept))
+    save_json(note, {"sha256": weights_hash(weights)})
     return weights
 
 
