@@ -24,7 +24,7 @@ from vidmem._base.machine.allocation import keep_freed_memory
 from vidmem._workflow import script_forks
 from workflow_helpers import SMOKE
 
-pytest_plugins = ["library_fixtures"]
+pytest_plugins = ["ci_groups", "library_fixtures"]
 
 ROOT = Path(__file__).resolve().parents[1]
 os.environ["VIDMEM_CACHE"] = "off"  # else a test could pass on what another one has computed
@@ -233,6 +233,15 @@ def cuda():
 
     with FakeCuda():
         yield "cuda"
+
+
+@pytest.fixture
+def cuda_with_generators(cuda, monkeypatch):
+    """The pretended GPU for an inversion, which draws its noise there."""
+    from fake_cuda import PlacedGenerator
+
+    monkeypatch.setattr("torch.Generator", PlacedGenerator)
+    return cuda
 
 
 @pytest.fixture

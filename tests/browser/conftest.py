@@ -36,7 +36,7 @@ def firefox(firefox_program, tmp_path_factory):
         yield running
 
 
-@pytest.fixture(params=["chromium", "firefox"])
+@pytest.fixture(params=["chromium", pytest.param("firefox", marks=pytest.mark.slow)])
 def browser_name(request):
     return request.param
 

@@ -2,10 +2,7 @@
 
 import html
 import json
-import os
 import re
-import subprocess
-import sys
 
 import pytest
 import yaml
@@ -13,10 +10,10 @@ from PIL import Image
 from skimage import data
 from viewing import eventually
 
+from forked_snakemake import command
 from vidmem._base.cache import chosen_cache, using
 from vidmem._decide.results import Results
 from vidmem._report.pages import audit_page, checkpoint_section, previews, thumbnails
-from workflow_helpers import ROOT
 
 HOSTILE = '<img src=x onerror=console.log(1)>"&{{7}}'
 SAMPLES = {
@@ -42,9 +39,9 @@ def results(weights, tmp_path_factory):
     for file, scene in scenes.items():
         Image.fromarray(getattr(data, scene)()).resize((128, 128)).save(folder / file)
     (folder / f"sample/{HOSTILE}_e000002_00{ENDING}").write_text("no image")
-    command = [sys.executable, "-m", "vidmem", "audit", "--training", "images", "--generated", "sample"]
-    command += ["--config", "descriptors={preset: sscd-distilled-160}"]
-    subprocess.run(command, cwd=folder, env=os.environ | {"PYTHONPATH": str(ROOT / "workflow_scripts")}, check=True)
+    quick = ["--config", "descriptors={preset: sscd-distilled-160}"]
+    ended = command(folder, "audit", "--training", "images", "--generated", "sample", *quick)
+    assert ended.returncode == 0, ended.text
     return folder / "results/sample"
 
 

@@ -262,6 +262,7 @@ def test_nothing_moves_for_a_reader_who_wants_no_movement(opened, page_file):
     assert opened(page_file, reduced_motion="reduce").inner_text("#play") == "Play"
 
 
+@pytest.mark.slow
 def test_ten_thousand_samples_fit_and_can_be_filtered(opened, tmp_path):
     file = write_page(tmp_path / "report.html", 10_000, data_address)
     assert file.stat().st_size < 10e6
@@ -291,6 +292,7 @@ def test_videos_and_pictures_beside_the_page_show_from_disk(opened, tmp_path):
     assert plays(page)
 
 
+@pytest.mark.slow
 def test_words_of_a_cell_stay_whole_and_no_table_is_too_wide(opened, page_file):
     page = opened(page_file, viewport={"width": 1240, "height": 900})
     unfold(page)
@@ -320,6 +322,7 @@ def test_the_page_fits_a_phone_and_the_dark(opened, page_file):
         assert cells(page, 4)[0] == "-0.190"
 
 
+@pytest.mark.slow
 def test_a_print_has_all_rows_up_to_a_number_and_says_what_it_lacks(opened, tmp_path, page):
     page.evaluate("dispatchEvent(new Event('beforeprint'))")
     page.emulate_media(media="print", color_scheme="dark")

@@ -3,11 +3,8 @@
 import base64
 import io
 import json
-import os
 import re
 import shutil
-import subprocess
-import sys
 
 import av
 import numpy as np
@@ -16,17 +13,13 @@ from PIL import Image
 from viewing import eventually, scrub_to
 
 import vidmem
+from forked_snakemake import command
 from long_videos import seconds, write
-from workflow_helpers import ROOT
+from sweeps import slow_except
 
 QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]
 AUDIT = ["audit", "--training", "clips", "--generated", "samples", *QUICK]
 HOSTILE = "=<img src=x onerror=alert(1)> #1.mp4"
-
-
-def command(folder, *words):
-    environment = os.environ | {"PYTHONPATH": str(ROOT / "workflow_scripts")}
-    return subprocess.run([sys.executable, "-m", "vidmem", *words], cwd=folder, env=environment, capture_output=True, text=True)
 
 
 @pytest.fixture(scope="module")
@@ -74,7 +67,7 @@ def test_the_terminal_names_no_job_and_json_lists_the_copies(first):
     )
 
 
-@pytest.mark.parametrize("moved", [False, True])
+@pytest.mark.parametrize("moved", slow_except([False, True], False))
 def test_a_mirrored_copy_cancels_out_after_registration_from_sources_and_from_previews(opened, folder, first, tmp_path, moved):
     file = folder / "results/samples/first.html"
     page = opened(shutil.copy(file, tmp_path / "mailed.html") if moved else file, reduced_motion="reduce")
@@ -98,7 +91,8 @@ def test_a_mirrored_copy_cancels_out_after_registration_from_sources_and_from_pr
     assert names(page) == ["one.mp4", HOSTILE, "two.mp4"]
 
 
-def test_a_review_changes_the_answer_and_the_gate_but_hides_no_other_sample_of_that_name(opened, folder, first):
+def review(opened, folder):
+    """Decide on two pairs, with an undo and reloads in between, and run the audit again."""
     page = opened(folder / "results/samples/first.html")
     go_to(page, HOSTILE)
     page.keyboard.press("c")
@@ -118,6 +112,11 @@ def test_a_review_changes_the_answer_and_the_gate_but_hides_no_other_sample_of_t
 
     again = command(folder, *AUDIT, "--labels", "decisions.csv", "--fail-on-copies")
     assert again.returncode == 0, again.stderr
+    return again
+
+
+def test_a_review_changes_the_answer(opened, folder, first):
+    again = review(opened, folder)
     assert "searching" not in again.stderr
     assert "A person decided on 2 pairs, and changed 2." in " ".join(again.stdout.split())
     (model,) = vidmem.load_results(folder / "results/samples").verdict["models"].values()
@@ -127,6 +126,10 @@ def test_a_review_changes_the_answer_and_the_gate_but_hides_no_other_sample_of_t
     assert "b.mp4 and two.mp4: same scene, not copy." in page.inner_text(".reviewed")
     assert page.inner_text("#progress") == "2 decided. The answer on this page includes them."
 
+
+@pytest.mark.slow
+def test_a_review_holds_in_the_gate_but_hides_no_other_sample_of_that_name(opened, folder, first):
+    review(opened, folder)
     shutil.copy(folder / "results/samples/verdict.json", folder / "released.json")
     (folder / "samples" / HOSTILE).rename(folder / "samples/renamed.mp4")
     write(folder / "samples/b.mp4", seconds("two", 1, 3.5))
@@ -150,6 +153,7 @@ def turned(folder):
     return folder / "results/turned"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("sample", ["back.mp4", "ping-pong.mp4"])
 def test_a_copy_that_runs_backwards_cancels_out_from_end_to_end(opened, turned, sample):
     page = opened(turned / "report.html", reduced_motion="reduce")
@@ -169,6 +173,7 @@ def test_a_copy_that_runs_backwards_cancels_out_from_end_to_end(opened, turned, 
     assert "(preview)" not in page.inner_text("#stage")
 
 
+@pytest.mark.slow
 def test_the_page_of_find_plays_the_source_of_a_backward_file_backwards(folder, turned):
     ended = command(folder, "find", "turned/back.mp4", "results/turned/audit.yaml", *QUICK)
     assert ended.returncode == 0, ended.stderr
@@ -182,6 +187,7 @@ def test_the_page_of_find_plays_the_source_of_a_backward_file_backwards(folder, 
     assert np.median(np.abs(left - right).mean(axis=(1, 2))) < np.median(np.abs(left - right[::-1]).mean(axis=(1, 2))) / 2
 
 
+@pytest.mark.slow
 def test_the_list_to_keep_follows_a_decision(opened, folder):
     write(folder / "twice/whole.mp4", seconds("one", 0, 3))
     write(folder / "twice/part.mp4", seconds("one", 0.5, 2.5))

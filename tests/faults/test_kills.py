@@ -2,6 +2,7 @@
 
 import random
 import re
+from collections import Counter
 
 import pytest
 
@@ -23,12 +24,16 @@ def timed_rules(smoke) -> dict[str, str]:
 
 def test_killed_at_twenty_moments_in_every_stage(smoke, project, run):
     folder, moments, hit, rules = project(), random.Random(20), {}, timed_rules(smoke)
+    tries = Counter()
     for kill in range(KILLS):
         left = sorted(set(STAGES.values()) - BESIDE - set(hit))
         # Stages that were not hit yet come first: a job of theirs is made to run again, and killed. Then whatever comes next.
         stage, nth = left[0] if left else "", moments.randint(1, 3)
         again = ("--forcerun", rules[stage]) if stage else ()
-        delay = moments.uniform(0, 0.3 if stage else 1.2)
+        if not stage and (folder / "results/smoke/verdict.json").exists():  # a fast machine would soon have no job left
+            again = ("--forcerun", "write_thresholds")
+        delay = moments.uniform(0, 0.3 / 10 ** tries[stage] if stage else 1.2)  # sooner, if its job was over the last time
+        tries[stage] += 1
 
         def ready(text: str, stage=stage, nth=nth) -> bool:
             return stage in running(text) if stage else len(started(text)) >= nth
@@ -40,6 +45,10 @@ def test_killed_at_twenty_moments_in_every_stage(smoke, project, run):
     first, second = exhibits(smoke[0], "smoke"), exhibits(folder, "smoke")
     assert first.keys() == second.keys()
     assert [name for name in first if first[name] != second[name]] == []
+    # Snakemake does not repeat a forced job that was killed while all that follows from it is up to date.
+    unfinished = [path.with_name(path.stem[1:]) for path in (folder / "results/smoke").rglob(".*.tmp")]
+    assert [path for path in unfinished if path.exists()] == []
+    run(folder, "--cores", "2", *SMOKE, "--", "all", *(str(path.relative_to(folder)) for path in unfinished))
     assert list((folder / "results/smoke").rglob(".*.tmp")) == []
     assert list((folder / "results/smoke").rglob("parts")) == []
     assert "Nothing to be done" in run(folder, "-n", "--cores", "2", *SMOKE).text

@@ -9,6 +9,8 @@ from email import message_from_bytes
 
 import pytest
 
+from sweeps import slow_except
+
 
 def build(kind, project, destination):
     """Build an 'sdist' or a 'wheel' by the call that pip and uv make, with the setuptools of this environment."""
@@ -53,7 +55,7 @@ def wheels(clone, tmp_path_factory):
     return {project: files_of(build("wheel", clone / project, tmp_path_factory.mktemp("wheel"))) for project in (".", "light")}
 
 
-@pytest.mark.parametrize("project", [".", "light"])
+@pytest.mark.parametrize("project", slow_except([".", "light"], "light"))
 def test_a_source_distribution_gives_the_wheel_of_the_clone(clone, wheels, tmp_path, project):
     with tarfile.open(build("sdist", clone / project, tmp_path / "sdist")) as archive:
         archive.extractall(tmp_path / "unpacked", filter="data")

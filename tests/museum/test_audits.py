@@ -13,6 +13,7 @@ import pytest
 import yaml
 
 from museum.make import MUSEUM, UNFINISHED, releases_in, unpack
+from sweeps import slow_except
 from vidmem._weights.fetch import WEIGHTS
 
 EXHIBITS = releases_in("audits")
@@ -95,6 +96,7 @@ def test_other_weights_are_fetched(project, run):
     assert ("fetch_weights", "results/weights/sscd_int8") in planned(run, folder)
 
 
+@pytest.mark.slow
 def test_weights_count_by_their_hash(project, run):
     """The copy keeps its dates. Its weights are a new file with the same bytes; then they have other bytes and an old date."""
     folder, other = opened("b8fa1d5", project()), project()
@@ -136,6 +138,7 @@ def test_a_fetch_of_other_weights_does_not_make_old_results_theirs(project, run)
     assert {job for job in before if job[0] == "describe_frames"} <= planned(run, copied(folder, other))
 
 
+@pytest.mark.slow
 def test_what_is_out_of_date_stays_so_if_it_is_not_asked_for(project, run):
     folder = opened("653d54d", project())
     run(folder, "--cores", "2", *CALL, "--", "results/museum/thresholds.json")
@@ -146,7 +149,7 @@ def test_what_is_out_of_date_stays_so_if_it_is_not_asked_for(project, run):
     assert ("write_thresholds", "results/museum/thresholds.json") in before & planned(run, folder)
 
 
-@pytest.mark.parametrize("release", EXHIBITS)
+@pytest.mark.parametrize("release", slow_except(EXHIBITS, "c2f3d33", "4ce4cb46"))
 def test_another_setting_makes_again_what_depends_on_it(release, project, run):
     folder = opened(release, project())
     shutil.rmtree(folder / ".snakemake")

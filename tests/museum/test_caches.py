@@ -8,6 +8,7 @@ import pytest
 
 import vidmem
 from museum.make import MUSEUM, releases_in, unpack
+from sweeps import slow_except
 
 COLUMNS = ["kind", "generated_file", "training_file", "score", "flagged", "verified", "grade"]
 
@@ -20,7 +21,7 @@ def keys_in(cache):
     return keys
 
 
-@pytest.mark.parametrize("release", releases_in("caches"))
+@pytest.mark.parametrize("release", slow_except(releases_in("caches"), "4ce4cb46"))
 def test_a_scan_goes_on_with_the_cache_and_finds_the_same(release, tmp_path, caplog):
     unpack(MUSEUM / f"caches/{release}.tar.xz", tmp_path)
     cache = tmp_path / "cache"

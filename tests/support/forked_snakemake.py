@@ -6,6 +6,7 @@ All forks have one order of the elements of sets. The jobs of tests/slurm have o
 
 from __future__ import annotations
 
+import atexit
 import gc
 import itertools
 import multiprocessing
@@ -14,11 +15,12 @@ import signal
 import socket
 import sys
 import tempfile
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping, Sequence
 from multiprocessing.process import BaseProcess
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
+import cv2
 import psutil
 
 if TYPE_CHECKING:
@@ -29,7 +31,7 @@ LIBRARIES = [
     "skimage.metrics", "onnxruntime", "smart_open", "pulp", "pillow_heif", "PIL.PdfImagePlugin",
 ]  # fmt: skip
 """What a run loads, besides the libraries of the scripts."""
-LIMIT_S = 3600
+LIMIT_S = 1800
 """Seconds after which a run is taken for dead."""
 FORKS = multiprocessing.get_context("forkserver")
 
@@ -61,37 +63,92 @@ def forks_of_this(of: type[ScriptForks], library: Path, environment: Mapping[str
     return of(ours, psutil.Process(number))
 
 
-def run_main(folder: str, arguments: list[str], variables: dict[str, str], printed: tuple[str, str]) -> None:
-    """Be Snakemake, as if it had been started in the folder."""
-    from snakemake.cli import main
-    from snakemake.workflow import Workflow
-
+def enter(folder: str, project: Path | str, variables: dict[str, str], printed: tuple[str, str]) -> None:
+    """Make this fork a process that was started in a folder, and that has the library of a project."""
     gc.freeze()  # as in script_forks.serve
-    project = next((Path(after).parent for name, after in itertools.pairwise(arguments) if name == "--snakefile"), folder)
+    cv2.setNumThreads(1)  # a script's fork would wait forever for threads that OpenCV has started here
     sys.path.insert(0, f"{project}/workflow_scripts")
-    from vidmem._workflow import script_forks
-
     os.setsid()  # its scripts are killed with it, and nothing else is
     os.chdir(folder)
     os.environ.clear()
     os.environ.update(variables)
     for stream, path in enumerate(printed, start=1):
         os.dup2(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_APPEND), stream)
+
+
+def be_snakemake(arguments: list[str], code: str = "from snakemake.cli import main; main()") -> None:
+    from snakemake.workflow import Workflow
+
+    from vidmem._workflow import script_forks, script_workers
+
     sys.argv = ["snakemake", *arguments]
-    Workflow._rundir = folder  # Snakemake keeps the folder in which it was imported
+    Workflow._rundir = os.getcwd()  # Snakemake keeps the folder in which it was imported
     script_forks.forks_pay = lambda jobs, networks: True
     script_forks.ScriptForks.started = classmethod(forks_of_this)
-    main(arguments)
+    script_workers.MAX_IDLE_BYTES += psutil.Process().memory_info().rss  # else torch's size ends every worker after one job
+    script_forks.forget_exits()
+    try:
+        exec(code, {})
+    finally:
+        atexit._run_exitfuncs()  # multiprocessing leaves them out, but they end the workers
+
+
+def run_main(folder: str, arguments: list[str], variables: dict[str, str], printed: tuple[str, str]) -> None:
+    """Be Snakemake, as if it had been started in the folder."""
+    project = next((Path(after).parent for name, after in itertools.pairwise(arguments) if name == "--snakefile"), folder)
+    enter(folder, project, variables, printed)
+    be_snakemake(arguments)
+
+
+def fork_snakemake(call: list[str], environment: Mapping[str, str], stdout: int | None = None) -> int:
+    """Replaces the command's run_snakemake."""
+    _python, option, program, *arguments = call
+
+    def child() -> None:
+        os.environ.update(environment)
+        os.dup2(stdout or 1, 1)
+        if option == "-c":
+            be_snakemake(arguments, program)
+        else:
+            be_snakemake(arguments)
+
+    process = multiprocessing.get_context("fork").Process(target=child)
+    process.start()
+    process.join()
+    return process.exitcode
+
+
+def run_command(folder: str, words: list[str], variables: dict[str, str], printed: tuple[str, str]) -> None:
+    """Be the command vidmem of this clone, as if it had been started in the folder."""
+    enter(folder, Path(__file__).resolve().parents[2], variables, printed)
+    from vidmem._cli import command
+
+    sys.argv = ["vidmem", *map(str, words)]
+    command.run_snakemake = fork_snakemake
+    sys.exit(command.main())
+
+
+def start(main: Callable, folder: Path, arguments: Sequence[str], out: Path, error: Path, environment: dict) -> BaseProcess:
+    variables = {name: value for name, value in os.environ.items() if name != "SLURM_CONF"} | environment
+    process = FORKS.Process(target=main, args=(str(folder), list(arguments), variables, (str(out), str(error))))
+    process.start()
+    return process
+
+
+def run_to_end(main: Callable, folder: Path, arguments: Sequence[str], environment: dict) -> Ended:
+    with tempfile.TemporaryDirectory() as words:
+        out, error = Path(words, "out"), Path(words, "error")
+        process = start(main, folder, arguments, out, error, environment)
+        process.join(LIMIT_S)
+        if process.exitcode is None:
+            os.killpg(process.pid, signal.SIGKILL)
+        assert process.exitcode is not None, f"not within {LIMIT_S} s: {(out.read_text() + error.read_text())[-6000:]}"
+        return Ended(process.exitcode, out.read_text(), error.read_text())
 
 
 def start_snakemake(folder: Path, *arguments: str, out: Path, error: Path | None = None, **environment: str) -> BaseProcess:
     """Start a run whose words are added to files. `exitcode` is None until it has ended."""
-    variables = {name: value for name, value in os.environ.items() if name != "SLURM_CONF"} | environment
-    process = FORKS.Process(
-        target=run_main, args=(str(folder), list(arguments), variables, (str(out), str(error or out)))
-    )  # fmt: skip
-    process.start()
-    return process
+    return start(run_main, folder, arguments, out, error or out, environment)
 
 
 def snakemake(folder: Path, *arguments: str, check: bool = True, **environment: str) -> Ended:
@@ -100,13 +157,11 @@ def snakemake(folder: Path, *arguments: str, check: bool = True, **environment: 
     Raises:
         AssertionError: if it fails and `check` is set.
     """
-    with tempfile.TemporaryDirectory() as words:
-        out, error = Path(words, "out"), Path(words, "error")
-        process = start_snakemake(folder, *arguments, out=out, error=error, **environment)
-        process.join(LIMIT_S)
-        if process.exitcode is None:
-            os.killpg(process.pid, signal.SIGKILL)
-        assert process.exitcode is not None, f"not within {LIMIT_S} s: {(out.read_text() + error.read_text())[-6000:]}"
-        ended = Ended(process.exitcode, out.read_text(), error.read_text())
+    ended = run_to_end(run_main, folder, arguments, environment)
     assert not check or ended.returncode == 0, ended.text[-6000:]
     return ended
+
+
+def command(folder: Path, *words: str, **environment: str) -> Ended:
+    """Run the command vidmem in a folder to its end."""
+    return run_to_end(run_command, folder, words, environment)

@@ -54,6 +54,7 @@ def test_supplied_clips_that_freeze_or_pan_their_input_are_no_copies(run, weight
     assert models["continues"]["content"]["beyond_input"]["baseline"]["rate"] == 0
 
 
+@pytest.mark.slow
 def test_the_motion_of_a_given_video_is_not_that_of_the_model(run, weights, tmp_path):
     rows = []
     for start in (0, 3, 12):

@@ -1,6 +1,7 @@
 """The default audit: what it must show, read from its tables. Run 'snakemake --cores all' first (.ci/run does)."""
 
 import json
+import re
 from collections import Counter
 
 import numpy as np
@@ -185,7 +186,8 @@ def test_the_answer_is_that_of_the_tables():
             assert len(model["replayed"][kind]) == round(row[f"{kind}_share"] * row["n_prompts"])
         assert len(model["prompts"]) == row["n_prompts"]
     assert max(map(len, verdict["summary"])) <= 80
-    assert max(Counter(line for line in verdict["summary"] if len(line) > 40).values()) == 1
+    prose = [line for line in verdict["summary"] if not re.match(r"  \d\.\d\d  | {8}", line)]  # listed pairs may share a source
+    assert max(Counter(line for line in prose if len(line) > 40).values()) == 1
     assert verdict["compared"] == []  # their prompts differ
     page = (ROOT / "results/default/report.html").read_text()
     assert len(page) < 20e6

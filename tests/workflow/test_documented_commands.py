@@ -10,7 +10,7 @@ import shutil
 
 import pytest
 
-from vidmem._cli.arguments import parse
+from vidmem._cli.arguments import WITHOUT_SNAKEMAKE, parse
 from vidmem._cli.command import snakemake_call
 from workflow_helpers import ROOT, SMOKE
 
@@ -48,8 +48,10 @@ def as_snakemake(call: str, clip: str) -> str:
 
 
 def is_planned(call: str) -> bool:
-    """Commands for a reader's own folders run in test_python_api.py."""
-    return call.startswith("snakemake ") or not re.search(r"^vidmem (init|compare)|--training|--help|--version", call)
+    """Commands for a reader's own folders run in test_python_api.py, and those without Snakemake plan nothing."""
+    if call.startswith("snakemake "):
+        return True
+    return call.split()[1] not in WITHOUT_SNAKEMAKE and not re.search("--training|--help|--version", call)
 
 
 @pytest.mark.parametrize("call", [call for call in documented() if call.startswith("vidmem ") and "--help" not in call])

@@ -1,10 +1,7 @@
 """`vidmem duplicates` and `vidmem split` on real footage, from the command and from Python."""
 
 import json
-import os
 import re
-import subprocess
-import sys
 import zipfile
 from unittest import mock
 
@@ -15,6 +12,7 @@ from PIL import Image
 from skimage import data
 
 import vidmem
+from forked_snakemake import command
 from long_videos import seconds, write
 from vidmem._base.seeding import seed_of
 from vidmem._cli.command import snakemake_call
@@ -26,11 +24,6 @@ from workflow_helpers import ROOT
 FAST = {"descriptors": "sscd-distilled-160", "progress": False, "cache": False}
 QUICK = ["--cores", "2", "--config", "descriptors={preset: sscd-distilled-160}"]
 HOSTILE = "<img src=x onerror=alert(1)>.mp4"
-
-
-def command(folder, *words):
-    environment = os.environ | {"PYTHONPATH": str(ROOT / "workflow_scripts")}
-    return subprocess.run([sys.executable, "-m", "vidmem", *words], cwd=folder, env=environment, capture_output=True, text=True)
 
 
 def contents(folder):
@@ -222,6 +215,7 @@ def test_two_people_who_take_one_path_through_one_room_are_no_duplicates(tmp_pat
     assert {*vidmem.duplicates(tmp_path, **FAST).groups["file"]} == {"other.mp4", "mirrored.mp4"}
 
 
+@pytest.mark.slow
 def test_a_split_is_not_read_again_and_an_audit_names_the_groups(folder, split, tmp_path):
     write(tmp_path / "samples/copy.mp4", seconds("two", 0.5, 2.5))
     cache = {"descriptors": FAST["descriptors"], "progress": False, "cache": tmp_path / "cache"}
@@ -236,6 +230,7 @@ def test_a_split_is_not_read_again_and_an_audit_names_the_groups(folder, split, 
     assert {*copied["file"]} == {"10_whole/two.mp4", HOSTILE}
 
 
+@pytest.mark.slow
 def test_an_audit_of_images_has_the_groups_and_follows_the_decisions_of_duplicates(folder):
     images = {"coffee.png": data.coffee(), "a.jpg": data.coffee()[::2, ::2], "cat.png": data.chelsea()}
     for name, own in (("images", images), ("drawn", {"copy.jpg": data.coffee()})):

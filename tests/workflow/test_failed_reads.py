@@ -103,6 +103,7 @@ def test_a_mended_reader_reads_the_one_shard_again_and_generations_stay(odd, fol
     assert planned(run, copy, *CALL, "--", *TARGETS) == []
 
 
+@pytest.mark.slow
 def test_generations_stay_if_that_run_ends_halfway_and_not_if_a_caption_changes(odd, folder, run):
     (folder / READER).write_text(odd[1])
     run(folder, *CALL, "--", *(f"{DATA}/corpus-own/{shard}.clips.parquet" for shard in range(2)))
@@ -112,6 +113,7 @@ def test_generations_stay_if_that_run_ends_halfway_and_not_if_a_caption_changes(
     assert {"list_prompts", "generate_clips"} <= {*planned(run, folder, *CALL, "--", *TARGETS)}
 
 
+@pytest.mark.slow
 def test_a_held_out_video_becomes_a_negative_once_it_can_be_read(project, run, saved):
     folder, pipeline = with_clips(project()), "StableVideoDiffusionPipeline"
     for number in (7, 8):
@@ -130,6 +132,7 @@ def test_a_held_out_video_becomes_a_negative_once_it_can_be_read(project, run, s
     assert counts == [1, 2]
 
 
+@pytest.mark.slow
 def test_another_decoder_reads_samples_again(project, run):
     """Our code stays as it is. A variable stands for a PyAV with which it fails on one sample."""
     folder = with_clips(project())

@@ -89,7 +89,7 @@ def test_sigterm_finishes_the_audit(folder):
         process.terminate()
         assert process.wait(TIMEOUT_S) == 0, (folder / "log.txt").read_text()
     assert "Finishing the audit" in (folder / "log.txt").read_text()
-    assert len(vidmem.load_results("results/samples").matches) == 1
+    assert list(vidmem.load_results("results/samples").matches["kind"]) == ["content", "motion"]
 
 
 @pytest.mark.slow

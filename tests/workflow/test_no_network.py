@@ -9,6 +9,7 @@ import sys
 import pytest
 
 from long_videos import EDITS, seconds, write
+from sweeps import slow_except
 from vidmem._base.telemetry import OPT_OUTS
 
 ISOLATED = ["unshare", "--map-root-user", "--net"]
@@ -46,7 +47,8 @@ def test_an_attempt_would_be_counted(tmp_path, root):
     assert attempts_of([[sys.executable, "-c", attempt]], tmp_path, root) > 0
 
 
-def test_the_commands_on_folders_try_no_connection(tmp_path, root, weights):
+@pytest.mark.parametrize("asked", slow_except(["audit", "all"], "audit"))
+def test_the_commands_on_folders_try_no_connection(asked, tmp_path, root, weights):
     shutil.copytree(weights, tmp_path / "home/.cache/vidmem")
     write(tmp_path / "clips/one.mp4", seconds("one", 3, 5))
     write(tmp_path / "clips/two.mp4", seconds("two", 0, 2))
@@ -61,7 +63,7 @@ def test_the_commands_on_folders_try_no_connection(tmp_path, root, weights):
         ["split", "clips", "--out", "data", "--held-out", "0.5", *quick],
         ["duplicates", "clips", *quick],
     ]
-    calls = [[sys.executable, "-m", "vidmem", *words] for words in commands]
+    calls = [[sys.executable, "-m", "vidmem", *words] for words in commands if asked in ("all", words[0])]
     calls.insert(1, ["cp", "results/samples/verdict.json", "released.json"])
     assert attempts_of(calls, tmp_path, root) == 0
     assert [path for path in (tmp_path / "home").rglob("*") if "microsoft" in path.name.lower()] == []

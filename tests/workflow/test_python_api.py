@@ -17,6 +17,7 @@ import torch
 from PIL import Image
 
 import vidmem
+from forked_snakemake import command
 from long_videos import EDITS, film, resized, seconds, write
 from museum.make import MUSEUM, releases_in, unpack
 from refusals import refused
@@ -36,11 +37,6 @@ HOSTILE = "<img src=x onerror=alert(1)>.mp4"
 
 def examples(language):
     return re.findall(rf"^```{language}\n(.*?)```", (ROOT / "README.md").read_text(), re.M | re.S)
-
-
-def command(folder, *words):
-    environment = os.environ | {"PYTHONPATH": str(ROOT / "workflow_scripts")}
-    return subprocess.run([sys.executable, "-m", "vidmem", *words], cwd=folder, env=environment, capture_output=True, text=True)
 
 
 @pytest.fixture(scope="module")
@@ -96,6 +92,7 @@ def test_a_script_can_go_by_memorized_samples_and_state_their_sources(folder):
     assert {match["training_source"] for match in json.loads(ended.stdout)["copies"]} == {"fil", HOSTILE}
 
 
+@pytest.mark.slow
 def test_the_short_output_leaves_the_estimate_its_jobs(folder):
     ended = command(folder, "estimate", "--training", "clips", "--generated", "samples", "--name", "planned")
     assert ended.returncode == 0, ended.stderr[-2000:]
@@ -137,6 +134,7 @@ def test_a_scan_of_videos_equals_the_workflow_and_starts_no_process(folder, audi
         assert HOSTILE not in page
 
 
+@pytest.mark.slow
 def test_a_scan_of_images_equals_the_workflow(weights, run, tmp_path):
     fill(tmp_path, {f"clips/{name}.png": view(number, 96, 96) for number, name in enumerate("abcd")})
     fill(tmp_path, {"made/x.png": view(1, 80, 80), "made/y.png": view(5, 96, 96), "held/z.png": view(6, 96, 96)})
@@ -223,6 +221,7 @@ def test_a_scan_takes_a_gpu_as_the_command_does(folder, monkeypatch):
     assert os.environ["CUDA_VISIBLE_DEVICES"] == ""
 
 
+@pytest.mark.slow
 def test_a_scan_imports_nothing_that_generates_or_draws(folder):
     program = f"import sys, vidmem; vidmem.scan('clips', 'samples', descriptors='{FAST}'); print(*sys.modules)"
     environment = os.environ | {"PYTHONPATH": str(ROOT / "workflow_scripts")}

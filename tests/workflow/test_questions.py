@@ -144,6 +144,7 @@ def test_what_a_model_does_not_take_is_told_before_the_first_job(project, run, c
     assert not (folder / "results/smoke/data").exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "text", "words"), [
     ("negatives.yaml", "templates: ['a {b}']\nwords: [b]", "a list for each name"),
     ("negatives.yaml", "a: [", "a file in YAML"),

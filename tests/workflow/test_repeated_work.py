@@ -122,6 +122,7 @@ def test_a_renamed_file_is_neither_decoded_nor_embedded(again, work):
     assert (dict(work.decoded), work.counts) == ({}, {})
 
 
+@pytest.mark.slow
 def test_one_more_sample_decodes_only_itself(again, work):
     write(again / "samples/late.mp4", seconds("one", 9.5, 11.5))
     result = scan(again)
@@ -131,6 +132,7 @@ def test_one_more_sample_decodes_only_itself(again, work):
     assert_equal(result, scan(again, cache=False))
 
 
+@pytest.mark.slow
 def test_without_its_frames_only_the_seconds_that_a_sample_matches_are_decoded(again, work):
     for file in again.glob("cache/*.sqlite"):
         with closing(sqlite3.connect(file)) as database, database:
@@ -142,6 +144,7 @@ def test_without_its_frames_only_the_seconds_that_a_sample_matches_are_decoded(a
     assert_equal(result, scan(again, cache=False))
 
 
+@pytest.mark.slow
 def test_one_more_training_video_is_the_only_one_that_is_decoded_in_full(again, work):
     write(again / "clips/three.mp4", seconds("other", 3, 9))
     result = scan(again)
@@ -168,6 +171,7 @@ def test_a_changed_file_of_equal_size_and_date_is_read_again(tmp_path, work):
     assert vidmem.compare(file, source, fps=8, cache=tmp_path / "cache", **FAST).content > 0.8
 
 
+@pytest.mark.slow
 def test_nothing_is_kept_of_a_folder_of_frames_whose_disk_failed(tmp_path, monkeypatch):
     def failing(path, look):
         if int(path.stem) >= 20:

@@ -4,6 +4,7 @@ The model of these audits is a folder of clips, so that a run with 64 shards has
 samples of a pipeline do not depend on their shard has a test of its own.
 """
 
+import io
 import re
 
 import numpy as np
@@ -70,6 +71,9 @@ def audit(project, run):
 def test_exhibits_are_the_same_bytes(audit, one, other):
     first, second = exhibits(audit(one), "smoke"), exhibits(audit(other), "smoke")
     assert first.keys() == second.keys()
+    if RUNS[one][2] != RUNS[other][2]:  # a Parquet file states the recipe of its job, of which keep_frames is a part
+        tables = [pd.read_parquet(io.BytesIO(files.pop("tables/clips.parquet"))) for files in (first, second)]
+        pd.testing.assert_frame_equal(*tables, check_exact=True)
     assert [file for file in first if first[file] != second[file]] == []
 
 

@@ -12,6 +12,7 @@ from PIL import Image
 
 import vidmem
 from long_videos import write
+from sweeps import slow_except
 from trainer_folders import fill, listed, pan, read_all, view
 from vidmem._base.machine.faults import MachineError
 from vidmem._extract import descriptors, flow
@@ -98,18 +99,20 @@ def test_a_file_that_states_an_absurd_size_is_damaged_unless_memory_is_short(tmp
         read_all(tmp_path)
 
 
+@pytest.mark.slow
 def test_a_run_says_once_that_the_cache_of_its_jobs_has_stopped(project, run, tmp_path):
     folder = project()
     for number in range(16):
         (tmp_path / f"{number:02d}.lock").mkdir()
     shards = [f"results/smoke/data/corpus-tiny/{shard}.descriptors.npy" for shard in range(2)]
-    said = run(folder, "--cores", "1", *shards, *SMOKE, "--config", "shards=2", VIDMEM_CACHE=str(tmp_path)).stderr
+    variables = {"VIDMEM_CACHE": str(tmp_path), "VIDMEM_PATCHES": "off"}  # each job has its own process, as on a cluster
+    said = run(folder, "--cores", "1", *shards, *SMOKE, "--config", "shards=2", **variables).stderr
     logs = (folder / "results/smoke/logs").rglob("*.log")
     assert sum("The feature cache" in log.read_text() for log in logs) > 1
     assert said.count(f"The feature cache {tmp_path} is left out") == 1
 
 
-@pytest.mark.parametrize(("gpus", "threads"), [(0, 2), (1, 16), (4, 4)])
+@pytest.mark.parametrize(("gpus", "threads"), slow_except([(0, 2), (1, 16), (4, 4)], (4, 4)))
 def test_the_jobs_that_feed_the_gpus_share_all_cores(project, run, gpus, threads):
     folder = project()
     settings = ("--config", "shards=8", "descriptors={preset: sscd-288-gpu}")

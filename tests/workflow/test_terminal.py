@@ -62,6 +62,7 @@ def test_ctrl_c_ends_cleanly_and_says_how_to_go_on(folder):
     assert not (folder / LISTED).exists()
 
 
+@pytest.mark.slow
 def test_without_rich_a_terminal_has_a_line_for_each_job(folder, tmp_path):
     (tmp_path / "rich.py").write_text("raise ImportError('no package of this name')\n")
     code, shown = on_a_terminal(folder, LISTED, PYTHONPATH=str(tmp_path))

@@ -54,6 +54,7 @@ def twin(tmp_path):
     unregister(record)
 
 
+@pytest.mark.slow
 def test_a_copy_of_cofs_gives_the_same_scores_thresholds_and_findings(folder, twin):
     options = {"descriptors": FAST, "progress": False, "cache": folder / "cache"}
     original = vidmem.scan("clips", "samples", **options)

@@ -60,12 +60,14 @@ def test_samples_of_a_known_source_are_memorized(scan, monkeypatch, large):
     assert content["held_out"]["high"] == pytest.approx(1.96**2 / (N_SOURCES + 1.96**2), abs=1e-3)
 
 
+@pytest.mark.slow
 def test_samples_of_an_unknown_source_are_named(scan):
     result, content = scan("{} {}")
     assert (content["answer"], content["memorized"]["count"] + content["memorized"]["rare_scenes"]["n"]) == ("inconclusive", 6)
     assert "--sources scenes assumes so. 0.8" in " ".join(str(result).split())
 
 
+@pytest.mark.slow
 def test_scenes_stand_for_sources_unless_held_out_items_share_them(scan):
     _, content = scan("{} {}", sources="scenes", held_out=range(8, 16))
     assert content["answer"] == "no evidence"
@@ -77,6 +79,7 @@ def test_scenes_stand_for_sources(scan):
     assert (content["answer"], len(result.memorized)) == ("replays", N_MEMORIZED)
 
 
+@pytest.mark.slow
 def test_held_out_takes_of_training_sources_hide_nothing(scan):
     result, content = scan("{} {}", n_sources=12, sources=r"^\d+", held_out=range(12))
     assert (content["answer"], len(result.memorized), content["memorized"]["test"]["held_out"]) == ("replays", 6, True)

@@ -92,6 +92,7 @@ def test_the_gate_names_the_newly_copied_items(audit):
     assert (row["passes"], len(row["new"].split()), "The models fail the gate" in audit.gate.text) == (False, 2, True)
 
 
+@pytest.mark.slow
 def test_held_out_images_as_samples_are_not_accused_although_they_verify(audit):
     held_out = [*audit.images[:6], *audit.images[20:44]]
     verdict = audit(b=held_out, made=held_out)[0]

@@ -97,6 +97,7 @@ def test_a_changed_setting_of_motion_is_seen_while_the_samples_change_too(vidmem
     assert {"read_samples", "fit_background"} <= set(plan.split())
 
 
+@pytest.mark.slow
 def test_a_page_is_made_without_a_source_and_says_so(vidmem):
     shutil.move(vidmem.folder / "training", vidmem.folder / "away")
     try:
@@ -107,6 +108,7 @@ def test_a_page_is_made_without_a_source_and_says_so(vidmem):
     assert "gone or have changed" in (vidmem.folder / "results/made/report.html").read_text()
 
 
+@pytest.mark.slow
 def test_a_stored_audit_of_windows_stays_one_says_so_and_can_be_gated_against(vidmem):
     stored = yaml.safe_load((vidmem.folder / "results/made/audit.yaml").read_text()) | {"run": "old"}
     (vidmem.folder / "results/old").mkdir()
@@ -126,6 +128,7 @@ def test_a_stored_audit_of_windows_stays_one_says_so_and_can_be_gated_against(vi
     )
 
 
+@pytest.mark.slow
 def test_answers_come_in_order_and_the_controls_are_few_videos_that_move(vidmem):
     for number in range(4):
         write(vidmem.folder / f"still/{number}.mp4", film("other")[[number * 30] * 16])

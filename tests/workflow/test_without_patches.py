@@ -32,7 +32,6 @@ def with_other_snakemake(folder, change, *arguments):
 
 
 @pytest.mark.slow
-@pytest.mark.unpatched
 def test_the_smoke_audit_gives_equal_results(smoke, project, run):
     folder = project()
     text = run(folder, *CALL, **OFF).text
@@ -61,6 +60,7 @@ def test_a_run_stops_before_it_repeats_the_audit_of_a_release(project, run):
     assert dates_of_data(folder) == before
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("options", "variables"), [((), {"VIDMEM_REPEAT": "yes"}), (("--force",), {})])
 def test_weights_with_a_new_date_repeat_work_only_on_demand(finished, weights, run, options, variables):
     (finished / "results/weights").unlink()
@@ -73,6 +73,7 @@ def test_weights_with_a_new_date_repeat_work_only_on_demand(finished, weights, r
     assert os.path.getmtime(finished / target) > before
 
 
+@pytest.mark.slow
 def test_another_setting_is_no_repetition(finished, run):
     """Nor is the job that follows, if it runs only at the next start."""
     call = ("--cores", "2", *changed(finished, "seed", 7))
@@ -109,18 +110,21 @@ def test_a_second_start_is_refused(finished, run):
     assert (ended.returncode, "another run works in it" in ended.text) == (1, True)
 
 
+@pytest.mark.slow
 def test_a_gate_that_fails_has_its_status_and_its_page(finished, run):
     strict = changed(finished, "gate/limits", {"content_share_high": 0.01})
     ended = run(finished, "--cores", "2", *strict, "--", "gate", check=False, **OFF)
     assert (ended.returncode, "The models fail the gate." in ended.text) == (1, True)
 
 
+@pytest.mark.slow
 def test_a_job_that_fails_says_why(finished, run):
     (finished / "other.json").write_text("{}")
     ended = run(finished, *CALL, "--config", "against=other.json", "--", "gate", check=False, **OFF)
     assert (ended.returncode, "no format" in ended.text) == (1, True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("change", "patch"),
     [

@@ -65,6 +65,7 @@ def save_video(path, frames):
     frames[0].save(path, save_all=True, append_images=frames[1:], duration=67, lossless=True)
 
 
+@pytest.mark.slow
 def test_the_video_model_is_stopped_before_it_copies(root, games, folder):
     """It ships without earlier checkpoints. Its videos for the captions of held-out games stand for those of an early one."""
     for letter, frames in zip("abcdef", games.values(), strict=True):

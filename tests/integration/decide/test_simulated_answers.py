@@ -44,6 +44,7 @@ def test_clustered_intervals_hold_the_true_rate(method, alike):
     assert np.mean([one.high - one.low for one in ends]) < (0.1 if alike == 50 else 0.23)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("kind", "more"), [("motion", 0), ("content", 1)])
 def test_more_samples_of_a_prompt_need_hardly_more_memorized_prompts(kind, more):
     """By content, two tests share the level."""

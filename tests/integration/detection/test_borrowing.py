@@ -12,6 +12,7 @@ from PIL import Image
 
 import checkpoints
 from modular_folders import load_modular
+from sweeps import slow_except
 from vidmem._detection.adjustment import AdjustmentPlan
 from vidmem._detection.detectors import Detector
 from vidmem._detection.guard import Guard
@@ -81,7 +82,9 @@ def failing(layer, error):
         yield
 
 
-@pytest.mark.parametrize("end", ["returns", "in inference mode", ValueError, KeyboardInterrupt])
+@pytest.mark.parametrize(
+    "end", slow_except(["returns", "in inference mode", ValueError, KeyboardInterrupt], "returns", KeyboardInterrupt)
+)
 @pytest.mark.parametrize("how", ["none", "model", "sequential", "group"])
 def test_a_training_goes_on_after_a_look(watch_of, request, how, end):
     pipeline, step = in_training(how, request)

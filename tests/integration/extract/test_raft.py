@@ -29,7 +29,7 @@ print("RAFT ran")
 def test_raft_contract_with_random_weights(tmp_path, root):
     """torchvision without its dependencies, in a folder and a process of its own: half-working, it breaks transformers.
 
-    Beside a CUDA build of torch its compiled operators load, beside a CPU build they do not. CI has both builds.
+    Beside a CUDA build of torch its compiled operators load, beside a CPU build they do not.
     """
     folder = tmp_path / "torchvision"
     _, minor, patch = version("torch").partition("+")[0].split(".")

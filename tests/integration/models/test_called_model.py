@@ -21,6 +21,7 @@ import unencoded_pipelines
 from inverted_cases import describe
 from modular_folders import CLASSIC_OF
 from refusals import refused
+from sweeps import slow_except
 from vidmem._models.denoising.latent_layout import origins_of, probes
 from vidmem._models.generation.adapter import find_denoisers
 from vidmem._models.generation.denoiser_calls import DenoiserCall, denoiser_input, denoiser_output
@@ -40,6 +41,7 @@ SHAPES = checkpoints.SHAPES | recent_pipelines.SHAPES | image_to_video.SHAPES
 NAMED = ["StableDiffusionXLPipeline", "FluxPipeline", "Flux2Pipeline", "QwenImagePipeline", "WanPipeline", "CogVideoXPipeline",
          "LTXPipeline", "HunyuanVideoPipeline", *image_to_video.VARIANTS, *image_to_video.BUILDERS]  # fmt: skip
 SERVED = list(dict.fromkeys([*NAMED, *checkpoints.SHAPES, "Flux2KleinPipeline", "Cosmos2_5_PredictBasePipeline"]))
+ONE_OF_A_KIND = ["StableDiffusionXLPipeline", "FluxPipeline", "WanPipeline", "LTXImageToVideoPipeline"]
 STEPS, GUIDANCE, PROMPT = 3, 2.5, "two cats on a wall"
 
 
@@ -106,7 +108,7 @@ def conditional(model, tensor):
     return model.observed.layout.generated(tensor[-1:]).float()
 
 
-@pytest.mark.parametrize("name", SERVED)
+@pytest.mark.parametrize("name", slow_except(SERVED, *ONE_OF_A_KIND))
 def test_our_denoiser_is_the_pipelines_at_every_step(name):
     model = model_of(name)
     request = request_of(model)
@@ -123,7 +125,7 @@ def test_our_denoiser_is_the_pipelines_at_every_step(name):
         )
 
 
-@pytest.mark.parametrize("name", SERVED)
+@pytest.mark.parametrize("name", slow_except(SERVED, *ONE_OF_A_KIND))
 def test_our_sample_from_a_given_noise_is_the_pipelines(name):
     model = model_of(name)
     calls, _, theirs = generation_of(name)
@@ -162,7 +164,7 @@ def test_latents_are_encoded_as_the_pipeline_decodes_them(name, monkeypatch):
     torch.testing.assert_close(torch.cat(decoded)[is_generated], codes[is_generated], atol=1e-4, rtol=1e-4)
 
 
-@pytest.mark.parametrize("name", NAMED)
+@pytest.mark.parametrize("name", slow_except(NAMED, *ONE_OF_A_KIND))
 def test_an_inversion_moves_the_noise_and_dataset_inference_has_evidence(name):
     model = model_of(name)
     changes = {"steps": 2, "check_every": 2, "batch": 2, "samples": 1, "sampler_steps": 2, "prior_check": False}

@@ -171,6 +171,7 @@ def test_the_shipped_descriptors_of_plain_images_are_those_of_the_network(weight
     assert (computed * shipped[chosen]).sum(axis=1).min() > 0.9  # processors round the integers of the network differently
 
 
+@pytest.mark.slow
 def test_negatives_count_alike_if_only_those_places_are_refined_that_matter(settings, monkeypatch):
     frames = film("one")[:: FPS // 8]
     cuts = {f"cut-{first}": frames[first : first + 12] for first in range(0, 96, 12)}

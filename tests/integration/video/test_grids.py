@@ -6,6 +6,7 @@ import pytest
 import skimage.data
 
 from long_videos import write
+from sweeps import slow_except
 from trainer_folders import encoded, fill, grid, pan, view
 from vidmem._datasets.reading import Wanted, read_items
 from vidmem._datasets.samples.listing import digest_made, list_made
@@ -20,7 +21,7 @@ def frames_of(one, size=(64, 64)):
     return read_items([one.item], Wanted(4, size, 16, "stretch"))[0].frames
 
 
-@pytest.mark.parametrize("seed", range(30))
+@pytest.mark.parametrize("seed", slow_except(range(30), *range(4)))
 def test_every_tile_of_a_grid_is_a_sample_with_its_pixels(tmp_path, seed):
     rng = np.random.default_rng(seed)
     rows, columns, gap = int(rng.integers(1, 5)), int(rng.integers(2, 6)), int(rng.choice([0, 0, 1, 2, 8]))

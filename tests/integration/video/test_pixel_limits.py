@@ -16,6 +16,7 @@ import tifffile
 from PIL import Image, ImageOps
 
 import vidmem
+from sweeps import slow_except
 from trainer_folders import animated, encoded, fill, pan, read_all, view
 from vidmem._video import container, images, reader, size_limits
 from vidmem._video.decode import read_image
@@ -167,15 +168,18 @@ def frames_under_a_cap(folder, megabytes):
 
 @pytest.mark.skipif(sys.platform != "linux", reason="other systems do not enforce the cap")
 @pytest.mark.parametrize("megapixels", [12, pytest.param(100, marks=pytest.mark.slow)])
-@pytest.mark.parametrize(("channels", "kind"), [(3, np.uint16), (1, np.uint16), (4, np.uint8), (3, np.uint8)])
+@pytest.mark.parametrize(
+    ("channels", "kind"), slow_except([(3, np.uint16), (1, np.uint16), (4, np.uint8), (3, np.uint8)], (3, np.uint16))
+)
 def test_a_photograph_takes_at_most_11_bytes_a_pixel(tmp_path, megapixels, channels, kind):
     small = np.dstack([view(0), view(1)])[..., :channels].astype(kind) * (16 if kind == np.uint16 else 1)
     cv2.imwrite(str(tmp_path / "a.png"), cv2.resize(small, (1000 * megapixels // 4, 4000), interpolation=cv2.INTER_NEAREST))
     assert frames_under_a_cap(tmp_path, 80 + 11 * megapixels) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.skipif(sys.platform != "linux", reason="other systems do not enforce the cap")
-@pytest.mark.parametrize(("size", "megabytes"), [((3840, 2160), 330), pytest.param((7680, 4320), 1300, marks=pytest.mark.slow)])
+@pytest.mark.parametrize(("size", "megabytes"), [((3840, 2160), 330), ((7680, 4320), 1300)])
 def test_a_video_holds_few_frames_at_once(tmp_path, size, megabytes):
     write(tmp_path / "a.mp4", "libx264", size, count=32, preset="ultrafast", bf="3")
     assert frames_under_a_cap(tmp_path, megabytes) == 32

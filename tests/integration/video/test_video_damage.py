@@ -6,6 +6,7 @@ import pytest
 
 from footage import as_stored, read_video
 from numbered_footage import SIZE, encode, numbered, numbers_in
+from sweeps import slow_except
 from vidmem._video.decode import Window, read_windows
 from vidmem._video.reader import open_video
 
@@ -15,7 +16,7 @@ HOLED = [("a.mp4", "libx264"), ("a.mkv", "libx264"), ("a.ts", "libx264"), ("a.av
          ("a.avi", "mjpeg"), ("a.mov", "mjpeg"), ("a.webm", "libvpx-vp9"), ("a.flv", "flv")]  # fmt: skip
 
 
-@pytest.mark.parametrize("place", [0.2, 0.3, 0.4, 0.5, 0.6])
+@pytest.mark.parametrize("place", slow_except([0.2, 0.3, 0.4, 0.5, 0.6], 0.4))
 @pytest.mark.parametrize(("name", "codec"), HOLED)
 def test_damaged_frames_are_counted(tmp_path, name, codec, place, stream):
     """Against the whole file: no frame that looks another way goes uncounted. In many containers whole frames are lost."""

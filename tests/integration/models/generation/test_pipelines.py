@@ -12,6 +12,7 @@ import torch
 from checkpoints import SHAPES
 from published_pipelines import CLASSES, GREY_LEVELS, STEPS, UNPROMPTED, apart, requests_for
 from sampling import generate
+from sweeps import slow_except
 from vidmem._base.machine.number_formats import FLOAT32_ALONE
 from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.generation.limits import why_alone
@@ -57,7 +58,7 @@ def test_a_sample_is_what_was_asked_for_and_does_not_depend_on_its_batch(spec_of
     assert min(apart(one, other) for one, other in zip(together, together[1:])) > 10 * GREY_LEVELS
 
 
-@pytest.mark.parametrize("name", CLASSES)
+@pytest.mark.parametrize("name", slow_except(CLASSES, "StableDiffusionPipeline", "WanPipeline"))
 def test_noise_follows_the_prompt_and_the_sample_number_and_the_text_is_heard(spec_of, name):
     adapter, request = PipelineAdapter(spec_of(name), 0), requests_for(name, 1)[0]
     more = [request, replace(request, sample=1), replace(request, prompt_id="other")]

@@ -11,6 +11,7 @@ import torch
 from diffusers import DDIMScheduler, FlowMatchEulerDiscreteScheduler, TextToVideoSDPipeline
 
 from inverted_cases import PLAN, OraclePipeline, describe, pictures
+from sweeps import slow_except
 from vidmem._base.seeding import seed_of
 from vidmem._models.inversion.acceptance import AcceptanceRule
 from vidmem._models.inversion.adapters import InvertibleModel
@@ -27,7 +28,7 @@ def video_pipeline(tiny_pipeline):
     return TextToVideoSDPipeline.from_pretrained(tiny_pipeline)
 
 
-@pytest.mark.parametrize("mode", ["caption", "prompt"])
+@pytest.mark.parametrize("mode", slow_except(["caption", "prompt"], "caption"))
 def test_replays_show_the_noise_that_was_found_and_the_prior(video_pipeline, stream, tmp_path, mode):
     model = InvertibleModel(video_pipeline, frames=2)
     plan = replace(PLAN, mode=mode, acceptance=AcceptanceRule(2, scales=(1.0, 3.0)), steps=5, batch=2, replays=2)
@@ -155,7 +156,7 @@ def motion_network():
     )  # fmt: skip
 
 
-@pytest.mark.parametrize("mode", ["prompt", "embedding", "caption"])
+@pytest.mark.parametrize("mode", slow_except(["prompt", "embedding", "caption"], "prompt"))
 def test_what_is_saved_is_enough_to_replay(video_pipeline, stream, mode):
     model = InvertibleModel(video_pipeline, frames=2)
     plan = replace(

@@ -80,6 +80,7 @@ def partial_corpus(audit, tmp_path, monkeypatch):
     return look
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("folder", ["", "video/"])
 def test_a_part_of_a_corpus_is_here_wherever_in_the_list_it_is(partial_corpus, folder):
     assert partial_corpus(f"{folder}{number}.mp4" for number in range(2200, 2300)).state == "here"
