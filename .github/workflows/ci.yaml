@@ -1,4 +1,4 @@
-# Every stage of .ci/run as a job of its own. Once a week the stages of the lock take the newest allowed versions, too.
+# Every group of .ci/groups.toml as a job of its own, because they run side by side here. The weekly run notices new dependencies.
 name: CI
 
 on:
@@ -17,8 +17,8 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  stage:
-    name: ${{ matrix.stage }}
+  group:
+    name: ${{ matrix.group }}
     runs-on: ubuntu-24.04
     # Debian, as root: the tests start a Slurm of their own, which makes device files, and take the browsers from apt.
     container:
@@ -28,19 +28,18 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [install, lint, audit, folders, tests, museum, slurm, browser, raft, lowest, locked, slow, numbers, cluster, lerobot]
+        group: [audit, recovery, models, cluster, commands, versions]
     env:
-      VERSIONS: ${{ github.event_name == 'schedule' && 'newest' || 'lock' }}
+      CI_GROUP: ${{ matrix.group }}
       PIP_NO_CACHE_DIR: "1"  # PyTorch with CUDA would be on the disk twice
     steps:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - if: matrix.stage == 'lint' || matrix.stage == 'lerobot'
-        uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: .ci/run ${{ matrix.stage }}
+      - run: .ci/run
   light:
     name: light install on ${{ matrix.system }}
     runs-on: ${{ matrix.system }}
