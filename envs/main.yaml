@@ -24,3 +24,4 @@ dependencies:
       - scipy==1.17.1
       - snakemake==9.27.1
       - snakemake-executor-plugin-slurm==2.8.0
+      - threadpoolctl==3.8.0

@@ -29,3 +29,4 @@ dependencies:
       - scipy==1.17.1
       - seaborn==0.13.2
       - snakemake==9.27.1
+      - threadpoolctl==3.8.0

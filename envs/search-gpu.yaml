@@ -22,4 +22,5 @@ dependencies:
       - scikit-learn==1.9.1
       - scipy==1.17.1
       - snakemake==9.27.1
+      - threadpoolctl==3.8.0
       - torch==2.13.0

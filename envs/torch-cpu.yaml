@@ -31,6 +31,7 @@ dependencies:
       - scipy==1.17.1
       - sentencepiece==0.2.3
       - snakemake==9.27.1
+      - threadpoolctl==3.8.0
       - tokenizers==0.23.3
       - transformers==5.23.0
       - onnxruntime==1.31.1

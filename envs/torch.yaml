@@ -29,6 +29,7 @@ dependencies:
       - scipy==1.17.1
       - sentencepiece==0.2.3
       - snakemake==9.27.1
+      - threadpoolctl==3.8.0
       - tokenizers==0.23.3
       - torch==2.13.0
       - torchvision==0.28.0

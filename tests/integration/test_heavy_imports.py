@@ -4,7 +4,11 @@ import ast
 import re
 import sys
 from functools import cache
+from importlib.metadata import packages_distributions, requires
 from pathlib import Path
+
+from packaging.requirements import Requirement
+from packaging.utils import canonicalize_name
 
 from workflow_helpers import ROOT
 
@@ -74,3 +78,20 @@ def test_folders_and_samples_are_listed_with_the_standard_library():
 def test_an_import_through_the_library_is_seen():
     assert "torch" in heavy(SCRIPTS / "vidmem/_models/inversion/repeats.py")
     assert "seaborn" in heavy(SCRIPTS / "vidmem/_report/exhibits/inversion.py", later=True)
+
+
+def test_the_conda_environments_have_what_the_rules_and_the_metrics_load():
+    """test_conda.py runs only on request, so it would notice a new dependency late."""
+    rules = "\n".join(file.read_text() for file in (ROOT / "rules").rglob("*.smk"))
+    of_rules = [name.replace(".", "/") for name in re.findall(r"^from (vidmem[\w.]*) import", rules, re.MULTILINE)]
+    distributions = packages_distributions()
+    for environment in (ROOT / "envs").glob("*.yaml"):
+        files = [SCRIPTS / f"{name}.py" for name in (of_rules if environment.stem == "main" else ["vidmem/_metrics/registry"])]
+        loaded = {name.partition(".")[0] for file in files if file.is_file() for name in loads(file)}
+        needed = {canonicalize_name(distributions[name][0]) for name in loaded - sys.stdlib_module_names - {"vidmem"}}
+        listed = [
+            *re.findall(r"([\w-]+)==", environment.read_text()),
+            *(Requirement(one).name for one in requires("snakemake")),
+        ]
+        assert "numpy" in needed
+        assert needed - set(map(canonicalize_name, listed)) == set(), environment.name
