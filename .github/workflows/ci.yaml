@@ -31,6 +31,7 @@ jobs:
         group: [audit, recovery, models, cluster, commands, versions]
     env:
       CI_GROUP: ${{ matrix.group }}
+      VERSIONS: ${{ github.event_name == 'schedule' && 'newest' || '' }}
       PIP_NO_CACHE_DIR: "1"  # PyTorch with CUDA would be on the disk twice
     steps:
       - uses: actions/checkout@v4

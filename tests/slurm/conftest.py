@@ -1,4 +1,4 @@
-"""One Slurm for all tests that need one."""
+"""One Slurm for all tests of a process."""
 
 from __future__ import annotations
 

@@ -24,6 +24,10 @@ def call(weights, tmp_path):
         return snakemake_call(["audit", "--training", TRAINING, *(f"--generated={name}" for name in FOLDERS), *SMALL])
 
 
+def test_the_audit_is_planned(call, run, tmp_path):
+    assert "write_report" in run(tmp_path, *call, "-n").text
+
+
 @pytest.mark.slow
 def test_every_copy_is_named_by_its_file(call, run, tmp_path):
     run(tmp_path, *call)

@@ -1,4 +1,4 @@
-"""The default audit: what it must show, read from its tables. Run 'snakemake --cores all' first (.ci/run does)."""
+"""The default audit: what it must show, read from its tables. It is made in the clone, unless it is there."""
 
 import json
 import re

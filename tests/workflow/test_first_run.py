@@ -63,7 +63,6 @@ def provenance(folder, name):
     return json.loads((folder / f"results/{name}/verdict.json").read_text())["provenance"]
 
 
-@pytest.mark.slow
 def test_metas_weights_serve_a_new_run_and_the_gate_compares_it_with_one_of_the_wheel(folder, vidmem, hosts, weights, tmp_path):
     first = vidmem("audit", *FOLDERS, "--name", "new", "--until", "write_verdict")
     assert "Downloading SSCD's weights once, from Meta" in first.text

@@ -3,14 +3,12 @@
 import json
 
 import pandas as pd
-import pytest
 
 from workflow_helpers import SMOKE, changed
 
 SAMPLES = "results/smoke/data/generated-tiny-unconditional/0.clips.parquet"
 
 
-@pytest.mark.slow
 def test_a_gpu_that_torch_cannot_use_is_named_once_and_the_cpu_is_taken(project, run):
     folder = project()
     refused = run(

@@ -99,16 +99,16 @@ def test_a_file_that_states_an_absurd_size_is_damaged_unless_memory_is_short(tmp
         read_all(tmp_path)
 
 
-@pytest.mark.slow
-def test_a_run_says_once_that_the_cache_of_its_jobs_has_stopped(project, run, tmp_path):
+@pytest.mark.parametrize(("patches", "processes"), slow_except([("on", 1), ("off", 2)], ("on", 1)))
+def test_a_run_says_once_that_the_cache_of_its_jobs_has_stopped(patches, processes, project, run, tmp_path):
     folder = project()
     for number in range(16):
         (tmp_path / f"{number:02d}.lock").mkdir()
     shards = [f"results/smoke/data/corpus-tiny/{shard}.descriptors.npy" for shard in range(2)]
-    variables = {"VIDMEM_CACHE": str(tmp_path), "VIDMEM_PATCHES": "off"}  # each job has its own process, as on a cluster
+    variables = {"VIDMEM_CACHE": str(tmp_path), "VIDMEM_PATCHES": patches}  # without them each job has its own process
     said = run(folder, "--cores", "1", *shards, *SMOKE, "--config", "shards=2", **variables).stderr
     logs = (folder / "results/smoke/logs").rglob("*.log")
-    assert sum("The feature cache" in log.read_text() for log in logs) > 1
+    assert sum("The feature cache" in log.read_text() for log in logs) >= processes
     assert said.count(f"The feature cache {tmp_path} is left out") == 1
 
 

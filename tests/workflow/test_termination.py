@@ -63,6 +63,7 @@ def test_sigterm_ends_the_whole_run(folder):
 @pytest.mark.parametrize(
     ("number", "send", "status"),
     [
+        (signal.SIGHUP, os.kill, 129),
         (signal.SIGHUP, os.killpg, 129),
         (signal.SIGINT, os.kill, 130),
         (signal.SIGINT, os.killpg, 130),

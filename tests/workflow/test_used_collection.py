@@ -9,7 +9,6 @@ from huggingface_hub.errors import LocalEntryNotFoundError, OfflineModeIsEnabled
 
 from workflow_helpers import SMOKE
 
-pytestmark = pytest.mark.slow
 HUB = ("--configfile", "tests/config/hub.yaml")
 
 
@@ -32,6 +31,7 @@ def ask(run, folder, collection):
     return ended, json.loads((folder / "results/hub/collection.json").read_text())["models"]["ddpm"]
 
 
+@pytest.mark.slow
 def test_pictures_from_the_training_data_are_evidence(run, folder):
     ended, told = ask(run, folder, "cifar10-train.parquet")
     assert (told["answer"], told["clips"], told["unseen"]) == ("evidence", 40, 80)
@@ -42,6 +42,7 @@ def test_pictures_from_the_training_data_are_evidence(run, folder):
     assert "data:image/png;base64," in page
 
 
+@pytest.mark.slow
 def test_a_collection_that_is_in_both_sets_says_nothing(run, folder):
     """All of it is left out; and no clip is measured twice, so this is quick."""
     _, told = ask(run, folder, "cifar10-test.parquet")

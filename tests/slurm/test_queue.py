@@ -1,0 +1,128 @@
+"""The queue of a real Slurm: jobs side by side, hundreds of jobs, a dead controller, and a held job."""
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+from slurm_cluster import wait_for
+from slurm_runs import Run
+from workflow_helpers import SMOKE, at_once, changed, exhibits, gpu_jobs
+
+pytestmark = pytest.mark.slow
+
+MANY = """
+import os
+from vidmem._workflow.snakemake_internals.patches.slurm_arrays import submit_parts
+
+submit_parts()
+os.environ["PYTHONPATH"] += f":{os.getcwd()}/in-jobs"
+
+rule all:
+    input: expand("{number}.txt", number=range(int(config["count"])))
+
+rule read_corpus:
+    output: "{number}.txt"
+    shell: "false"
+"""
+IN_JOBS = """
+import os, shlex, sys
+from vidmem._workflow.snakemake_internals.patches.slurm_tasks import own_command
+
+command = own_command(sys.argv, os.environ)
+words = shlex.split(command) if command else sys.argv
+number = words[words.index("--target-jobs") + 1].removeprefix("read_corpus:number=")
+open(f"{number}.txt", "x").close()
+"""
+"""What runs in these jobs in place of Snakemake, which takes seconds to start. The jobs of an audit have the real one."""
+
+
+def test_models_run_side_by_side_and_no_gpu_is_used_twice(cluster, project):
+    """Two models in two shards each: four jobs, as one array, on four GPUs.
+
+    What they need is made first: else one model may be done before the other's prompts are there. So all four start at once,
+    in whatever order, take their own times, and what an earlier run on the cluster made is taken as it is.
+    """
+    folder, models = project(), ("tiny-text", "tiny-unconditional")
+    needs = [f"results/smoke/{made}" for name in models for made in (f"prompts/{name}.parquet", f"models/{name}.json")]
+    first = Run(cluster, folder, *needs, *changed(folder, "shards", 2))
+    assert first.wait() == 0, first.text()[-6000:]
+    submitted = first.jobs()
+    targets = [f"results/smoke/data/generated-{name}/{shard}.clips.parquet" for name in models for shard in range(2)]
+    run = Run(cluster, folder, *targets, *changed(folder, "shards", 2))
+    assert run.wait() == 0, run.text()[-6000:]
+    jobs = gpu_jobs(folder)
+    pairs = at_once(jobs)
+    assert len(jobs) >= 3  # a shard may be empty
+    assert len({job.gpu for job in jobs}) > 2
+    assert {job.gpu for job in jobs} <= {"0", "1", "2", "3"}
+    assert any(one.model != other.model for one, other in pairs)
+    assert [pair for pair in pairs if pair[0].gpu == pair[1].gpu] == []
+    submitted += run.jobs()
+    sharded = [job["id"] for job in submitted if job["what"].startswith(("rule_generate_", "rule_read_corpus"))]
+    assert len(sharded) == 6
+    assert all("_" in number for number in sharded)  # tasks of arrays
+
+
+@pytest.mark.parametrize(("count", "options"), [(300, ()), (100, ("--jobs", "40"))])
+def test_all_ready_jobs_of_a_rule_end(cluster, root, tmp_path, count, options):
+    """More than Snakemake hands over in a second, than fit into one array, or than may run at once."""
+    shutil.copytree(root / "profiles/slurm", tmp_path / "profiles/slurm")
+    (tmp_path / "Snakefile").write_text(MANY)
+    (tmp_path / "in-jobs").mkdir()
+    (tmp_path / "in-jobs/snakemake.py").write_text(IN_JOBS)
+    run = Run(cluster, tmp_path, *options, "--config", f"count={count}", PYTHONPATH=str(root / "workflow_scripts"))
+    assert run.wait() == 0, run.text()[-6000:]
+    wait_for(lambda: not {"RUNNING", "COMPLETING"} & {job["state"] for job in run.jobs()}, "the end of the last job at Slurm")
+    jobs = run.jobs()
+    assert [job["state"] for job in jobs] == ["COMPLETED"] * count
+    # At least 40 are ready at once. With a limit, a job may become ready alone: then it is no task of an array.
+    assert sum("_" in job["id"] for job in jobs) >= 40
+
+
+def without(smoke, folder: Path, model: str) -> str:
+    """A copy of the audit that lacks a model's scores and what follows; the target that makes them again."""
+    shutil.copytree(smoke[0], folder, symlinks=True)
+    (folder / f"results/smoke/scores/generated-{model}.parquet").unlink()
+    target = "results/smoke/tables/table2_memorization.csv"
+    (folder / target).unlink()
+    return target
+
+
+def test_a_dead_controller_ends_the_run_and_the_next_one_finishes(cluster, smoke, tmp_path):
+    folder = tmp_path / "project"
+    target = without(smoke, folder, "tiny-text")
+    before = exhibits(smoke[0], "smoke")
+    run = Run(cluster, folder, target, *SMOKE, VIDMEM_CONTROLLER_PATIENCE_S="9")
+    run.wait_for_job("score_clips")
+    cluster.end_controller()
+    try:
+        assert run.wait() == 1
+    finally:
+        cluster.restart_controller()
+    for words in ("The cluster does not answer", "Expected an answer of the Slurm controller", "Hint: when it is back"):
+        assert words in run.text()
+    cluster.clear()
+    again = Run(cluster, folder, target, *SMOKE)
+    assert again.wait() == 0, again.text()[-6000:]  # nothing to unlock
+    after = exhibits(folder, "smoke")
+    assert [name for name in before if before[name] != after[name]] == []
+
+
+def test_a_job_that_is_held_is_named(cluster, smoke, tmp_path):
+    """The executor would wait for it without a word."""
+    folder = tmp_path / "project"
+    target = without(smoke, folder, "tiny-text")
+    cluster.ask("scontrol", "update", "NodeName=n1", "State=DRAIN", "Reason=test")  # so that the job waits
+    try:
+        run = Run(cluster, folder, target, *SMOKE)
+        wait_for(run.jobs, "a job", 120)
+        (job,) = run.jobs()
+        cluster.ask("scontrol", "hold", job["id"])
+        wait_for(lambda: "will not start it by itself: JobHeldAdmin" in run.text(), "a word on the job", 60)
+        assert f"scontrol release '{job['id']}'" in run.text()
+    finally:
+        cluster.ask("scontrol", "update", "NodeName=n1", "State=RESUME")
+    cluster.ask("scontrol", "release", job["id"])
+    assert run.wait() == 0, run.text()[-6000:]
+    assert exhibits(folder, "smoke") == exhibits(smoke[0], "smoke")
