@@ -64,7 +64,8 @@ def save_result(result: InversionResult, folder: Path) -> InversionResult:
     An earlier result with other settings is not lost: its files move to a folder of their own.
     """
     earlier = read_object(folder / "invmm.json").get("settings")
-    if earlier and earlier != json.loads(json.dumps(result.summary["settings"])):
+    settings = json.loads(json.dumps(result.summary["settings"]))
+    if earlier and earlier != {key: settings.get(key) for key in earlier}:  # an earlier release stated fewer settings
         aside = folder / f"earlier-{hash_text(earlier)[:8]}"
         aside.mkdir(exist_ok=True)
         for file in folder.glob("invmm.*"):
