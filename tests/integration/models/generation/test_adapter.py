@@ -104,7 +104,8 @@ def test_running_out_of_memory_halves_the_batch(spec, monkeypatch):
     assert all(sample.status == "ok" for sample in samples)
 
 
-def test_memory_that_never_suffices_and_other_failures_become_rows(spec, monkeypatch, no_pauses):
+def test_memory_that_never_suffices_and_other_failures_become_rows(spec, monkeypatch):
+    monkeypatch.setattr("vidmem._models.generation.adapter.PAUSES_S", (0, 0))
     adapter = PipelineAdapter(spec, 0)
     monkeypatch.setattr(adapter, "_call", lambda part: (_ for _ in ()).throw(MemoryError()))
     assert {sample.reason for batch in adapter.generate(REQUESTS) for sample in batch} == {"out of memory at one sample a call"}

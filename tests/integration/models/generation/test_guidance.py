@@ -300,7 +300,8 @@ def test_a_prompt_that_fails_is_told_and_the_others_are_probed(adapter_of, monke
     assert [sample.request for batch in adapter.probe(REQUESTS) for sample in batch] == REQUESTS  # none is lost
 
 
-def test_a_probe_that_runs_out_of_memory_halves_the_batch(adapter_of, monkeypatch, no_pauses):
+def test_a_probe_that_runs_out_of_memory_halves_the_batch(adapter_of, monkeypatch):
+    monkeypatch.setattr("vidmem._models.generation.adapter.PAUSES_S", (0, 0))
     adapter = adapter_of(guidance=3.0, batch=3)
     whole = first_steps(adapter, guidance_magnitudes)
     failing(adapter, monkeypatch, torch.OutOfMemoryError("no more"), lambda prompts: len(prompts) > 1)
