@@ -110,13 +110,14 @@ class Sense(NamedTuple):
 USUAL = Sense()
 SENSES = {
     "Ideogram4Transformer2DModel": Sense(1.0, True),
+    "Ideogram46Transformer2DModel": Sense(1.0, True),
     "Lumina2Transformer2DModel": Sense(1.0, True),
     "LuminaNextDiT2DModel": Sense(1.0, True),
     "ZImageTransformer2DModel": Sense(1.0, True),
     "HiDreamImageTransformer2DModel": Sense(0.0, True),
     "NucleusMoEImageTransformer2DModel": Sense(0.0, True),
 }
-"""Networks of diffusers 0.42.1 whose pipelines turn the times, the velocity or both for the scheduler. No setting says so.
+"""Networks of diffusers 0.44 whose pipelines turn the times, the velocity or both for the scheduler. No setting says so.
 Mochi is not among them, because its scheduler has invert_sigmas."""
 
 

@@ -123,7 +123,7 @@ def test_every_pipeline_that_turns_the_velocity_is_known():
         if re.search(r"\n +(\w+) = -\1\n|scheduler\.step\(-", text):
             turning |= dict.fromkeys(re.findall(r"\n        transformer: (\w+)", text), file.name)
     assert len(turning) > 4
-    assert set(turning) == set(SENSES)
+    assert set(turning) == {name for name in SENSES if hasattr(diffusers, name)}  # an older version lacks some
 
 
 def test_all_that_needs_the_time_is_left_out_where_it_is_not_known():

@@ -33,6 +33,6 @@ def traced(convert: Callable[[dict[str, torch.Tensor]], Any], state: Mapping[str
     for name, value in marked.items():
         value.sources = frozenset([name])
     _Traced.read.clear()
-    made = convert(dict(marked))
+    made = tree_map_only(dict, dict, convert(dict(marked)))  # torch does not look into the subclass of dict that diffusers has
     used = _Traced.read.union(*(one.sources for one in tree_leaves(made) if isinstance(one, _Traced)))
     return tree_map_only(_Traced, lambda one: one.as_subclass(torch.Tensor), made), sorted(state.keys() - used)
