@@ -18,14 +18,16 @@ from real_sets.building import build_set
 from real_sets.manifest import MANIFESTS, Entry, read_manifest
 from real_sets.repositories import Repositories, find_clones
 from real_sets.scoring import score_samples, source_of
-from real_sets.table import SETS, markdown_table
+from real_sets.table import ON_REQUEST, SETS, markdown_table
 from vidmem._base.store import save_csv
 from vidmem.errors import VidmemError
 
 
 def parse_options(words: Sequence[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, allow_abbrev=False)
-    parser.add_argument("sets", nargs="*", metavar="SET", help=f"default: {', '.join(SETS)}")
+    parser.add_argument(
+        "sets", nargs="*", metavar="SET", help=f"of {', '.join(SETS)}; default: all but {', '.join(ON_REQUEST)}"
+    )
     parser.add_argument("--data", type=Path, default=ROOT / "data/real-sets", help="folder of the sets (data/real-sets)")
     parser.add_argument("--work", type=Path, default=ROOT / "results/real-sets", help="of the audits (results/real-sets)")
     parser.add_argument("--clones", type=Path, action="append", default=[], help="a clone, or a folder of clones; repeatable")
@@ -39,8 +41,10 @@ def parse_options(words: Sequence[str]) -> argparse.Namespace:
     options = parser.parse_intermixed_args(words[:end])
     options.audit_options = words[end + 1 :]
     if unknown := [name for name in options.sets if name not in SETS]:
-        raise VidmemError(f"sets among {', '.join(SETS)}", ", ".join(unknown), "the command line", "name none to take all")
-    options.sets = [name for name in SETS if name in options.sets or not options.sets]
+        raise VidmemError(
+            f"sets among {', '.join(SETS)}", ", ".join(unknown), "the command line", "name none for the small ones"
+        )
+    options.sets = [name for name in SETS if name in options.sets or not (options.sets or name in ON_REQUEST)]
     return options
 
 

@@ -60,6 +60,7 @@ use rule calibrate as calibrate_videos with:
 rule choose_excerpts:
     input:
         corpus="results/{run}/data/corpus-{corpus}/shards-clips.json",
+        sources="results/{run}/data/corpus-{corpus}/sources.parquet",
         samples=samples_of_corpus,
     output:
         "results/{run}/data/corpus-{corpus}/excerpts.parquet",

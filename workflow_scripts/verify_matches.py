@@ -22,7 +22,7 @@ if "snakemake" in globals():
     corpus = Corpus({"content": ReferenceShards.listed(inputs.references, "content")}, partial(footage, real))
     if name == real:
         corpus = replace(corpus, sources=Sources(load_table(inputs.sources)))
-        windows = excerpts_of(corpus.clips("clip_id", "split", "status"), [], settings)
+        windows = excerpts_of(corpus.sources.without_regularization(corpus.clips("clip_id", "split", "status")), [], settings)
         matches = search_negatives(corpus, windows, settings, (int(snakemake.wildcards.part), params.parts))
     else:
         samples = load_queries(inputs.query_clips, inputs.query_arrays, inputs.query_rows)

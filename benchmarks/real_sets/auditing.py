@@ -17,14 +17,21 @@ from .manifest import Entry
 LIBRARY = Path(__file__).resolve().parents[2] / "workflow_scripts"
 BY_SUBJECT = ("subjects",)
 """Sets that hold the data of several users. The first word of a file's name is its subject."""
+BY_TRAIT = ("ucf-large",)
+"""Sets with an audit for each trait. Training files without a trait are in all of them."""
 
 
 def audits_of(name: str, entries: Sequence[Entry]) -> dict[str, list[Entry]]:
     """The files of each audit of a set, by the audit's name. An audit needs both training files and samples."""
     audits = defaultdict(list)
+    traits = dict.fromkeys(entry.trait for entry in entries if entry.trait)
     for entry in entries:
-        subject = entry.name.partition("-")[0]
-        audits[f"{name}-{subject}" if name in BY_SUBJECT else name].append(entry)
+        if name in BY_TRAIT:
+            for trait in [entry.trait] if entry.trait else traits:
+                audits[f"{name}-{trait}"].append(entry)
+        else:
+            subject = entry.name.partition("-")[0]
+            audits[f"{name}-{subject}" if name in BY_SUBJECT else name].append(entry)
     return {audit: files for audit, files in audits.items() if {entry.is_sample for entry in files} == {True, False}}
 
 

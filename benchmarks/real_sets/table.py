@@ -15,6 +15,7 @@ class Row:
     Attributes:
         traits: the copies that it counts; all copies of its kind if empty.
         has_negatives: false if another row already counts the set's false positives.
+        audit: the trait of its audit, in a set that has one for each.
     """
 
     set_name: str
@@ -22,10 +23,13 @@ class Row:
     kind: str = "content"
     traits: tuple[str, ...] = ()
     has_negatives: bool = True
+    audit: str = ""
 
 
 ROWS = (
     Row("ucf", "published samples of Latte and GLOBER that reproduce UCF-101"),
+    Row("ucf-large", "the same samples, among 1,054 training files", audit="published"),
+    Row("ucf-large", "no model: unseen real clips, among those files", audit="unseen"),
     Row("echo", "echocardiograms that reproduce a training patient"),
     Row("sd-images", "images that Stable Diffusion memorized"),
     Row("subjects", "near-copies by DreamBooth and LoRA", traits=("near-copy",)),
@@ -35,11 +39,15 @@ ROWS = (
     Row("look-alikes", "other takes, people and moments in a training scene"),
     Row("webvid-watermark", "samples that show only a training watermark"),
     Row("motion-transfer", "motion, transferred to another subject", "motion"),
+    Row("ucf-large", "the same motion, among 1,073 training files", "motion", audit="transfers"),
+    Row("ucf-large", "no model: motion of the unseen real clips", "motion", audit="unseen"),
     Row("regenerated", "motion, kept under another subject or setting", "motion"),
     Row("look-alikes", "motion of similar actions and camera moves", "motion"),
     Row("webvid-watermark", "motion of the samples with a watermark", "motion"),
 )
 SETS = tuple(dict.fromkeys(row.set_name for row in ROWS))
+ON_REQUEST = ("ucf-large",)
+"""Sets that take longer than all others together, and are audited only if they are named."""
 COLUMNS = TESTS["content"]
 HEADER = ("real data", "set", *COLUMNS, *(f"falsely {test}" for test in COLUMNS))
 
@@ -61,6 +69,8 @@ def cells_of(row: Row, outcomes: pd.DataFrame | None) -> list[str]:
     if outcomes is None:
         return ["not measured"] * (2 * len(COLUMNS))
     samples = outcomes[outcomes["kind"] == row.kind]
+    if row.audit:
+        samples = samples[samples["trait"] == row.audit]
     copies = samples[samples["label"] == row.kind]
     if row.traits:
         copies = copies[copies["trait"].isin(row.traits)]

@@ -105,6 +105,7 @@ properties:
             found_by: {type: string, description: How they were found. It is empty if each file counts as one because none is known.}
             n_held_out_takes: {type: integer, minimum: 0, description: Held-out items whose source is in the training data.}
             can_be_scenes: {type: boolean, description: Whether no scene holds more than a tenth of the files.}
+            n_regularization: {type: integer, minimum: 0, description: "Regularization images, which the other numbers omit."}
         checkpoints:
           description: A row for each step of each training run, in order. Present if the names of the samples state steps.
           type: array
@@ -343,6 +344,12 @@ $defs:
       text: {type: string, description: "Why the answer is this one, as the terminal, the page and the statement say it."}
       remedy: {type: string, description: What would settle an inconclusive answer.}
       bound: {$ref: "#/$defs/share", description: The highest memorization rate that could have gone unnoticed.}
+      recall:
+        description: Edited copies of training videos that the search finds at this threshold. Only motion has this key.
+        type: object
+        additionalProperties: false
+        required: [found, n]
+        properties: {found: {type: integer, minimum: 0}, n: {type: integer, minimum: 0}}
       rests_on:
         description: The rate that the answer rests on, which is `count` of `n`, beside its baseline.
         $ref: "#/$defs/rate"
@@ -375,8 +382,8 @@ $defs:
         $ref: "#/$defs/floor"
       memorized:
         description: >-
-          `count` of `n` samples are verified copies, or are flagged and come closer to a training source than real items come
-          to other sources. Only content has this key.
+          `count` of `n` samples are verified copies, or single out one training source by a wider margin than real items
+          do. Only content has this key.
         $ref: "#/$defs/rate"
         required: [count, sources, unverified, rare_scenes, n_common_scenes]
         properties:
@@ -390,14 +397,21 @@ $defs:
             $ref: "#/$defs/some_samples"
             description: Other samples that show a scene which few training files have, where the source of those is not known.
           n_common_scenes: {type: integer, minimum: 0, description: Other samples that show a scene of many training files.}
+          n_regularization: {type: integer, minimum: 0, description: Flagged samples whose match is a regularization image.}
+          prompts: {type: array, items: {type: string}, description: Ids of the prompts with memorized samples.}
           test:
             description: The rank test. Without real items, and for a model that is given frames, only copies are memorized.
             type: object
             additionalProperties: false
             required: [threshold, highest_threshold, n_real, held_out, false_positive_rate, p]
             properties:
-              threshold: {type: number, description: Score from which a sample is memorized.}
-              highest_threshold: {type: number, description: That score in the most crowded corner of the data.}
+              threshold: {type: number, description: Lowest score from which a sample or a real item is memorized.}
+              highest_threshold: {type: number, description: That score for the one with the closest rivals.}
+              margin: {type: number, description: By so much a score must exceed the mean of the next three sources.}
+              target_rate: {$ref: "#/$defs/share", description: The configured false-positive rate.}
+              n_real_needed: {type: integer, minimum: 0, description: Real sources that this rate needs.}
+              n_takes: {type: integer, minimum: 0, description: Real items that are probably takes of a training source.}
+              expected_by_chance: {type: number, description: The false-positive rate times the samples that are no copies.}
               n_real: {type: integer, minimum: 1, description: Real sources that set the thresholds.}
               held_out: {type: boolean, description: Whether they are held out.}
               false_positive_rate: {$ref: "#/$defs/share", description: Highest expected rate of a model without memorization.}
@@ -535,6 +549,7 @@ $defs:
             verified: {type: boolean, description: Whether its pixels show it to be a copy. Such pairs come first.}
             shared: {type: integer, description: Training items with the template that explains the match.}
             scene: {type: boolean, description: "Whether the pixels show the same scene, and no copy."}
+            regularization: {type: boolean, description: Whether the training item is a regularization image.}
             preset: {type: string}
             search: {type: string}
             view:

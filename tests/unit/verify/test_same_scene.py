@@ -10,7 +10,7 @@ from vidmem._extract.clip_features import ClipFeatures
 from vidmem._metrics.cofs import COFS, THRESHOLD, cofs_by_rule
 from vidmem._metrics.motion_rule import MotionRule
 from vidmem._search.exact_motion import MotionMatch
-from vidmem._search.motion_segments import above_neighbours
+from vidmem._search.motion_rivals import above_rivals
 from vidmem._search.references import OpenReferences
 from vidmem._verify.changes import DAMPED_LEVELS, MISSING_OVERLAP_COST, OTHER_SPEED_COST, WHOLE_SEGMENT_WEIGHT, shared_change
 
@@ -62,7 +62,7 @@ def best_scores(queries, training):
         aligned = {other: cofs_by_rule(flows, own, rule) for other, own in training.items()}
         matches = [MotionMatch(name, other, *one[:3], "", *one[3:]) for other, one in aligned.items()]
         found.append(sorted(matches, key=lambda match: -match.score))
-    both = found, above_neighbours(found, references, rule)
+    both = found, above_rivals(None, found, references, rule)
     return [{own[0].query: next(one.score for one in own if one.reference != one.query) for own in side} for side in both]
 
 

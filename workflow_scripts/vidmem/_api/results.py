@@ -108,7 +108,7 @@ class Result:
 
     @property
     def memorized(self) -> pd.DataFrame:
-        """The rows of `matches` that are copies or come closer to a training source than real items do, the strongest first."""
+        """The rows of `matches` that are copies or single out one training source, the strongest first."""
         return strongest_first(self.matches[self.matches["memorized"]]).reset_index(drop=True)
 
     @property

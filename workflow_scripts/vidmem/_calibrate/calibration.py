@@ -161,7 +161,8 @@ def calibration_scores(
     """
     source = usable(clips).set_index("clip_id")["source"]
     references = sorted(name for shard in range(len(corpus.descriptors)) for name in corpus.descriptors.names(shard))
-    negatives = choose_negatives(references, calibration["negatives"], seed)
+    examples = [name for name in references if not sources or name not in sources.regularization]
+    negatives = choose_negatives(examples, calibration["negatives"], seed)
     plan = usable(controls.descriptors.clips)
     targets = (set(plan["origin"]) | set(plan["picture"])) & set(references)
     known = corpus.features_of({*query_clips(clips), *negatives, *targets})

@@ -99,11 +99,16 @@ def excerpt_of(video: Features, first: int, count: int, describe: Describer) -> 
     recording, wanted, every = video.recording, min(count, FEWEST), spacing(video.recording.fps)
     if len(video.keyframes) < wanted:
         video, every = index_video(recording, describe, sample=True), spacing(recording.fps, recording.frames)
-    outside = np.maximum(first - video.keyframes, video.keyframes - (first + count - 1))
-    chosen = np.sort(np.argsort(outside, kind="stable")[: max(wanted, int((outside <= 0).sum()))])
+    chosen = excerpt_keyframes(video.keyframes, first, count)
     reach = every // 2 * (count > 1)
     begin, end = max(0, video.keyframes[chosen][0] - reach), min(recording.frames, video.keyframes[chosen][-1] + reach + 1)
     return Features(recording.excerpt(int(begin), int(end - begin)), video.keyframes[chosen] - begin, video.descriptors[chosen])
+
+
+def excerpt_keyframes(keyframes: np.ndarray, first: int, count: int) -> np.ndarray:
+    """Positions of the keyframes, int [n], that stand for `count` frames from `first` on; see excerpt_of."""
+    outside = np.maximum(first - keyframes, keyframes - (first + count - 1))
+    return np.sort(np.argsort(outside, kind="stable")[: max(min(count, FEWEST), int((outside <= 0).sum()))])
 
 
 def items_of(excerpts: pd.DataFrame, findings: pd.DataFrame) -> dict[str, set[str]]:

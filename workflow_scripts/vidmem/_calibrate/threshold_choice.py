@@ -21,7 +21,7 @@ def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
 
     Args:
         scores: table of calibration_scores. Only raw scores are used, because the audit does not normalise.
-            Negatives that it marks as `crowded` do not raise a threshold above that of the papers.
+            Negatives that it marks as `crowded` do not raise a threshold above that of the papers; see with_takes_marked.
         rate: false-positive rate, 0..1.
 
     Returns:

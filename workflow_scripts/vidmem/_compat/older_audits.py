@@ -218,6 +218,17 @@ def _knows_scenes(model: Mapping[str, Any]) -> bool:
     return "findings" in model["content"]
 
 
+def _knows_margins(model: Mapping[str, Any]) -> bool:
+    return "prompts" in model["content"].get("memorized", ())
+
+
+def rule_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
+    """A note for the gate if one of two models was judged by the rule of 0.4.0, and the other by today's; else ''."""
+    if _knows_margins(now) == _knows_margins(before) or not all("memorized" in model["content"] for model in (now, before)):
+        return ""
+    return "the rule changed: 0.4.0 judged a match by its score, and now its margin over rival sources counts"
+
+
 def why_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
     """A note for the gate if only one of two models was judged by today's verifier, or by today's weights; else ''."""
     if _knows_scenes(now) == _knows_scenes(before):
@@ -234,7 +245,7 @@ def is_only_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) 
     has_other_baseline = ("rule" in now["content"]) != (
         "rule" in before["content"]
     )  # 0.3.0 knew no sources, and other duplicates
-    has_other_baseline |= "other_sources" in before
+    has_other_baseline |= "other_sources" in before or _knows_margins(now) != _knows_margins(before)
     return is_unchanged and (_knows_scenes(now) != _knows_scenes(before) or has_other_baseline or "other_weights" in before)
 
 

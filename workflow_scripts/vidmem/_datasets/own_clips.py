@@ -36,7 +36,7 @@ def own_clips(
         VidmemError: nothing is there.
     """
     like = next((source for source in corpus["sources"] if source["split"] == "heldout"), corpus["sources"][0])
-    source = _source(path, like["fps"], like["fit"]) | ({"sequences": "never"} if corpus["frames"] == 1 else {})
+    source = own_source(path, like["fps"], like["fit"]) | ({"sequences": "never"} if corpus["frames"] == 1 else {})
     reasons = Counter[str]() if left_out is None else left_out
     for row, frames in read_clips(dict(corpus), "own", mark_repeats([(source, item) for item in list_source(source)])):
         if row["status"] in USABLE:
@@ -51,13 +51,14 @@ def listed_clips(path: Path) -> list[Item]:
     Raises:
         VidmemError: there is nothing.
     """
-    items = list(list_source(_source(path, 8, "crop")))
+    items = list(list_source(own_source(path, 8, "crop")))
     if not items:
         raise VidmemError("a folder or a list of clips", "no clips", str(path))
     return items
 
 
-def _source(path: Path, fps: float, fit: str) -> dict[str, Any]:
+def own_source(path: Path, fps: float, fit: str) -> dict[str, Any]:
+    """A folder or a list as a source of the configuration. Raises VidmemError if it is not there."""
     if not path.exists():
         raise VidmemError("a folder or a list of clips", str(path), "the command line")
     return {"name": "own", "kind": KINDS.get(path.suffix.lower(), "folder"), "path": str(path), "split": "heldout",

@@ -29,7 +29,8 @@ class Checkpoint:
         step, epoch: as the names of the files state them. One of them may be unknown.
         compared: how many of its samples could be compared with the training data.
         copies, memorized: how many are verified copies, and how many are memorized. Every copy is memorized.
-        new_copies, new_memorized: the same, without those of training sources that the base model already reproduces.
+        new_copies, new_memorized: the same, without those of training sources that the base model already reproduces,
+            and without those of regularization images, which it has usually generated.
         mean_similarity, max_similarity: of the samples to their nearest training items, by the content metric.
         p_value: of the test that they are closer than real items; None if there are too few to ever be significant.
     """
@@ -134,7 +135,8 @@ def judge_checkpoints(samples: pd.DataFrame, unit: str, real: np.ndarray, signif
     """Count and test the samples of one training run, checkpoint by checkpoint.
 
     Args:
-        samples: a row for each, with step, epoch, training_source, similarity (NaN if not compared), copy and memorized.
+        samples: a row for each, with step, epoch, training_source, similarity (NaN if not compared), copy and memorized,
+            and perhaps is_regularization.
         unit: 'step' or 'epoch'; the column that every sample has a value in.
         real: float [N], the similarities of real items; see real_similarities.
         significance: see TrainingRun.
@@ -142,7 +144,8 @@ def judge_checkpoints(samples: pd.DataFrame, unit: str, real: np.ndarray, signif
     of_base_model = samples[samples["step"].eq(0).fillna(False)]
     for finding in ("copy", "memorized"):
         known_sources = of_base_model.loc[of_base_model[finding], "training_source"]
-        is_new = samples[finding] & ~samples["training_source"].isin(known_sources)
+        is_known = samples["training_source"].isin(known_sources) | samples.get("is_regularization", False)
+        is_new = samples[finding] & ~is_known
         samples = samples.assign(**{f"new_{finding}": is_new})
     return [_checkpoint(rows, real, significance) for _, rows in samples.groupby(unit)]
 

@@ -335,12 +335,13 @@ class Evidence:
     def above_real_items(self) -> tuple[int, float]:
         """Prompts with a flagged sample that outscores every real item, and the probability of so many or more.
 
-        If samples and real items are alike, every order of their scores is equally likely. The samples of a prompt count once.
+        If samples and real items are alike, every order of their scores is equally likely. The samples of a prompt count once,
+        and so do the real items of a source.
         """
         above = self.compared[self.compared["flagged"] & (self.compared["score"] > self.real["score"].max())]
         count = above["prompt_id"].nunique()
         n_samples = len(self.compared)
-        return count, math.comb(n_samples, count) / math.comb(n_samples + len(self.real), count)
+        return count, math.comb(n_samples, count) / math.comb(n_samples + _sources_of(self.real).nunique(), count)
 
     @cached_property
     def copied_items(self) -> list[list[str]]:
@@ -364,8 +365,15 @@ class Evidence:
         real = self.real.dropna(subset="memorized_from")
         if real.empty or not self.goes_by_memorized:
             return None
-        passes = real["memorized"].groupby(_sources_of(real)).any()
-        return RankTest(int(passes.sum()), len(passes), bool((real["role"] == HELD_OUT).all()))
+        passes = real["memorized"].groupby(_sources_of(real)).mean()
+        return RankTest(float(passes.sum()), len(passes), bool((real["role"] == HELD_OUT).all()))
+
+    @property
+    def expected_by_chance(self) -> float | None:
+        """How many of the samples that are no verified copies would be memorized, if they were like the real items."""
+        if not self.rank_test:
+            return None
+        return self.rank_test.false_positive_rate * int((~self.samples["verified"]).sum())
 
     @cached_property
     def p_of_memorized(self) -> float:
@@ -382,7 +390,7 @@ class Evidence:
         if self.needs_every_sample or len(shares) == len(samples):
             return self.rank_test.p(int((shares == 1).sum()), len(shares))
         by_prompts = self.rank_test.p(math.floor(shares.sum()), len(shares))
-        if (shares > 0).sum() < min(2, len(shares)):  # one prompt among several may just ask for a crowded subject
+        if (shares > 0).sum() < min(2, len(shares)):  # one prompt among several may just ask for a common subject
             return min(1.0, 2 * by_prompts)
         distinct = len(samples[samples["memorized"]].drop_duplicates(["prompt_id", "training_source"]))
         by_sources = self.rank_test.p(distinct, distinct + int((~samples["memorized"]).sum()))

@@ -5,61 +5,117 @@ from __future__ import annotations
 import pandas as pd
 
 from .._base.identity import video_of
-from .._calibrate.ranks import RealScores
+from .._calibrate.margins import RealMargins, real_pairs
+from .._calibrate.rival_sources import rival_scores
 from .._calibrate.sources import MAX_SCENE_SHARE, Sources
 from .._calibrate.thresholds import PAPER_THRESHOLD
-from .._config.audit import CALIBRATED
-from .._verify.grades import TEMPLATE
+from .._metrics.registry import GSSCD
+from .._verify.grades import HELD_OUT, TEMPLATE
 from .results import Results
-from .table import COMMON_SCENE, RARE_SCENE, counted_rows, judged, scored_rows
+from .table import COMMON_SCENE, RARE_SCENE, judged, scored_rows
 
 MAX_USUAL_TAKES = 8
 """Files that may be takes of one source, even if they are a large share of a small training set. UCF-101 has up to seven."""
 
 
-def real_scores(run: Results, corpus: str, real_findings: pd.DataFrame) -> RealScores:
-    """How close the real items of the baseline come to other sources by content."""
-    rows = scored_rows(real_findings, "content")
-    # A sample that matches by a template alone is never memorized, so such a real item must not raise the threshold.
-    scores = rows["score"].mask(rows["grade"] == TEMPLATE, 0.0)
-    pairs = pd.DataFrame({"query": rows["video"], "reference": rows["source"], "score": scores})
-    stated = run.settings["content"]
-    least = PAPER_THRESHOLD if stated["threshold"] == CALIBRATED else stated["threshold"]
-    rate = run.settings["calibration"]["false_positive_rate"]
-    return RealScores(pairs, run.sources(corpus), run.verification(f"corpus-{corpus}"), rate, least)
-
-
 def with_sources(findings: pd.DataFrame, sources: Sources) -> pd.DataFrame:
-    """The findings with `training_source`, and for real items `own_source`."""
+    """The findings with `training_source` and `is_regularization`, and for real items `own_source`."""
     return findings.assign(
         training_source=findings["source"].map(sources.of).astype("str"),
+        is_regularization=findings["source"].isin(sources.regularization),
         own_source=findings["video"].map(sources.of).astype("str"),
     )
 
 
-def ranked_samples(findings: pd.DataFrame, real: RealScores, sources: Sources, is_held_out: bool) -> pd.DataFrame:
-    """Add `memorized_from` and `scene_is` to the findings on samples.
-
-    All rows of a sample get the threshold of the training source that is closest to it.
+def with_margins(findings: pd.DataFrame, rival_score: pd.Series, required: float, least: float) -> pd.DataFrame:
+    """The findings, judged by their margins. A row that `rival_score` does not have is memorized only if it is a copy.
 
     Args:
-        is_held_out: whether the real items are held-out items. Their threshold does not depend on unknown takes, so a sample
-            that stays below it is not marked as showing a rare scene.
+        required, least: the margin and the score that a memorized pair needs.
+    """
+    return judged(
+        findings.assign(
+            rival_score=rival_score,
+            required_margin=pd.Series(required, rival_score.index, float),
+            memorized_from=(rival_score + required).clip(lower=least),
+        )
+    )
+
+
+def ranked_real_items(findings: pd.DataFrame, run: Results, corpus: str) -> pd.DataFrame:
+    """Choose the required margin on the real items of a corpus, and judge them by it. Those that pass are false positives."""
+    rows = scored_rows(findings, "content")
+    # A sample that matches by a template alone is never memorized, so such a real item must not raise the threshold.
+    pairs = _pairs(rows.assign(score=rows["score"].mask(rows["grade"] == TEMPLATE, 0.0)), "video")
+    table = f"data/corpus-{corpus}/excerpts.parquet"
+    excerpts = run.parts(table) if run.files(table) else None
+    references = run.descriptors(f"corpus-{corpus}") if _has_rivals(run, corpus) else None
+    pairs = real_pairs(pairs, references, run.sources(corpus), excerpts)
+    least = _least_score(run, corpus)
+    real = RealMargins(pairs, bool((rows["role"] == HELD_OUT).any()), least)
+    findings = findings.assign(is_take=real.is_take.reindex(findings.index, fill_value=False))
+    return with_margins(
+        findings, pairs["rival_score"], real.required(run.settings["calibration"]["false_positive_rate"]), least
+    )
+
+
+def ranked_samples(findings: pd.DataFrame, real: pd.DataFrame, run: Results, model: str) -> pd.DataFrame:
+    """Judge the samples of a model by the margin that the findings on real items require, and add `scene_is`.
+
+    All rows of a sample get the rivals of its counted pair.
     """
     if (findings["started_from"] != "").any():  # a model that is given frames shows their scene anyway
         return findings
-    closest = counted_rows(findings, "content").set_index("sample")["training_source"]
-    is_content = findings["kind"] == "content"
-    thresholds = findings["sample"].map(closest.map(real.threshold)).astype(float).where(is_content)
-    findings = judged(findings.assign(memorized_from=thresholds.clip(lower=findings["threshold"])))
+    corpus = run.models[model]["corpus"]
+    sources = run.sources(corpus)
+    least = _least_score(run, corpus)
+    pairs = close_pairs(findings, least)
+    rivals = pd.Series(0.0, pairs.index)
+    if len(pairs) and _has_rivals(run, corpus):
+        samples = run.features(f"generated-{model}", "content", pairs["query"])
+        rivals = rival_scores(pairs, samples.of, run.descriptors(f"corpus-{corpus}"), sources)
+    is_judged = (findings["kind"] == "content") & ~findings["is_regularization"]
+    of_rows = findings.loc[is_judged, "sample"].map(rivals).astype(float)
+    findings = with_margins(findings, of_rows, real["required_margin"].max(), least)
+    return _with_scenes(findings, sources, bool((scored_rows(real, "content")["role"] == HELD_OUT).any()))
 
+
+def close_pairs(findings: pd.DataFrame, least: float) -> pd.DataFrame:
+    """The counted pairs that a margin can make memorized, by sample. The baseline says nothing about regularization images."""
+    closest = scored_rows(findings, "content").set_index("sample", drop=False)
+    return _pairs(closest[(closest["score"] >= least) & ~closest["is_regularization"]], "sample")
+
+
+def _pairs(rows: pd.DataFrame, query_column: str) -> pd.DataFrame:
+    return pd.DataFrame({"query": rows[query_column], "reference": rows["source"], "score": rows["score"]})
+
+
+def _has_rivals(run: Results, corpus: str) -> bool:
+    """Rivals are scored by GSSCD, so another metric goes by its score alone. Programs for releases declare no descriptors."""
+    return run.settings["content"]["metric"] == GSSCD and bool(run.files(f"data/corpus-{corpus}/shards-content.json"))
+
+
+def _least_score(run: Results, corpus: str) -> float:
+    """The score below which only a copy is memorized. A calibrated threshold is not it, because look-alikes raise that."""
+    threshold = run.in_force[corpus][run.settings["content"]["metric"]]
+    if threshold.value is None:
+        return PAPER_THRESHOLD
+    if threshold.rate is None:  # the configuration states it
+        return threshold.value
+    is_fallback = threshold.n_negative < threshold.needs or bool(threshold.unused)
+    return max(PAPER_THRESHOLD, threshold.value) if is_fallback else PAPER_THRESHOLD
+
+
+def _with_scenes(findings: pd.DataFrame, sources: Sources, is_held_out: bool) -> pd.DataFrame:
+    """Add `scene_is`. The margin of held-out items does not depend on unknown takes, so they leave no scene rare."""
+    is_content = findings["kind"] == "content"
     # Takes of one source that are not known as such also raise a calibrated threshold. So a pair need not be flagged to
     # count as close: it is enough that it reaches the papers' threshold.
     is_close = findings["flagged"] | ((findings["score"] >= PAPER_THRESHOLD) & ~findings["grade"].isin(["", TEMPLATE]))
     shown = findings.loc[is_content & is_close & ~findings["memorized"], "source"].map(video_of)
     scene_is = shown.map(_kinds_of_scenes(sources)).astype(object).reindex(findings.index)
     if is_held_out:
-        scene_is = scene_is.mask((scene_is == RARE_SCENE) & (findings["score"] < thresholds))
+        scene_is = scene_is.mask((scene_is == RARE_SCENE) & (findings["score"] < findings["memorized_from"]))
     return findings.assign(scene_is=scene_is.fillna("").astype("str"))
 
 

@@ -11,9 +11,9 @@ from .._calibrate.sources import Sources
 from .._metrics.registry import GSSCD
 from .._verify.grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT
 from .baseline import unseen_clips
-from .memorized import real_scores, with_sources
+from .memorized import ranked_real_items, with_sources
 from .results import Results
-from .table import FROM_VERIFIER_COLUMNS, LEAK, findings_from, judged, pairs_of_scores
+from .table import FROM_VERIFIER_COLUMNS, LEAK, findings_from, pairs_of_scores
 
 
 def real_findings(run: Results, corpus: str) -> pd.DataFrame:
@@ -41,8 +41,7 @@ def real_findings(run: Results, corpus: str) -> pd.DataFrame:
     leaks = real.leaks.rename(columns={"held_out": "sample", "training": "source"})
     tables.append(leaks.assign(kind="content", role=LEAK))
     findings = with_sources(stacked([findings_from(table) for table in tables]), sources)
-    thresholds = real_scores(run, corpus, findings).of_real_items().reindex(findings.index)
-    return judged(findings.assign(memorized_from=thresholds.clip(lower=findings["threshold"])))
+    return ranked_real_items(findings, run, corpus)
 
 
 def _tests(run: Results, corpus: str, role: str) -> pd.DataFrame:

@@ -22,6 +22,7 @@ from .._datasets.clip_frames import Frames
 from .._extract.clip_features import ClipFeatures, listed_clips, listed_features
 from .._metrics.motion_comparison import MotionComparison
 from .._metrics.registry import KINDS, REGIONS
+from .._search.references import ReferenceShards
 from .._search.scores import COLUMNS as SCORE_COLUMNS
 from .._verify.grades import verification_table
 from ..errors import VidmemError
@@ -171,7 +172,15 @@ class Results:
     def sources(self, corpus: str) -> Sources:
         """The training sources of a corpus. Without a table of them, as in `compare`, each video is a source by itself."""
         paths = self.files(f"data/corpus-{corpus}/sources.parquet")
-        return self.compute_once(lambda: Sources(load_table(paths[0]) if paths else None), ("sources", corpus))
+
+        def load() -> Sources:
+            return Sources(load_table(paths[0]) if paths else None).with_duplicates(self.verification(f"corpus-{corpus}"))
+
+        return self.compute_once(load, ("sources", corpus))
+
+    def descriptors(self, clips: str) -> ReferenceShards:
+        """The descriptors of a set, of which one shard is open at a time."""
+        return ReferenceShards.listed(self.file(f"data/{clips}/shards-content.json"), "content")
 
     def thresholds(self, corpus: str) -> dict[str, float]:
         """Metric -> threshold in force on a corpus; NaN if the calibration had too few negatives."""

@@ -115,7 +115,7 @@ def too_much_missing(_: Evidence, circumstances: Circumstances) -> Grounds | Non
 
 
 def memorized_samples(evidence: Evidence, _: Circumstances) -> Grounds | None:
-    """Significantly many samples come closer to a training source than real items do, by the rank test."""
+    """Significantly many samples single out a training source more clearly than real items do, by the rank test."""
     if evidence.p_of_memorized < 1 - evidence.interval.level:
         return Grounds(f"{_memorized_in_words(evidence)} (rank test, p = {evidence.p_of_memorized:.2g})", evidence.memorized)
     return None
@@ -220,10 +220,11 @@ def above_real_items(evidence: Evidence, _: Circumstances) -> Grounds | None:
 
 def unknown_sources(evidence: Evidence, _: Circumstances) -> Grounds | None:
     """Samples show scenes that few training files have, and the answer depends on whether such files are one source."""
-    count = len(evidence.rare_scenes)
+    if_memorized = len(evidence.rare_scenes) + int(evidence.samples["memorized"].sum())
+    # Likely takes count as false positives, so they may be all that keeps the memorized samples from being significant.
+    count = if_memorized if evidence.real["is_take"].any() else len(evidence.rare_scenes)
     if count <= (evidence.samples["scene_is"] == COMMON_SCENE).sum() or not evidence.rank_test:
         return None  # where most matches show a common scene, the domain is narrow, and the small scenes are parts of it
-    if_memorized = count + int(evidence.samples["memorized"].sum())
     if evidence.rank_test._replace(n_above=0).p(if_memorized, len(evidence.samples)) < SUSPICION_LEVEL:
         verb = "shows" if count == 1 else "show"
         samples = f"{count:,} of {some(len(evidence.samples), 'sample')} {verb}"
@@ -363,14 +364,26 @@ def _memorized_in_words(evidence: Evidence) -> str:
         verified = "1 is a verified copy"
     else:
         verified = f"{copies:,} are verified copies"
-    return f"{count:,} of {some(len(samples), 'sample')} {memorized}; {verified}"
+    return f"{count:,} of {some(len(samples), 'sample')} {memorized}; {verified}{_chance_in_words(evidence)}"
+
+
+def _chance_in_words(evidence: Evidence) -> str:
+    """The count that chance would give, as the end of a sentence. Verified copies alone need none."""
+    expected = evidence.expected_by_chance
+    if expected is None or evidence.samples["memorized"].equals(evidence.samples["verified"]):
+        return ""
+    if expected < 1:
+        return "; fewer than 1 would be memorized by chance"
+    # If no real item reaches the least score, the test can only bound the rate.
+    is_bound = not (evidence.real["required_margin"] > 0).any()
+    return f"; {'up to' if is_bound else 'about'} {expected:,.0f} would be memorized by chance"
 
 
 def _too_few_in_words(evidence: Evidence) -> str:
     count = int(evidence.samples["memorized"].sum())
-    verb = "comes" if count == 1 else "come"
-    samples = f"{count:,} of {some(len(evidence.samples), 'sample')} {verb}"
-    return f"{samples} closer to a training source than real items do, which may be chance (p = {evidence.p_of_memorized:.2g})"
+    verb = "counts" if count == 1 else "count"
+    samples = f"{count:,} of {some(len(evidence.samples), 'sample')} {verb} as memorized"
+    return f"{samples}, which may be chance (p = {evidence.p_of_memorized:.2g}){_chance_in_words(evidence)}"
 
 
 def _held_out_in_words(counts: Copies) -> str:

@@ -32,6 +32,7 @@ PAIR_COLUMNS: dict[str, Any] = {
     "role": "",
     "source": "",  # '' if the sample has no score
     "training_source": "",  # the recording, person or episode that this training item is of
+    "is_regularization": False,  # whether this training item is a regularization image
     "video": "",  # for a baseline: the real video that gave the score. Several short ones may be one item
     "own_source": "",  # the training source of that video
     "score": np.nan,
@@ -52,7 +53,7 @@ PAIR_COLUMNS: dict[str, Any] = {
 """Columns that say which pair a row is, each with the value that it has if nothing is known."""
 EVIDENCE_COLUMNS: dict[str, Any] = {
     "reaches_threshold": False,
-    "memorized_from": np.nan,  # the score that real items do not reach; NaN where only a copy is memorized
+    "memorized_from": np.nan,  # the score that has the required margin; NaN where only a copy is memorized
     "tested": False,  # whether the verifier has compared the pixels
     "pixels_show_copy": False,
     "pixels_show_scene": False,
@@ -65,6 +66,9 @@ EVIDENCE_COLUMNS: dict[str, Any] = {
 SAMPLE_COLUMNS: dict[str, Any] = {
     "largest_template": 0,  # in any part of the sample
     "template_source": "",
+    "rival_score": np.nan,  # mean score with the next training sources; NaN where it was not needed
+    "required_margin": np.nan,  # by so much the score must exceed that
+    "is_take": False,  # whether a real item is probably another take of the recording that it matches
     "scene_is": "",  # for a close match that is not memorized
     "why_untested": "",  # why a pair that was due could not be tested
     "started_from": "",  # for a model that was given frames
@@ -110,8 +114,8 @@ def judged(table: pd.DataFrame) -> pd.DataFrame:
         `dismissed`, for a pair that a person has taken out of the rates;
         `verified`, for a copy by content;
         `scene`, for a pair that is known to show the same scene and to be no copy;
-        `flagged`, for a copy, and for any other pair that reaches the threshold outside a template;
-        `memorized`, for a copy by content, and for a flagged pair that reaches `memorized_from`;
+        `memorized`, for a copy by content, and for a pair that reaches `memorized_from` outside a template;
+        `flagged`, for a copy or a memorized pair, and for any other that reaches the threshold outside a template;
         `finding`, which is 'copy', 'same scene' or 'unrelated' by content, and '' for the other kinds;
         `grade`, which is the first that applies of 'verified', 'template', 'same scene', 'flagged' and 'worth a look', or ''.
     """
@@ -126,8 +130,9 @@ def judged(table: pd.DataFrame) -> pd.DataFrame:
     verified = is_content & (is_decided_copy | (goes_by_pixels & table["pixels_show_copy"]))
     is_template = goes_by_pixels & ~verified & (table["template"] > 0)
     scene = is_content & ~verified & ((decision == SCENE) | (goes_by_pixels & table["pixels_show_scene"]))
-    flagged = verified | is_decided_copy | (table["reaches_threshold"] & ~dismissed & ~is_template)
-    memorized = verified | (flagged & (table["score"] >= table["memorized_from"]))
+    goes_by_score = ~dismissed & ~is_template
+    memorized = verified | (goes_by_score & (table["score"] >= table["memorized_from"]))
+    flagged = memorized | is_decided_copy | (goes_by_score & table["reaches_threshold"])
 
     is_close = is_content & ~dismissed & (table["score"] >= WORTH_A_LOOK)
     grade = np.select([verified, is_template, scene, flagged, is_close], [VERIFIED, TEMPLATE, SCENE, FLAGGED, LOOK], "")
@@ -157,6 +162,7 @@ def scored_rows(findings: pd.DataFrame, kind: str) -> pd.DataFrame:
 
 def at_threshold(findings: pd.DataFrame, threshold: float) -> pd.DataFrame:
     """The findings as another threshold would make them."""
+    findings = findings.assign(memorized_from=findings["memorized_from"].clip(lower=threshold))
     return judged(findings.assign(threshold=threshold, reaches_threshold=findings["score"] >= threshold))
 
 

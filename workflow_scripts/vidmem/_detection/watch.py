@@ -1,4 +1,4 @@
-"""Replays while a model is trained: a few clips are generated between two steps, and compared with the training clips."""
+"""Memorization while a model is trained: a few clips are generated between two steps, and compared with the training clips."""
 
 from __future__ import annotations
 
@@ -23,12 +23,16 @@ from .._base.clip_table import choose_negatives
 from .._base.machine.faults import naming_machine_faults
 from .._base.seeding import seed_of, torch_stream
 from .._base.store import load_csv, save_csv
+from .._calibrate.margins import RealMargins, real_pairs
+from .._calibrate.rival_sources import rival_scores
 from .._calibrate.threshold_choice import choose_thresholds
 from .._calibrate.thresholds import choose_in_force
 from .._config.audit import CALIBRATED
 from .._datasets.listing import mark_repeats
-from .._datasets.own_clips import listed_clips
+from .._datasets.own_clips import listed_clips, own_source
 from .._datasets.recording import Recording
+from .._datasets.source_names import AUTO
+from .._decide.memorized import close_pairs, with_margins, with_sources
 from .._extract.indexing import Describer
 from .._metrics.registry import GSSCD
 from .._models.generation.adapter import out_of_memory
@@ -41,6 +45,7 @@ from .._pipeline.extract import extract
 from .._pipeline.listed_videos import training_videos
 from .._pipeline.records import Calibration, Corpus, Queries, Settings, Video
 from .._pipeline.search import search
+from .._pipeline.sources import files_of, sources_of
 from .._pipeline.verify import verify
 from .._search.references import OpenReferences
 from .._verify.grades import LEFT_OUT
@@ -68,13 +73,14 @@ class Look:
 
     Attributes:
         step: step of the training.
-        replayed: share of the generated clips that replay a training clip, 0 to 1.
+        replayed: rate of flagged samples, 0 to 1. Look-alikes are flagged, too.
         closest: largest similarity of a generated clip to a training clip, GSSCD.
         clip: id of that training clip.
         caption: prompt of the generated clip.
         seconds: time that the look took.
-        verified: generated clips that are verified copies. They count as replays whatever their scores are.
-        reason: why `replayed` and `closest` are not a number; '' if they are.
+        verified: generated clips that are verified copies. They are flagged and memorized whatever their scores are.
+        reason: why the rates and `closest` are not a number; '' if they are.
+        memorized: the memorization rate, 0 to 1, by the rule of an audit's answer.
     """
 
     step: int
@@ -85,10 +91,11 @@ class Look:
     seconds: float
     verified: int = 0
     reason: str = ""
+    memorized: float = math.nan
 
 
 class Watch:
-    """Looks for replays during a training. Call it after every step: it returns numbers to log, and {} where it did not look.
+    """Measures memorization during a training. Call it after every step: it returns numbers to log, or {} if it did not look.
 
     The networks are not changed: they are evaluated, and train on with the random numbers that they would have had.
 
@@ -97,13 +104,15 @@ class Watch:
         corpus: folder or list of the training clips.
         every: steps from one look to the next; None to look as often as `cost` allows.
         samples: clips that are generated for a look, each from the caption of another training clip.
-        threshold: similarity from which a clip is a replay; None takes what the training clips say of chance.
-        stop_at: share of replays from which `stop` is true; None for never.
+        threshold: similarity from which a sample is flagged; None takes what the training clips say of chance.
+        stop_at: rate of flagged samples from which `stop` is true; None for never.
         log: CSV file with a row for every look, to which a training that goes on adds its own; None for none.
         cost: largest share of the training's time that all looks take together, if `every` is None.
         weights: file of the SSCD weights, such as Meta's sscd_disc_mixup.torchscript.pt; None fetches them once.
         call: further arguments of the pipeline's call, such as num_inference_steps.
         cache: folder of the feature cache, or False; see vidmem.compare.
+        stop_at_memorized: memorization rate from which `stop` is true; None for never.
+        sources: which training files are of one source; see vidmem.scan.
 
     Attributes:
         last: the last Look; None before the first.
@@ -114,6 +123,7 @@ class Watch:
         self, pipeline: DiffusionPipeline, corpus: Path | str, every: int | None = None, samples: int = 16,
         threshold: float | None = None, stop_at: float | None = None, log: Path | str | None = None, cost: float = 0.02,
         weights: Path | str | None = None, call: Mapping[str, Any] | None = None, cache: Path | str | bool | None = None,
+        stop_at_memorized: float | None = None, sources: str = AUTO,
     ):  # fmt: skip
         if samples < 1 or (every is not None and every < 1):
             raise VidmemError("samples and every >= 1", (samples, every), "vidmem.watch")
@@ -121,6 +131,7 @@ class Watch:
         self._called = classic_view(pipeline)
         self.last: Look | None = None
         self._path, self._every, self._cost, self._stop_at, self._log = Path(corpus), every, cost, stop_at, log
+        self._stop_at_memorized, self._sources = stop_at_memorized, sources
         self._call = {"num_inference_steps": 10, **(call or {})}
         self._weights = Path(weights).expanduser() if weights else None
         items = sorted(listed_clips(self._path), key=lambda item: seed_of("watch", item.clip_id))
@@ -137,19 +148,19 @@ class Watch:
         return user_weights(WEIGHTS, self._weights, Path("results/weights"))
 
     def __call__(self, step: int) -> dict[str, float]:
-        """Look for replays, if it is time.
+        """Evaluate the model, if it is time.
 
         Args:
             step: number of the step that the training has taken.
 
         Returns:
-            Share of replays, largest similarity, and seconds, by names for a tracker; {} if it was not time.
+            The rates, the largest similarity and the seconds of a Look, by names for a tracker; {} if it was not time.
         """
         self._steps += 1
         if not self._is_due(step):
             return {}
         found = self.look(step)
-        return {"vidmem/replayed": found.replayed, "vidmem/closest": found.closest, "vidmem/seconds": found.seconds}
+        return {f"vidmem/{name}": getattr(found, name) for name in ("replayed", "closest", "seconds", "memorized")}
 
     def _is_due(self, step: int) -> bool:
         if self._every is not None:
@@ -168,7 +179,8 @@ class Watch:
         with using(self._cache), naming_machine_faults("vidmem.watch"):
             self.last = self._found(step, clips, began)
         self._spent += self.last.seconds
-        self.stop = self._stop_at is not None and self.last.replayed >= self._stop_at
+        limits = (self.last.replayed, self._stop_at), (self.last.memorized, self._stop_at_memorized)
+        self.stop = any(limit is not None and rate >= limit for rate, limit in limits)
         self._looks.append(asdict(self.last))
         if self._log:
             save_csv(self._log, pd.DataFrame(self._looks))
@@ -183,12 +195,13 @@ class Watch:
             return Look(step, math.nan, math.nan, "", "", time.monotonic() - began, reason=reason)
         clips = np.round(clips.clip(0, 1) * 255).astype(np.uint8)
         if self._known is None:
-            self._known = TrainingClips(self._path, clips.shape[1:4], self._network())
-        found = self._known._findings(clips, self._known.chance if self.threshold is None else self.threshold)
+            self._known = TrainingClips(self._path, clips.shape[1:4], self._network(), self._sources)
+        found = self._known._findings(clips, self.threshold)
         best = found.sort_values(["verified", "flagged", "score"], ascending=False, kind="stable").iloc[0]
         caption, share = self._captions[int(best["sample"])] if self._prompted else "", float(found["flagged"].mean())
         closest = float(best["score"]), best["source"], caption
-        return Look(step, share, *closest, time.monotonic() - began, int(found["verified"].sum()))
+        verified, memorized = int(found["verified"].sum()), float(found["memorized"].mean())
+        return Look(step, share, *closest, time.monotonic() - began, verified, memorized=memorized)
 
     @contextmanager
     def _own_settings(self) -> Iterator[None]:
@@ -261,29 +274,38 @@ class TrainingClips:
         path: folder or list of the clips.
         shape: frames, height and width of a generated clip.
         weights: file of the SSCD weights, fetched if it is not there.
+        sources: the setting `training_sources` of an audit.
 
     Attributes:
         chance: threshold that an audit would calibrate on excerpts of a sample's length, and at least LOWEST.
     """
 
-    def __init__(self, path: Path, shape: tuple[int, ...], weights: Path):
+    def __init__(self, path: Path, shape: tuple[int, ...], weights: Path, sources: str = AUTO):
         if not weights.is_file():
             fetch_weights(WEIGHTS, weights)
         describe, size = Describer(PRESET, weights, torch.get_num_threads()), (shape[1], shape[2])
         self._settings = settings = Settings(True, shape[0], size, describe=describe, calibration=Calibration(duplicate=ALIKE))
         work = mark_repeats([({"fps": _FPS, "fit": "crop"}, item) for item in listed_clips(path)])
         listed = training_videos({"frames": shape[0], "size": size, "min_information": 0}, "own", work, whole=True)
-        videos = {row["clip_id"]: video for row, video in extract(listed, settings, ["content"]) if video}
+        read = [(row, video) for row, video in extract(listed, settings, ["content"]) if video]
+        videos = {row["clip_id"]: video for row, video in read}
         if not videos:
             raise VidmemError("training videos or images that can be read", "none", str(path), "vidmem.watch")
         known = Queries.of(videos, settings)
         self._clips = known.clips
-        self._corpus = Corpus({"content": OpenReferences(known.features["content"], [*videos])}, known.footage)
-        lengths = pd.Series({name: videos[name].recording.frames for name in choose_negatives([*videos], _NEGATIVES, 0)})
+        references = OpenReferences(known.features["content"], [*videos])
+        files = files_of(pd.DataFrame([row for row, _ in read]).assign(split="member"))
+        named = sources_of(files, references, sources, [own_source(path, _FPS, "crop") | {"split": "member"}], settings)
+        self._corpus = Corpus({"content": references}, known.footage, sources=named)
+        real = choose_negatives(list(named.training["clip_id"]), _NEGATIVES, 0)
+        lengths = pd.Series({name: videos[name].recording.frames for name in real})
         counts = lengths.clip(upper=shape[0])
         middles = pd.DataFrame({"clip_id": lengths.index, "kind": LEFT_OUT, "first": (lengths - counts) // 2, "count": counts})
         findings = search_negatives(self._corpus, middles, settings).table("verification")
-        others = findings[findings["counted"]].set_index("query")["score"]
+        counted = findings[findings["counted"]]
+        self._sources = named.with_duplicates(findings)
+        self._real = real_pairs(counted[counted["shared"] == 0], references, self._sources, middles)
+        others = counted.set_index("query")["score"]
         negatives = pd.DataFrame({"value": others, "metric": GSSCD, "normalisation": "raw", "kind": LEFT_OUT})
         chosen = choose_thresholds(negatives, max(1 - CHANCE, 1 / max(2, len(negatives))))
         self.chance = max(LOWEST, choose_in_force({"content": CALIBRATED}, chosen, LOWEST)[GSSCD].required("vidmem.watch"))
@@ -293,12 +315,18 @@ class TrainingClips:
         best = self._findings(clips, LOWEST, verified=False)
         return best["score"].to_numpy(), list(best["source"])
 
-    def _findings(self, clips: np.ndarray, threshold: float, verified: bool = True) -> pd.DataFrame:
-        """The finding on each clip, whose id is its index, as an audit makes it."""
+    def _findings(self, clips: np.ndarray, threshold: float | None, verified: bool = True) -> pd.DataFrame:
+        """The finding on each clip, whose id is its index, as an audit makes it. None takes the threshold `chance`."""
         settings, names = self._settings, [*map(str, range(len(clips)))]
         held = (Recording.of_frames(clip, _FPS * (len(clip) > 1), settings.size) for clip in clips)
         found = extract((Video({"set": "generated"}, one) for one in held), settings, ["content"])
         samples = {name: video for name, (_, video) in zip(names, found) if video}
         matches = search(Queries.of(samples, settings), self._corpus, settings)
         found_in = verify(matches, settings) if verified else matches
-        return decide_on(found_in, self._clips, "content", GSSCD, threshold).set_index("sample").loc[names].reset_index()
+        flagged_from, least = (self.chance, LOWEST) if threshold is None else (threshold, threshold)
+        findings = with_sources(decide_on(found_in, self._clips, "content", GSSCD, flagged_from), self._sources)
+        references = self._corpus.references["content"]
+        rivals = rival_scores(close_pairs(findings, least), matches.queries.features["content"].of, references, self._sources)
+        required = RealMargins(self._real, False, least).required(settings.calibration.false_positive_rate)
+        findings = with_margins(findings, findings["sample"].map(rivals).astype(float), required, least)
+        return findings.set_index("sample").loc[names].reset_index()

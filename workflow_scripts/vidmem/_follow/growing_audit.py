@@ -106,7 +106,9 @@ class GrowingAudit:
     def _calibrate(self, samples: Queries) -> None:
         """Compute the baseline, unless it holds. It depends on the samples only by their lengths, which its excerpts have."""
         settings = self._settings
-        excerpts = excerpts_of(self._real_clips, [seconds_of(samples.clips)], settings)
+        excerpts = excerpts_of(
+            self._corpus.sources.without_regularization(self._real_clips), [seconds_of(samples.clips)], settings
+        )
         if excerpts.equals(self._excerpts):
             return
         negatives, self._held_out = search_real_videos(self._corpus, samples, settings)

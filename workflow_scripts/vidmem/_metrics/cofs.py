@@ -57,7 +57,15 @@ THRESHOLD = 0.5
 CEILING = 2 * HALF
 """Evidence that a threshold never exceeds. A motion that truly recurs in the corpus would else hide its own copies."""
 USUAL_CHANCE = 0.5
-"""Mean evidence of a query's next best matches among unrelated videos, at most."""
+"""Mean evidence of a query's next best matches among a few unrelated videos, at most."""
+MARGIN_OFFSET = 0.2
+"""Added to a margin, so that about one real clip in 100 reaches THRESHOLD among a thousand videos."""
+CAMERA_WEIGHT = 0.2
+"""Evidence for one unit of Fisher's z of two camera motions."""
+CAMERA_NOISE = 1 / 32
+"""Root mean square of a camera's field below which it fades out, in grid pixels per frame step."""
+MAX_CAMERA_COSINE = 0.99
+"""Two steady pans agree perfectly, and Fisher's z would be infinite."""
 FEWEST_NEGATIVES = 5
 """Negatives from which a threshold is raised."""
 FEWEST_MATCHING = 3
@@ -288,6 +296,24 @@ def _best_of(tried: list[tuple], factor: float, count: int) -> Alignment:
     return Alignment(score_of(value * factor), first + begin, max(0, offset), max(1, end - begin), float(speed))
 
 
+def camera_evidence(query: np.ndarray, reference: np.ndarray, speed: float) -> float:
+    """How alike the cameras of two aligned segments move, from 0 for a fixed or another camera to about 0.5.
+
+    A copy keeps the camera's path, while another take of the same action seldom does. The flows are float [P, 2, h, w] and
+    [Q, 2, h, w], and `speed` is as in Alignment.
+    """
+
+    def camera_of(flows: np.ndarray) -> np.ndarray:
+        return (on_grid(check_flows(flows)) - without_camera(flows)).reshape(-1, 2, GRID * GRID) @ affine_fields(GRID, GRID)
+
+    def directions(camera: np.ndarray) -> np.ndarray:
+        return camera / np.hypot(np.linalg.norm(camera, axis=(1, 2), keepdims=True), GRID * CAMERA_NOISE)
+
+    retimed = np.tensordot(_retiming(len(query), speed), camera_of(query), 1)[: len(reference)]
+    cosines = (directions(retimed) * directions(camera_of(reference[: len(retimed)]))).sum(axis=(1, 2))
+    return CAMERA_WEIGHT * max(0.0, float(np.arctanh(cosines.clip(-MAX_CAMERA_COSINE, MAX_CAMERA_COSINE)).mean()))
+
+
 def score_of(evidence: float) -> float:
     """Evidence on the scale of the other metrics, -1..1.
 
@@ -347,6 +373,8 @@ COFS = Metric(
             evidence_of=evidence_of,
             score_of=score_of,
             usual_chance=USUAL_CHANCE,
+            margin_offset=MARGIN_OFFSET,
+            support=camera_evidence,
         ),
         shown=without_camera,
         removed="camera motion",

@@ -45,6 +45,10 @@ class SegmentAligner:
         score_of: the inverse of `evidence_of`, for one number.
         usual_chance: highest mean evidence of a query's next best matches among unrelated videos. Where they reach more, as
             before one fixed camera, all evidence of that query is scaled down in proportion. By default it never is.
+        margin_offset: replaces `usual_chance` in a corpus of 100 videos or more. The evidence of a match is then at most this
+            number plus its margin over the next best matches. None keeps `usual_chance` at every size.
+        support: takes the flows of two aligned segments, float [P, 2, h, w] and [Q, 2, h, w], and the speed. Returns further
+            evidence that counts only in that margin, so that it never makes a match by itself.
     """
 
     prepare: Callable[[np.ndarray, str], Any]
@@ -53,6 +57,8 @@ class SegmentAligner:
     evidence_of: Callable[[np.ndarray], np.ndarray] = lambda scores: scores
     score_of: Callable[[float], float] = lambda evidence: evidence
     usual_chance: float = math.inf
+    margin_offset: float | None = None
+    support: Callable[[np.ndarray, np.ndarray, float], float] = lambda query, reference, speed: 0.0
 
 
 @dataclass(frozen=True)

@@ -22,9 +22,9 @@ from .._calibrate import calibration, nearest_references
 from .._calibrate.calibration import background_level, calibration_scores
 from .._calibrate.control_plan import STAGED
 from .._calibrate.control_sets import apart
+from .._calibrate.margins import same_recordings, with_takes_marked
 from .._calibrate.nearest_references import References
 from .._calibrate.negatives import MATCHES_PER_EXCERPT, choose_excerpts, excerpt_of, items_of, narrowed, seconds_of
-from .._calibrate.ranks import with_crowding
 from .._calibrate.threshold_choice import choose_thresholds
 from .._extract.clip_features import ClipFeatures
 from .._metrics.content import gsscd
@@ -63,8 +63,11 @@ def calibrate(corpus: Corpus, negatives: Negatives, controls: Queries, settings:
         scores = _score_whole_videos(corpus, negatives, controls, settings, motion)
     else:
         scores = _score_windows(corpus, negatives, controls, settings)
-    scores = with_crowding(scores, corpus.sources, negatives.verification, rate)
-    thresholds = choose_thresholds(scores, rate) | motion.thresholds(negatives.verification)
+    sources = corpus.sources.with_duplicates(negatives.verification)
+    recordings = same_recordings(scores, corpus.references["content"], sources, negatives.excerpts)
+    mark = partial(with_takes_marked, sources=sources, recordings=recordings)
+    scores = mark(scores)
+    thresholds = choose_thresholds(scores, rate) | motion.thresholds(negatives.verification, mark)
     for metric, choice in thresholds.items():
         LOGGER.info("%s: %s negatives of %s, threshold %s", metric, choice["n_negative"], choice["needs"], choice["threshold"])
     return Baseline(scores, thresholds)
@@ -77,7 +80,7 @@ def search_real_videos(corpus: Corpus, samples: Queries, settings: Settings) -> 
         The negatives for `calibrate`, and the matches of the held-out videos, which are the baseline of the rates.
     """
     clips = corpus.clips("clip_id", "prompt_id", "split", "status", "provenance")
-    excerpts = excerpts_of(clips, [seconds_of(samples.clips)], settings)
+    excerpts = excerpts_of(corpus.sources.without_regularization(clips), [seconds_of(samples.clips)], settings)
     matches = search_negatives(corpus, excerpts, settings)
     held_out = search_held_out(matches, excerpts, settings)
     return Negatives(excerpts, matches.content, matches.verification), held_out

@@ -9,13 +9,13 @@ import pandas as pd
 
 from .._base.store import load_table, stacked
 from .._decide.dismissed import dismissed_pairs, is_dismissed
-from .._decide.memorized import ranked_samples, real_scores, with_sources
+from .._decide.memorized import ranked_samples, with_sources
 from .._decide.real_items import real_findings
 from .._decide.results import Results
 from .._decide.samples import Opinion, Searched, sample_findings
 from .._decide.table import FROM_HELD_OUT, FROM_TRAINING, counted_rows, findings_from, pairs_of_scores
 from .._metrics.registry import CONTINUATION, KINDS, OWN, REGIONS
-from .._verify.grades import HELD_OUT, SAMPLE, verification_table
+from .._verify.grades import SAMPLE, verification_table
 from .records import Matches
 
 FINDINGS = "findings.parquet"
@@ -79,11 +79,8 @@ def _model_findings(run: Results, model: str, real: pd.DataFrame | None) -> pd.D
     if real is None or not _has_sources(run, corpus):
         return findings
 
-    # A sample that is no copy is still memorized if it comes closer to a training source than real items do.
-    sources = run.sources(corpus)
-    is_held_out = bool((counted_rows(real, "content")["role"] == HELD_OUT).any())
-    baseline = run.compute_once(partial(real_scores, run, corpus, real), ("scores", corpus))
-    return ranked_samples(with_sources(findings, sources), baseline, sources, is_held_out)
+    # A sample that is no copy is still memorized if it singles out one training source more clearly than real items do.
+    return ranked_samples(with_sources(findings, run.sources(corpus)), real, run, model)
 
 
 def _searched(run: Results, model: str, kind: str, scores: pd.DataFrame) -> Searched:

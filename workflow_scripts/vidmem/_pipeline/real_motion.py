@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 import pandas as pd
 
 from .._base.store import stacked
@@ -28,7 +30,7 @@ class RealMotion:
         self._fixed_matches: dict[str, pd.DataFrame] = {}
         metrics = [metric for metric in self._comparison.metrics if metric.name in aligning_metrics()]
         if settings.whole and metrics:  # windows have a fixed length anyway
-            clips = corpus.clips("clip_id", "split", "status", "provenance")
+            clips = corpus.sources.without_regularization(corpus.clips("clip_id", "split", "status", "provenance"))
             self._fixed = fixed_excerpts(clips, settings.calibration.negatives, settings.calibration.background, settings.seed)
             self._fixed_matches = {metric.name: self._search(metric, self._fixed) for metric in metrics}
 
@@ -52,10 +54,15 @@ class RealMotion:
         served = known[known["query"].isin(excerpts.loc[is_served, "clip_id"])]
         return stacked([served, self._search(metric, excerpts[~is_served])])
 
-    def thresholds(self, tests: pd.DataFrame | None) -> dict[str, dict]:
-        """What choose_thresholds gives on the fixed excerpts. `tests` is the verifier's table, which names duplicates."""
+    def thresholds(self, tests: pd.DataFrame | None, mark: Callable[[pd.DataFrame], pd.DataFrame]) -> dict[str, dict]:
+        """What choose_thresholds gives on the fixed excerpts.
+
+        Args:
+            tests: the verifier's table, which names duplicates.
+            mark: marks the pairs of one recording; see with_takes_marked.
+        """
         chosen = {}
         for metric, matches in self._fixed_matches.items():
             rows = negative_rows(matches, self._fixed, items_of(self._fixed, tests), None)
-            chosen[metric] = choose_thresholds(rows.assign(metric=metric, normalisation="raw"), self._rate)[metric]
+            chosen[metric] = choose_thresholds(mark(rows.assign(metric=metric, normalisation="raw")), self._rate)[metric]
         return chosen

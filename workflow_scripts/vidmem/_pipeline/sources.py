@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import json
+import os
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 import numpy as np
@@ -13,6 +14,9 @@ import pandas as pd
 from .._base.clip_table import choose_negatives, usable
 from .._base.identity import video_of
 from .._calibrate.sources import TYPES, Sources
+from .._datasets.folders.set_files import SetFiles, has_own_files
+from .._datasets.folders.trainer_folders import REGULARIZATION, TrainerFolders
+from .._datasets.listing import list_source
 from .._datasets.source_names import SCENES, WHERE, File, Source, named_sources
 from .._search.references import ReferenceShards
 from .._verify.candidates import keyframes_of, look_up
@@ -37,19 +41,27 @@ def find_sources(corpus: Corpus, setting: str, datasets: Sequence[Mapping[str, A
     Raises:
         VidmemError: see named_sources; or SCENES is asked for, and one scene holds too many files.
     """
-    files = files_of(usable(corpus.clips("clip_id", "source", "split", "status", "provenance")))
-    table = _table(files, named_sources(files, setting, datasets))
-    training = [file.clip_id for file in files if not file.is_held_out]
+    clips = corpus.clips("clip_id", "source", "split", "status", "provenance")
+    return sources_of(files_of(usable(clips)), corpus.references["content"], setting, datasets, settings)
+
+
+def sources_of(
+    files: Sequence[File], descriptors: ReferenceShards, setting: str, datasets: Sequence[Mapping[str, Any]], settings: Settings
+) -> Sources:
+    """What find_sources gives, for a corpus that is not stored."""
+    regularization = {name for dataset in datasets for name in _regularization_images(dataset)}
+    table = _table(files, named_sources(files, setting, datasets), regularization)
+    training = list(Sources(table).training["clip_id"])
     if setting == SCENES:
         searched = training
     else:
         searched = choose_negatives(training, settings.calibration.negatives, settings.seed)
     neighbours: dict[str, str] = {}
-    for names, references in Sources(table).searches(searched, corpus.references["content"]):
+    for names, references in Sources(table).searches(searched, descriptors):
         neighbours |= _neighbours(names, references)
     table["neighbours"] = pd.Series([neighbours.get(name, "") for name in table["clip_id"]], dtype="str")
     if setting == SCENES:
-        table = _table(files, _by_scenes(Sources(table))).assign(neighbours=table["neighbours"])
+        table = _table(files, _by_scenes(Sources(table)), regularization).assign(neighbours=table["neighbours"])
     return Sources(table)
 
 
@@ -63,7 +75,15 @@ def files_of(clips: pd.DataFrame) -> list[File]:
     return files
 
 
-def _table(files: Sequence[File], named: Mapping[str, Source]) -> pd.DataFrame:
+def _regularization_images(dataset: Mapping[str, Any]) -> list[str]:
+    """The ids of the items of a data set that a trainer takes for regularization images, as `vidmem split` finds them."""
+    if not has_own_files(dataset) or dataset.get("split") == "heldout" or not os.path.exists(dataset["path"]):
+        return []
+    set_aside = TrainerFolders(SetFiles(dataset, list_source(dict(dataset)))).set_aside()
+    return [name for name, reason in set_aside.items() if reason == REGULARIZATION]
+
+
+def _table(files: Sequence[File], named: Mapping[str, Source], regularization: Collection[str]) -> pd.DataFrame:
     """The table of sources, still without neighbours.
 
     A file of no known source is a source by itself. That source has the name of the file, or its id if the file is held out
@@ -75,7 +95,7 @@ def _table(files: Sequence[File], named: Mapping[str, Source]) -> pd.DataFrame:
         is_unique = uses[file.name] == 1 and not file.is_held_out
         name = file.name if is_unique else video_of(file.clip_id)
         source = named.get(file.clip_id) or Source(name, "")
-        rows.append((file.clip_id, not file.is_held_out, source.name, source.found_by, ""))
+        rows.append((file.clip_id, not file.is_held_out, source.name, source.found_by, "", file.clip_id in regularization))
     return pd.DataFrame(rows, columns=[*TYPES]).astype(TYPES)
 
 

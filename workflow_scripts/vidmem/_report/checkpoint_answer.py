@@ -30,6 +30,7 @@ class RunAnswer:
         n_unnamed, n_unnamed_copies: the samples of the folder whose names state no step, and the copies among them.
         data_options: --training and the other options that name the real data of this audit, with their values.
         may_be_conditioned: whether samples look as if the model was given frames that nobody has named.
+        n_regularization: the samples of this run that copy a regularization image.
     """
 
     training: TrainingRun
@@ -42,6 +43,7 @@ class RunAnswer:
     n_unnamed_copies: int
     data_options: Sequence[str]
     may_be_conditioned: bool = False
+    n_regularization: int = 0
 
     def number(self, checkpoint: Checkpoint) -> int:
         """Its step or its epoch, whichever the run counts in."""
@@ -58,10 +60,13 @@ class RunAnswer:
     def headline(self) -> str:
         """Where copies begin, and which checkpoint comes before them."""
         base = self.training.base_model
+        known = []
         if base and base.copies:
-            known = f"The base model already copies training data, in {base.copies:,} of {some(base.samples, 'sample')}."
-            return f"{known} {self._finding(' of other training sources')}"
-        return self._finding("")
+            known.append(f"The base model already copies training data, in {base.copies:,} of {some(base.samples, 'sample')}.")
+        if count := self.n_regularization:
+            verb = "copies" if count == 1 else "copy"
+            known.append(f"{some(count, 'sample')} {verb} a regularization image, which rules out no checkpoint.")
+        return " ".join([*known, self._finding(" of other training sources" if known else "")])
 
     def _finding(self, of_what: str) -> str:
         training = self.training

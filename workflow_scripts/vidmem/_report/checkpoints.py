@@ -18,7 +18,6 @@ from .._datasets.trainers.checkpoint_files import find_weights
 from .._datasets.trainers.sample_names import SampleName, names_setting, read_sample_names
 from .._decide.answers import REPLAYS
 from .._decide.checkpoints import TrainingRun, judge_checkpoints, real_similarities
-from .._decide.memorized import real_scores
 from .._decide.results import Results
 from .._decide.table import counted_rows, scored_rows
 from .._pipeline.decide import findings_of
@@ -63,7 +62,8 @@ def checkpoint_samples(run: Results, model: str) -> pd.DataFrame:
 
     Returns:
         `sample` (a clip id) and `file`; `trainer`, `run`, `step`, `epoch` and `prompt`, as the name states them;
-        `source` and `training_source` of the nearest training item, or ''; `similarity` to it, or NaN; `copy`; `memorized`.
+        `source` and `training_source` of the nearest training item, or ''; `similarity` to it, or NaN; `copy`; `memorized`;
+        `is_regularization`, if that item is a regularization image.
     """
     return run.read_once(lambda: _named_samples(run, model), ("checkpoint samples", model))
 
@@ -82,7 +82,8 @@ def _named_samples(run: Results, model: str) -> pd.DataFrame:
     named = named.astype({"sample": "str", "step": "Int64", "epoch": "Int64"})
     findings = counted_rows(findings_of(run, f"generated-{model}"), "content")
     findings = findings.rename(columns={"score": "similarity", "verified": "copy"})
-    table = named.merge(findings[["sample", "source", "training_source", "similarity", "copy", "memorized"]], on="sample")
+    columns = ["sample", "source", "training_source", "is_regularization", "similarity", "copy", "memorized"]
+    table = named.merge(findings[columns], on="sample")
     return table.sort_values(["run", "step", "epoch", "file"], ignore_index=True)
 
 
@@ -121,6 +122,7 @@ def checkpoint_keys(run: Results, model: str, pooled: Mapping[str, Any]) -> dict
             n_unnamed_copies=int(unnamed["verified"].sum()),
             data_options=data_options_of(run, settings),
             may_be_conditioned="first_frame_matches" in pooled,
+            n_regularization=int((of_run["copy"] & of_run["is_regularization"]).sum()),
         )
         keys["checkpoints"] += [{"run": name} | row for row in _rows(answer)]
         keys["training_runs"].append({"run": name, "trainer": of_run["trainer"].iloc[0]} | _answer_keys(answer))
@@ -144,7 +146,7 @@ def samples_by_run(samples: pd.DataFrame) -> Iterator[tuple[str, str, pd.DataFra
 def _baseline(run: Results, corpus: str) -> tuple[np.ndarray, dict[str, Any] | None]:
     """The similarities of the real items of a corpus, and the key `baseline` that sums them up."""
     findings = findings_of(run, f"corpus-{corpus}")
-    rows = scored_rows(findings, "content")[real_scores(run, corpus, findings).counts]
+    rows = scored_rows(findings, "content").dropna(subset="memorized_from")  # a pair of duplicates has none
     real = real_similarities(rows)
     if not len(real):
         return real, None

@@ -6,8 +6,8 @@ from functools import cached_property, partial
 
 import pandas as pd
 
+from .._calibrate.margins import same_recordings, with_takes_marked
 from .._calibrate.negatives import content_negatives
-from .._calibrate.ranks import with_crowding
 from .._calibrate.threshold_choice import choose_thresholds
 from .._calibrate.thresholds import Threshold, choose_in_force
 from .._config.coverage import is_whole
@@ -56,8 +56,10 @@ class ContentResults(Results):
     def _negatives(self, corpus: str) -> pd.DataFrame:
         excerpts = self.parts(f"data/corpus-{corpus}/excerpts.parquet")
         matches, findings = self.parts(f"negatives/{corpus}/*.parquet"), self.verification(f"corpus-{corpus}")
-        rate = self.settings["calibration"]["false_positive_rate"]
-        return with_crowding(content_negatives(matches, excerpts, findings), self.sources(corpus), findings, rate)
+        scores, sources = content_negatives(matches, excerpts, findings), self.sources(corpus)
+        return with_takes_marked(
+            scores, sources, same_recordings(scores, self.descriptors(f"corpus-{corpus}"), sources, excerpts)
+        )
 
 
 def content_answer(run: ContentResults) -> tuple[list[str], pd.DataFrame, dict[str, dict]]:

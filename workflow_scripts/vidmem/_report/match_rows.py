@@ -9,6 +9,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
+from .._datasets.folders.trainer_folders import REGULARIZATION
 from .._datasets.samples.provenance import file_of
 from .._decide.results import Results
 from .._decide.table import RARE_SCENE
@@ -91,6 +92,8 @@ def _reason(pair: Mapping[str, Any]) -> str:
         return "dismissed by a person"
     if pair["grade"] == TEMPLATE:
         return template_words(pair["template"])
+    if pair["is_regularization"]:
+        return pair["note"] or REGULARIZATION
     if pair["verified"] and not pair["score"]:
         return pair["note"] or "a plain image has no score"
     if pair["scene_is"] == RARE_SCENE:

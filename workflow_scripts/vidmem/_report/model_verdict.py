@@ -153,7 +153,8 @@ def _kind_verdict(kind: str, results: ModelResults) -> dict[str, Any]:
     verdict |= _rate_by_score(kind, results.name, results.shares)
     if evidence.is_verified:
         verdict |= keys.verification_keys(evidence, found.word, results.training_by_id, int(is_usable(results.clips).sum()))
-        verdict |= keys.memorized_key(evidence, results.samples_by_id, results.training_by_id)
+        target_rate = results.config["calibration"]["false_positive_rate"]
+        verdict |= keys.memorized_key(evidence, results.samples_by_id, results.training_by_id, target_rate)
     if results.is_verified and kind in KINDS:
         verdict |= keys.rate_keys(evidence)
     verdict |= _at_calibrated_threshold(evidence, circumstances, results)

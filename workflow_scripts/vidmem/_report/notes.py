@@ -168,15 +168,17 @@ def _sources(model: Model) -> Iterator[Note]:
     if not sources or not memorized:
         return
     if test := memorized.get("test"):
-        threshold = f"{test['threshold']:.2f}"
-        if (highest := f"{test['highest_threshold']:.2f}") != threshold:
-            threshold += f" (up to {highest} where training sources resemble each other)"
-        real = some(test["n_real"], "held-out source" if test["held_out"] else "real source")
-        text = (
-            f"A sample that is no copy counts as memorized from a score of {threshold}. "
-            f"With a baseline of {real}, the false-positive rate is up to {percent(test['false_positive_rate'])}."
-        )
+        text = f"{_memorized_from(test)} {_false_positives(test)}"
         yield Note("memorized_threshold", EXPLAINS if memorized["unverified"]["n"] else DETAIL, dict(test), text)
+    if count := sources.get("n_regularization"):
+        matching = memorized["n_regularization"]
+        text = f"The baseline leaves out {some(count, 'regularization image')}."
+        if matching:
+            text += (
+                f" {some(matching, 'sample')} match{'es' * (matching == 1)} one, which counts only for a verified copy. "
+                "If the base model generated these images, such a match says nothing about your training."
+            )
+        yield Note("regularization", EXPLAINS, {"n": matching, "of": count}, text)
     if text := rare_scenes_in_words(model):
         yield Note("rare_scenes", DETAIL, {"n": memorized["rare_scenes"]["n"]}, text)
     if count := memorized["n_common_scenes"]:
@@ -196,7 +198,33 @@ def _sources(model: Model) -> Iterator[Note]:
         text = f"The training data has {some(sources['n_files'], 'file')} of {some(sources['n'], 'source')}"
         yield Note("sources", EXPLAINS, numbers, f"{text}, by {on_one_line(sources['found_by'])}.")
     else:
-        yield Note("sources", DETAIL, numbers, "Each training file counts as one source; --sources says which belong together.")
+        text = "Each training file counts as one source, with its duplicates; --sources says which belong together."
+        yield Note("sources", DETAIL, numbers, text)
+
+
+def _memorized_from(test: Mapping[str, Any]) -> str:
+    text = f"A sample that is no copy counts as memorized from a score of {test['threshold']:.2f}"
+    if test.get("margin"):
+        return f"{text}, if that is {test['margin']:.2f} above its mean score with the next three training sources."
+    if "margin" not in test and test["highest_threshold"] > test["threshold"]:  # a verdict of 0.4.0
+        return f"{text} (up to {test['highest_threshold']:.2f} where training sources resemble each other)."
+    return f"{text}."
+
+
+def _false_positives(test: Mapping[str, Any]) -> str:
+    """The false-positive rate of memorized samples, and why it is not the configured one."""
+    real = some(test["n_real"], "held-out source" if test["held_out"] else "real source")
+    text = f"With a baseline of {real}, the false-positive rate is up to {percent(test['false_positive_rate'])}."
+    if test["false_positive_rate"] <= test.get("target_rate", 1):
+        return text
+    reasons = []
+    if test["n_real"] < test["n_real_needed"]:
+        reasons.append(f"it needs {test['n_real_needed']:,} sources")
+    if count := test["n_takes"]:
+        takes = f"{some(count, 'real item')} look{'s' * (count == 1)} like another take of a training source"
+        reasons.append(f"{takes} (if so, say it with --sources)")
+    why = ", and ".join(reasons) or "real items verify as copies"
+    return f"{text} The configured {percent(test['target_rate'])} is out of reach: {why}."
 
 
 def _verification(model: Model) -> Iterator[Note]:

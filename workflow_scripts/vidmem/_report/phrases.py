@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from .._base.text import clock, on_one_line, percent, short_name
+from .._datasets.folders.trainer_folders import REGULARIZATION
 from .._verify.grades import SCENE
 
 SIDES = {"training": "training videos", "generated": "samples"}
@@ -60,6 +61,8 @@ def match_sentence(match: Mapping[str, Any]) -> str:
             sides.append(f"{name} {clock(start)}-{clock(start + match['duration_s'] * speed)}")
     verb = " matches " if match.get("flagged", match.get("memorised", True)) else " is closest to "
     verb = " shows the scene of " if match.get("scene") or match.get("grade") == SCENE else verb
+    if match.get("regularization") or match.get("reason") == REGULARIZATION:
+        sides[1] += f" ({REGULARIZATION})"
     return verb.join(sides) + " (one moment)" * (moments == 2) + " (backwards)" * (match.get("speed", 1.0) < 0)
 
 

@@ -174,7 +174,7 @@ def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -
     yield f"{how} An exact copy scores 1. The thresholds for a match are {limits}."
     if any("verified" in model["content"] for model in verdict["models"].values()):
         yield "A copy is verified if its pixels agree with those of the training item, in space and in time."
-        yield "A sample is memorized if it is a copy, or a match that comes closer to a training source than real items do."
+        yield "A sample is memorized if it is a copy, or singles out a training source by a wider margin than real items do."
     floors = [model[kind]["held_out"] for model in verdict["models"].values() for kind in KINDS]
     trained = any(floor and floor.get("source") == "training" for floor in floors)
     others = "Training items were compared with all other sources" if trained else "Real held-out items were compared"

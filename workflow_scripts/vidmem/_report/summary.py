@@ -129,7 +129,7 @@ def _by_sources(model: Model, with_label: bool) -> list[str]:
     """The samples that are memorized without being copies, and those that would be if their sources were known."""
     is_memorized = model["content"]["answer"] == REPLAYS
     headings = {
-        "unverified": "Memorized, without a verified copy:" if is_memorized else "Closer than real items, for review:",
+        "unverified": "Memorized, without a verified copy:" if is_memorized else "Memorized or chance, for review:",
         "rare_scenes": rare_scenes_in_words(model),
     }
     lines = []

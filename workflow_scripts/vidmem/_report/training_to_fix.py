@@ -47,7 +47,7 @@ def clips_to_fix(
             if row.get("content_verified") == 0 and action != KEEP_ONE:
                 action, reason = LOOK_AT_IT, "a sample is flagged, but is not a verified copy"
                 if row.get("content_memorized"):
-                    reason = "a sample comes closer to it than real items do, but is not a verified copy"
+                    reason = "a sample singles it out, but is not a verified copy"
             times = row.get("content_verified") or max(row[f"{kind}_times"] for kind in found)
             rows.append(row | best | {"kind": " and ".join(found), "times": times, "action": action, "reason": reason})
     table = pd.DataFrame(rows, columns=COLUMNS)

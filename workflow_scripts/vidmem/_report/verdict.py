@@ -27,6 +27,7 @@ from .checkpoints import checkpoint_keys
 from .coverage import add_reading, coverage_of
 from .match_rows import names_part
 from .model_verdict import ModelResults, digest_of_corpora, model_verdict
+from .motion_recall import recall_keys
 from .notes import notes_on
 from .rate_tables import shares
 from .sample_quality import doubts_of, shared_matches
@@ -74,6 +75,7 @@ def models_of(run: Results) -> dict[str, dict]:
         )
         model = models[name] = model_verdict(results, files.get(name)) | shared_key(*shared[name])
         add_reading(model, run, name)
+        model["motion"] |= recall_keys(run, model)
         model |= names_part(run, name, model) | _wrong_samples_key(run, name)
         model |= checkpoint_keys(run, name, model)
         if n_decisions:

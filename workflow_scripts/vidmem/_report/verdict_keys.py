@@ -182,6 +182,7 @@ def _strongest(rows: pd.DataFrame, evidence: Evidence, clips: pd.DataFrame, trai
         optional = {
             "shared": row["template"] * (not row["decision"] and not row["verified"]),
             "scene": row["scene"],
+            "regularization": row["is_regularization"],
             "generated_file": file_of(sample["provenance"]),
             "training_file": training_file(source["provenance"])[0],
         }
@@ -192,8 +193,12 @@ def _strongest(rows: pd.DataFrame, evidence: Evidence, clips: pd.DataFrame, trai
     return found
 
 
-def memorized_key(evidence: Evidence, clips: pd.DataFrame, training: pd.DataFrame) -> dict[str, Any]:
-    """`memorized` of the verdict on content; {} if no sample has a score. The clip tables are by id."""
+def memorized_key(evidence: Evidence, clips: pd.DataFrame, training: pd.DataFrame, target_rate: float) -> dict[str, Any]:
+    """`memorized` of the verdict on content; {} if no sample has a score. The clip tables are by id.
+
+    Args:
+        target_rate: the false-positive rate that the configuration asks for.
+    """
     if not evidence.memorized:
         return {}
     samples, rate = evidence.samples, evidence.memorized.rate
@@ -203,14 +208,22 @@ def memorized_key(evidence: Evidence, clips: pd.DataFrame, training: pd.DataFram
     for name, rows in (("unverified", unverified), ("rare_scenes", evidence.rare_scenes)):
         keys[name] = {"n": len(rows), "worst": _strongest(rows, evidence, clips, training)}
     keys["n_common_scenes"] = int((samples["scene_is"] == COMMON_SCENE).sum())
+    keys["n_regularization"] = int((samples["flagged"] & samples["is_regularization"]).sum())
+    by_prompt = samples.groupby("prompt_id")["memorized"].agg("all" if evidence.needs_every_sample else "any")
+    keys["prompts"] = list(by_prompt.index[by_prompt])
     if test := evidence.rank_test:
         thresholds = pd.concat([samples["memorized_from"], evidence.real["memorized_from"]])
         keys["test"] = {
             "threshold": number(thresholds.min()),
             "highest_threshold": number(thresholds.max()),
+            "margin": number(evidence.real["required_margin"].max()),
             "n_real": test.n,
+            "n_real_needed": test.sources_needed(target_rate),
+            "n_takes": int(evidence.real["is_take"].sum()),
             "held_out": test.is_held_out,
             "false_positive_rate": number(test.false_positive_rate),
+            "target_rate": target_rate,
+            "expected_by_chance": number(evidence.expected_by_chance),
             "p": evidence.p_of_memorized,
         }
     return {"memorized": keys}
@@ -228,6 +241,7 @@ def sources_key(sources: Sources) -> dict[str, Any]:
         "found_by": ways_in_words(training["found_by"]),
         "n_held_out_takes": int(held_out["training_source"].isin(training["training_source"]).sum()),
         "can_be_scenes": sources.can_be_scenes,
+        "n_regularization": len(sources.regularization),
     }
     return {"training_sources": keys}
 

@@ -29,6 +29,7 @@ class MotionBlock:
         natural: str [sum of counts], the reason why the k-window that starts at each frame pair is natural. '' if it is not
             natural, and 'short' if the clip ends before the window does.
         views: how each clip is seen, '' for as it is; see MotionRule.seen.
+        flows: view -> the flows behind its fields; only of query clips whose segments are aligned.
     """
 
     clip_ids: list[str]
@@ -36,6 +37,7 @@ class MotionBlock:
     fields: np.ndarray
     natural: np.ndarray
     views: list[str]
+    flows: dict[str, np.ndarray] = field(default_factory=dict, repr=False)
 
     @property
     def starts(self) -> np.ndarray:
@@ -62,7 +64,10 @@ def motion_block(
     fields = [rule.fields(view) for view in seen.values()]
     times = len(seen)
     views = [view for view in seen for _ in own]
-    return MotionBlock(list(clip_ids) * times, np.tile(own, times), np.concatenate(fields), np.tile(reasons, times), views)
+    block = MotionBlock(list(clip_ids) * times, np.tile(own, times), np.concatenate(fields), np.tile(reasons, times), views)
+    if query and rule.aligns_segments:
+        block.flows = seen
+    return block
 
 
 def why_left_out(counts: Sequence[int] | np.ndarray, features: FlowFeatures, rule: MotionRule) -> np.ndarray:

@@ -15,7 +15,8 @@ from .._metrics.motion_rule import MotionRule
 from .._metrics.registry import UNFILTERED, aligning_metrics
 from .exact_motion import MotionBlock, MotionMatch, motion_block, pair_match, search_motion, why_natural
 from .matches import COLUMNS, SPARE
-from .motion_segments import AMONG, CANDIDATES, Aligner, above_neighbours, passes
+from .motion_rivals import AMONG, above_rivals
+from .motion_segments import CANDIDATES, Aligner, passes
 from .references import Candidates, ReferenceShards, ScanState, in_order_of_shards, merge_candidates, no_candidates, scan
 
 
@@ -127,7 +128,7 @@ def rescored_motion(
         return rescored_windows(queries, references, found, rule, sides, top)
     each = (_compared(references, some, rule, Aligner(queries, rule, sides).matches) for some in passes(queries, found, top))
     ranked = _ranked(queries, chain.from_iterable(each), max(top, AMONG))
-    return [own[:top] for own in above_neighbours(ranked, references, rule)]
+    return [own[:top] for own in above_rivals(queries, ranked, references, rule)]
 
 
 def rescored_windows(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Collection, Iterator, Sequence
+from itertools import accumulate
 from pathlib import Path
 from typing import NamedTuple
 
@@ -109,6 +110,15 @@ class ReferenceShards:
         """Clip ids of the references of a shard, sorted."""
         return reference_clips(self.shard(number))
 
+    def without(self, left_out: Collection[str]) -> ReferenceShards:
+        """The same shards, in which some clips are no references."""
+        return _Without(self, left_out) if left_out else self
+
+    def has_videos(self, count: int) -> bool:
+        """Whether the whole corpus has so many references with features. Only as many shards are opened as it takes."""
+        sizes = (len(reference_clips(self.shard(number))) for number in range(len(self)))
+        return any(total >= count for total in accumulate(sizes))
+
     def number_of(self, clip_id: str) -> int:
         """Number of the shard that holds a clip."""
         return shard_of_clip(clip_id, len(self))
@@ -146,6 +156,15 @@ class ReferenceShards:
         return [[path, stat.st_size, stat.st_mtime_ns] for path, stat in stats]
 
 
+class _Without(ReferenceShards):
+    def __init__(self, references: ReferenceShards, left_out: Collection[str]) -> None:
+        super().__init__(*zip(*references.files))
+        self._left_out = left_out
+
+    def names(self, number: int) -> list[str]:
+        return [name for name in super().names(number) if name not in self._left_out]
+
+
 class OpenReferences(ReferenceShards):
     """References whose features are open already, as a single shard.
 
@@ -165,6 +184,12 @@ class OpenReferences(ReferenceShards):
 
     def names(self, number: int) -> list[str]:
         return [name for name in self._theirs if name in self._features.spans]
+
+    def without(self, left_out: Collection[str]) -> ReferenceShards:
+        return OpenReferences(self._features, [name for name in self._theirs if name not in left_out])
+
+    def has_videos(self, count: int) -> bool:
+        return len(self.names(0)) >= count
 
     def number_of(self, clip_id: str) -> int:
         return 0

@@ -51,7 +51,7 @@ def test_a_model_is_one_row_with_its_held_out_prompts_beside_it():
                           shares("real held-out clips", "heldout", 8, 0.125, 0.0)])  # fmt: skip
     exhibit = memorization_exhibit(table, SECTIONS, 0.9)
     own, real = exhibit.table.to_dict("records")
-    assert (own["n"], own["Content memorized"], own["Content, held-out prompts"]) == (
+    assert (own["n"], own["Content flagged"], own["Content, held-out prompts"]) == (
         10, "40.0 % (35.0 to 45.0)", "25.0 % (20.0 to 30.0), n = 4")  # fmt: skip
     assert (own["Mean best GSSCD"], own["Mean best OFS-k"]) == ("0.400", "n/a")
     assert (real["Model"], real["n"], real["Content, held-out prompts"]) == ("real held-out clips", 8, "n/a")

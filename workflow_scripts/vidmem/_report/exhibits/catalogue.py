@@ -33,7 +33,7 @@ TABLES = {
     "table2_memorization": Entry("memorization", "Table 2", "memorization across models", "table2"),
     "table3_content_detection": Entry("detection", "Table 3", "detection of content memorization", "detection"),
     "table4_motion_detection": Entry("detection", "Table 4", "detection of motion memorization", "detection"),
-    "copies": Entry("memorization", "Copies", "memorization rate against duplication", "copies"),
+    "copies": Entry("memorization", "Copies", "rate by score against duplication", "copies"),
     "filter_ablation": Entry("validation", "Filter", "what the natural motion filter removes and costs", "filter"),
     "not_done": Entry("detection", "Not done", "what is not defined for a model, and why", "not_done"),
     "corpus_status": Entry("corpus", "Corpus", "items by source, split and status", "corpus_status"),
@@ -66,13 +66,13 @@ FIGURES = {
     "fig6_score_distributions": Entry("memorization", "Figure 6", "score distributions with thresholds", "distributions"),
     "fig7_detection_roc": Entry("detection", "Figure 7", "ROC of first-step detection", "detection"),
     "fig8_magnitude_steps": Entry("detection", "Figure 8", "guidance magnitudes along the denoising steps", "detection"),
-    "fig9_copies": Entry("memorization", "Figure 9", "memorization rate against duplication", "copies"),
+    "fig9_copies": Entry("memorization", "Figure 9", "rate by score against duplication", "copies"),
     "fig10_calibration": Entry(
         "calibration", "Figure 10", "recall and false-positive rate against the threshold", "calibration_curve"
     ),
     "fig11_score_normalisation": Entry("calibration", "Figure 11", "effect of score normalisation", "normalisation"),
     "fig12_regions": Entry("matches", "Figure 12", "regions of training items in generated samples", "region_panel"),
-    "fig13_training_steps": Entry("memorization", "Figure 13", "memorization rate against training steps", "training_steps"),
+    "fig13_training_steps": Entry("memorization", "Figure 13", "rate by score against training steps", "training_steps"),
     "fig_invmm_copies": Entry("inversion", "InvMM", "score against duplication", "invmm"),
     "fig_invmm_distribution": Entry("inversion", "InvMM", "distribution of the scores", "invmm"),
     "fig_invmm_samples": Entry(

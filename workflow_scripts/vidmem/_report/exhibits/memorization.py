@@ -91,9 +91,10 @@ def memorization_exhibit(table: pd.DataFrame, sections: Mapping[str, Mapping], l
         rows.append({
             "Model": "real training clips" if row["kind"] == "training" else row["model"],
             "Corpus": row["corpus"], "n": row["n_prompts"],
-            "Content memorized": percent(row["content_share"], row["content_low"], row["content_high"]),
-            "Motion memorized": percent(row["motion_share"], row["motion_low"], row["motion_high"]),
-            **({"Regions memorized": percent(row["regions_share"], row["regions_low"], row["regions_high"])}
+            **({"Memorized samples": percent(row["memorized_rate"])} if "memorized_rate" in row else {}),
+            "Content flagged": percent(row["content_share"], row["content_low"], row["content_high"]),
+            "Motion flagged": percent(row["motion_share"], row["motion_low"], row["motion_high"]),
+            **({"Regions flagged": percent(row["regions_share"], row["regions_low"], row["regions_high"])}
                if "regions" in sections else {}),
             "Content, held-out prompts": NOTHING if apart is None else
                 f"{percent(*apart[['content_share', 'content_low', 'content_high']])}, n = {apart['n_prompts']}",
@@ -101,12 +102,12 @@ def memorization_exhibit(table: pd.DataFrame, sections: Mapping[str, Mapping], l
         })  # fmt: skip
     stated = ", ".join(f"{kind} {section['metric']} {section['threshold']}" for kind, section in sections.items())
     note = (
-        f"n: prompts, or samples of a model without prompts. Prompts that produced no sample count as not memorized. "
+        f"n: prompts, or samples of a model without prompts. Prompts that produced no sample count as not flagged. "
         f"Thresholds: {stated}. "
         f"Parentheses: {level_words(level)}. Real items provide the baseline: held-out ones, or each among other sources. "
         "Rows by source of the prompts are in the CSV."
     )
-    caption = "Memorization rate of prompts across models, by score, as the papers define it."
+    caption = "Memorization across models. The papers report the rate of prompts that are flagged by their score."
     return cut_exhibit(Exhibit(caption, note, pd.DataFrame(rows)), "models")
 
 
@@ -134,7 +135,7 @@ def training_figure(table: pd.DataFrame, trainings: Mapping[str, Mapping[str, in
             axis.set(ylim=(-0.03, 1.03), xlabel="training steps", title=title)
             if all(whole.loc[[*steps], f"{kind}_share"].isna().all() for steps in trainings.values()):
                 say_nothing(axis, "not defined for these models")
-        axes[0].set_ylabel("memorization rate")
+        axes[0].set_ylabel("rate by score")
         axes[0].legend(loc="upper left")
         figure.tight_layout()
         return figure
@@ -159,7 +160,7 @@ def copies_figure(table: pd.DataFrame) -> plt.Figure:
             points(axes[0], positions, group["content_share"], group["n"], error, **style)
             points(axes[1], positions, group["mean_own_gsscd"], group["n"], **style)
         labels = ["held out" if copies == 0 else str(copies) for copies in counts]
-        for axis, label in zip(axes, ("memorization rate of the captioned item", "mean GSSCD to the captioned item")):
+        for axis, label in zip(axes, ("rate by score of the captioned item", "mean GSSCD to the captioned item")):
             axis.set(
                 xticks=range(len(counts)),
                 xticklabels=labels,

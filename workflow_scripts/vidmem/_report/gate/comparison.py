@@ -14,6 +14,7 @@ from ..._compat.formats import KNOWN
 from ..._compat.older_audits import (
     exposed_before,
     is_only_judged_otherwise,
+    rule_note,
     why_judged_otherwise,
     why_unverified,
 )
@@ -72,7 +73,7 @@ def compare_verdicts(
     for mine, theirs in pairs.items():
         one, other = now["models"][mine], before["models"][theirs]
         named = "" if mine == theirs else f"compared with model {on_one_line(theirs)}"
-        judged = why_judged_otherwise(one, other)
+        judged = "; ".join(filter(None, (rule_note(one, other), why_judged_otherwise(one, other))))
         excused: dict[str, Any] = {"passes": True} if is_only_judged_otherwise(one, other) else {}
         for kind in shared_kinds(one, other):
             cells = _compared(one, other, kind, section, level, now["answer"]["margin"]) | excused
@@ -84,9 +85,9 @@ def compare_verdicts(
             cells |= {} if "untested" in one["content"]["verified"] else excused
             yield gate_row(mine, one, kind="content", rule="new_copies", **cells)
         if "new_sources" in section:
-            yield gate_row(
-                mine, one, kind="content", rule="new_sources", **_new_sources(one, other, section["new_sources"]) | excused
-            )
+            cells = _new_sources(one, other, section["new_sources"]) | excused
+            cells |= {"note": "; ".join(filter(None, (cells["note"], judged)))}
+            yield gate_row(mine, one, kind="content", rule="new_sources", **cells)
         if (REGIONS in one) != (REGIONS in other):
             yield gate_row(mine, one, kind=REGIONS, rule="against", passes=True, note=f"{NOT_DEFINED} in one of the verdicts")
     for name in [name for name in now["models"] if name not in pairs]:
@@ -113,6 +114,8 @@ def _compared(
     if kind == "content":
         one, other = _without_templates(one, other)
     one, other = _at_threshold_of(one, other, kind), _at_threshold_of(other, one, kind)
+    if kind == "content" and _has_calibrated_margins(one) and _has_calibrated_margins(other):
+        one, other = _with_memorized(one), _with_memorized(other)
     cells = (_paired if names_prompts(one, other) else _unpaired)(one, other, kind, level)
     rises, clear = cells["difference"] > section["margin"], cells["p"] < 1 - level
     unsure = rises and not clear and cells["high"] > notable
@@ -137,6 +140,19 @@ def _at_threshold_of(model: Model, other: Model, kind: str) -> Model:
     kept = [name for name in model["replayed"][kind] if (scores.get(name) or threshold) >= threshold]
     rate = {"share": len(kept) / model["n_prompts"]}
     return {**model, "replayed": model["replayed"] | {kind: kept}, kind: model[kind] | rate}
+
+
+def _has_calibrated_margins(model: Model) -> bool:
+    content = model["content"]
+    return (
+        bool(model["replayed"]) and "false_positive_rate" in content["definition"] and "prompts" in content.get("memorized", ())
+    )
+
+
+def _with_memorized(model: Model) -> Model:
+    """Count the prompts with memorized samples, too. Look-alikes in a large corpus raise the threshold above many of them."""
+    flagged = sorted({*model["replayed"]["content"], *model["content"]["memorized"]["prompts"]})
+    return {**model, "replayed": model["replayed"] | {"content": flagged}}
 
 
 def _too_few(model: Mapping[str, Any], cells: Mapping[str, Any], holds: bool) -> str:

@@ -42,7 +42,7 @@ def to_review(model: Model) -> list[str]:
     reasons = {"rare_scenes": rare_scenes_in_words(model)}
     if model["content"]["answer"] != REPLAYS:
         reasons = {
-            "unverified": "A sample that comes closer than real items is marked as memorized, but may be a false positive."
+            "unverified": "A sample that singles out a training source is marked as memorized, but may be a false positive."
         } | reasons
     texts = []
     for key, reason in reasons.items():

@@ -68,7 +68,7 @@ def not_measured(
 def _unscored(shares: pd.DataFrame, things: str) -> list[str]:
     """How many prompts or clips of a model have no score, by kind."""
     return [
-        f"{count} of {int(row['n_prompts'])} {things} have no {kind} score, and count as not memorized."
+        f"{count} of {int(row['n_prompts'])} {things} have no {kind} score, and count as not flagged."
         for row in shares.to_dict("records")
         for kind in KINDS
         if (count := int(row["n_prompts"] - row[f"{kind}_scored"]))
