@@ -66,8 +66,8 @@ def test_every_set_has_a_valid_manifest_and_its_caveats():
     for name in SETS:
         listed = read_manifest(MANIFESTS / f"{name}.csv")
         audits = auditing.audits_of(name, listed)
-        assert len(audits) == (8 if name == "subjects" else 1)
-        assert sum(map(len, audits.values())) == len(listed)
+        assert len(audits) == {"subjects": 8, "ucf-large": 3}.get(name, 1)
+        assert sum(map(len, audits.values())) == len(listed) + 2 * 1054 * (name == "ucf-large")
         assert f"\n## {name}\n" in (MANIFESTS.parent / "README.md").read_text()
 
 

@@ -42,7 +42,7 @@ def held_out(total, copies=0, kind="content", **counts):
 
 def answer_on(samples, real=(), kind="content", **circumstances):
     if kind == "content" and (scores := [row["score"] for row in real if row["counted"] and "score" in row]):
-        above_all = {"memorized_from": max(scores) + 1e-6}
+        above_all = {"memorized_from": max(0.5, max(scores) + 1e-6)}
         samples, real = ([row | above_all for row in rows] for rows in (samples, real))
     evidence = Evidence(kind, findings_from(samples), findings_from(real), IntervalRule(), is_verified=kind == "content")
     return answer(evidence, Circumstances(**circumstances))

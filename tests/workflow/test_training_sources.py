@@ -57,6 +57,9 @@ def test_samples_of_a_known_source_are_memorized(scan, monkeypatch, large):
     assert sorted(result.memorized["training_source"]) == [f"v_Walk_g{one:02d}" for one in range(N_MEMORIZED)]
     assert content["text"].startswith("6 of 8 samples are memorized (75 %) and expose 6 training sources; none is a verified")
     assert content["memorized"]["test"]["n_real"] == N_SOURCES
+    assert content["memorized"]["test"]["expected_by_chance"] == pytest.approx(8 * 2 / (N_SOURCES + 1))
+    assert "fewer than 1 would be memorized by chance" in content["text"]
+    assert "The configured 1 % is out of reach: it needs 199 sources" in " ".join(str(result).split())
     assert content["held_out"]["high"] == pytest.approx(1.96**2 / (N_SOURCES + 1.96**2), abs=1e-3)
 
 
@@ -84,6 +87,25 @@ def test_held_out_takes_of_training_sources_hide_nothing(scan):
     result, content = scan("{} {}", n_sources=12, sources=r"^\d+", held_out=range(12))
     assert (content["answer"], len(result.memorized), content["memorized"]["test"]["held_out"]) == ("replays", 6, True)
     assert "the source of 12 held-out items" in " ".join(result.verdict["models"]["generated"]["notes"])
+
+
+def test_regularization_images_are_named_and_reject_no_checkpoint(tmp_path, monkeypatch, weights):
+    monkeypatch.setattr(Describer, "__call__", described)
+    images = {f"data/img/{one}": take(one, one) for one in range(4)}
+    images |= {f"data/reg/{one}": take(one, 50 + one) for one in (0, 1, 9)}
+    for step, pixels in ((100, images["data/reg/9"]), (200, take(9, 70)), (300, images["data/img/3"])):
+        images[f"out/cat_{step:06d}_00_20260101120000_42"] = pixels
+    for name, pixels in images.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        Image.fromarray(pixels).save(tmp_path / f"{name}.png")
+    result = vidmem.scan(tmp_path / "data", tmp_path / "out", progress=False, sequences="never", weights=weights / "sscd_int8")
+    test = result.verdict["models"]["generated"]["content"]["memorized"]["test"]
+    assert (test["n_real"], test["margin"]) == (4, 0)
+    matches = result.matches[result.matches["kind"] == "content"].sort_values("generated_file")
+    assert list(matches["reason"] == "a regularization image") == [True, True, False]
+    assert list(matches["memorized"]) == [True, False, True]
+    assert list(result.checkpoints["chosen"]) == [False, True, False]
+    assert str(result).startswith("1 sample copies a regularization image")
 
 
 def test_a_large_scene_is_no_source(scan):

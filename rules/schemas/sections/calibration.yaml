@@ -5,7 +5,7 @@ additionalProperties: false
 default: {}
 properties:
   false_positive_rate:
-    description: Maximum false-positive rate.
+    description: Maximum false-positive rate of a calibrated threshold, and of memorized samples.
     type: number
     exclusiveMinimum: 0
     maximum: 0.5

@@ -5,7 +5,7 @@ default: {}
 properties:
   margin:
     description: >-
-      A model fails if its memorization rate on the common prompts rises significantly, and by more than this margin.
+      A model fails if its rate of flags on the common prompts rises significantly, and by more than this margin.
       Significance is by the exact McNemar test at interval.level.
     type: number
     minimum: 0
@@ -37,16 +37,16 @@ properties:
     maximum: 1
     default: 0.9
   limits:
-    description: Maximum memorization rates. An undefined rate fails.
+    description: Maximum rates. An undefined rate fails.
     type: object
     additionalProperties: false
     default: {}
     properties:
       memorized_rate: {expert: true, type: number, minimum: 0, maximum: 1, description: Rate of memorized samples.}
-      content_share: {type: number, minimum: 0, maximum: 1, description: Content memorization rate of prompts.}
+      content_share: {type: number, minimum: 0, maximum: 1, description: Rate of prompts flagged by content.}
       content_share_high: {type: number, minimum: 0, maximum: 1, description: Its upper confidence bound.}
-      motion_share: {type: number, minimum: 0, maximum: 1, description: Motion memorization rate of prompts.}
+      motion_share: {type: number, minimum: 0, maximum: 1, description: Rate of prompts flagged by motion.}
       motion_share_high: {type: number, minimum: 0, maximum: 1, description: Its upper confidence bound.}
       regions_share:
-        {expert: true, type: number, minimum: 0, maximum: 1, description: Region memorization rate of prompts.}
+        {expert: true, type: number, minimum: 0, maximum: 1, description: Rate of prompts flagged by regions.}
       regions_share_high: {expert: true, type: number, minimum: 0, maximum: 1, description: Its upper confidence bound.}

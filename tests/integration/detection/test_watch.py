@@ -57,6 +57,18 @@ def test_a_model_that_paints_its_training_data_is_found_and_stopped(pipeline, fo
     assert [(row["step"], row["replayed"]) for row in rows] == [("10", "0"), ("20", "0.25"), ("30", "0.25")]
 
 
+def test_a_flagged_look_alike_does_not_enter_the_memorization_rate(pipeline, folder, network, monkeypatch):
+    watch = vidmem.watch(pipeline, folder, 1, samples=2, stop_at_memorized=0.75, weights=network)
+    copy = np.asarray(Image.open(folder / "0.png"), np.float32) / 255
+    noise = np.random.default_rng(0).random(copy.shape)
+    monkeypatch.setattr(watch, "_generate", lambda: np.stack([copy, copy])[:, None])
+    assert (watch(1)["vidmem/memorized"], watch.stop) == (1, True)
+    watch._known.chance = -1.0
+    monkeypatch.setattr(watch, "_generate", lambda: np.stack([copy, noise])[:, None])
+    logged = watch(2)
+    assert (logged["vidmem/replayed"], logged["vidmem/memorized"], watch.stop) == (1, 0.5, False)
+
+
 def test_the_training_goes_on_as_if_nobody_had_looked(pipeline, folder, network):
     pipeline.unet.train().requires_grad_(True)
     torch.manual_seed(3)

@@ -147,6 +147,24 @@ def test_the_baseline_of_a_verdict_without_sources_does_not_blind_the_gate():
     assert (passes, "into other sources" in text) == (True, True)
 
 
+@pytest.mark.parametrize("is_unchanged", [True, False])
+def test_the_same_samples_pass_against_the_rule_of_0_4(is_unchanged):
+    now, before = exposing({"baby": "a", "flute": "x"}), exposing({"baby": "a"})
+    now["models"]["m"]["content"]["memorized"]["prompts"] = []
+    before["models"]["m"]["generated_sha256"] = "same"
+    now["models"]["m"]["generated_sha256"] = "same" if is_unchanged else "other"
+    passes, text = gate(now, before, new_sources=0)
+    assert (passes, "the rule changed" in text) == (is_unchanged, True)
+
+
+def test_memorized_samples_below_a_calibrated_threshold_fail_the_gate():
+    now, before = exposing({}), exposing({})
+    for model, count in ((now["models"]["m"], 30), (before["models"]["m"], 0)):
+        model["content"]["definition"]["false_positive_rate"] = 0.01
+        model["content"]["memorized"]["prompts"] = model["prompts"][:count]
+    assert [gate(now, before)[0], gate(now, now)[0]] == [False, True]
+
+
 @pytest.mark.parametrize(("listed", "passes"), [(9, False), (10, True)])
 def test_a_source_is_new_only_if_a_released_verdict_lists_all_its_matches(listed, passes):
     released = verdict()

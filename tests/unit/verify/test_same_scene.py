@@ -7,9 +7,9 @@ from scipy.ndimage import gaussian_filter, uniform_filter
 
 from vidmem._align.in_time import PATH_SPEEDS
 from vidmem._extract.clip_features import ClipFeatures
-from vidmem._metrics.cofs import COFS, THRESHOLD, cofs_by_rule
+from vidmem._metrics.cofs import COFS, THRESHOLD, camera_evidence, cofs_by_rule
 from vidmem._metrics.motion_rule import MotionRule
-from vidmem._search.exact_motion import MotionMatch
+from vidmem._search.exact_motion import MotionBlock, MotionMatch
 from vidmem._search.motion_rivals import above_rivals
 from vidmem._search.references import OpenReferences
 from vidmem._verify.changes import DAMPED_LEVELS, MISSING_OVERLAP_COST, OTHER_SPEED_COST, WHOLE_SEGMENT_WEIGHT, shared_change
@@ -62,7 +62,9 @@ def best_scores(queries, training):
         aligned = {other: cofs_by_rule(flows, own, rule) for other, own in training.items()}
         matches = [MotionMatch(name, other, *one[:3], "", *one[3:]) for other, one in aligned.items()]
         found.append(sorted(matches, key=lambda match: -match.score))
-    both = found, above_rivals(None, found, references, rule)
+    lengths = np.array([*map(len, queries.values())])
+    block = MotionBlock([*queries], lengths, None, None, [""] * len(queries), {"": np.concatenate([*queries.values()])})
+    both = found, above_rivals(block, found, references, rule)
     return [{own[0].query: next(one.score for one in own if one.reference != one.query) for own in side} for side in both]
 
 
@@ -79,6 +81,30 @@ def test_a_motion_counts_if_it_follows_one_video_more_closely_than_its_neighbour
     assert min(raw.values()) > THRESHOLD > max(scores["new"], scores["take0"])
     assert scores["copy"] > THRESHOLD + 0.1
     assert scores["take0"] == pytest.approx(scores["new"], abs=0.03)
+
+
+def pan(x, y):
+    return np.broadcast_to(np.float32([x, y])[:, None, None], (24, 2, 16, 16))
+
+
+def test_in_a_large_corpus_the_margin_counts_and_the_camera_widens_it(stream, monkeypatch):
+    monkeypatch.setattr("vidmem._search.motion_rivals.LARGE_CORPUS", 10)
+    common = moving(stream)
+    takes = [common + 2 * moving(stream) for _ in range(10)]
+    training = {f"take{one}": flows + pan(0, 3) for one, flows in enumerate(takes)} | {"take3": takes[3] + pan(3, 0)}
+    loose = takes[3] + 3 * moving(stream)
+    queries = {"new": common + 2 * moving(stream) + pan(0, 3), "copy": loose + pan(3, 0), "other camera": loose + pan(-3, 0)}
+    raw, scores = best_scores(queries | {"camera alone": moving(stream) + pan(3, 0)}, training)
+    assert raw["new"] > THRESHOLD > scores["new"]
+    assert scores["copy"] == pytest.approx(raw["copy"])
+    assert scores["other camera"] < raw["other camera"] - 0.02
+    assert scores["camera alone"] <= raw["camera alone"] + 1e-9 < THRESHOLD
+
+
+@pytest.mark.parametrize("speed", [0.5, 1, 2])
+@pytest.mark.parametrize(("other", "cosine"), [((4, 0), 0.99), ((3, 4), 0.6), ((0, 0), 0), ((-4, 0), 0)])
+def test_the_evidence_of_two_pans_is_fishers_z_of_their_cosine(speed, other, cosine):
+    assert camera_evidence(pan(4, 0), pan(*other), speed) == pytest.approx(0.2 * np.arctanh(cosine), abs=1e-3)
 
 
 def test_duplicates_of_its_source_are_no_neighbours(stream):

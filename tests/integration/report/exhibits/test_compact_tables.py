@@ -112,5 +112,5 @@ def test_hostile_names_do_not_leave_their_cells():
     latex = to_latex(exhibit.table, exhibit.caption, exhibit.note, "table2")
     assert latex.count(r"\end{table}") == 1
     assert latex.count(r"\begin{tabular}") == latex.count(r"\end{tabular}") == 1
-    assert r"\caption{Memorization rate of prompts across models, by score, as the papers define it.}" in latex
+    assert r"\caption{Memorization across models." in latex
     assert r"40.0 \% (35.0 to 45.0)" in latex

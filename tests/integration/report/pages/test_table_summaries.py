@@ -154,7 +154,7 @@ def test_what_has_no_number_is_listed():
     models = {"m": {"label": "Model M", "prompted": True}, "n": {"label": "Model N", "prompted": False}}
     training = pd.DataFrame({"motion_score": [0.1, np.nan]})
     assert not_measured(tables, training, models) == [
-        "Model M: 23 of 96 prompts have no motion score, and count as not memorized.",
+        "Model M: 23 of 96 prompts have no motion score, and count as not flagged.",
         "Model M: Detectors that are not defined in some cases: late. Reason: first step only.",
         "Model M: Detectors that are not defined: bright. Reason: no mask.",
         "Model N: No mitigation was configured.",

@@ -9,6 +9,7 @@ import tomllib
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import cache
+from typing import TYPE_CHECKING
 
 import yaml
 
@@ -16,7 +17,9 @@ from ..._base.lists.caption_text import decode_text
 from ..trainers.conventions import is_named_by_trainer
 from .folder import REPEATED
 from .roles import ending_of, folders_above
-from .set_files import SetFiles
+
+if TYPE_CHECKING:
+    from .set_files import SetFiles
 
 REGULARIZATION = "a regularization image"
 SAMPLE = "a sample of a trainer"

@@ -1,0 +1,115 @@
+"""The rivals of a match, the margin that real items require, and the sources that duplicates join."""
+
+import numpy as np
+import pandas as pd
+import pytest
+
+from vidmem._calibrate import rival_sources
+from vidmem._calibrate.margins import RealMargins, real_pairs, same_recordings, with_takes_marked
+from vidmem._calibrate.rival_sources import rival_scores
+from vidmem._calibrate.sources import TYPES, Sources
+from vidmem._calibrate.threshold_choice import choose_thresholds
+from vidmem._extract.indexing import as_set
+from vidmem._search.references import OpenReferences
+
+UNRELATED, LOOK_ALIKE, TAKE = (0.3, 0.2), (0.7, 0.55), (0.8, 0.2)
+
+
+def unit(vectors):
+    return (vectors / np.linalg.norm(vectors, axis=-1, keepdims=True)).astype(np.float32)
+
+
+def references_of(videos):
+    return OpenReferences(as_set({name: (np.arange(len(rows)), rows) for name, rows in videos.items()}, ""), [*videos])
+
+
+def sources_of(names):
+    """The first word of a name is its source."""
+    return Sources(pd.DataFrame([(name, True, name.split("-")[0], "", "", False) for name in names], columns=[*TYPES]))
+
+
+def rivals_of(query, videos, match, score=1.0):
+    pair = pd.DataFrame({"query": ["sample"], "reference": match, "score": score})
+    return rival_scores(pair, lambda _: query, references_of(videos), sources_of(videos)).item()
+
+
+def duplicates(*pairs):
+    return pd.DataFrame(pairs, columns=["query", "reference"]).assign(verified=True, counted=False, duplicates="")
+
+
+@pytest.mark.parametrize("block", [5, 4096])
+def test_the_rivals_are_the_next_three_sources(stream, monkeypatch, block):
+    monkeypatch.setattr(rival_sources, "BLOCK_ROWS", block)
+    videos = {f"s{source}-{take}": unit(1 + stream.normal(size=(3, 64))) for source in range(8) for take in range(9)}
+    query = unit(videos["s0-0"] + stream.normal(0, 0.1, (3, 64)))
+    best = [max((query @ videos[f"s{source}-{take}"].T).max() for take in range(9)) for source in range(1, 8)]
+    assert rivals_of(query, videos, "s0-0") == pytest.approx(np.mean(sorted(best)[-3:]), abs=1e-3)
+
+
+def test_duplicates_other_shots_and_intros_bring_no_rivals():
+    shots = np.eye(8, dtype=np.float32)
+    redrawn = 0.8 * shots[:4] + 0.6 * shots[7]
+    assert rivals_of(redrawn[:1], dict.fromkeys("abcd", shots[:1]), "a") == 0
+    assert rivals_of(redrawn, {name: shots[[shot]] for shot, name in enumerate("abcd")}, "a") == 0
+    with_intro = {name: shots[[6, shot]] for shot, name in enumerate("abcd")}
+    assert rivals_of(np.stack([shots[6], redrawn[0]]), with_intro, "a", score=0.8) == 0
+
+
+@pytest.mark.parametrize(
+    ("real", "is_held_out", "required"),
+    [
+        ([UNRELATED] * 40, False, 0),
+        ([UNRELATED] * 38 + [LOOK_ALIKE] * 2, False, 0.15),
+        ([UNRELATED] * 398 + [LOOK_ALIKE] * 2, False, 0),  # within the rate
+        ([UNRELATED] * 396 + [LOOK_ALIKE, TAKE] * 2, False, 0.15),  # the takes use it up
+        ([UNRELATED] * 24 + [TAKE] * 16, False, 0.1),
+        ([LOOK_ALIKE] * 38 + [(0.95, 0.7)] * 2, False, 0.15),  # one patient under two names
+        ([UNRELATED] * 16 + [TAKE] * 24, False, 0.6),  # such margins are usual
+        ([UNRELATED] * 3 + [TAKE] * 2, False, 0.6),  # five photographs
+        ([UNRELATED] * 39 + [TAKE], True, 0.1),
+        ([UNRELATED] * 24 + [TAKE] * 16, True, 0.6),
+    ],
+)
+def test_look_alikes_set_the_margin_and_takes_do_not(real, is_held_out, required):
+    pairs = pd.DataFrame(real, columns=["score", "rival_score"]).assign(own_source=range(len(real)))
+    assert RealMargins(pairs, is_held_out).required(0.01) == pytest.approx(required, abs=1e-5)
+
+
+def test_unseen_items_keep_the_configured_rate(stream):
+    rates = []
+    for _ in range(40):
+        vectors = unit(1 + stream.normal(size=(400, 32)))
+        scores = -np.sort(np.eye(400, 200) - vectors @ vectors[:200].T, axis=1)
+        pairs = pd.DataFrame({"score": scores[:, 0], "rival_score": scores[:, 1:4].mean(axis=1), "own_source": range(400)})
+        rates.append(((pairs["score"] - pairs["rival_score"])[200:] >= RealMargins(pairs[:200], False).required(0.05)).mean())
+    assert 0.035 < np.mean(rates) <= 0.055
+
+
+def test_duplicates_of_each_other_are_one_source():
+    sources = sources_of("abcd").with_duplicates(duplicates(("a", "b"), ("b", "a"), ("b", "c"), ("c", "b")))
+    assert list(map(sources.of, "abcd")) == list("aaad")
+
+
+def test_a_compilation_joins_none_of_its_clips():
+    sources = sources_of("abz").with_duplicates(duplicates(("a", "z"), ("b", "z")))
+    pairs = pd.DataFrame({"query": list("aaz"), "reference": list("bzb"), "score": 0.6})
+    assert list(real_pairs(pairs, None, sources, None).index) == [0]
+
+
+def test_one_shared_clip_does_not_make_two_episodes_one():
+    sources = sources_of(f"{episode}-{clip}" for episode in "ab" for clip in range(10))
+    assert sources.with_duplicates(duplicates(("a-0", "b-0"), ("b-0", "a-0"))).with_twins("b-0") == {"b"}
+
+
+def test_takes_raise_no_calibrated_threshold(stream):
+    vectors = unit(stream.normal(size=(120, 256)))
+    vectors[:3] = unit(vectors[:3] + vectors[3:6])
+    names, cosines = np.arange(120).astype(str), vectors @ vectors.T - np.eye(120)
+    best = pd.DataFrame({"clip_id": names, "match": names[cosines.argmax(axis=1)], "value": cosines.max(axis=1)})
+    scores = pd.concat([best.assign(metric=metric) for metric in ("gsscd", "cofs")], ignore_index=True)
+    scores = scores.assign(normalisation="raw", kind="leave-one-out")
+    sources = sources_of(names)
+    recordings = same_recordings(scores, references_of(dict(zip(names, vectors[:, None]))), sources, None)
+    for metric in ("gsscd", "cofs"):
+        assert choose_thresholds(scores, 0.01)[metric]["threshold"] > 0.65
+        assert choose_thresholds(with_takes_marked(scores, sources, recordings), 0.01)[metric]["threshold"] == 0.5
