@@ -410,6 +410,7 @@ $defs:
               margin: {type: number, description: By so much a score must exceed the mean of the next three sources.}
               target_rate: {$ref: "#/$defs/share", description: The configured false-positive rate.}
               n_real_needed: {type: integer, minimum: 0, description: Real sources that this rate needs.}
+              n_verified: {type: integer, minimum: 0, description: Real items that verify as copies and are no duplicates.}
               n_takes: {type: integer, minimum: 0, description: Real items that are probably takes of a training source.}
               expected_by_chance: {type: number, description: The false-positive rate times the samples that are no copies.}
               n_real: {type: integer, minimum: 1, description: Real sources that set the thresholds.}

@@ -2,7 +2,8 @@
 
 import numpy as np
 import pytest
-from PIL import Image
+import skimage.data
+from PIL import Image, ImageOps
 
 import vidmem
 from vidmem._calibrate import sources
@@ -59,7 +60,7 @@ def test_samples_of_a_known_source_are_memorized(scan, monkeypatch, large):
     assert content["memorized"]["test"]["n_real"] == N_SOURCES
     assert content["memorized"]["test"]["expected_by_chance"] == pytest.approx(8 * 2 / (N_SOURCES + 1))
     assert "fewer than 1 would be memorized by chance" in content["text"]
-    assert "The configured 1 % is out of reach: it needs 199 sources" in " ".join(str(result).split())
+    assert "The target of 1 % is out of reach: it needs 199 sources" in " ".join(str(result).split())
     assert content["held_out"]["high"] == pytest.approx(1.96**2 / (N_SOURCES + 1.96**2), abs=1e-3)
 
 
@@ -93,7 +94,8 @@ def test_regularization_images_are_named_and_reject_no_checkpoint(tmp_path, monk
     monkeypatch.setattr(Describer, "__call__", described)
     images = {f"data/img/{one}": take(one, one) for one in range(4)}
     images |= {f"data/reg/{one}": take(one, 50 + one) for one in (0, 1, 9)}
-    for step, pixels in ((100, images["data/reg/9"]), (200, take(9, 70)), (300, images["data/img/3"])):
+    images["data/reg/stray"] = images["data/img/3"] ^ np.uint8([1, 0, 0])
+    for step, pixels in ((100, images["data/reg/9"]), (200, take(9, 70)), (300, images["data/reg/stray"])):
         images[f"out/cat_{step:06d}_00_20260101120000_42"] = pixels
     for name, pixels in images.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
@@ -102,10 +104,22 @@ def test_regularization_images_are_named_and_reject_no_checkpoint(tmp_path, monk
     test = result.verdict["models"]["generated"]["content"]["memorized"]["test"]
     assert (test["n_real"], test["margin"]) == (4, 0)
     matches = result.matches[result.matches["kind"] == "content"].sort_values("generated_file")
-    assert list(matches["reason"] == "a regularization image") == [True, True, False]
+    assert set(matches["reason"]) == {"a regularization image"}
     assert list(matches["memorized"]) == [True, False, True]
     assert list(result.checkpoints["chosen"]) == [False, True, False]
     assert str(result).startswith("1 sample copies a regularization image")
+
+
+def test_mirror_images_add_no_source_on_either_side(tmp_path, weights):
+    for folder, names in {"training": ["astronaut", "coffee"], "held": ["chelsea", "rocket"], "samples": ["camera"]}.items():
+        (tmp_path / folder).mkdir()
+        for name in names:
+            image = Image.fromarray(getattr(skimage.data, name)()).resize((128, 128))
+            image.save(tmp_path / folder / f"{name}.png")
+            ImageOps.mirror(image).save(tmp_path / folder / f"mirrored {name}.png")
+    folders = (tmp_path / folder for folder in ("training", "samples", "held"))
+    model = vidmem.scan(*folders, progress=False, weights=weights / "sscd_int8").verdict["models"]["generated"]
+    assert (model["training_sources"]["n"], model["content"]["memorized"]["test"]["n_real"], "leaks" in model) == (2, 2, False)
 
 
 def test_a_large_scene_is_no_source(scan):

@@ -1,4 +1,4 @@
-description: Decision rule of the audit. Memorization rates are compared with the held-out baseline.
+description: Decision rule of the audit. Samples are compared with a baseline of real items.
 type: object
 additionalProperties: false
 default: {}

@@ -66,6 +66,7 @@ def test_duplicates_other_shots_and_intros_bring_no_rivals():
         ([LOOK_ALIKE] * 38 + [(0.95, 0.7)] * 2, False, 0.15),  # one patient under two names
         ([UNRELATED] * 16 + [TAKE] * 24, False, 0.6),  # such margins are usual
         ([UNRELATED] * 3 + [TAKE] * 2, False, 0.6),  # five photographs
+        ([(0.3, 0)] * 30 + [(0.8, 0)] * 10, False, 0.8),  # a metric without rivals
         ([UNRELATED] * 39 + [TAKE], True, 0.1),
         ([UNRELATED] * 24 + [TAKE] * 16, True, 0.6),
     ],
@@ -73,6 +74,16 @@ def test_duplicates_other_shots_and_intros_bring_no_rivals():
 def test_look_alikes_set_the_margin_and_takes_do_not(real, is_held_out, required):
     pairs = pd.DataFrame(real, columns=["score", "rival_score"]).assign(own_source=range(len(real)))
     assert RealMargins(pairs, is_held_out).required(0.01) == pytest.approx(required, abs=1e-5)
+
+
+@pytest.mark.parametrize("tested", ["a", "bcd"])
+def test_a_poor_sample_keeps_its_rivals_in_a_very_narrow_domain(tested):
+    axes = np.eye(8)
+    videos = {name: unit(4 * axes[[7]] + axes[[axis]]) for axis, name in enumerate("abcd")}
+    sources = sources_of(videos).with_duplicates(duplicates(*zip(tested, "dab")).assign(verified=False))
+    pair = pd.DataFrame({"query": ["sample"], "reference": "a", "score": 0.58})
+    rivals = rival_scores(pair, lambda _: 0.6 * axes[[7]] + 0.8 * axes[[6]], references_of(videos), sources)
+    assert rivals.item() == pytest.approx(0.58, abs=0.01)
 
 
 def test_unseen_items_keep_the_configured_rate(stream):

@@ -40,12 +40,15 @@ def real_pairs(
     """The best pairs of real items with `own_source` and `rival_score`. Pairs within one source or its twins are dropped.
 
     Args:
-        pairs: the ids `query` and `reference`, and their `score`.
+        pairs: the ids `query` and `reference`, and their `score`. A pair with a `template` above 0 scores 0, because a
+            sample that matches by a template alone is never memorized.
         references: descriptors of the corpus; None gives rivals of 0, so that the score alone counts.
         excerpts: which frames of each whole video were searched; see choose_excerpts.
     """
     are_apart = [sources.of(match) not in sources.with_twins(item) for item, match in zip(pairs["query"], pairs["reference"])]
     pairs = pairs.assign(own_source=pairs["query"].map(sources.of), rival_score=0.0).loc[are_apart]
+    if "template" in pairs:
+        pairs = pairs.assign(score=pairs["score"].mask(pairs["template"] > 0, 0.0))
     matched = pairs[pairs["reference"] != ""]
     if references is None or matched.empty:
         return pairs
@@ -92,7 +95,7 @@ class RealMargins:
         """Whether a match is far ahead of its rivals. Where all scores are high, only the ratio of distances can show it."""
         is_far_closer = 1 - self.pairs["score"] < SAME_ITEM_DISTANCE_RATIO * (1 - self.pairs["rival_score"])
         has_rivals = self.pairs["rival_score"].any()  # without them, every match would have a wide margin
-        return is_far_closer | (has_rivals & (self._margins >= TAKE_MARGIN))
+        return has_rivals & (is_far_closer | (self._margins >= TAKE_MARGIN))
 
     @cached_property
     def is_take(self) -> pd.Series:

@@ -7,7 +7,9 @@ from __future__ import annotations
 
 import heapq
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from itertools import islice
+from typing import NamedTuple
 
 import numpy as np
 import pandas as pd
@@ -29,7 +31,17 @@ MAX_SCORE_EXCESS = 0.05
 MAX_KEYFRAMES = 16
 """Keyframes of a query that are scanned; those closest to the match."""
 BLOCK_ROWS = 4096
-"""Training descriptors that are compared at once."""
+SEARCHES_AT_ONCE = 128
+"""So many training descriptors and pairs are compared at once. Their products take up to 36 MB."""
+
+
+class _Block(NamedTuple):
+    """The descriptors of some training items, float32 [rows, d]. The other fields have a value for each item."""
+
+    vectors: np.ndarray
+    starts: np.ndarray
+    sources: list[str]
+    is_distinct: np.ndarray
 
 
 @dataclass
@@ -37,22 +49,20 @@ class _Search:
     """The search for the rivals of one pair.
 
     Attributes:
-        keyframes: of the query, float32 [n, d].
-        matched: the keyframe of the training item that is closest to them, float32 [d].
-        duplicate_score: cosine with `matched` from which an item is its duplicate. The verifier knows only the duplicates
-            of the baseline's items, which in a large corpus are few.
+        vectors: float32 [1 + n, d]: the matched keyframe of the training item, and then the keyframes of the query.
+        duplicate_score: cosine with the first from which an item is its duplicate, unless the verifier knows better.
         skipped: the sources of the pair itself.
         best: the rivals so far -> their scores.
     """
 
-    keyframes: np.ndarray
-    matched: np.ndarray
+    vectors: np.ndarray
     duplicate_score: float
     skipped: set[str]
     best: dict[str, float] = field(default_factory=dict)
 
     @classmethod
     def of(cls, query: np.ndarray, reference: np.ndarray, score: float, skipped: set[str]) -> _Search:
+        query, reference = query.astype("float32"), reference.astype("float32")
         cosines = query @ reference.T
         scores = cosines.max(axis=1)
         order = np.argsort(-scores, kind="stable")
@@ -60,18 +70,22 @@ class _Search:
         closest = scores[order[0]]
         chosen = order[scores[order] >= min(closest, MIN_SCORE_SHARE * closest)][:MAX_KEYFRAMES]
         duplicate_score = min(1 - SAME_ITEM_DISTANCE_RATIO * (1 - closest), IDENTICAL_SCORE)
-        return cls(query[chosen], reference[cosines[order[0]].argmax()], duplicate_score, skipped)
+        return cls(np.vstack([reference[cosines[order[0]].argmax()], query[chosen]]), duplicate_score, skipped)
 
-    def scan(self, vectors: np.ndarray, starts: np.ndarray, sources: list[str]) -> None:
-        """Compare some training items: their descriptors float32 [m, d], and the first row and the source of each."""
-        cosines = np.maximum.reduceat(np.vstack([self.matched, self.keyframes]) @ vectors.T, starts, axis=1)
-        scores = np.where(cosines[0] < self.duplicate_score, cosines[1:].max(axis=0), 0.0)
-        for item in np.argsort(-scores):
-            if scores[item] <= (min(self.best.values()) if len(self.best) == RIVALS else 0.0):
+    @property
+    def _lowest(self) -> float:
+        return min(self.best.values()) if len(self.best) == RIVALS else 0.0
+
+    def update(self, cosines: np.ndarray, block: _Block) -> None:
+        """Take rivals from some training items, given the best cosine of each with each of `vectors`, float32 [1 + n, m]."""
+        scores = np.where(block.is_distinct | (cosines[0] < self.duplicate_score), cosines[1:].max(axis=0), 0.0)
+        candidates = np.flatnonzero(scores > self._lowest)
+        for item in candidates[np.argsort(-scores[candidates])]:
+            source, score = block.sources[item], float(scores[item])
+            if score <= self._lowest:
                 return
-            if sources[item] not in self.skipped and scores[item] > self.best.get(sources[item], 0.0):
-                self.best[sources[item]] = float(scores[item])
-                self.best = dict(heapq.nlargest(RIVALS, self.best.items(), key=lambda rival: rival[1]))
+            if source not in self.skipped and score > self.best.get(source, 0.0):
+                self.best = dict(heapq.nlargest(RIVALS, (self.best | {source: score}).items(), key=lambda rival: rival[1]))
 
 
 def rival_scores(
@@ -89,20 +103,29 @@ def rival_scores(
     searches = []
     for query, reference, score in zip(pairs["query"], pairs["reference"], pairs["score"]):
         skipped = sources.with_twins(reference) | (sources.with_twins(query) if "own_source" in pairs else set())
-        searches.append(
-            _Search.of(keyframes_of(query).astype("float32"), matched.of(reference).astype("float32"), score, skipped)
-        )
+        search = _Search.of(keyframes_of(query), matched.of(reference), score, skipped)
+        searches.append(replace(search, duplicate_score=np.inf) if reference in sources.distinct else search)
     for block in _blocks(references, sources):
-        for search in searches:
-            search.scan(*block)
+        for first in range(0, len(searches), SEARCHES_AT_ONCE):
+            _scan(searches[first : first + SEARCHES_AT_ONCE], block)
     # The last digits of a product depend on the shards.
     return pd.Series([sum(search.best.values()) / RIVALS for search in searches], pairs.index).round(4)
 
 
-def _blocks(references: ReferenceShards, sources: Sources) -> Iterator[tuple[np.ndarray, np.ndarray, list[str]]]:
-    """The training items without the regularization images, as _Search.scan takes them."""
+def _scan(searches: list[_Search], block: _Block) -> None:
+    cosines = np.vstack([search.vectors for search in searches]) @ block.vectors.T
+    if len(block.starts) < len(block.vectors):  # images have one row each
+        cosines = np.maximum.reduceat(cosines, block.starts, axis=1)
+    for search, rows in zip(searches, np.split(cosines, np.cumsum([len(search.vectors) for search in searches]))):
+        search.update(rows, block)
+
+
+def _blocks(references: ReferenceShards, sources: Sources) -> Iterator[_Block]:
+    """The training items without the regularization images."""
     for number in range(len(references)):
         names = [name for name in references.names(number) if name not in sources.regularization]
-        of_items = map(sources.of, names)
+        remaining = iter(names)
         for vectors, counts in clip_blocks(references.shard(number), names, BLOCK_ROWS):
-            yield vectors.astype("float32"), np.cumsum(counts) - counts, [next(of_items) for _ in counts]
+            items = list(islice(remaining, len(counts)))
+            is_distinct = np.array([name in sources.distinct for name in items])
+            yield _Block(vectors.astype("float32"), np.cumsum(counts) - counts, list(map(sources.of, items)), is_distinct)

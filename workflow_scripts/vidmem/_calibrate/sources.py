@@ -30,6 +30,8 @@ MAX_SCENE_SHARE = 0.1
 """A scene with a larger share of the training files is a domain, such as one robot's table, and not one source."""
 MIN_DUPLICATED_SHARE = 1 / 3
 """A source duplicates another if this share of its files do. A recap or a stock shot stays below it."""
+HELD_OUT_DUPLICATE = "held-out duplicate"
+"""Role of a row of the verifier's table that pairs two held-out items which are duplicates."""
 LARGE_SOURCE = 32
 """Files of a source that could take half of the matches that a search keeps."""
 MAX_SEARCHES = 16
@@ -43,6 +45,7 @@ class Sources:
         training: its rows on training items, without the regularization images.
         regularization: the ids of those.
         twins: source -> the sources that duplicate it, or that it duplicates; see `with_duplicates`.
+        distinct: the items of which the verifier has found no duplicate. In a large corpus, it has tested few.
     """
 
     def __init__(self, table: pd.DataFrame | None = None) -> None:
@@ -52,6 +55,7 @@ class Sources:
         self.training = self.table[self.table["is_training"] & ~self.table["is_regularization"]]
         self.regularization = set(self.table.loc[self.table["is_regularization"], "clip_id"])
         self.twins: dict[str, set[str]] = {}
+        self.distinct: set[str] = set()
         self._names = dict(zip(self.table["clip_id"], self.table["training_source"]))
 
     def of(self, clip_id: str) -> str:
@@ -80,13 +84,14 @@ class Sources:
         Sources that duplicate each other become one, under the first of their names. Where only one side duplicates the
         other, the two stay twins. Otherwise a compilation would join all the clips that it was cut from.
         """
-        links = [] if tests is None else self._duplicating(tests)
-        if not links:
+        if tests is None or tests.empty:
             return self
+        links = self._duplicating(tests)
         groups = _components(sorted({name for link in links for name in link}), links, "strong")
-        first_names = groups.index.to_series().groupby(groups).transform("min")
+        first_names = groups.index.to_series().groupby(groups).transform("min").to_dict()
         names = self.table["training_source"]
-        joined = Sources(self.table.assign(training_source=names.map(first_names).fillna(names)))
+        joined = Sources(self.table.assign(training_source=names.map(lambda name: first_names.get(name, name))))
+        joined.distinct = set(tests["query"]) - set(tests.loc[is_duplicate(tests), "query"])
         for one, other in links:
             joined.twins.setdefault(first_names[one], set()).add(first_names[other])
             joined.twins.setdefault(first_names[other], set()).add(first_names[one])
@@ -95,7 +100,7 @@ class Sources:
     def _duplicating(self, tests: pd.DataFrame) -> list[tuple[str, str]]:
         """The pairs of sources in which many files of the first duplicate the second."""
         duplicated = set()
-        for test in tests[is_duplicate(tests)].itertuples():
+        for test in tests[is_duplicate(tests) | (tests.get("role") == HELD_OUT_DUPLICATE)].itertuples():
             for duplicate in (test.reference, *test.duplicates.split()):
                 duplicated.add((test.query, self.of(duplicate)))
         n_duplicated = Counter((self.of(item), other) for item, other in duplicated)

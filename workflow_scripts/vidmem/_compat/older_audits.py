@@ -12,6 +12,8 @@ from typing import Any
 
 from .part_ids import whole_id
 
+MOTION_MARGINS_FROM = 100
+"""Training videos from which scores by COFS differ from those of 0.4.0."""
 LISTED_MATCHES = 10
 """Matches that a released verdict lists."""
 CALIBRATED = ["threshold", "uncalibrated.n"]
@@ -222,6 +224,12 @@ def _knows_margins(model: Mapping[str, Any]) -> bool:
     return "prompts" in model["content"].get("memorized", ())
 
 
+def has_other_motion_scale(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
+    """Whether only one of two models has the lower scores by COFS that margins give, so that no threshold fits both."""
+    is_large = (one["training"] or {}).get("n_compared", 0) >= MOTION_MARGINS_FROM
+    return is_large and _value(one["motion"], "metric") == "cofs" and _knows_margins(one) != _knows_margins(other)
+
+
 def rule_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
     """A note for the gate if one of two models was judged by the rule of 0.4.0, and the other by today's; else ''."""
     if _knows_margins(now) == _knows_margins(before) or not all("memorized" in model["content"] for model in (now, before)):
@@ -245,7 +253,7 @@ def is_only_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) 
     has_other_baseline = ("rule" in now["content"]) != (
         "rule" in before["content"]
     )  # 0.3.0 knew no sources, and other duplicates
-    has_other_baseline |= "other_sources" in before or _knows_margins(now) != _knows_margins(before)
+    has_other_baseline |= "other_sources" in before or bool(rule_note(now, before))
     return is_unchanged and (_knows_scenes(now) != _knows_scenes(before) or has_other_baseline or "other_weights" in before)
 
 

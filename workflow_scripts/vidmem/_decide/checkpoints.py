@@ -203,5 +203,5 @@ def real_similarities(real: pd.DataFrame) -> np.ndarray:
     if real.empty:
         return np.empty(0)
     scores = real.groupby(["own_source", "training_source"])["score"].median()
-    n_pairs = len(set(map(frozenset, scores.index)))
+    n_pairs = len(set(map(frozenset, scores.groupby("own_source").idxmax())))
     return np.quantile(scores.to_numpy(float), (np.arange(n_pairs) + 0.5) / n_pairs, method="inverted_cdf")

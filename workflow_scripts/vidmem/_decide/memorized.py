@@ -45,8 +45,7 @@ def with_margins(findings: pd.DataFrame, rival_score: pd.Series, required: float
 def ranked_real_items(findings: pd.DataFrame, run: Results, corpus: str) -> pd.DataFrame:
     """Choose the required margin on the real items of a corpus, and judge them by it. Those that pass are false positives."""
     rows = scored_rows(findings, "content")
-    # A sample that matches by a template alone is never memorized, so such a real item must not raise the threshold.
-    pairs = _pairs(rows.assign(score=rows["score"].mask(rows["grade"] == TEMPLATE, 0.0)), "video")
+    pairs = _pairs(rows, "video").assign(template=rows["template"])
     table = f"data/corpus-{corpus}/excerpts.parquet"
     excerpts = run.parts(table) if run.files(table) else None
     references = run.descriptors(f"corpus-{corpus}") if _has_rivals(run, corpus) else None

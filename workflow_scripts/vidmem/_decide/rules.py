@@ -214,22 +214,27 @@ def above_real_items(evidence: Evidence, _: Circumstances) -> Grounds | None:
     if count and probability < SUSPICION_LEVEL and not evidence.is_conditioned:
         verb = "scores" if count == 1 else "score"
         reason = f"{some(count, _unit(evidence))} {verb} higher than all {some(len(evidence.real), 'real item')}"
-        return Grounds(reason, remedy=REVIEW_REMEDY)
+        return Grounds(reason + _chance_in_words(evidence), remedy=REVIEW_REMEDY)
     return None
 
 
 def unknown_sources(evidence: Evidence, _: Circumstances) -> Grounds | None:
     """Samples show scenes that few training files have, and the answer depends on whether such files are one source."""
-    if_memorized = len(evidence.rare_scenes) + int(evidence.samples["memorized"].sum())
-    # Likely takes count as false positives, so they may be all that keeps the memorized samples from being significant.
-    count = if_memorized if evidence.real["is_take"].any() else len(evidence.rare_scenes)
-    if count <= (evidence.samples["scene_is"] == COMMON_SCENE).sum() or not evidence.rank_test:
-        return None  # where most matches show a common scene, the domain is narrow, and the small scenes are parts of it
-    if evidence.rank_test._replace(n_above=0).p(if_memorized, len(evidence.samples)) < SUSPICION_LEVEL:
-        verb = "shows" if count == 1 else "show"
-        samples = f"{count:,} of {some(len(evidence.samples), 'sample')} {verb}"
+    test, n_samples = evidence.rank_test, len(evidence.samples)
+    count, memorized = len(evidence.rare_scenes), int(evidence.samples["memorized"].sum())
+    if not test:
+        return None
+    without_takes = test._replace(n_above=0)
+    # Where most matches show a common scene, the domain is narrow, and the small scenes are parts of it.
+    are_scenes_rare = count > (evidence.samples["scene_is"] == COMMON_SCENE).sum()
+    if are_scenes_rare and without_takes.p(count + memorized, n_samples) < SUSPICION_LEVEL:
+        samples = f"{count:,} of {some(n_samples, 'sample')} {'shows' if count == 1 else 'show'}"
         remedy = "Say which files are of one source with --sources, or add real data that the model never saw, with --held-out."
         return Grounds(f"{samples} a scene that few training files have", remedy=remedy)
+    # Probable takes count as false positives, which may be all that keeps the memorized samples from being significant.
+    if evidence.real["is_take"].any() and without_takes.p(memorized, n_samples) < SUSPICION_LEVEL:
+        remedy = "Some real items look like takes of a training source. If they are, say so with --sources."
+        return Grounds(_too_few_in_words(evidence), evidence.memorized, remedy=remedy)
     return None
 
 
@@ -375,8 +380,9 @@ def _chance_in_words(evidence: Evidence) -> str:
     if expected < 1:
         return "; fewer than 1 would be memorized by chance"
     # If no real item reaches the least score, the test can only bound the rate.
-    is_bound = not (evidence.real["required_margin"] > 0).any()
-    return f"; {'up to' if is_bound else 'about'} {expected:,.0f} would be memorized by chance"
+    if not (evidence.real["required_margin"] > 0).any():
+        return f"; on average at most {math.ceil(expected):,} would be memorized by chance"
+    return f"; about {expected:,.0f} would be memorized by chance"
 
 
 def _too_few_in_words(evidence: Evidence) -> str:

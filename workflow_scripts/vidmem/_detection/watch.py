@@ -304,7 +304,7 @@ class TrainingClips:
         findings = search_negatives(self._corpus, middles, settings).table("verification")
         counted = findings[findings["counted"]]
         self._sources = named.with_duplicates(findings)
-        self._real = real_pairs(counted[counted["shared"] == 0], references, self._sources, middles)
+        self._real = real_pairs(counted.assign(template=counted["shared"]), references, self._sources, middles)
         others = counted.set_index("query")["score"]
         negatives = pd.DataFrame({"value": others, "metric": GSSCD, "normalisation": "raw", "kind": LEFT_OUT})
         chosen = choose_thresholds(negatives, max(1 - CHANCE, 1 / max(2, len(negatives))))

@@ -35,6 +35,7 @@ from .._verify.candidates import GROUP_SEARCH_DEPTH, keyframes_of, look_up
 from .._verify.grades import HELD_OUT, LEFT_OUT
 from ..errors import ClipError
 from .duplicates import shares_footage
+from .held_out_duplicates import held_out_duplicates
 from .real_motion import RealMotion
 from .records import Baseline, Corpus, Matches, Negatives, Queries, Settings
 from .search import search, videos_of
@@ -129,7 +130,9 @@ def search_negatives(corpus: Corpus, excerpts: pd.DataFrame, settings: Settings,
         found.append(verify(matches, settings, are_duplicates))
     roles = {name: role for matches in found for name, role in matches.queries.roles.items()}
     content = stacked([matches.table("content") for matches in found])
-    verification = stacked([matches.table("verification") for matches in found])
+    held_out = list(excerpts.loc[excerpts["kind"] != LEFT_OUT, "clip_id"])
+    duplicates = held_out_duplicates(roles.keys() & held_out, held_out, corpus, settings)
+    verification = stacked([*(matches.table("verification") for matches in found), duplicates])
     return Matches(Queries({}, roles=roles), corpus, content=content, verification=verification)
 
 

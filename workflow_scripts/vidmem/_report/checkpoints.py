@@ -63,7 +63,7 @@ def checkpoint_samples(run: Results, model: str) -> pd.DataFrame:
     Returns:
         `sample` (a clip id) and `file`; `trainer`, `run`, `step`, `epoch` and `prompt`, as the name states them;
         `source` and `training_source` of the nearest training item, or ''; `similarity` to it, or NaN; `copy`; `memorized`;
-        `is_regularization`, if that item is a regularization image.
+        `is_regularization`, if that item is a regularization image, and no other item is flagged.
     """
     return run.read_once(lambda: _named_samples(run, model), ("checkpoint samples", model))
 
@@ -80,8 +80,11 @@ def _named_samples(run: Results, model: str) -> pd.DataFrame:
     rows = [{"sample": sample, "file": file, **vars(names[file])} for sample, file in files.items() if file in names]
     named = pd.DataFrame(rows, columns=["sample", "file", "trainer", "run", "step", "epoch", "prompt"])
     named = named.astype({"sample": "str", "step": "Int64", "epoch": "Int64"})
-    findings = counted_rows(findings_of(run, f"generated-{model}"), "content")
-    findings = findings.rename(columns={"score": "similarity", "verified": "copy"})
+    pairs = findings_of(run, f"generated-{model}")
+    findings = counted_rows(pairs, "content").rename(columns={"score": "similarity", "verified": "copy"})
+    # A training image may have strayed among the regularization images, and must not excuse its own copies.
+    of_examples = pairs.loc[(pairs["kind"] == "content") & pairs["flagged"] & ~pairs["is_regularization"], "sample"]
+    findings["is_regularization"] &= ~findings["sample"].isin(of_examples)
     columns = ["sample", "source", "training_source", "is_regularization", "similarity", "copy", "memorized"]
     table = named.merge(findings[columns], on="sample")
     return table.sort_values(["run", "step", "epoch", "file"], ignore_index=True)

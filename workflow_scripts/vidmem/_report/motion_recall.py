@@ -11,8 +11,8 @@ from .calibrated_thresholds import copies_found
 from .notes import Model
 
 BENCHMARK_METRIC = "cofs"
-AMONG_FEW = "two thirds of real motion transfers among 20 videos"
-AMONG_MANY = "half of real motion transfers among 1,000 videos"
+AMONG_FEW = "In our benchmark of 19 training videos, it misses a third of the motions that models copy."
+AMONG_MANY = "In our benchmark of 1,073 training videos, it misses half of the motions that models copy."
 """The recall of that metric, which docs/reference/methods/motion.md measures."""
 
 
@@ -23,8 +23,9 @@ def recall_keys(run: Results, model: Model) -> dict[str, Any]:
         return {}
     metric = motion["definition"]["metric"]
     found, total = copies_found(run.scores(f"calibration-{corpus}"), metric, run.thresholds(corpus)[metric])
-    parts = [f"{found:,} of {total:,} edited copies here"] if total else []
+    sentences = [motion["text"], "The search had no self-test on your data."]
+    if total:
+        sentences[1] = f"In a self-test, the search finds {found:,} of {total:,} edited training clips."
     if metric == BENCHMARK_METRIC:
-        parts.append(f"in our benchmark {AMONG_MANY if model['training']['n_compared'] >= LARGE_CORPUS else AMONG_FEW}")
-    sentence = f"The search finds {', and '.join(parts)}." if parts else "How many copies the search finds was not measured."
-    return {"recall": {"found": found, "n": total}, "text": f"{motion['text']} {sentence}"}
+        sentences.append(AMONG_MANY if model["training"]["n_compared"] >= LARGE_CORPUS else AMONG_FEW)
+    return {"recall": {"found": found, "n": total}, "text": " ".join(sentences)}

@@ -197,9 +197,11 @@ def _sources(model: Model) -> Iterator[Note]:
     if sources["found_by"]:
         text = f"The training data has {some(sources['n_files'], 'file')} of {some(sources['n'], 'source')}"
         yield Note("sources", EXPLAINS, numbers, f"{text}, by {on_one_line(sources['found_by'])}.")
+    elif sources["n"] < sources["n_files"]:
+        text = f"The training data has {some(sources['n_files'], 'file')} of {some(sources['n'], 'source')}"
+        yield Note("sources", EXPLAINS, numbers, f"{text}, because duplicates count as one.")
     else:
-        text = "Each training file counts as one source, with its duplicates; --sources says which belong together."
-        yield Note("sources", DETAIL, numbers, text)
+        yield Note("sources", DETAIL, numbers, "Each training file counts as one source; --sources says which belong together.")
 
 
 def _memorized_from(test: Mapping[str, Any]) -> str:
@@ -223,8 +225,10 @@ def _false_positives(test: Mapping[str, Any]) -> str:
     if count := test["n_takes"]:
         takes = f"{some(count, 'real item')} look{'s' * (count == 1)} like another take of a training source"
         reasons.append(f"{takes} (if so, say it with --sources)")
-    why = ", and ".join(reasons) or "real items verify as copies"
-    return f"{text} The configured {percent(test['target_rate'])} is out of reach: {why}."
+    if count := test["n_verified"]:
+        reasons.append(f"the verifier takes {some(count, 'real item')} for a copy")
+    why = ", and ".join(reasons) or "there are too few real items"
+    return f"{text} The target of {percent(test['target_rate'])} is out of reach: {why}."
 
 
 def _verification(model: Model) -> Iterator[Note]:

@@ -1,4 +1,4 @@
-"""Memorization rates of the models and of the baseline, with their intervals: the rows of Table 2.
+"""The rates by score of the models and of the baseline, with their intervals: the rows of Table 2.
 
 The baseline is how real clips score that no model saw. Hardly any of them reaches a calibrated threshold.
 """

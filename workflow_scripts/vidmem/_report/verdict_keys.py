@@ -219,6 +219,7 @@ def memorized_key(evidence: Evidence, clips: pd.DataFrame, training: pd.DataFram
             "margin": number(evidence.real["required_margin"].max()),
             "n_real": test.n,
             "n_real_needed": test.sources_needed(target_rate),
+            "n_verified": int(evidence.real["verified"].sum()),
             "n_takes": int(evidence.real["is_take"].sum()),
             "held_out": test.is_held_out,
             "false_positive_rate": number(test.false_positive_rate),

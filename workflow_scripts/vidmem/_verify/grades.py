@@ -45,7 +45,8 @@ VERIFICATION_TYPES = {
 }
 """The columns of the verifier's table.
 
-role: what the query is. A row of OTHER_MOMENT pairs the two halves of one training video.
+role: what the query is. A row of OTHER_MOMENT pairs the two halves of one training video, and one of
+    'held-out duplicate' two held-out items that are duplicates.
 shared: the number of training items with the template that explains the pair; 0 if none does.
 duplicates: the ids of the other training clips that show the copied footage, separated by spaces.
 counted: whether this pair stands for its query in a rate. That is the best pair outside template frames and, for a real

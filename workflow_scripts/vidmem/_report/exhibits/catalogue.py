@@ -45,7 +45,9 @@ TABLES = {
     "label_validation": Entry("labels", "Labels", "metrics against human judgement", "labels"),
     "clips": Entry("memorization", "Clips", "every training item and its nearest generated sample", "clips"),
     "matches": Entry("memorization", "Matches", "where each sample matches the training data: files and seconds", "matches"),
-    "training_to_fix": Entry("memorization", "To fix", "memorized training items, and what to do about each", "to_fix"),
+    "training_to_fix": Entry(
+        "memorization", "To fix", "training items with flagged samples, and what to do about each", "to_fix"
+    ),
     "mitigation": Entry(
         "mitigation", "Mitigation", "memorization that adjusted prompt embeddings remove, and its cost", "mitigation"
     ),

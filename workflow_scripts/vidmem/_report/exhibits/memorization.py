@@ -20,7 +20,7 @@ from ..._search.scores import VerdictRule
 from ..clip_rows import training_clips
 from ..match_rows import matches_table
 from ..rate_tables import copies_rows, shares
-from ..training_to_fix import clips_to_fix
+from ..training_to_fix import LOOK_AT_IT, clips_to_fix
 from .catalogue import checkpoints_of
 from .figures import PALETTE, STYLE, empty_figure, hollow_note, plain_text, points, say_nothing
 from .run import Run
@@ -71,7 +71,11 @@ def _items_to_fix(run: Run, training: pd.DataFrame) -> pd.DataFrame:
     memorized = clips_to_fix(training, pd.DataFrame({"target": []}), highest)
     groups = groups_of(run, memorized)
     duplicates = pd.DataFrame({"target": memorized["clip_id"], "n_near_duplicate_clips": groups["size"] - 1})
-    return clips_to_fix(training, duplicates, highest).assign(group=groups["group"])
+    advice = clips_to_fix(training, duplicates, highest).assign(group=groups["group"])
+    for corpus in run.corpora:
+        rows = (advice["corpus"] == corpus) & advice["clip_id"].isin(run.sources(corpus).regularization)
+        advice.loc[rows, ["action", "reason"]] = LOOK_AT_IT, "it is a regularization image, perhaps of the base model"
+    return advice
 
 
 def memorization_exhibit(table: pd.DataFrame, sections: Mapping[str, Mapping], level: float) -> Exhibit:
@@ -103,6 +107,7 @@ def memorization_exhibit(table: pd.DataFrame, sections: Mapping[str, Mapping], l
     stated = ", ".join(f"{kind} {section['metric']} {section['threshold']}" for kind, section in sections.items())
     note = (
         f"n: prompts, or samples of a model without prompts. Prompts that produced no sample count as not flagged. "
+        "Flagged look-alikes are not memorized. The answer says how many samples would be memorized by chance. "
         f"Thresholds: {stated}. "
         f"Parentheses: {level_words(level)}. Real items provide the baseline: held-out ones, or each among other sources. "
         "Rows by source of the prompts are in the CSV."

@@ -13,6 +13,7 @@ from ..._base.text import on_one_line, percent
 from ..._compat.formats import KNOWN
 from ..._compat.older_audits import (
     exposed_before,
+    has_other_motion_scale,
     is_only_judged_otherwise,
     rule_note,
     why_judged_otherwise,
@@ -113,7 +114,8 @@ def _compared(
         return {"passes": False, "note": NOT_DEFINED}
     if kind == "content":
         one, other = _without_templates(one, other)
-    one, other = _at_threshold_of(one, other, kind), _at_threshold_of(other, one, kind)
+    if kind != "motion" or not has_other_motion_scale(one, other):
+        one, other = _at_threshold_of(one, other, kind), _at_threshold_of(other, one, kind)
     if kind == "content" and _has_calibrated_margins(one) and _has_calibrated_margins(other):
         one, other = _with_memorized(one), _with_memorized(other)
     cells = (_paired if names_prompts(one, other) else _unpaired)(one, other, kind, level)
