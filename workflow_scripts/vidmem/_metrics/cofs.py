@@ -58,7 +58,7 @@ CEILING = 2 * HALF
 """Evidence that a threshold never exceeds. A motion that truly recurs in the corpus would else hide its own copies."""
 USUAL_CHANCE = 0.5
 """Mean evidence of a query's next best matches among a few unrelated videos, at most."""
-MARGIN_OFFSET = 0.2
+MARGIN_OFFSET = 0.25
 """Added to a margin, so that about one real clip in 100 reaches THRESHOLD among a thousand videos."""
 CAMERA_WEIGHT = 0.2
 """Evidence for one unit of Fisher's z of two camera motions."""

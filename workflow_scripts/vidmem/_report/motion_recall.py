@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from .._base.clip_table import REFERENCE_SPLITS, usable
 from .._decide.answers import UNDEFINED
 from .._decide.results import Results
 from .._search.motion_rivals import LARGE_CORPUS
@@ -27,5 +28,6 @@ def recall_keys(run: Results, model: Model) -> dict[str, Any]:
     if total:
         sentences[1] = f"In a self-test, the search finds {found:,} of {total:,} edited training clips."
     if metric == BENCHMARK_METRIC:
-        sentences.append(AMONG_MANY if model["training"]["n_compared"] >= LARGE_CORPUS else AMONG_FEW)
+        n_videos = (usable(run.clips(f"corpus-{corpus}"), REFERENCE_SPLITS)["count"] > 1).sum()
+        sentences.append(AMONG_MANY if n_videos >= LARGE_CORPUS else AMONG_FEW)
     return {"recall": {"found": found, "n": total}, "text": " ".join(sentences)}
