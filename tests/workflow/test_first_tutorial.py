@@ -13,7 +13,8 @@ from workflow_helpers import ROOT
 
 
 def without_scores(text: str) -> str:
-    """Another encoder or processor changes the last digit of a score."""
+    """Another encoder or processor changes the last digit of a score, and so which edited clips the self-test finds."""
+    text = re.sub(r"finds \d of", "finds N of", text)
     return re.sub(r"\b0\.\d\d\b", "SCORE", text)
 
 
