@@ -90,7 +90,7 @@ def pan(x, y):
 def test_in_a_large_corpus_the_margin_counts_and_the_camera_widens_it(stream, monkeypatch):
     monkeypatch.setattr("vidmem._search.motion_rivals.LARGE_CORPUS", 10)
     common = moving(stream)
-    takes = [common + 2 * moving(stream) for _ in range(10)]
+    takes = [common + 1.5 * moving(stream) for _ in range(10)]
     training = {f"take{one}": flows + pan(0, 3) for one, flows in enumerate(takes)} | {"take3": takes[3] + pan(3, 0)}
     loose = takes[3] + 3 * moving(stream)
     queries = {"new": common + 2 * moving(stream) + pan(0, 3), "copy": loose + pan(3, 0), "other camera": loose + pan(-3, 0)}

@@ -220,8 +220,10 @@ def above_real_items(evidence: Evidence, _: Circumstances) -> Grounds | None:
 
 def unknown_sources(evidence: Evidence, _: Circumstances) -> Grounds | None:
     """Samples show scenes that few training files have, and the answer depends on whether such files are one source."""
-    test, n_samples = evidence.rank_test, len(evidence.samples)
-    count, memorized = len(evidence.rare_scenes), int(evidence.samples["memorized"].sum())
+    test = evidence.rank_test
+    n_samples = len(evidence.samples)
+    count = len(evidence.rare_scenes)
+    memorized = int(evidence.samples["memorized"].sum())
     if not test:
         return None
     without_takes = test._replace(n_above=0)
