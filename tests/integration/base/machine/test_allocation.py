@@ -12,7 +12,7 @@ from vidmem._base.machine.allocation import KEPT, keep_freed_memory
 FAULTS = """
 import resource
 before = resource.getrusage(resource.RUSAGE_SELF).ru_minflt
-for _ in range(10):
+for _ in range(20):  # asking once in ten rounds would lie exactly on the bound
     first, second = (bytes([1]) * 4_000_000 for _ in range(2))
     del first, second
 print(resource.getrusage(resource.RUSAGE_SELF).ru_minflt - before)
