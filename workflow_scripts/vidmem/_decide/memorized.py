@@ -43,7 +43,7 @@ def with_margins(findings: pd.DataFrame, rival_score: pd.Series, required: float
 
 
 def ranked_real_items(findings: pd.DataFrame, run: Results, corpus: str) -> pd.DataFrame:
-    """Choose the required margin on the real items of a corpus, and judge them by it. Those that pass are false positives."""
+    """Choose the required margin on the real items of a corpus, and judge them by it. A pass is a false positive."""
     rows = scored_rows(findings, "content")
     pairs = _pairs(rows, "video").assign(template=rows["template"])
     table = f"data/corpus-{corpus}/excerpts.parquet"
