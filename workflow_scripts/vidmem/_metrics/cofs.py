@@ -12,7 +12,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
-from functools import cache, lru_cache
+from functools import cache
 from itertools import pairwise
 
 import numpy as np
@@ -81,6 +81,8 @@ REACH = round(LONGEST * max(SPEEDS))
 FASTEST = np.argsort(SPEEDS)[::-1]
 AT_ONCE = 100_000
 """Products that are summed at once. They then stay in the processor's cache."""
+FITTED_AT_ONCE = 96
+"""Fields whose camera is fitted at once. The fit takes twenty times their memory, which the processor's cache then holds."""
 BLOCK = 8
 """Fields of a segment that one row of a matrix product slides along the reference. More waste products, fewer waste sums."""
 
@@ -93,16 +95,30 @@ def without_camera(flows: np.ndarray) -> np.ndarray:
     fields = on_grid(check_flows(flows)).reshape(-1, 2, GRID * GRID).astype(np.float64)
     basis = affine_fields(GRID, GRID)
     products = (basis[:, :, None] * basis[:, None]).reshape(-1, 9)
-    rest, free = fields - fields @ basis @ basis.T, ~_overlaid(fields)
+
+    def projected(values: np.ndarray) -> np.ndarray:
+        return (values.reshape(-1, GRID * GRID) @ basis).reshape(-1, 2, 3)
+
+    def without(camera: np.ndarray) -> np.ndarray:
+        return fields - (camera.reshape(-1, 3) @ basis.T).reshape(fields.shape)
+
+    free = ~_overlaid(fields)
+    trust = free + 1e-6
+    rest = without(projected(fields))
     for _ in range(5):
-        lengths = np.hypot(rest[:, 0], rest[:, 1])
-        weights = (free + 1e-6) / (lengths + 0.1 * lengths.mean(axis=1, keepdims=True) + 1e-4)
-        fitted = np.linalg.solve((weights @ products).reshape(-1, 3, 3), ((fields * weights[:, None]) @ basis).swapaxes(1, 2))
-        rest = fields - fitted.swapaxes(1, 2) @ basis.T
+        lengths = _lengths(rest)
+        weights = trust / (lengths + (0.1 * lengths.mean(axis=1, keepdims=True) + 1e-4))
+        fitted = np.linalg.solve((weights @ products).reshape(-1, 3, 3), projected(fields * weights[:, None]).swapaxes(1, 2))
+        rest = without(fitted.swapaxes(1, 2))
     rest *= free[:, None]
     # The natural motion filter saw the overlay as a subject. Without it, the camera may explain all but noise.
     is_noise = ~free.all(axis=1) & (np.square(rest).sum(axis=(1, 2)) < (1 - CAMERA) * np.square(fields).sum(axis=(1, 2)))
     return (rest * ~is_noise[:, None, None]).reshape(-1, 2, GRID, GRID).astype(np.float32)
+
+
+def _lengths(fields: np.ndarray) -> np.ndarray:
+    """The length of each vector, float [P, 2, ...] to [P, ...]. np.hypot takes five times as long."""
+    return np.sqrt(np.einsum("pc...,pc...->p...", fields, fields))
 
 
 def _overlaid(fields: np.ndarray) -> np.ndarray:
@@ -110,32 +126,27 @@ def _overlaid(fields: np.ndarray) -> np.ndarray:
 
     Without the camera's motion they would seem to move against it.
     """
-    lengths = np.hypot(fields[:, 0], fields[:, 1])
-    typical = np.median(lengths, axis=1, keepdims=True)
-    fixed = np.pad(((lengths < FIXED * typical) & (typical >= 2 * NOISE)).reshape(-1, GRID, GRID), ((0, 0), (1, 1), (1, 1)))
-    near = np.any([fixed[:, y : y + GRID, x : x + GRID] for y in range(3) for x in range(3)], axis=0)
+    lengths = _lengths(fields)
+    middle = GRID * GRID // 2
+    typical = np.sort(lengths, axis=1)[:, middle - 1 : middle + 1].mean(axis=1, keepdims=True)  # faster than np.median
+    fixed = np.zeros((len(fields), GRID + 2, GRID + 2), bool)
+    fixed[:, 1:-1, 1:-1] = ((lengths < FIXED * typical) & (typical >= 2 * NOISE)).reshape(-1, GRID, GRID)
+    near = fixed[:, :-2] | fixed[:, 1:-1] | fixed[:, 2:]
+    near = near[:, :, :-2] | near[:, :, 1:-1] | near[:, :, 2:]
     is_overlay = (fixed.sum(axis=(1, 2)) >= FEWEST_FIXED) & (near.mean(axis=(1, 2)) < 0.75)
     return (near & is_overlay[:, None, None]).reshape(len(fields), GRID * GRID)
 
 
 def compensated_fields(flows: np.ndarray) -> np.ndarray:
     """Flows float [P, 2, h, w] as vectors of unit norm, float32 [P, NUMBERS]; zero where nothing moves by itself."""
-    if len(flows := np.asarray(flows)) > REACH:  # the fit takes twenty times the memory of its fields
-        return np.concatenate([_compensated(flows[first : first + REACH]) for first in range(0, len(flows), REACH)])
-    if flows.shape[2:] != (GRID, GRID):
-        return _compensated(flows)
-    return _of_short_clip(flows.tobytes(), flows.dtype.str, flows.shape).copy()
-
-
-@lru_cache(128)
-def _of_short_clip(content: bytes, kind: str, shape: tuple[int, ...]) -> np.ndarray:
-    """A search prepares a candidate again for each filter, and for every few queries."""
-    return _compensated(np.frombuffer(content, kind).reshape(shape))
+    flows = np.asarray(flows)
+    starts = range(0, max(1, len(flows)), FITTED_AT_ONCE)
+    return np.concatenate([_compensated(flows[first : first + FITTED_AT_ONCE]) for first in starts])
 
 
 def _compensated(flows: np.ndarray) -> np.ndarray:
     rest = without_camera(flows)
-    lengths = np.hypot(rest[:, :1], rest[:, 1:])
+    lengths = _lengths(rest)[:, None]
     rest *= (lengths + NOISE) ** (DAMPING - 1) * (lengths.max(axis=(2, 3), keepdims=True, initial=0) >= NOISE)
     weights = (1 + np.hypot(*np.indices((GRID, GRID), np.float32))) ** SHARPNESS
     fields = (scipy.fft.dctn(rest, axes=(2, 3), norm="ortho") * weights).reshape(len(rest), NUMBERS)
