@@ -43,6 +43,7 @@ rule calibrate:
         frames=of_whole("data/controls-{corpus}/shards-frames.json"),
         excerpts=of_whole("data/corpus-{corpus}/excerpts.parquet"),
         negatives=of_whole(*(f"negatives/{{corpus}}/{part}.parquet" for part in audit.sample_shards)),
+        real_motion=of_whole(*(f"negatives-motion/{{corpus}}/{part}.parquet" for part in audit.sample_shards)),
         weights=WHOLE_WEIGHTS,
     output:
         scores="results/{run}/scores/calibration-{corpus}.parquet",

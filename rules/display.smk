@@ -11,6 +11,7 @@ from pathlib import Path
 
 from vidmem._base.machine.signals import ending_signals
 from vidmem._base.machine.system import WINDOWS, as_typed
+from vidmem._config.first_pass import has_first_pass
 from vidmem._workflow.progress.estimate_request import ask_for_seconds
 from vidmem._workflow.progress.gathered_logs import gather
 from vidmem._workflow.snakemake_internals.patches.progress_display import show_progress
@@ -53,7 +54,7 @@ def _make_display(before, files):
     counts = [Counter(job.rule_name for job in jobs if job.rule_name in stages) for jobs in (plan.jobs(), plan.due())]
     lanes = invocation.cores or invocation.nodes or 1
     times = RunTimes(counts[1], lanes, time.monotonic())
-    if counts[1].total() > FEW:
+    if counts[1].total() > FEW or (has_first_pass(config) and counts[1]["read_videos"]):
         _estimates.append(threading.Thread(target=estimate_times, args=(times, *counts), daemon=True))
     has_videos = any(corpus["frames"] > 1 for corpus in config["corpora"].values())
     words = functools.partial(activity, has_videos=has_videos) if os.environ.get(BRIEF) else None

@@ -34,7 +34,7 @@ rule describe_frames:
         gpu=audit.descriptor_gpus,
         mem_mb=growing(2000),
     params:
-        preset=lambda wildcards: audit.preset_of(wildcards.set),
+        preset=lambda wildcards: audit.stored_preset_of(wildcards.set),
         batch=config["descriptors"]["batch"],
         code=RECIPES["describe_frames"],
     script:
@@ -113,7 +113,7 @@ rule compute_flow:
         mem_mb=growing(2000),
     params:
         **windows_or_whole({}, WHOLE_FLOW_KEYS),
-        flow=config["flow"],
+        flow=audit.stored_flow,
         code=windows_or_whole(RECIPES["compute_flow"], RECIPES["flow_videos"]),
     script:
         "../workflow_scripts/extract_features.py"
@@ -169,7 +169,7 @@ rule read_features:
         shards=config["shards"],
         corpus=corpus_footage,
         listed=digest_shard,
-        preset=lambda wildcards: audit.preset_of(f"corpus-{wildcards.corpus}"),
+        preset=lambda wildcards: audit.stored_preset_of(f"corpus-{wildcards.corpus}"),
         batch=config["descriptors"]["batch"],
         flow=config["flow"],
         code=RECIPES["read_features"],

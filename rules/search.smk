@@ -164,7 +164,7 @@ rule search_content:
         search=SEARCH,
         metric=config["content"]["metric"],
         corpus=lambda wildcards: audit.footage(corpus_of_set(wildcards)),
-        preset=lambda wildcards: audit.preset_of(wildcards.set),
+        preset=lambda wildcards: audit.stored_preset_of(wildcards.set),
         given=given_corpus,
         code=digest_of("search_content"),
     script:

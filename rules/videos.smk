@@ -4,6 +4,8 @@ Takes: the files of the corpora and of samples that were generated elsewhere; st
 Makes: descriptors of keyframes; pooled flows; content matches with their segments; negatives at the length of the samples.
 """
 
+from vidmem._config.first_pass import has_first_pass
+
 
 rule read_videos:
     input:
@@ -73,6 +75,7 @@ rule choose_excerpts:
     params:
         calibration={key: config["calibration"][key] for key in ("negatives", "background")},
         seed=config["seed"],
+        first_pass=has_first_pass(config),
         code=digest_of("choose_excerpts"),
     script:
         "../workflow_scripts/choose_excerpts.py"
@@ -108,3 +111,30 @@ rule search_negatives:
         code=digest_of("search_negatives"),
     script:
         "../workflow_scripts/search_negatives.py"
+
+
+rule search_real_motion:
+    input:
+        sources="results/{run}/data/corpus-{corpus}/sources.parquet",
+        excerpts="results/{run}/data/corpus-{corpus}/excerpts.parquet",
+        content="results/{run}/data/corpus-{corpus}/shards-content.json",
+        motion="results/{run}/data/corpus-{corpus}/shards-motion.json",
+        background="results/{run}/background/{corpus}.parquet",
+    output:
+        "results/{run}/negatives-motion/{corpus}/{part}.parquet",
+    log:
+        "results/{run}/logs/search_real_motion/{corpus}.{part}.log",
+    benchmark:
+        "results/{run}/benchmarks/search_real_motion/{corpus}.{part}.tsv"
+    wildcard_constraints:
+        corpus=one_of(audit.whole),
+    conda:
+        "../envs/media.yaml"
+    resources:
+        mem_mb=growing(4000),
+    params:
+        parts=len(audit.sample_shards),
+        motion=audit.motion_search,
+        code=digest_of("search_real_motion"),
+    script:
+        "../workflow_scripts/search_real_motion.py"

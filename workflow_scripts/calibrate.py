@@ -31,7 +31,7 @@ def calibrate(inputs, calibration, block, motion, both: bool, seed: int, scores:
     if settings.whole:
         frames = Frames.listed(inputs.frames)
         controls = replace(controls, footage=partial(frames.recordings, Path(inputs.frames[0]).parent.name))
-    given = (getattr(inputs, name, []) for name in ("excerpts", "negatives", "findings"))
+    given = (getattr(inputs, name, []) for name in ("excerpts", "negatives", "findings", "real_motion"))
     negatives = Negatives(*(load_tables(paths) if paths else None for paths in given))
     baseline = step.calibrate(corpus, negatives, controls, settings)
     save_table(scores, baseline.scores)

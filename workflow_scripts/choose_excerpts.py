@@ -6,12 +6,11 @@ from vidmem._base.store import load_table, save_table
 from vidmem._calibrate.negatives import seconds_of
 from vidmem._calibrate.sources import Sources
 from vidmem._extract.clip_features import listed_clips
-from vidmem._pipeline.calibrate import excerpts_of
+from vidmem._pipeline.real_items import CLIP_COLUMNS, excerpts_of
 from vidmem._pipeline.settings import start_job
 
 if "snakemake" in globals():
     snakemake: Any
     settings, lengths = start_job(snakemake), [seconds_of(listed_clips(path)) for path in snakemake.input.samples]
-    clips = listed_clips(snakemake.input.corpus, ["clip_id", "split", "status", "provenance"])
-    clips = Sources(load_table(snakemake.input.sources)).without_regularization(clips)
-    save_table(snakemake.output[0], excerpts_of(clips, lengths, settings))
+    clips = listed_clips(snakemake.input.corpus, CLIP_COLUMNS)
+    save_table(snakemake.output[0], excerpts_of(clips, Sources(load_table(snakemake.input.sources)), lengths, settings))

@@ -9,7 +9,8 @@ from vidmem._base.store import load_table, save_table
 from vidmem._calibrate.sources import Sources
 from vidmem._datasets.clip_frames import Frames
 from vidmem._extract.clip_features import load_queries
-from vidmem._pipeline.calibrate import excerpts_of, search_negatives
+from vidmem._pipeline.calibrate import search_negatives
+from vidmem._pipeline.real_items import excerpts_of
 from vidmem._pipeline.records import Corpus, Matches, Queries
 from vidmem._pipeline.settings import start_job
 from vidmem._pipeline.verify import verify
@@ -22,7 +23,7 @@ if "snakemake" in globals():
     corpus = Corpus({"content": ReferenceShards.listed(inputs.references, "content")}, partial(footage, real))
     if name == real:
         corpus = replace(corpus, sources=Sources(load_table(inputs.sources)))
-        windows = excerpts_of(corpus.sources.without_regularization(corpus.clips("clip_id", "split", "status")), [], settings)
+        windows = excerpts_of(corpus.clips("clip_id", "split", "status"), corpus.sources, [], settings)
         matches = search_negatives(corpus, windows, settings, (int(snakemake.wildcards.part), params.parts))
     else:
         samples = load_queries(inputs.query_clips, inputs.query_arrays, inputs.query_rows)

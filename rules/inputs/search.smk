@@ -2,6 +2,8 @@
 
 from functools import cache
 
+from vidmem._config.first_pass import has_first_pass
+
 
 def background_of_index(wildcards):
     """Path of the background by which an index of motion compares; [] for an index of content."""
@@ -64,7 +66,9 @@ def searched_motion(wildcards):
     """Input files of a motion search."""
     cut = audit.whole and wildcards.set.startswith("corpus-")  # held-out videos are looked up at the length of the samples
     excerpts = [f"{audit.root}/data/{wildcards.set}/excerpts.parquet"] if cut else []
-    return searched_files(wildcards, "motion") | {"background": background_of_set(wildcards), "excerpts": excerpts}
+    frames = frames_of_shard(wildcards) if has_first_pass(config) and not cut else []
+    others = {"background": background_of_set(wildcards), "excerpts": excerpts, "frames": frames}
+    return searched_files(wildcards, "motion") | others
 
 
 @cache

@@ -7,7 +7,7 @@ EXACT = {key: config["search"][key] for key in ("top_k", "block")}  # an index i
 # Samples are embedded while they are read, and again where they are refined. Those jobs then need the network.
 WHOLE_WEIGHTS = weights_of(audit.descriptor_weights) if audit.whole else []
 WHOLE_GPUS = audit.descriptor_gpus if audit.whole else 0
-WHOLE_SAMPLE_KEYS = {"preset": lambda wildcards: audit.preset_of(f"generated-{wildcards.model}"), "longest_s": LONGEST_S}
+WHOLE_SAMPLE_KEYS = {"preset": lambda wildcards: audit.stored_preset_of(f"generated-{wildcards.model}"), "longest_s": LONGEST_S}
 WHOLE_FLOW_KEYS = {"moves": lambda wildcards: config["corpora"][corpus_of_set(wildcards)]["frames"] > 1}
 
 
@@ -22,7 +22,7 @@ def of_rule(folder, windows, whole, name):
 
 
 def corpus_preset(wildcards):
-    return audit.preset_of(f"corpus-{wildcards.corpus}")
+    return audit.stored_preset_of(f"corpus-{wildcards.corpus}")
 
 
 def frames_of_shard(wildcards):

@@ -26,6 +26,12 @@ properties:
       whole searches every video in full, on both sides (docs/reference/methods/whole-videos.md). windows, the default,
       compares only the first corpora.<name>.frames frames.
     enum: [whole, windows]
+  first_pass:
+    description: >-
+      true scans whole videos at a small size, and scores the best matches at full size (docs/reference/methods/first-pass.md).
+      auto does so unless a descriptor, the flow or a paper's preset is stated. The default is false. An audit of folders
+      sets auto from 20 minutes of training video.
+    enum: [auto, true, false]
   training_sources:
     expert: true
     description: >-

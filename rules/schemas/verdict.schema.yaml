@@ -213,6 +213,18 @@ properties:
               additionalProperties: false
               required: [n, found, mean_loss]
               properties: {n: {type: integer}, found: {type: integer}, mean_loss: {type: [number, "null"]}}
+            first_pass:
+              description: >-
+                Only after a first pass: its descriptors and flow. By content and by motion, n edited copies were searched,
+                and for `found` of them the best match is their source.
+              type: object
+              additionalProperties: false
+              required: [descriptors, flow]
+              properties:
+                descriptors: {type: string}
+                flow: {type: string}
+                content: {type: object, properties: {n: {type: integer}, found: {type: integer}}}
+                motion: {type: object, properties: {n: {type: integer}, found: {type: integer}}}
         wrong_samples: {type: string, description: Why the stored samples of an earlier version must be generated again.}
         names: {type: object, additionalProperties: {type: string}, description: The file or prompt behind each flagged id.}
         reviewed:

@@ -46,7 +46,7 @@ properties:
     default: 0.75
   negatives:
     expert: true
-    description: Training clips used as leave-one-out queries. Larger corpora are subsampled with the seed.
+    description: Training clips used as leave-one-out queries. Larger corpora are subsampled with the seed. A first pass takes only as many as false_positive_rate needs, unless this key is stated.
     type: integer
     minimum: 0
     maximum: 1000000

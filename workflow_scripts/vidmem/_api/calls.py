@@ -42,6 +42,7 @@ from .._pipeline.settings import settings_of
 from .._report.match_rows import matches_table
 from .._report.statement import save_verdict
 from .._weights.fetch import user_weights
+from .._workflow.setup.first_pass import with_chosen_first_pass
 from .._workflow.setup.folder_audit import audit_of, checked_labels, completed_config, footage_of
 from .._workflow.setup.inventory import inventory
 from .._workflow.setup.sides import add_keys, settle
@@ -105,7 +106,8 @@ def scan(
     motion_threshold: float | None = None, fps: float | None = None, descriptors: str | None = None, progress: bool = True,
     cache: Path | str | bool | None = None, device: str = "auto", labels: Path | str | None = None,
     weights: Path | str | None = None, sources: str = AUTO, content_metric: str | None = None,
-    motion_metric: str | None = None, sample_names: str = AUTO, first_frames: Path | str | None = None, **reading: Any,
+    motion_metric: str | None = None, sample_names: str = AUTO, first_frames: Path | str | None = None,
+    first_pass: bool | None = None, **reading: Any,
 ) -> Result:  # fmt: skip
     """Audit samples against training data, as `vidmem audit --training --generated` does, without figures.
 
@@ -128,6 +130,8 @@ def scan(
             Only gsscd searches whole videos. With another content metric, the first 16 frames that are read stand for a video.
         first_frames: folder of the images that image-to-video samples start from. A sample then counts only by what it
             shows beyond its image. See docs/reference/folders.md.
+        first_pass: whether videos are scanned at a small size, and only the best matches scored at full size. By default
+            they are from 20 minutes of training video, unless `descriptors` is given. See docs/reference/methods/first-pass.md.
         progress: whether the inventory of the folders and progress bars are shown.
         reading: keys that say how folders are read, such as ``grid="1x3"`` or ``exclude=["*.7z"]``.
 
@@ -136,6 +140,7 @@ def scan(
     """
     on_gpu = has_gpu(device)
     metrics = _metric_settings({"content": content_metric, "motion": motion_metric})
+    keys = with_chosen_first_pass(metrics, first_pass)
     owner = tempfile.TemporaryDirectory(prefix="vidmem-", ignore_cleanup_errors=True)  # Windows keeps mapped files
     descriptors = descriptors or ("sscd-288-gpu" if on_gpu else None)
     given = {"training": training, "generated": generated} | ({} if held_out is None else {"held-out": held_out})
@@ -145,7 +150,7 @@ def scan(
         sides[name] = keys_of(value, Path(owner.name, name)) | reading
     if first_frames is not None:
         sides["generated"]["first_frames"] = os.path.abspath(checked_folder(first_frames))
-    audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold, metrics=metrics)
+    audit = _audit(Path(owner.name), sides, fps, descriptors, content_threshold, motion_threshold, further=keys)
     if unmet := why_not_whole(audit.config):
         print(f"The {unmet}.", file=sys.stderr)
     audit.config["labels"] |= labels_setting(labels)
@@ -240,11 +245,11 @@ def _audit(
     fps: float | None,
     preset: str | None,
     *thresholds: float | None,
-    metrics: dict[str, Any] | None = None,
+    further: dict[str, Any] | None = None,
 ) -> Audit:
     """The audit that the command would configure, with one shard and with its results in a folder."""
     settings = audit_of({name: keys | ({"frame_rate": fps} if fps is not None else {}) for name, keys in sides.items()})
-    settings = over_preset(settings, metrics or {})
+    settings = over_preset(settings, further or {})
     given = zip(("content", "motion"), thresholds)
     stated: dict[str, Any] = {kind: {"threshold": float(value)} for kind, value in given if value is not None}
     stated |= {"descriptors": {"preset": preset}} if preset else {}

@@ -25,6 +25,7 @@ from .._pipeline.records import Corpus
 from .._pipeline.split_files import SPLIT_FILES, save_split, split_folder
 from .._search.references import ReferenceShards
 from .._workflow.setup.duplicate_settings import settings_of_sides
+from .._workflow.setup.first_pass import with_chosen_first_pass
 from .._workflow.setup.folder_audit import completed_config
 from .._workflow.setup.given_paths import is_dataset
 from .._workflow.setup.inventory import inventory
@@ -77,28 +78,27 @@ class Duplicates:
 def duplicates(
     training: Any, against: Any = None, *, fps: float | None = None, descriptors: str | None = None, progress: bool = True,
     cache: Path | str | bool | None = None, device: str = "auto", labels: Path | str | None = None,
-    weights: Path | str | None = None, **reading: Any,
+    weights: Path | str | None = None, first_pass: bool | None = None, **reading: Any,
 ) -> Duplicates:  # fmt: skip
     """Find the duplicates and overlaps in a set of videos or images, as `vidmem duplicates` does. No file is changed.
 
     Args:
         training: a folder, an archive, a table of files, or anything else that `scan` takes.
         against: another set, such as the test data. Footage that both have is a leak.
-        fps, descriptors, progress, cache, device, labels, weights, reading: see `scan`.
+        fps, descriptors, progress, cache, device, labels, weights, first_pass, reading: see `scan`.
 
     Raises:
         VidmemError: a set has no image or video, a key is unknown, or 'cuda' finds no GPU.
     """
-    return _search(
-        training, against, {"labels": labels_setting(labels)}, fps, descriptors, progress, cache, weights, device, reading
-    )
+    asked = with_chosen_first_pass({"labels": labels_setting(labels)}, first_pass)
+    return _search(training, against, asked, fps, descriptors, progress, cache, weights, device, reading)
 
 
 def split(
     folder: Path | str, out: Path | str, held_out: float = 0.1, *, seed: int = 0, scenes: bool = False, copy: bool = False,
     fps: float | None = None, descriptors: str | None = None, progress: bool = True, cache: Path | str | bool | None = None,
     device: str = "auto", labels: Path | str | None = None, against: Any = None, weights: Path | str | None = None,
-    sources: str = AUTO, **reading: Any,
+    sources: str = AUTO, first_pass: bool | None = None, **reading: Any,
 ) -> Duplicates:  # fmt: skip
     """Make out/training and out/held-out without duplicates or leaks, as `vidmem split` does.
 
@@ -110,7 +110,7 @@ def split(
         copy: whether videos and images are copied, and not linked. All other files are copies anyway.
         against: another set, such as the test data. Files that share footage with it are left out.
         sources: the files of one source stay on one side; see `scan`.
-        fps, descriptors, progress, cache, device, labels, weights, reading: see `scan`.
+        fps, descriptors, progress, cache, device, labels, weights, first_pass, reading: see `scan`.
 
     Raises:
         VidmemError: see `duplicates`; or `out` is another folder.
@@ -121,6 +121,7 @@ def split(
         )
     asked = {"seed": seed, "split": {"out": os.fspath(out), "held_out": held_out, "scenes": scenes, "copy": copy}}
     asked |= {"labels": labels_setting(labels), **training_sources(sources)}
+    asked = with_chosen_first_pass(asked, first_pass)
     return _search(folder, against, asked, fps, descriptors, progress, cache, weights, device, reading)
 
 

@@ -256,6 +256,8 @@ def _call(given: Namespace) -> list[str]:
         if value is not None and read_strictly(Path(files[0])).get(key, "auto") != value:
             # Without the blanks, Snakemake would strip the quotes before it reads the value as YAML.
             asked.append(f"{key}= {json.dumps(value, ensure_ascii=False)} ")
+    if (first_pass := getattr(given, "first_pass", None)) is not None:
+        asked.append(f"first_pass={first_pass}")
     if command == "gate" and given.fail_on_memorized:
         asked.append("gate={new_sources: 0}")
     rest = [_shipped(word, "profiles/") for word in rest]

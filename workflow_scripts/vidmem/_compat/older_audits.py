@@ -174,6 +174,8 @@ def with_other_coverage(now: Mapping[str, Any], before: Mapping[str, Any]) -> tu
     if mine == theirs:
         return before, ""
     modes = [", ".join(sorted({mode for mode, _ in own})) for own in (theirs, mine)]
+    if modes[0] == modes[1] and first_pass_note(now, before):  # it draws other negatives
+        return before, ""
     if modes[0] == modes[1]:
         return before, "the samples differ in length, and so do the negatives"
     note = f"coverage was {modes[0]} and is {modes[1]} now, and more seconds find more matches"
@@ -254,6 +256,7 @@ def is_only_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) 
         "rule" in before["content"]
     )  # 0.3.0 knew no sources, and other duplicates
     has_other_baseline |= "other_sources" in before or bool(rule_note(now, before))
+    has_other_baseline |= _has_first_pass(now) != _has_first_pass(before)
     return is_unchanged and (_knows_scenes(now) != _knows_scenes(before) or has_other_baseline or "other_weights" in before)
 
 
@@ -326,6 +329,17 @@ def with_other_weights(now: Mapping[str, Any], before: Mapping[str, Any]) -> tup
     models = {name: model | {"other_weights": True} for name, model in before["models"].items()}
     hashes = f"{theirs[changed[0]][:8]} before, {mine[changed[0]][:8]} now"
     return {**before, "models": models}, f"the weights of SSCD differ ({hashes}), and so do the scores, a little"
+
+
+def _has_first_pass(model: Mapping[str, Any]) -> bool:
+    return "first_pass" in model.get("coverage", {})
+
+
+def first_pass_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
+    """A note for the gate if only one of two verdicts comes from a first pass, which no release had; else ''."""
+    if len({any(map(_has_first_pass, verdict["models"].values())) for verdict in (now, before)}) == 1:
+        return ""
+    return "only one audit had a first pass, so the scores and the baselines differ a little"
 
 
 def version_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:

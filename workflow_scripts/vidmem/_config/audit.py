@@ -11,6 +11,7 @@ from pathlib import Path
 
 from .._compat.formats import measured
 from .coverage import is_whole, searched_corpora
+from .first_pass import stored_estimator, stored_preset
 from .schema import Config
 
 FEATURES = {"content": "descriptors", "motion": "flows", "regions": "regions"}
@@ -223,6 +224,15 @@ class Audit:
         ):
             return preset
         return f"{preset} at {max(size[0] for size in made)}x{max(size[1] for size in made)}"
+
+    def stored_preset_of(self, clips: str) -> str:
+        """The same for its stored descriptors, which a first pass computes at a smaller size."""
+        return self.preset_of(clips).replace(self.config["descriptors"]["preset"], stored_preset(self.config))
+
+    @cached_property
+    def stored_flow(self) -> Config:
+        """The section `flow`, with the estimator of the stored flow."""
+        return self.config["flow"] | {"estimator": stored_estimator(self.config)}
 
     def corpus_of(self, clips: str) -> str:
         """Corpus that a set of clips is compared with.

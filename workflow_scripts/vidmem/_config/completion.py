@@ -13,6 +13,7 @@ from typing import Any
 from ..errors import VidmemError
 from .checks import check_against, check_finite, check_keys, check_reading, check_references, check_sources
 from .coverage import is_whole, searched_corpora
+from .first_pass import settle_first_pass
 from .model_locations import parts_of
 from .schema import Config, explain_violation, fill_defaults
 
@@ -50,6 +51,7 @@ def complete_config(
     errors = sorted(Draft202012Validator(schema).iter_errors(config), key=lambda error: (-len(error.path), str(error.path)))
     if errors:
         raise explain_violation(errors[0])
+    stated = deepcopy(config)
     config = over_preset(_preset_of(config, schema), config)
     if not config.setdefault("models", {}) and "duplicates" not in config and not config.get("inversions"):
         raise VidmemError("the key models", "none", "the configuration", "only duplicates and inversions go without it")
@@ -70,6 +72,7 @@ def complete_config(
             # The model did not generate the frames that it was given.
             model["drop_frames"] = model.get("given_frames", 1) * (model["first_frame"] is not None)
     _follow_coverage(completed, config)
+    settle_first_pass(completed, stated)
     _follow_families(completed, config, official_call)
     _follow_corpora(completed, config)
     check_finite(completed, "")

@@ -36,6 +36,7 @@ from .formats.contents import Content
 from .items.item import Item, Place
 from .layouts import LAYOUTS, is_still
 from .reading import Wanted, content_key, content_of, record_footage
+from .recent_frames import RECENT
 
 BLOCKS, BLOCK = 64, 2**16
 """A fingerprint hashes the size of a file and so many evenly spread blocks of bytes: all of a file up to 4 MiB."""
@@ -166,7 +167,7 @@ class Recording:
         """
         wanted = takewhile(lambda number: not self.frames or number < self.frames, while_awaited(numbers))
         if not self.is_kept:
-            yield from (frame[:3] for frame in self._decoded(wanted))
+            yield from self._recent_or_decoded(wanted)
             return
         entry, kept = self._frames_entry(), dict[int, Any]()
         for number in wanted:
@@ -178,6 +179,25 @@ class Recording:
                 return
             picture, is_damaged = kept[number]
             yield number, picture, is_damaged
+
+    def _recent_or_decoded(self, numbers: Iterator[int]) -> Iterator[tuple[int, np.ndarray, bool]]:
+        """What `pictures` gives without the cache. The file is opened for the first frame that is not in memory."""
+        recent = RECENT.get()
+        if recent is None or self.held is not None or not self.fps:
+            yield from (frame[:3] for frame in self._decoded(numbers))
+            return
+        video = repr(replace(self, offset=0, frames=0))
+        asked: list[int] = []
+        decoder = self._decoded(iter(asked.pop, None))
+        for number in numbers:
+            key = (video, self.offset + number)
+            if (frame := recent.get(key)) is None:
+                asked.append(number)
+                if (decoded := next(decoder, None)) is None:
+                    return
+                frame = decoded[1:3]
+                recent.add(key, frame)
+            yield number, *frame
 
     def kept_picture(self, number: int) -> np.ndarray | None:
         """One of its `pictures`; None if that would have to be decoded."""

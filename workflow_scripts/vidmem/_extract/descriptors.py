@@ -27,6 +27,9 @@ DIMENSION = 512
 IMAGENET_MEAN = np.array([0.485, 0.456, 0.406], np.float32)
 IMAGENET_STD = np.array([0.229, 0.224, 0.225], np.float32)
 HALF = np.array([0.5] * 3, np.float32)
+MAX_SMALL_SIDE = 128
+SMALL_IMAGES_PER_CALL = 8
+"""Images of a first pass share a call, which saves a quarter. Its network has fixed scales, so the descriptors are the same."""
 
 Encoder = Callable[[np.ndarray], np.ndarray]
 """A network that takes images, uint8 [N, S, S, 3] RGB, and returns vectors, float32 [N, d], not of unit norm."""
@@ -60,6 +63,7 @@ class Preset:
 _HOW: dict[str, tuple[Any, ...]] = {
     "sscd-288": ("onnx", 288, 288),
     "sscd-288-gpu": ("integers", 288, 288),
+    "sscd-128": ("onnx", 128, 128),  # only for a first pass
     "sscd-160": ("onnx", 160, 160),
     "sscd-320": ("onnx", 320, 320),
     "sscd-distilled-288": ("onnx", 288, 288),
@@ -97,13 +101,13 @@ def load_encoder(preset: Preset, weights: Path | str, threads: int = 1, device: 
         device: 'cpu' or 'cuda'; the ONNX backend runs on the CPU only.
     """
     if preset.backend == "onnx":
-        return halving(_load_onnx(weights, threads))
+        return halving(_load_onnx(weights, threads, SMALL_IMAGES_PER_CALL if preset.resize <= MAX_SMALL_SIDE else 1))
     if preset.backend == "integers":
         return in_turns(_load_integers(weights, device), preset.crop)
     return in_turns(_load_torchscript(weights, preset.normalisation, device), preset.crop)
 
 
-def _load_onnx(weights: Path | str, threads: int) -> Encoder:
+def _load_onnx(weights: Path | str, threads: int, per_call: int = 1) -> Encoder:
     onnxruntime = import_onnxruntime()
 
     @cache
@@ -116,12 +120,13 @@ def _load_onnx(weights: Path | str, threads: int) -> Encoder:
     name = session(1).get_inputs()[0].name
 
     def encode(images: np.ndarray) -> np.ndarray:
-        # One image a call: the int8 network scales its activations over the whole batch, so in a batch a
-        # descriptor would depend on the other images. On a CPU a batch is not faster anyway.
-        # One thread an image, if that keeps half of them busy: threads that share one wait for each other after every layer.
-        network, at_once = (session(1), threads) if 0 < threads <= 2 * len(images) else (session(threads), 1)
+        # Larger images go one by one. A batch of them is no faster on a CPU, and a network that scales its activations
+        # over the batch would make a descriptor depend on the other images.
+        # One thread a call, if that keeps half of them busy: threads that share one wait for each other after every layer.
+        calls = [images[first : first + per_call] for first in range(0, len(images), per_call)]
+        network, at_once = (session(1), threads) if 0 < threads <= 2 * len(calls) else (session(threads), 1)
         with ThreadPoolExecutor(at_once) as pool:
-            return np.concatenate(list(pool.map(lambda image: network.run(None, {name: image[None]})[0], images)))
+            return np.concatenate(list(pool.map(lambda batch: network.run(None, {name: batch})[0], calls)))
 
     return encode
 

@@ -60,7 +60,7 @@ def estimator_mark(name: str) -> str:
     OpenCV 4 computes other flows: their cosine with those of OpenCV 5 may be 0.7.
     """
     major = cv2.__version__.partition(".")[0]
-    return name if name != "dis" or major == "5" else f"{name} opencv {major}"
+    return name if not name.startswith("dis") or major == "5" else f"{name} opencv {major}"
 
 
 def _load_dis() -> Estimator:

@@ -22,6 +22,7 @@ from .._base.machine.faults import raise_if_machine_fault
 from .._base.machine.threads import in_order
 from .._base.store import ArrayWriter, save_table
 from .._config.coverage import LONGEST_VIDEO_S
+from .._config.first_pass import SMALL_PRESET
 from .._datasets.items.item import Item
 from .._datasets.reading import Wanted, failed_record
 from .._datasets.recording import SLACK_S, Recording
@@ -98,6 +99,8 @@ class Describer:
         if not frames:
             return np.zeros((0, DIMENSION), np.float16)
         fitted = [fit_frames(frame[None], size, "stretch")[0] for frame in frames] if size else frames
+        if self._name.startswith(SMALL_PRESET):  # a look-up for each frame would add a quarter
+            return self._computed(fitted)
         entries = [Entry(array_hash(frame), self.key) for frame in fitted]
         return np.stack(get_all(entries, lambda new: self._computed([fitted[index] for index in new])))
 
@@ -134,14 +137,16 @@ class Companion:
 
     Args:
         jobs: that read the set of this video, and share the room in the cache.
+        keeps_pixels: false where few videos will be looked at again. The cache then gets neither frames nor thumbnails.
     """
 
-    def __init__(self, jobs: int = 1) -> None:
+    def __init__(self, jobs: int = 1, keeps_pixels: bool = True) -> None:
         self._jobs = jobs
+        self.keeps_pixels = keeps_pixels
 
     def has_room(self, size: int) -> bool:
         """Whether the cache takes so many bytes of frames. It is asked before the first frame is observed, if at all."""
-        return claim_room(size, self._jobs)
+        return self.keeps_pixels and claim_room(size, self._jobs)
 
     def observe(self, recording: Recording, frame: np.ndarray) -> None:
         """Take the next frame."""
@@ -173,7 +178,7 @@ def index_video(
 
         def undamaged() -> Iterator[tuple[int, np.ndarray]]:
             nonlocal count, damaged
-            for number, frame, is_damaged in _keeping(recording, most, lambda size: beside.has_room(size * length)):
+            for number, frame, is_damaged in _keeping(recording, most, length, beside):
                 count, damaged = number + 1, damaged + is_damaged
                 beside.observe(recording, frame)
                 if not is_damaged:
@@ -192,13 +197,13 @@ def index_video(
     return Features(replace(recording, frames=count), *found)
 
 
-def _keeping(recording: Recording, count: int, has_room: Callable[[int], bool]) -> Iterator[tuple[int, np.ndarray, bool]]:
+def _keeping(recording: Recording, count: int, expected: int, beside: Companion) -> Iterator[tuple[int, np.ndarray, bool]]:
     """The first frames of a recording. A whole file leaves their thumbnails in the cache; see also first_pictures."""
     if recording.held is not None or (recording.frames and recording.fps):
         yield from recording.pictures(range(count))
         return
-    pictures = recording.first_pictures(count, has_room)
-    if recording.frames or not (entry := Entry(recording.source_key, "thumbnails")).key:
+    pictures = recording.first_pictures(count, lambda size: beside.has_room(size * expected))
+    if recording.frames or not beside.keeps_pixels or not (entry := Entry(recording.source_key, "thumbnails")).key:
         yield from pictures
         return
     for piece, frames in groupby(pictures, lambda frame: frame[0] // THUMBNAILS_AT_ONCE):

@@ -18,11 +18,12 @@ from .._config.schema import Config
 from .._datasets.listing import list_corpus
 from .._datasets.samples.listing import Made
 from .._extract.clip_features import listed_features
-from .._pipeline.calibrate import calibrate, excerpts_of, search_real_videos
+from .._pipeline.calibrate import calibrate, search_real_videos
 from .._pipeline.decide import decide
 from .._pipeline.extract import extract
 from .._pipeline.folder import RunFolder
 from .._pipeline.listed_videos import sample_videos, training_videos
+from .._pipeline.real_items import CLIP_COLUMNS, excerpts_of
 from .._pipeline.records import Matches, Queries
 from .._pipeline.search import search
 from .._pipeline.settings import settings_of
@@ -66,7 +67,7 @@ class GrowingAudit:
         self._corpus = self._run.with_sources(self._run.as_corpus(extract(training, self._settings)))
         self._controls = self._run.as_queries("controls", extract(self._run.controls(), self._settings))
         self._run.save_validation(self._corpus)
-        self._real_clips = self._corpus.clips("clip_id", "prompt_id", "split", "status", "provenance")
+        self._real_clips = self._corpus.clips(*CLIP_COLUMNS)
 
         self._shards = SampleShards(self._audit, f"generated-{self._model}")
         self._matches = Matches(Queries({}), self._corpus)
@@ -106,9 +107,7 @@ class GrowingAudit:
     def _calibrate(self, samples: Queries) -> None:
         """Compute the baseline, unless it holds. It depends on the samples only by their lengths, which its excerpts have."""
         settings = self._settings
-        excerpts = excerpts_of(
-            self._corpus.sources.without_regularization(self._real_clips), [seconds_of(samples.clips)], settings
-        )
+        excerpts = excerpts_of(self._real_clips, self._corpus.sources, [seconds_of(samples.clips)], settings)
         if excerpts.equals(self._excerpts):
             return
         negatives, self._held_out = search_real_videos(self._corpus, samples, settings)

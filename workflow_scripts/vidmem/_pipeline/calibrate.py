@@ -9,10 +9,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cache, partial
 from typing import NamedTuple
 
-import numpy as np
 import pandas as pd
 
 from .._base.clip_table import REFERENCE_SPLITS, usable
@@ -24,21 +23,24 @@ from .._calibrate.control_plan import STAGED
 from .._calibrate.control_sets import apart
 from .._calibrate.margins import same_recordings, with_takes_marked
 from .._calibrate.nearest_references import References
-from .._calibrate.negatives import MATCHES_PER_EXCERPT, choose_excerpts, excerpt_of, items_of, narrowed, seconds_of
+from .._calibrate.negatives import MATCHES_PER_EXCERPT, excerpt_of, items_of, narrowed, seconds_of
 from .._calibrate.threshold_choice import choose_thresholds
 from .._extract.clip_features import ClipFeatures
 from .._metrics.content import gsscd
 from .._metrics.registry import GSSCD, metric_of
 from .._search.content_search import exact_matches
+from .._search.full_content import best_at_full_size
+from .._search.places import Seed
 from .._search.references import OpenReferences
 from .._verify.candidates import GROUP_SEARCH_DEPTH, keyframes_of, look_up
 from .._verify.grades import HELD_OUT, LEFT_OUT
 from ..errors import ClipError
 from .duplicates import shares_footage
 from .held_out_duplicates import held_out_duplicates
-from .real_motion import RealMotion
+from .real_items import CLIP_COLUMNS, excerpts_of
+from .real_motion import matches_by, motion_thresholds, search_real_motion
 from .records import Baseline, Corpus, Matches, Negatives, Queries, Settings
-from .search import search, videos_of
+from .search import full_motion, search, videos_of
 from .verify import verify
 
 CONTROLS_AT_ONCE = 16
@@ -57,18 +59,21 @@ class _MetricMatches(NamedTuple):
 def calibrate(corpus: Corpus, negatives: Negatives, controls: Queries, settings: Settings) -> Baseline:
     """Score the negatives and the controls, which are edited copies of training videos, and choose the thresholds."""
     rate = settings.calibration.false_positive_rate
-    motion = RealMotion(corpus, settings)
     for kind, features in controls.features.items():
         corpus.references[kind].check_preset(features)
     if settings.whole:
-        scores = _score_whole_videos(corpus, negatives, controls, settings, motion)
+        if negatives.motion is None:
+            negatives = replace(negatives, motion=search_real_motion(corpus, negatives.excerpts, settings))
+        scores = _score_whole_videos(corpus, negatives, controls, settings)
     else:
         scores = _score_windows(corpus, negatives, controls, settings)
     sources = corpus.sources.with_duplicates(negatives.verification)
     recordings = same_recordings(scores, corpus.references["content"], sources, negatives.excerpts)
     mark = partial(with_takes_marked, sources=sources, recordings=recordings)
     scores = mark(scores)
-    thresholds = choose_thresholds(scores, rate) | motion.thresholds(negatives.verification, mark)
+    thresholds = choose_thresholds(scores, rate)
+    if settings.whole:
+        thresholds |= motion_thresholds(corpus, negatives.motion, negatives.verification, mark, settings)
     for metric, choice in thresholds.items():
         LOGGER.info("%s: %s negatives of %s, threshold %s", metric, choice["n_negative"], choice["needs"], choice["threshold"])
     return Baseline(scores, thresholds)
@@ -80,8 +85,7 @@ def search_real_videos(corpus: Corpus, samples: Queries, settings: Settings) -> 
     Returns:
         The negatives for `calibrate`, and the matches of the held-out videos, which are the baseline of the rates.
     """
-    clips = corpus.clips("clip_id", "prompt_id", "split", "status", "provenance")
-    excerpts = excerpts_of(corpus.sources.without_regularization(clips), [seconds_of(samples.clips)], settings)
+    excerpts = excerpts_of(corpus.clips(*CLIP_COLUMNS), corpus.sources, [seconds_of(samples.clips)], settings)
     matches = search_negatives(corpus, excerpts, settings)
     held_out = search_held_out(matches, excerpts, settings)
     return Negatives(excerpts, matches.content, matches.verification), held_out
@@ -92,20 +96,8 @@ def search_held_out(negatives: Matches, excerpts: pd.DataFrame, settings: Settin
     corpus = negatives.corpus
     if not settings.whole:
         return search(Queries({kind: corpus.held_out(kind) for kind in ("content", "motion")}), corpus, settings)
-    moving = Queries({"motion": narrowed(corpus.held_out("motion"), excerpts)})
+    moving = Queries({"motion": narrowed(corpus.held_out("motion"), excerpts)}, corpus.footage)
     return replace(search(moving, corpus, settings), content=held_out_matches(negatives, settings))
-
-
-def excerpts_of(clips: pd.DataFrame, sample_seconds: Sequence[np.ndarray], settings: Settings) -> pd.DataFrame:
-    """The negatives of a corpus; see choose_excerpts. A window is its own excerpt, and needs only clip_id and kind."""
-    count = settings.calibration.negatives
-    seed = settings.seed
-    if settings.whole:
-        return choose_excerpts(clips, sample_seconds, count, settings.calibration.background, seed)
-    training = list(usable(clips, REFERENCE_SPLITS)["clip_id"])
-    kinds = dict.fromkeys(usable(clips, ["heldout"])["clip_id"], HELD_OUT)
-    kinds |= dict.fromkeys(calibration.choose_negatives(training, count, seed), LEFT_OUT)
-    return pd.DataFrame({"clip_id": [*kinds], "kind": [*kinds.values()]})
 
 
 def search_negatives(corpus: Corpus, excerpts: pd.DataFrame, settings: Settings, part: tuple[int, int] = (0, 1)) -> Matches:
@@ -163,7 +155,8 @@ def _search_excerpts(corpus: Corpus, excerpts: pd.DataFrame, background: list[st
             LOGGER.warning("%s is no negative: %s", name, error.reason)
     queries = Queries.of(cut, settings, roles)
     matches = search(queries, corpus, settings.with_top_k(MATCHES_PER_EXCERPT))
-    settings.describe.unload()
+    for network in filter(None, (settings.describe, settings.describe_fully)):
+        network.unload()
     levels = _content_levels(queries.features["content"], corpus, background, settings)
     content = matches.table("content")
     return replace(matches, content=content.assign(level=content["query"].map(levels).astype(float)))
@@ -198,9 +191,7 @@ def _score_windows(corpus: Corpus, negatives: Negatives, controls: Queries, sett
     )
 
 
-def _score_whole_videos(
-    corpus: Corpus, negatives: Negatives, controls: Queries, settings: Settings, motion: RealMotion
-) -> pd.DataFrame:
+def _score_whole_videos(corpus: Corpus, negatives: Negatives, controls: Queries, settings: Settings) -> pd.DataFrame:
     """The table of _score_windows for a corpus of whole videos.
 
     Windows tell scenes apart by VSSCD, which needs frames at equal times. Keyframes are not, so whole videos go by GSSCD.
@@ -215,13 +206,14 @@ def _score_whole_videos(
     real = _references_of(corpus).features_of({*excerpts["clip_id"], *origins.spans})
 
     # Motion comes first, so that the network that embeds the controls can reuse its memory.
-    by_motion = _search_by_motion(corpus, excerpts, real.flows, controls, sorted(plan["clip_id"]), settings, motion)
+    by_motion = _search_by_motion(corpus, excerpts, real.flows, controls, sorted(plan["clip_id"]), settings, negatives.motion)
 
     control_matches = _search_controls(copies, controls, corpus, settings)
     control_levels = _content_levels(copies, corpus, _background(excerpts), settings)
     negative_levels = negatives.content.groupby("query")["level"].first().dropna()
     levels = pd.concat([negative_levels, control_levels])
-    by_content = {GSSCD: _MetricMatches(negatives.content, control_matches, levels, copies.provenance)}
+    preset = settings.describe_fully.computed_by if settings.describe_fully else copies.provenance
+    by_content = {GSSCD: _MetricMatches(negatives.content, control_matches, levels, preset)}
 
     training = usable(real.descriptors.clips, REFERENCE_SPLITS)["clip_id"]
     copied = [name for name in training if name in origins.spans]
@@ -236,7 +228,7 @@ def _score_whole_videos(
     )
     datasets = real.descriptors.clips.set_index("clip_id")["source"]
     table = table.assign(source=table["target"].map(datasets), cluster=table["target"].map(corpus.sources.of))
-    return table[[*calibration.COLUMNS, "video"]].assign(dense=_dense_scores(table, copies, origins))
+    return table[[*calibration.COLUMNS, "video"]].assign(dense=_dense_scores(table, controls, settings))
 
 
 def _search_by_motion(
@@ -246,7 +238,7 @@ def _search_by_motion(
     controls: Queries,
     control_ids: list[str],
     settings: Settings,
-    motion: RealMotion,
+    real_matches: pd.DataFrame,
 ) -> dict[str, _MetricMatches]:
     """Motion metric -> what it finds for the excerpts and the controls. `real_flows` has the whole videos of the excerpts."""
     comparison = corpus.comparison
@@ -255,11 +247,12 @@ def _search_by_motion(
     excerpt_flows = narrowed(real_flows, excerpts)
     control_flows = controls.features["motion"]
     top = settings.calibration.top
+    full = full_motion(control_flows, controls.footage, corpus, settings)
     found = {}
     for metric in comparison.metrics:
         nearest = partial(nearest_references.nearest_motion, metric, comparison=comparison, top=MATCHES_PER_EXCERPT)
-        of_negatives = motion.matches_of(metric, excerpts)
-        of_controls = nearest(control_flows, control_ids, training)
+        of_negatives = matches_by(metric, real_matches, is_fixed=False)
+        of_controls = nearest(control_flows, control_ids, training, full=full)
         background = OpenReferences(real_flows, _background(excerpts))
         negative_levels = background_level(nearest(excerpt_flows, list(excerpts["clip_id"]), background), top)
         control_levels = background_level(nearest(control_flows, control_ids, background), top)
@@ -293,12 +286,20 @@ def _correct_matches(
     return correct
 
 
-def _dense_scores(table: pd.DataFrame, copies: ClipFeatures, origins: ClipFeatures) -> pd.Series:
+def _dense_scores(table: pd.DataFrame, controls: Queries, settings: Settings) -> pd.Series:
     """The GSSCD of each control with its origin over all frames, and not only keyframes, by the index of a table of scores."""
+    descriptors = controls.features["content"]
+
+    @cache
+    def score(control: str, origin: str) -> float:
+        best = Seed(*gsscd(descriptors.of(control), descriptors.of(origin)))
+        if settings.describe_fully:
+            videos = controls.footage([control, origin])
+            best = best_at_full_size([best], videos[control], videos[origin], settings.describe_fully)
+        return best.score
+
     positives = table[(table["kind"] == "positive") & (table["metric"] == GSSCD)]
-    pairs = zip(positives["clip_id"], positives["target"])
-    scores = [gsscd(copies.of(control), origins.of(origin)).score for control, origin in pairs]
-    return pd.Series(scores, positives.index, float)
+    return pd.Series(list(map(score, positives["clip_id"], positives["target"])), positives.index, float)
 
 
 def _background(excerpts: pd.DataFrame) -> list[str]:

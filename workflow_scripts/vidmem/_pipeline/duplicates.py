@@ -11,6 +11,7 @@ import pandas as pd
 from .._base.clip_table import usable
 from .._base.identity import video_of
 from .._base.logs import progress
+from .._datasets.recent_frames import holding_frames
 from .._duplicates.compare.shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE, Shared
 from .._duplicates.neighbours import Neighbours, worth_a_test
 from .._duplicates.pair_judge import PairJudge, rows_of
@@ -44,6 +45,7 @@ ITEMS_PER_DUPLICATE_SCAN = 1024
 """Items whose duplicates one scan of the corpus finds. Their descriptors are in memory together."""
 
 
+@holding_frames()
 def related_pairs(corpus: Corpus, names: Sequence[str], settings: Settings) -> pd.DataFrame:
     """What some items share with the training items of their corpus: a table of _duplicates.pairs.PAIR_TYPES.
 

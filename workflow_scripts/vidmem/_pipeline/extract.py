@@ -15,6 +15,7 @@ from .._base.hashes import hash_file
 from .._base.logs import LOGGER, progress
 from .._base.machine.threads import in_order
 from .._datasets.recording import Recording
+from .._extract.fast_flow import fast_flows
 from .._extract.flow import Estimator, clip_flows, estimator_mark, load_estimator
 from .._extract.indexing import Companion, Features, index_video, indexed_rows
 from .._metrics.background import GRID, on_grid
@@ -26,6 +27,8 @@ from .records import Settings, Video
 
 FRAME_PAIRS_AT_ONCE = 32
 """Flow is estimated for so many frame pairs at once, so that a whole video need not fit into memory."""
+BORDER_PIXEL_STEP = 4
+"""A first pass looks for still borders at every so many pixels, which is about one for each cell of the flow."""
 
 Extracted = Iterator[tuple[dict[str, Any], Features | None]]
 """Each video's row of the clip table, and its features; None where the row says why there are none."""
@@ -42,10 +45,9 @@ def extract(videos: Iterable[Video], settings: Settings, kinds: Collection[str] 
     """
     wants_content = "content" in kinds
     wants_flow = "motion" in kinds
-    uses_raft = settings.flow.estimator != "dis"
-    threads = 1 if wants_flow and uses_raft else settings.threads  # RAFT starts its own threads
-    companion: Callable[[], Companion] = partial(Companion, settings.shards)
-    if wants_flow or (settings.flow_follows and not uses_raft):
+    threads = 1 if wants_flow and settings.flow.is_network else settings.threads  # RAFT starts its own threads
+    companion: Callable[..., Companion] = partial(Companion, settings.shards)
+    if wants_flow or (settings.flow_follows and not settings.flow.is_network):
         estimator = cache(partial(load_estimator, settings.flow.estimator, settings.flow_weights, settings.device))
         companion = partial(_FlowEstimator, settings, estimator, flow_mark(settings), is_due=wants_flow)
 
@@ -57,7 +59,8 @@ def extract(videos: Iterable[Video], settings: Settings, kinds: Collection[str] 
 
     for (form, is_sample), group in groupby(videos, lambda video: (type(video.source), video.is_sample)):
         if form is tuple:  # listed files, whose flow is estimated while they are decoded
-            yield from _of_files(group, settings, is_sample, companion, threads)
+            beside = partial(companion, keeps_pixels=is_sample or not settings.first_pass)
+            yield from _of_files(group, settings, is_sample, beside, threads)
             continue
         if form is Recording:
             found = _of_recordings(group, settings, embed=wants_content)
@@ -133,13 +136,35 @@ def flow_mark(settings: Settings) -> str:
     return mark
 
 
-def _measure_flow(frames: np.ndarray, estimator: Estimator, settings: Settings) -> tuple[np.ndarray, np.ndarray]:
+def full_flow(settings: Settings, recording: Recording, pairs: range) -> tuple[np.ndarray, np.ndarray]:
+    """The flows of some frame pairs and their measures, as an audit without a first pass has them; see Features.
+
+    Raises:
+        ClipError: the file cannot be read again.
+    """
+    full = replace(settings, flow=settings.flow._replace(estimator="dis"))
+
+    def compute() -> tuple[np.ndarray, np.ndarray]:
+        frames = [recording.fitted(frame) for _, frame, _ in recording.pictures(range(pairs.start, pairs.stop + 1))]
+        if len(frames) <= len(pairs):
+            raise ClipError("undecodable", "it has fewer frames now")
+        return _measure_flow(np.stack(frames), partial(load_estimator, "dis"), full)
+
+    return Entry(recording.key, flow_mark(full), pairs).get(compute)
+
+
+def _measure_flow(frames: np.ndarray, estimator: Callable[[], Estimator], settings: Settings) -> tuple[np.ndarray, np.ndarray]:
     """The flows between some frames, uint8 [T, H, W, 3], and their measures; see Features.
 
     The flows of whole videos are measured on the full grid, and then pooled.
     """
-    flows = clip_flows(frames, estimator, settings.flow.side, settings.flow.grid)
-    measures = flow_features(flows, size=frames.shape[1:3], picture=without_borders(frames))
+    if settings.flow.is_first_pass:
+        flows = fast_flows(frames, settings.flow.grid)
+        picture = without_borders(frames[:, ::BORDER_PIXEL_STEP, ::BORDER_PIXEL_STEP])
+    else:
+        flows = clip_flows(frames, estimator(), settings.flow.side, settings.flow.grid)
+        picture = without_borders(frames)
+    measures = flow_features(flows, size=frames.shape[1:3], picture=picture)
     if settings.whole:
         flows = on_grid(flows.astype(np.float32)).astype(np.float16)
     return flows, np.column_stack(astuple(measures))
@@ -154,12 +179,14 @@ class _FlowEstimator(Companion):
             The job that asks later then finds it there, and need not decode the video again.
     """
 
-    def __init__(self, settings: Settings, estimator: Callable[[], Estimator], mark: str, is_due: bool) -> None:
-        super().__init__(settings.shards)
+    def __init__(
+        self, settings: Settings, estimator: Callable[[], Estimator], mark: str, is_due: bool, keeps_pixels: bool = True
+    ) -> None:
+        super().__init__(settings.shards, keeps_pixels)
         self._settings = settings
         self._estimator = estimator
         self._is_due = is_due
-        device = "cpu" if settings.flow.estimator == "dis" else settings.device
+        device = settings.device if settings.flow.is_network else "cpu"
         self._cache_key = (mark, device)
         self._frames: list[np.ndarray] = []
         self._parts: list[tuple[np.ndarray, np.ndarray]] = []
@@ -207,4 +234,4 @@ class _FlowEstimator(Companion):
         return np.concatenate(flows), np.concatenate(measures)
 
     def _measure(self, frames: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-        return _measure_flow(frames, self._estimator(), self._settings)
+        return _measure_flow(frames, self._estimator, self._settings)

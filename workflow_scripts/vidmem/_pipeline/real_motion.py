@@ -1,68 +1,128 @@
-"""The motion of whole real videos among the other sources. It gives COFS a threshold that does not depend on the samples."""
+"""The motion of whole real videos among the other sources. It gives COFS a threshold that does not depend on the samples.
+
+The threshold comes from excerpts of a fixed length, and the baseline from excerpts that are as long as the samples.
+The fixed ones are searched once, and the baseline reuses their matches where it can.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import cached_property, partial
 
 import pandas as pd
 
+from .._base.cache import Entry, array_hash
+from .._base.identity import hash_text
 from .._base.store import stacked
 from .._calibrate.calibration import negative_rows
 from .._calibrate.nearest_references import nearest_motion
-from .._calibrate.negatives import MATCHES_PER_EXCERPT, MIN_LENGTH_SHARE, MOTION_S, fixed_excerpts, items_of, narrowed
+from .._calibrate.negatives import MATCHES_PER_EXCERPT, MIN_LENGTH_SHARE, MOTION_S, items_of, narrowed
 from .._calibrate.threshold_choice import choose_thresholds
+from .._extract.clip_features import motion_features
+from .._metrics.flow_encoder import encoder_key
 from .._metrics.registry import Metric, aligning_metrics
+from .real_items import CLIP_COLUMNS, motion_excerpts_of
 from .records import Corpus, Settings
+from .search import full_motion
 
 
-class RealMotion:
-    """Searches excerpts of real videos by motion.
+def search_real_motion(
+    corpus: Corpus, excerpts: pd.DataFrame, settings: Settings, part: tuple[int, int] = (0, 1)
+) -> pd.DataFrame:
+    """The matches of real videos by every motion metric. The further column `is_fixed` marks those of the fixed excerpts.
 
-    The threshold comes from excerpts of a fixed length, and the baseline from excerpts that are as long as the samples.
-    The fixed ones are searched once, and the baseline reuses their matches where it can.
+    Args:
+        excerpts: those of the baseline.
+        part: (i, n) to search only every n-th excerpt, from the i-th on.
     """
+    assert corpus.comparison is not None
+    number, n_parts = part
+    fixed = _fixed_excerpts(corpus, settings)
+    is_served = excerpts["clip_id"].isin(fixed["clip_id"]) & (MIN_LENGTH_SHARE * excerpts["seconds"] <= MOTION_S)
+    search = _Search(corpus, settings)
+    tables = []
+    for metric in corpus.comparison.metrics:
+        remaining = excerpts
+        if metric.name in aligning_metrics():
+            of_fixed = search.matches(metric, fixed.iloc[number::n_parts])
+            served = of_fixed[of_fixed["query"].isin(excerpts.loc[is_served, "clip_id"])]
+            tables += [of_fixed.assign(is_fixed=True), served.assign(is_fixed=False)]
+            remaining = excerpts[~is_served]
+        tables.append(search.matches(metric, remaining.iloc[number::n_parts]).assign(is_fixed=False))
+    return stacked(tables)
+
+
+def matches_by(metric: Metric, matches: pd.DataFrame, is_fixed: bool) -> pd.DataFrame:
+    """The rows of one metric and one kind of excerpts, in a table of search_real_motion."""
+    return matches[(matches["metric"] == metric.name) & (matches["is_fixed"] == is_fixed)]
+
+
+def motion_thresholds(
+    corpus: Corpus,
+    matches: pd.DataFrame,
+    tests: pd.DataFrame | None,
+    mark: Callable[[pd.DataFrame], pd.DataFrame],
+    settings: Settings,
+) -> dict[str, dict]:
+    """What choose_thresholds gives on the fixed excerpts.
+
+    Args:
+        matches: the tables of search_real_motion, of all parts.
+        tests: the verifier's table, which names duplicates.
+        mark: marks the pairs of one recording; see with_takes_marked.
+    """
+    assert corpus.comparison is not None
+    fixed = _fixed_excerpts(corpus, settings)
+    chosen = {}
+    for metric in corpus.comparison.metrics:
+        if metric.name in aligning_metrics():
+            rows = negative_rows(matches_by(metric, matches, is_fixed=True), fixed, items_of(fixed, tests), None)
+            scores = mark(rows.assign(metric=metric.name, normalisation="raw"))
+            chosen[metric.name] = choose_thresholds(scores, settings.calibration.false_positive_rate)[metric.name]
+    return chosen
+
+
+def _fixed_excerpts(corpus: Corpus, settings: Settings) -> pd.DataFrame:
+    return motion_excerpts_of(corpus.clips(*CLIP_COLUMNS), corpus.sources, settings)
+
+
+class _Search:
+    """Searches excerpts through the cache, so that the next audit of the same training data finds their matches there."""
 
     def __init__(self, corpus: Corpus, settings: Settings) -> None:
         assert corpus.comparison is not None
         self._corpus = corpus
         self._comparison = corpus.comparison
-        self._rate = settings.calibration.false_positive_rate
-        self._fixed_matches: dict[str, pd.DataFrame] = {}
-        metrics = [metric for metric in self._comparison.metrics if metric.name in aligning_metrics()]
-        if settings.whole and metrics:  # windows have a fixed length anyway
-            clips = corpus.sources.without_regularization(corpus.clips("clip_id", "split", "status", "provenance"))
-            self._fixed = fixed_excerpts(clips, settings.calibration.negatives, settings.calibration.background, settings.seed)
-            self._fixed_matches = {metric.name: self._search(metric, self._fixed) for metric in metrics}
+        self._settings = settings
 
-    def _search(self, metric: Metric, excerpts: pd.DataFrame) -> pd.DataFrame:
+    def matches(self, metric: Metric, excerpts: pd.DataFrame) -> pd.DataFrame:
+        """The matches of some excerpts by one metric."""
+        rule = self._comparison.rule_of(metric)
+        if excerpts.empty:
+            return self._searched(metric, excerpts)
+        spans = excerpts[["clip_id", "first", "count"]].to_numpy().tolist()
+        method = metric.name, repr(rule), self._comparison.preset(metric, ""), partial(encoder_key, rule.encoder)
+        entry = Entry(lambda: self._corpus_hash, method, spans)
+        return pd.DataFrame(entry.get(lambda: self._searched(metric, excerpts).to_dict("list")))
+
+    @cached_property
+    def _corpus_hash(self) -> str:
+        """Hash of all in the corpus that the matches depend on."""
         references = self._corpus.references["motion"]
-        sources = self._corpus.sources
+        parts: list[object] = [self._corpus.sources.table.drop(columns="neighbours").to_csv()]
+        for shard in map(references.shard, range(len(references))):
+            arrays = [*shard.arrays, *vars(motion_features(shard.rows)).values()]
+            parts.append(hash_text(shard.provenance, shard.spans, list(shard.clips["split"]), *map(array_hash, arrays)))
+        return hash_text(*parts)
+
+    def _searched(self, metric: Metric, excerpts: pd.DataFrame) -> pd.DataFrame:
+        corpus = self._corpus
+        references = corpus.references["motion"]
         names = list(excerpts["clip_id"])
         flows = narrowed(references.features_of(names), excerpts)
+        full = full_motion(flows, corpus.footage, corpus, self._settings)
         tables = [
-            nearest_motion(metric, flows, group, others, self._comparison, MATCHES_PER_EXCERPT, sources)
-            for group, others in sources.searches(names, references)
+            nearest_motion(metric, flows, group, others, self._comparison, MATCHES_PER_EXCERPT, corpus.sources, full)
+            for group, others in corpus.sources.searches(names, references)
         ]
         return stacked(tables)
-
-    def matches_of(self, metric: Metric, excerpts: pd.DataFrame) -> pd.DataFrame:
-        """The matches of the baseline's excerpts. Those of a video's fixed excerpt are reused if that is long enough."""
-        if metric.name not in self._fixed_matches:
-            return self._search(metric, excerpts)
-        known = self._fixed_matches[metric.name]
-        is_served = excerpts["clip_id"].isin(known["query"]) & (MIN_LENGTH_SHARE * excerpts["seconds"] <= MOTION_S)
-        served = known[known["query"].isin(excerpts.loc[is_served, "clip_id"])]
-        return stacked([served, self._search(metric, excerpts[~is_served])])
-
-    def thresholds(self, tests: pd.DataFrame | None, mark: Callable[[pd.DataFrame], pd.DataFrame]) -> dict[str, dict]:
-        """What choose_thresholds gives on the fixed excerpts.
-
-        Args:
-            tests: the verifier's table, which names duplicates.
-            mark: marks the pairs of one recording; see with_takes_marked.
-        """
-        chosen = {}
-        for metric, matches in self._fixed_matches.items():
-            rows = negative_rows(matches, self._fixed, items_of(self._fixed, tests), None)
-            chosen[metric] = choose_thresholds(mark(rows.assign(metric=metric, normalisation="raw")), self._rate)[metric]
-        return chosen

@@ -14,6 +14,7 @@ from .._base.store import load_tables
 from .._calibrate.sources import Sources
 from .._config.audit import CALIBRATED
 from .._config.coverage import LONGEST_VIDEO_S
+from .._config.first_pass import FAST_ESTIMATOR
 from .._datasets.items.item import Item
 from .._datasets.reading import Wanted
 from .._datasets.recording import Recording, Recordings
@@ -34,6 +35,16 @@ class Flow(NamedTuple):
     estimator: str = "dis"
     side: int = 256
     grid: int = 64
+
+    @property
+    def is_first_pass(self) -> bool:
+        """Whether this is the rough flow of a first pass, whose best matches are scored again."""
+        return self.estimator == FAST_ESTIMATOR
+
+    @property
+    def is_network(self) -> bool:
+        """Whether the estimator is RAFT."""
+        return self.estimator.startswith("raft")
 
 
 class Search(NamedTuple):
@@ -74,6 +85,8 @@ class Settings:
         shards: the number of jobs that read one set. They share the cache's space for its frames.
         flow_follows: whether a later job will ask for the flow of the videos that are read.
         layouts: a matcher that stays loaded between calls of `verify`. Without one, each call loads and frees its own.
+        first_pass: whether only few training videos are looked at closely. `describe` and `flow` give the stored features.
+        describe_fully: the network that scores the best matches again, if `describe` is that of a first pass.
     """
 
     whole: bool = False
@@ -94,6 +107,8 @@ class Settings:
     shards: int = 1
     flow_follows: bool = False
     layouts: LayoutMatcher | None = None
+    first_pass: bool = False
+    describe_fully: Describer | None = None
 
     def with_top_k(self, top_k: int) -> Settings:
         """The same settings for a search that keeps so many matches of each query."""
@@ -220,11 +235,13 @@ class Negatives:
         excerpts: the parts of whole videos that were looked up; see choose_excerpts. None for windows.
         content: their matches by content. None for windows, which the calibration searches by every metric itself.
         verification: the verifier's table; None if there is none, and a high score alone marks a duplicate.
+        motion: the matches of whole videos by motion; see search_real_motion. None if the calibration is to search them.
     """
 
     excerpts: pd.DataFrame | None
     content: pd.DataFrame | None
     verification: pd.DataFrame | None
+    motion: pd.DataFrame | None = None
 
 
 @dataclass(frozen=True)

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import asdict, fields, replace
+from dataclasses import fields, replace
+from functools import partial
 from itertools import chain
 
 import pandas as pd
@@ -12,11 +13,16 @@ import pandas as pd
 from .._base.clip_table import usable
 from .._base.logs import progress
 from .._base.machine.threads import in_order
-from .._datasets.recording import Recording
+from .._base.store import stacked
+from .._datasets.recent_frames import holding_frames
+from .._datasets.recording import Recording, Recordings
+from .._extract.clip_features import ClipFeatures
 from .._extract.indexing import Features, as_set, index_video, stored_video
 from .._metrics.content import gsscd
 from .._metrics.registry import GSSCD, OWN, metric_of, searched_metrics
 from .._search.content_search import search_content
+from .._search.full_content import rescored_segments
+from .._search.full_motion import FullMotion
 from .._search.given_frames import after_inputs, beyond_inputs, counted_from_start, given_pairs
 from .._search.matches import COLUMNS
 from .._search.motion_search import search_motion_set
@@ -24,9 +30,10 @@ from .._search.places import Place, Seed, places_of
 from .._search.references import ScanState
 from .._search.refining import coarse_segment, refine
 from .._search.segments import Segment, joined_segments
+from .extract import full_flow
 from .records import Corpus, Matches, Queries, Settings
 
-SEGMENT_TYPES = {one.name: str(one.type) for one in fields(Segment)}
+SEGMENT_TYPES = {one.name: str(one.type) for one in fields(Segment) if one.name != "boxes"}
 NO_MATCHES = pd.DataFrame(columns=COLUMNS)
 MIN_CANDIDATES = 5
 """The number of training videos whose matches with a sample are refined, however short the sample is."""
@@ -43,6 +50,7 @@ Pair = tuple[str, str]
 """The ids of a sample and of a training video."""
 
 
+@holding_frames()
 def search(
     queries: Queries, corpus: Corpus, settings: Settings, state_of: Callable[[int], ScanState | None] = lambda _: None
 ) -> Matches:
@@ -67,10 +75,20 @@ def search(
         given = {} if by_content is None else given_pairs(by_content)
         flows = after_inputs(queries.features["motion"], given)
         index = corpus.indexes.get("motion")
-        motion = search_motion_set(corpus.comparison, flows, corpus.references, settings.search._asdict(), state_of, index)
+        full = full_motion(flows, queries.footage, corpus, settings)
+        motion = search_motion_set(
+            corpus.comparison, flows, corpus.references, settings.search._asdict(), state_of, index, full
+        )
         motion["query_frame"] = counted_from_start(motion["query_frame"], motion["query"], given)
         matches = replace(matches, motion=motion)
     return matches
+
+
+def full_motion(flows: ClipFeatures, footage: Recordings, corpus: Corpus, settings: Settings) -> FullMotion | None:
+    """What scores the best motion matches of some queries again; None if their flow is not that of a first pass."""
+    if not settings.flow.is_first_pass:
+        return None
+    return FullMotion(flows, footage, corpus.footage, partial(full_flow, settings))
 
 
 def _beyond_given_frames(matches: Matches) -> Matches:
@@ -133,8 +151,41 @@ def _search_whole(
     seeds = _seeds_of_scan(coarse, candidates, top_k)
     for name, target in targets.items():
         seeds[name, target] = _closest_keyframes(samples[name], sources[target])
-    segments = _segment_table(seeds, refined)
-    return _match_table(segments, targets, corpus, settings), segments
+    segments = _with_coarse_segments(seeds, refined)
+    if not settings.describe_fully:
+        table = _segment_table(segments)
+        return _match_table(table.assign(preset=settings.describe.computed_by), targets, corpus, settings), table
+
+    table = _segment_table(_at_full_size(segments, samples, targets, corpus, settings))
+    scored = table.assign(preset=settings.describe_fully.computed_by)
+    if are_real:  # their further matches name their duplicates, and stand in for them
+        further = _segment_table(segments).assign(preset=settings.describe.computed_by)
+        further["score"] = further["score"].clip(upper=further["query"].map(table.groupby("query")["score"].max()))
+        scored = stacked([scored, further]).drop_duplicates(["query", "reference"])
+        scored = scored.sort_values(["query", "score"], ascending=[True, False], kind="stable")
+    return _match_table(scored, targets, corpus, settings), table
+
+
+def _at_full_size(
+    segments: Iterable[Segment], samples: Mapping[str, Features], targets: Mapping[str, str], corpus: Corpus, settings: Settings
+) -> list[Segment]:
+    """The segments of a first pass that may matter, among the closest videos of each sample; see rescored_segments."""
+    by_sample = defaultdict(list)
+    for segment in sorted(segments, key=lambda segment: (-segment.score, segment.reference)):
+        by_sample[segment.query].append(segment)
+    closest = {}
+    for name, ranked in by_sample.items():
+        references = list(dict.fromkeys(segment.reference for segment in ranked))
+        closest[name] = {*references[: _count_candidates(samples[name].recording)], targets.get(name, references[0])}
+    sources = videos_of(corpus, set(chain(*closest.values())), settings)
+
+    def rescore(name: str) -> list[Segment]:
+        assert settings.describe_fully is not None
+        among = {source: sources[source] for source in closest[name]}
+        return rescored_segments(by_sample[name], samples[name], among, settings.describe_fully, targets.get(name, ""))
+
+    rescored = in_order(rescore, sorted(by_sample), settings.threads)
+    return list(chain.from_iterable(progress(rescored, "score at full size", len(by_sample), "video")))
 
 
 def _seeds_of_scan(coarse: pd.DataFrame, candidates: Mapping[str, Sequence[str]], top_k: int) -> dict[Pair, Seed]:
@@ -154,28 +205,33 @@ def _closest_keyframes(sample: Features, source: Features) -> Seed:
     return Seed(score, int(sample.keyframes[row]), int(source.keyframes[column]))
 
 
-def _segment_table(seeds: Mapping[Pair, Seed], refined: Mapping[Pair, list[Segment]]) -> pd.DataFrame:
-    """The segments of each sample, the best first. Two keyframes are a segment, too, if no refined one scores as high."""
+def _with_coarse_segments(seeds: Mapping[Pair, Seed], refined: Mapping[Pair, list[Segment]]) -> list[Segment]:
+    """The segments of some pairs. Two keyframes are a segment, too, if no refined one scores as high."""
     segments: list[Segment] = []
     for (sample, source), seed in seeds.items():
         of_pair = refined.get((sample, source), [])
         segments += of_pair
         if not any(segment.score >= seed.score - SCORE_TOLERANCE for segment in of_pair):
             segments.append(coarse_segment(sample, source, seed))
-    table = pd.DataFrame(map(asdict, segments), columns=list(SEGMENT_TYPES)).astype(SEGMENT_TYPES)
+    return segments
+
+
+def _segment_table(segments: Iterable[Segment]) -> pd.DataFrame:
+    """The segments of each sample, the best first."""
+    table = pd.DataFrame(map(vars, segments), columns=list(SEGMENT_TYPES)).astype(SEGMENT_TYPES)
     table = table.sort_values(["query", "score", "reference", "query_first"], ascending=[True, False, True, True])
     return table.reset_index(drop=True)
 
 
 def _match_table(segments: pd.DataFrame, targets: Mapping[str, str], corpus: Corpus, settings: Settings) -> pd.DataFrame:
-    """The best training videos of each sample, and its target. Each pair has the score of its best segment."""
+    """The best training videos of each sample, and its target. Each pair has the score and `preset` of its best segment."""
     best = segments.drop_duplicates(["query", "reference"])
     best = best.assign(rank=best.groupby("query").cumcount() + 1, metric=GSSCD)
     of_targets = best[best["reference"] == best["query"].map(targets)].assign(rank=1, metric=GSSCD + OWN)
     matches = pd.concat([best[best["rank"] <= settings.search.top_k], of_targets], ignore_index=True)
     index = corpus.indexes.get("content")
     method = index.words if index else "exact"
-    matches = matches.assign(preset=settings.describe.computed_by, search=f"keyframes, refined; {method}")
+    matches = matches.assign(search=f"keyframes, refined; {method}")
     return matches.assign(natural="", view="", query_box="", reference_box="")[COLUMNS]
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +15,7 @@ from .._base.logs import start_logging
 from .._base.machine.devices import device_of_job
 from .._config.audit import FLOW_FOLLOWS, Audit
 from .._config.coverage import LONGEST_VIDEO_S
+from .._config.first_pass import has_first_pass
 from .._extract.indexing import Describer
 from .records import Calibration, Flow, Search, Settings
 
@@ -30,14 +32,19 @@ def settings_of(
     config = audit.config
     corpus = audit.config["corpora"][audit.corpus_of(name)]
     fits = [source["fit"] for source in corpus["sources"]]
+    describer = partial(Describer, weights=weights, threads=threads, device=device, batch=config["descriptors"]["batch"])
+    preset = audit.preset_of(name)
+    stored_preset = audit.stored_preset_of(name)
     return Settings(
         whole=audit.corpus_of(name) in audit.whole,
         frames=corpus["frames"],
         size=tuple(corpus["size"]),
         fit=max(fits, key=fits.count),
         longest_s=float(config.get("longest_video_s", LONGEST_VIDEO_S)),
-        describe=Describer(audit.preset_of(name), weights, threads, device, config["descriptors"]["batch"]),
-        flow=section_of(Flow, config["flow"]),
+        first_pass=has_first_pass(config),
+        describe=describer(stored_preset),
+        describe_fully=describer(preset) if preset != stored_preset else None,
+        flow=section_of(Flow, audit.stored_flow),
         flow_weights=Path(flow_weights[0]) if flow_weights else None,
         search=section_of(Search, config["search"]),
         calibration=section_of(Calibration, config["calibration"]),

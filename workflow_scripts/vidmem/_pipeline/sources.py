@@ -55,7 +55,9 @@ def sources_of(
     if setting == SCENES:
         searched = training
     else:
-        searched = choose_negatives(training, settings.calibration.negatives, settings.seed)
+        # A first pass has few negatives. Scenes need more items than that, and a scan of their keyframes costs little.
+        count = max(settings.calibration.negatives, ITEMS_PER_NEIGHBOUR_SCAN if settings.first_pass else 0)
+        searched = choose_negatives(training, count, settings.seed)
     neighbours: dict[str, str] = {}
     for names, references in Sources(table).searches(searched, descriptors):
         neighbours |= _neighbours(names, references)

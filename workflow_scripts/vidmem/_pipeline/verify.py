@@ -6,12 +6,18 @@ This module runs the step. The rule by which a pair becomes a copy is `judge_pai
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from dataclasses import replace
 
 import pandas as pd
 
 from .._base.logs import progress
+from .._base.seeding import seed_of
+from .._datasets.recent_frames import holding_frames
+from .._extract.indexing import Describer
 from .._metrics.registry import GSSCD
+from .._search.full_content import best_at_full_size
+from .._search.places import Seed
 from .._verify.cached import CachedVerifier
 from .._verify.candidates import Match, outside_own_video, with_rivals
 from .._verify.footage import Footage
@@ -22,12 +28,19 @@ from .._verify.queries import Query, verify_halves, verify_query
 from .._verify.rivals import COMPARED_ITEMS
 from .._verify.templates import without_templates
 from .._verify.verifier import Verifier
+from ..errors import ClipError, VidmemError
 from .records import Matches, Settings
+from .search import SCORE_TOLERANCE
 
 QUERIES_PER_FETCH = 32
 """Queries whose footage is fetched together, because each fetch lists a streamed corpus."""
+VIDEOS_PER_TEST_OF_HALVES = 4
+"""After a first pass, the halves of one in so many real videos are compared. That rate is told, but sets no threshold."""
+IS_ROUGH = "is_rough"
+"""Column of the pairs whose score comes from the stored descriptors. It matters if they are those of a first pass."""
 
 
+@holding_frames()
 def verify(matches: Matches, settings: Settings, are_duplicates: Callable[[str, str], bool] = lambda *_: False) -> Matches:
     """The matches with the verifier's table. A sample is tested segment by segment, and a real video by its best pairs.
 
@@ -35,7 +48,7 @@ def verify(matches: Matches, settings: Settings, are_duplicates: Callable[[str, 
         settings: those of the search. Their network compares the layouts of images.
         are_duplicates: whether two clips of the corpus are one item. A real video then counts by its best other pair.
     """
-    pairs, templates = _candidates(matches)
+    pairs, templates = _candidates(matches, settings)
     queries = _queries(pairs, matches)
     weights = settings.describe.layout_weights
     layouts = settings.layouts or (LayoutMatcher(weights) if weights else None)
@@ -46,18 +59,38 @@ def verify(matches: Matches, settings: Settings, are_duplicates: Callable[[str, 
         verifier = _verifier_for(batch, matches, layouts)
         for query in batch:
             rows += verify_query(query, verifier, are_duplicates)
-            if query.role == LEFT_OUT:
+            if query.role == LEFT_OUT and _has_halves_tested(query.name, settings):
                 rows += verify_halves(query.name, verifier)
 
     # A query that shows nothing but templates counts by the first of them.
     is_counted = ~templates["query"].isin(pairs["query"]) & ~templates["query"].duplicated()
     rows += templates.assign(counted=is_counted).to_dict("records")
+    if settings.describe_fully:
+        rows = _at_full_size(rows, matches, settings.describe_fully)
     roles = matches.queries.roles
     table = verification_table(UNTESTED_ROW | {"role": roles.get(row["query"], SAMPLE)} | row for row in rows)
     return replace(matches, verification=table.sort_values("query", kind="stable", ignore_index=True))
 
 
-def _candidates(matches: Matches) -> tuple[pd.DataFrame, pd.DataFrame]:
+def _has_halves_tested(name: str, settings: Settings) -> bool:
+    return not settings.first_pass or seed_of("halves", settings.seed, name) % VIDEOS_PER_TEST_OF_HALVES == 0
+
+
+def _at_full_size(rows: list[dict], matches: Matches, describe: Describer) -> list[dict]:
+    """The rows of the verifier, with the score of the full network for each that has one of the first pass."""
+    rough = [row for row in rows if row.get(IS_ROUGH)]
+    footage = Footage(matches.queries.footage, matches.corpus.footage)
+    if rough:
+        footage.prefetch(rough)
+    for row in rough:
+        with suppress(ClipError, VidmemError):  # the verifier has named a lost file
+            seed = Seed(row["score"], int(row["query_frame"]), int(row["reference_frame"]))
+            sample, source = (footage.recording(side, row[side]) for side in ("query", "reference"))
+            row["score"] = best_at_full_size([seed], sample, source, describe).score
+    return rows
+
+
+def _candidates(matches: Matches, settings: Settings) -> tuple[pd.DataFrame, pd.DataFrame]:
     """The pairs that may be tested, the best of each query first; and the pairs that only show a template frame."""
     features = matches.queries.features["content"]
     references = matches.corpus.references["content"]
@@ -68,12 +101,18 @@ def _candidates(matches: Matches) -> tuple[pd.DataFrame, pd.DataFrame]:
     if "metric" in pairs:
         pairs = pairs[pairs["metric"] == GSSCD]
     pairs = pairs[pairs["score"].notna() & (pairs["reference"] != "")]
+    pairs = pairs.assign(**{IS_ROUGH: pairs.get("preset") == features.provenance})
+    best = pairs.groupby("query")["score"].max()
     pairs = with_rivals(features, pairs, references)
+    if settings.describe_fully:  # a score of the first pass must not overtake the match that the search has chosen
+        ceiling = pairs["query"].map(best).astype(float) - SCORE_TOLERANCE
+        pairs["score"] = pairs["score"].mask(pairs[IS_ROUGH].ne(False), pairs["score"].clip(upper=ceiling))
     is_left_out = pairs["query"].map(dict(roles)).eq(LEFT_OUT)
     pairs = pd.concat([pairs[~is_left_out], outside_own_video(pairs[is_left_out])])
     pairs = pairs.sort_values(["query", "score", "reference"], ascending=[True, False, True], kind="stable")
     pairs, templates = without_templates(features, pairs, references, real_items=roles.keys())
-    return matches.corpus.sources.without_takes(pairs), templates
+    pairs = pairs.assign(**{IS_ROUGH: pairs[IS_ROUGH].ne(False)})
+    return matches.corpus.sources.without_takes(pairs), templates.assign(**{IS_ROUGH: True})
 
 
 def _queries(pairs: pd.DataFrame, matches: Matches) -> list[Query]:

@@ -13,14 +13,16 @@ from .._base.identity import hash_text, video_of
 from .._base.machine.faults import raise_if_machine_fault, suppress_file_faults
 from .._base.shards import load_shards
 from .._base.store import load_table
+from .._calibrate.calibration import FLOOR
 from .._config.coverage import is_whole, why_not_whole
+from .._config.first_pass import has_first_pass, stored_estimator, stored_preset
 from .._datasets.items.item import UNREAD, Item
 from .._datasets.listing import find_items
 from .._datasets.reading import Wanted
 from .._datasets.recording import SLACK_S, Recording
 from .._datasets.samples.listing import list_made
 from .._decide.results import Results
-from .._metrics.registry import GSSCD
+from .._metrics.registry import GSSCD, KINDS
 from .._video.files import POINTER
 from .._video.images import ALPHA_TRACK, COMPOSITED, SCALED
 from .._video.reels import ANIMATION
@@ -59,6 +61,7 @@ def coverage_of(run: Results, name: str) -> dict[str, Any]:
     return {
         "mode": "whole", **found, **({"baseline_s": round(float(lengths.mean()), 2)} if len(lengths) else {}),
         "sha256": hash_text(*sorted(one.fingerprint for one in recordings if one)), **_recall(run, model["corpus"]),
+        **_first_pass(run, model["corpus"]),
     }  # fmt: skip
 
 
@@ -154,6 +157,22 @@ def _recall(run: Results, corpus: str) -> dict[str, Mapping]:
     found = own[own["value"] >= threshold]
     loss = round(float((found["dense"] - found["value"]).mean()), 3) if len(found) else None
     return {"recall": {"n": len(own), "found": len(found), "mean_loss": loss}}
+
+
+def _first_pass(run: Results, corpus: str) -> dict[str, Mapping]:
+    """How a first pass looked at the videos, and for how many edited copies it led to their source; {} without one."""
+    if not has_first_pass(run.settings):
+        return {}
+    scores = run.scores(f"calibration-{corpus}")
+    copies = scores[(scores["normalisation"] == "raw") & (scores["kind"] == "positive")].dropna(subset="value")
+    found: dict[str, Any] = {"descriptors": stored_preset(run.settings), "flow": stored_estimator(run.settings)}
+    source_of = run.sources(corpus).of
+    for kind in KINDS:
+        rows = copies[copies["metric"] == run.settings[kind]["metric"]]
+        if len(rows):
+            is_found = (rows["value"] > FLOOR) | (rows["match"].map(source_of) == rows["cluster"])
+            found[kind] = {"n": len(rows), "found": int(is_found.sum())}
+    return {"first_pass": found}
 
 
 def add_reading(verdict: dict[str, Any], run: Results, name: str) -> None:

@@ -114,6 +114,22 @@ def _coverage(model: Model) -> Iterator[Note]:
         if recall["mean_loss"] is not None:
             text += f", scoring {max(0, recall['mean_loss']):.2f} below a scan that embeds every frame"
         yield Note("self_test", DETAIL, dict(recall), f"{text}.")
+    if first_pass := coverage.get("first_pass"):
+        yield _first_pass(first_pass)
+
+
+def _first_pass(found: Mapping[str, Any]) -> Note:
+    """What a first pass may have lost. A miss of the self-test may also be one that a full search makes."""
+    tested = {kind: found[kind] for kind in KINDS if kind in found}
+    counts = [f"{own['found']} of {own['n']} by {kind}" for kind, own in tested.items()]
+    text = "A first pass at a small size chose which training videos were compared closely. "
+    if counts:
+        text += f"In a self-test with edited copies, the search found the source of {' and '.join(counts)}. "
+    else:
+        text += "What it lost was not measured: only a whole audit of moving videos has a self-test. "
+    text += "It can miss a copy that fills only a part of the frame; --no-first-pass turns it off."
+    numbers = {f"{kind}_{key}": count for kind, own in tested.items() for key, count in own.items()}
+    return Note("first_pass", NOT_COMPARED, numbers, text)
 
 
 def _left_out(covered: Mapping[str, Any], side: str) -> Iterator[Note]:

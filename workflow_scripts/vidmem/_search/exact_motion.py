@@ -91,7 +91,7 @@ class MotionMatch:
     """The best pair of windows of two clips, and its score. The score is None if no pair of windows can support a verdict.
 
     `view` says how the query clip was seen, '' for as it is. An aligned match states the length and the speed of its
-    segment; see Alignment.
+    segment; see Alignment. It has its `support` if the stored flows would give another; see SegmentAligner.
     """
 
     query: str
@@ -102,6 +102,7 @@ class MotionMatch:
     view: str = ""
     segment_frames: int = field(default=0, repr=False)
     speed: float = field(default=1.0, repr=False)
+    support: float | None = field(default=None, repr=False)
 
 
 def search_motion(

@@ -9,14 +9,16 @@ from itertools import chain, groupby
 import numpy as np
 import pandas as pd
 
+from .._base.logs import progress
 from .._extract.clip_features import ClipFeatures, motion_features
 from .._metrics.motion import pool_flows
 from .._metrics.motion_rule import MotionRule
 from .._metrics.registry import UNFILTERED, aligning_metrics
-from .exact_motion import MotionBlock, MotionMatch, motion_block, pair_match, search_motion, why_natural
+from .exact_motion import MotionBlock, MotionMatch, few_clips, motion_block, pair_match, search_motion, why_natural
+from .full_motion import FullMotion
 from .matches import COLUMNS, SPARE
 from .motion_rivals import AMONG, above_rivals
-from .motion_segments import CANDIDATES, Aligner, passes
+from .motion_segments import AT_ONCE, CANDIDATES, Aligner, passes
 from .references import Candidates, ReferenceShards, ScanState, in_order_of_shards, merge_candidates, no_candidates, scan
 
 
@@ -111,7 +113,13 @@ def nearest_motion(
 
 
 def rescored_motion(
-    queries: MotionBlock, references: ReferenceShards, found: Candidates, rule: MotionRule, sides: str | None, top: int
+    queries: MotionBlock,
+    references: ReferenceShards,
+    found: Candidates,
+    rule: MotionRule,
+    sides: str | None,
+    top: int,
+    full: FullMotion | None = None,
 ) -> list[list[MotionMatch]]:
     """Exact score of every candidate from the stored flows or pooled fields, best first.
 
@@ -120,14 +128,18 @@ def rescored_motion(
     Args:
         sides: which windows of a pair the filter looks at, see NaturalMotionFilter; None for no filter.
         top: matches kept for each query clip.
+        full: what aligns the best matches again, if the flows are those of a first pass.
 
     Returns:
         Matches of each query clip, in the order of the block. A reference has one match, by the best view.
     """
     if not rule.aligns_segments:
         return rescored_windows(queries, references, found, rule, sides, top)
-    each = (_compared(references, some, rule, Aligner(queries, rule, sides).matches) for some in passes(queries, found, top))
+    groups = progress(passes(queries, found, top), "align motion", len(list(few_clips(queries, AT_ONCE))), "group")
+    each = (_compared(references, some, rule, Aligner(queries, rule, sides).matches) for some in groups)
     ranked = _ranked(queries, chain.from_iterable(each), max(top, AMONG))
+    if full:
+        return [own[:top] for own in full.above_rivals(queries, ranked, references, rule, sides)]
     return [own[:top] for own in above_rivals(queries, ranked, references, rule)]
 
 

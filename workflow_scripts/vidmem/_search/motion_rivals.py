@@ -79,11 +79,11 @@ class _Comparison:
         return sorted(lowered, key=lambda match: -(match.score or 0.0))
 
     def _with_evidence(self, match: MotionMatch, evidence: float) -> MotionMatch:
-        return match if _is_own(match) else replace(match, score=self._aligner.score_of(evidence))
+        return match if is_own(match) else replace(match, score=self._aligner.score_of(evidence))
 
     def _rivals(self, matches: Sequence[MotionMatch]) -> list[MotionMatch]:
         """The next matches after the best one, without its duplicates. A real video passes over its own, too."""
-        if own := next(filter(_is_own, matches), None):
+        if own := next(filter(is_own, matches), None):
             matches = [*self._unlike(own, matches)]
         return [*islice(self._unlike(matches[0], matches[1:]), RIVALS)] if matches else []
 
@@ -114,6 +114,8 @@ class _Comparison:
         return self._features.of(match.reference)[max(0, match.reference_pair - padding) : end]
 
     def _support(self, match: MotionMatch) -> float:
+        if match.support is not None:
+            return match.support
         first = self._queries.starts[self._queries.clip_ids.index(match.query)] + match.query_pair
         of_query = self._queries.flows[match.view][first : first + match.segment_frames]
         return self._aligner.support(of_query, self._segment(match), match.speed)
@@ -127,5 +129,6 @@ def _mean_evidence(matches: Sequence[MotionMatch], aligner: SegmentAligner) -> f
     return float(aligner.evidence_of(scores).clip(0).sum()) / RIVALS
 
 
-def _is_own(match: MotionMatch) -> bool:
+def is_own(match: MotionMatch) -> bool:
+    """Whether a real video has matched itself."""
     return video_of(match.reference) == video_of(match.query)

@@ -13,6 +13,7 @@ from .._metrics.motion_comparison import MotionComparison
 from .._metrics.motion_rule import MotionRule
 from .._metrics.registry import UNFILTERED, Metric
 from ..errors import VidmemError
+from .full_motion import FullMotion, fewer_candidates
 from .matches import COLUMNS
 from .motion_matches import block_of, motion_matches, nearest_motion, rescored_motion
 from .references import ReferenceShards, ScanState
@@ -28,7 +29,7 @@ SEARCHES = {"windows": nearest_motion}
 
 def search_motion_set(
     comparison: MotionComparison, queries: ClipFeatures, references: Mapping[str, ReferenceShards], search: dict,
-    state_of: Callable[[int], ScanState | None], index: CertifiedIndex | None = None,
+    state_of: Callable[[int], ScanState | None], index: CertifiedIndex | None = None, full: FullMotion | None = None,
 ) -> pd.DataFrame:  # fmt: skip
     """Best matches of the query clips of a set by every motion metric, with the filter and without it.
 
@@ -39,6 +40,7 @@ def search_motion_set(
         state_of: returns the saved progress of the scan of a block of query clips, from the number of the block; or None.
         index: index for the filtered search by the configured metric; None for an exact scan. Every other search is exact,
             because the index holds only windows that can support a verdict.
+        full: see rescored_motion.
 
     Raises:
         VidmemError: the record of a metric names a search that does not exist.
@@ -52,14 +54,14 @@ def search_motion_set(
         for rule, group in comparison.by_rule(metric, queries.clips, names):
             for first in range(0, len(group), QUERY_CLIPS):
                 chosen = group[first : first + QUERY_CLIPS]
-                tables += _matches_of_block(metric, queries, chosen, theirs, rule, search, state_of(number), own, preset)
+                tables += _matches_of_block(metric, queries, chosen, theirs, rule, search, state_of(number), own, preset, full)
                 number += 1
     return pd.concat(tables[1:] or tables, ignore_index=True)
 
 
 def _matches_of_block(
     metric: Metric, queries: ClipFeatures, names: list[str], references: ReferenceShards, rule: MotionRule, search: dict,
-    state: ScanState | None, index: CertifiedIndex | None, preset: str,
+    state: ScanState | None, index: CertifiedIndex | None, preset: str, full: FullMotion | None,
 ) -> Iterator[pd.DataFrame]:  # fmt: skip
     """Matches of some query clips with the filter, then without it."""
     block = block_of(queries, names, rule, query=True)
@@ -72,5 +74,6 @@ def _matches_of_block(
         methods[0], found = index.words, [motion_candidates(index.index, coarse, references, rule, search)]
     found += SEARCHES[metric.search](block, references, rule, sides[len(found) :], search["top_k"], state)
     for name, method, side, candidates in zip((metric.name, metric.name + UNFILTERED), methods, sides, found, strict=True):
-        matches = rescored_motion(block, references, candidates, rule, side, search["top_k"])
+        chosen = fewer_candidates(block, candidates, search["top_k"]) if full else candidates
+        matches = rescored_motion(block, references, chosen, rule, side, search["top_k"], full)
         yield motion_matches(block, matches, name, method, preset)

@@ -193,7 +193,7 @@ class PlaceAlignment:
             source_descriptor = next(descriptors)
             sample_descriptor = next(descriptors) if stored is None else stored
             score = min(1.0, float(source_descriptor @ sample_descriptor))
-            scored.append(Seed(score, sample_frame, source_frame))
+            scored.append(Seed(score, sample_frame, source_frame, (sample_box, source_box)))
         return scored
 
     def _segment(self, best: Seed, sample_first: int, source_first: int, frames: int) -> Segment:
@@ -206,6 +206,7 @@ class PlaceAlignment:
             query_first=sample_first,
             reference_first=source_first,
             frames=frames,
+            boxes=best.boxes,
         )
 
 

@@ -30,11 +30,12 @@ PLACES_PER_SPAN = 4
 
 
 class Seed(NamedTuple):
-    """Two keyframes that resemble each other, by the numbers of their frames."""
+    """Two keyframes that resemble each other, by the numbers of their frames. `boxes`: see Segment."""
 
     score: float
     sample_frame: int
     source_frame: int
+    boxes: Sequence[Sequence[float]] = ()
 
 
 class Place(NamedTuple):

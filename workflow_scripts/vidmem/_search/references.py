@@ -11,7 +11,7 @@ from typing import NamedTuple
 import numpy as np
 import pandas as pd
 
-from .._base.logs import LOGGER
+from .._base.logs import LOGGER, Progress
 from .._base.shards import LISTED, load_shards
 from .._base.store import CheckedArray, load_table, save_table
 from .._datasets.items.item import shard_of_clip
@@ -216,7 +216,9 @@ def scan(
         state: saves the progress on disk, so that a killed job can continue.
     """
     first, found = (0, found) if state is None else state.load(found)
+    shown = Progress("scan", len(references) - first, "shard")
     for number in range(first, len(references)):
+        shown.show(number - first)
         found = [merge_candidates(old, new) for old, new in zip(found, look(number), strict=True)]
         if state is not None:
             state.save(number + 1, found)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
 MAX_JOINED_GAP_S = 0.5
 """Seconds by which a segment may miss the continuation of another, in either video, and still be joined with it."""
@@ -23,6 +23,7 @@ class Segment:
         note: why it was not refined; '' if it was, or did not need to be.
         fit: upper quartile of the correlations of its thumbnails; 0 if they did not align. Then only the pair of frames is
             known to match, and the other positions say which part of the sample that pair stands for.
+        boxes: the parts of the two frames that gave the score, each a Box; none for the indexed parts. It is not stored.
     """
 
     query: str
@@ -37,6 +38,7 @@ class Segment:
     view: str = ""
     note: str = ""
     fit: float = 0.0
+    boxes: Sequence[Sequence[float]] = field(default=(), compare=False, repr=False)
 
     def holds(self, sample_frame: int) -> bool:
         """Whether a frame of the sample lies within the segment."""
@@ -46,7 +48,9 @@ class Segment:
 def with_better_score(segment: Segment, other: Segment) -> Segment:
     """A segment with the better of two scores, and the pair of frames that gave it."""
     best = max(segment, other, key=lambda one: one.score)
-    return replace(segment, score=best.score, query_frame=best.query_frame, reference_frame=best.reference_frame)
+    return replace(
+        segment, score=best.score, query_frame=best.query_frame, reference_frame=best.reference_frame, boxes=best.boxes
+    )
 
 
 def joined_segments(segments: Sequence[Segment], sample_fps: float, source_fps: float) -> list[Segment]:

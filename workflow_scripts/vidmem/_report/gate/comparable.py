@@ -7,6 +7,7 @@ from typing import Any
 
 from ..._base.text import on_one_line, percent
 from ..._compat.older_audits import (
+    first_pass_note,
     version_note,
     with_lost_clips,
     with_other_coverage,
@@ -73,7 +74,7 @@ def as_compared(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapp
     before, covered = with_other_coverage(now, before)
     before, weights = with_other_weights(now, before)
     before, sources = with_other_sources(now, before)
-    notes = [read, lost, covered, weights, version_note(now, before), sources]
+    notes = [read, lost, covered, weights, first_pass_note(now, before), version_note(now, before), sources]
     return with_other_motion(now, with_other_thresholds(before)), notes
 
 

@@ -90,7 +90,7 @@ def cost_rows(
 def _on_processors(rate: Rate) -> bool:
     """Whether a rate is of work that runs on processors even if its job holds a GPU."""
     onnx = rate.variant in PRESETS and PRESETS[rate.variant].backend == "onnx"
-    return rate.unit == "clip" or rate.of == "read_videos" or rate.variant == "dis" or onnx
+    return rate.unit == "clip" or rate.of == "read_videos" or rate.variant.startswith("dis") or onnx
 
 
 def _cost(
@@ -175,7 +175,7 @@ def estimate_audit(
     inversions = configured_costs(config, device)
     own = "gpu" if gpus else "cpu"
     rates[own] = [*rates[own], *_computed_rates(config, inversions, rates[own], known_rate(rates["cpu"], "torch").seconds)]
-    counted = [*feature_work(config, work), *search_work(config, work), *calls]
+    counted = [*feature_work(config, work, "flow_videos" in jobs), *search_work(config, work), *calls]
     costs = cost_rows(jobs, to_do, counted, rates, gpus, hints["seconds"])
     unknown = unknown_counts(config, work, costs)
     downloads = download_rows(config, results) if with_downloads else []

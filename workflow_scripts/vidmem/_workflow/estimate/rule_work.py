@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from ..._config.completion import BACKGROUND_GRID
 from ..._config.coverage import is_whole
+from ..._config.first_pass import has_first_pass, stored_estimator, stored_preset
 from ..._config.schema import Config
 from ..._metrics.registry import searched_metrics
 from .whole_videos import VideoAmount, footage_of
@@ -26,6 +27,11 @@ from .workload import (
     region_products,
     total,
 )
+
+FRAMES_PER_RESCORED_QUERY = 4
+"""Frames that the full network embeds for a query after a first pass, on average. Without a first pass it is about one."""
+REAL_PAIRS = 24
+"""Frame pairs of a negative, on average over the motion metrics."""
 
 
 @dataclass(frozen=True)
@@ -86,14 +92,17 @@ def _evaluations(rule: str, name: str, model: Config, amount: Span) -> Work:
     return Work(rule, "evaluation", amount, model["path"], "", model, name)
 
 
-def feature_work(config: Config, work: Workload) -> list[Work]:
+def feature_work(config: Config, work: Workload, has_flow: bool = True) -> list[Work]:
     """Work of the rules that read clips, describe frames and compute flow.
 
     For a corpus that stores no frames, the single rule read_features does all three.
+
+    Args:
+        has_flow: whether the run goes on to motion. A first pass then computes the flow while it reads.
     """
     preset, estimator = config["descriptors"]["preset"], config["flow"]["estimator"]
     if is_whole(config):
-        return _whole_work(config, work)
+        return _whole_work(config, work, has_flow)
     streamed = {f"corpus-{name}" for name, corpus in config["corpora"].items() if not corpus["keep_frames"]}
     stored, read = ([one for one in work.sets if (one.name in streamed) == apart] for apart in (False, True))
     clips = {apart: total([c.clips() for name, c in work.corpora.items() if (f"corpus-{name}" in streamed) == apart])
@@ -116,8 +125,8 @@ def whole_footage(config: Config, work: Workload) -> dict[str, VideoAmount]:
     return {one.name: footage_of(config, one) for one in work.sets if one.name in read or one.name.startswith("corpus-")}
 
 
-def _whole_work(config: Config, work: Workload) -> list[Work]:
-    """What feature_work counts, for whole videos. Refining a query embeds about one more frame."""
+def _whole_work(config: Config, work: Workload, has_flow: bool) -> list[Work]:
+    """What feature_work counts, for whole videos."""
     preset, whole = config["descriptors"]["preset"], whole_footage(config, work)
     stored = [one for one in work.sets if one.name not in whole]
     clips = {role: total([one.clips for one in work.sets if one.name.startswith(role)]) for role in ("controls", "generated")}
@@ -128,22 +137,39 @@ def _whole_work(config: Config, work: Workload) -> list[Work]:
         rule: [own for name, own in whole.items() if name.startswith("corpus-") == (rule == "read_videos")]
         for rule in ("read_videos", "read_samples")
     }
-    described = {rule: total([own.keyframes for own in sets]) for rule, sets in read.items()} | {
-        "describe_frames": total([one.frames for one in stored]),
-        "search_videos": clips["generated"],
-        "search_negatives": negatives,
-        "calibrate_videos": clips["controls"],
+    scanned = {rule: total([own.keyframes for own in sets]) for rule, sets in read.items()}
+    scanned["describe_frames"] = total([one.frames for one in stored])
+    refined = {"search_videos": clips["generated"], "search_negatives": negatives, "calibrate_videos": clips["controls"]}
+    embedded = 1 if stored_preset(config) == preset else FRAMES_PER_RESCORED_QUERY
+    searched = refined | {
+        "search_motion": clips["generated"],
+        "search_real_motion": negatives,
+        "make_controls": clips["controls"],
+        "search_duplicates": total([one.clips() for one in work.corpora.values()]),
     }
-    searched = dict.fromkeys(("search_videos", "search_motion"), clips["generated"]) | {"make_controls": clips["controls"]}
-    searched |= dict.fromkeys(("search_negatives", "calibrate_videos"), negatives)
-    pairs = total([own.pairs for own in whole.values()]) + total([one.pairs for one in stored])
+    pairs = {rule: total([own.pairs for own in sets]) for rule, sets in read.items()}
+    flows = [("flow_videos", pairs["read_samples"] + total([one.pairs for one in stored]))]
+    flows.append(("read_videos" if has_flow and has_first_pass(config) else "flow_videos", pairs["read_videos"]))
     return [
         *(Work(rule, "megapixel", total([own.megapixels for own in sets]), "read_videos") for rule, sets in read.items()),
-        *(Work(rule, "pair", total([own.pairs for own in sets]), "read_videos") for rule, sets in read.items()),
+        *(Work(rule, "sampled frame", count, "read_videos") for rule, count in pairs.items()),
         *(Work(rule, "clip", count) for rule, count in searched.items()),
-        *(Work(rule, "frame", frames, "describe_frames", preset) for rule, frames in described.items()),
-        Work("flow_videos", "pair", pairs, "compute_flow", config["flow"]["estimator"]),
+        *(Work(rule, "frame", frames, "describe_frames", stored_preset(config)) for rule, frames in scanned.items()),
+        *(Work(rule, "frame", count * embedded, "describe_frames", preset) for rule, count in refined.items()),
+        *(Work(rule, "pair", count, "compute_flow", stored_estimator(config)) for rule, count in flows),
+        Work(
+            "search_real_motion",
+            "multiply-add",
+            negatives * REAL_PAIRS * pairs["read_videos"] * _motion_width(config),
+            "search_motion",
+        ),
     ]
+
+
+def _motion_width(config: Config) -> int:
+    """Multiply-adds that compare a frame pair of a query with one of a whole video, by all metrics and in all views."""
+    metrics = searched_metrics("motion", config["motion"]["metric"])
+    return 2 * BACKGROUND_GRID**2 * len(metrics) * (1 + len(config["motion"]["views"]))
 
 
 def search_work(config: Config, work: Workload) -> list[Work]:
@@ -154,10 +180,7 @@ def search_work(config: Config, work: Workload) -> list[Work]:
     certified = certificate_products(work, audited, queries, compared_numbers(config, metrics[-1:])).items()
     motion = motion_products(work, compared_numbers(config, metrics), method)
     if is_whole(config):  # more frame pairs than windows have, on a coarser grid
-        whole, width = (
-            whole_footage(config, work),
-            2 * BACKGROUND_GRID**2 * len(metrics) * (1 + len(config["motion"]["views"])),
-        )
+        whole, width = whole_footage(config, work), _motion_width(config)
         asked = [one for one in work.sets if one.looked_up and not one.name.startswith("corpus-")]
         motion = (
             total(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from functools import lru_cache
 from itertools import islice
@@ -50,6 +50,12 @@ def footage_of(config: Config, clips: ClipSet) -> VideoAmount:
     pixels = fmean([pixels for _, pixels in found], [own + 1e-9 for own, _ in found]) if found else USUAL_PIXELS
     pairs = max(0, seconds * fps - 1) * (corpus["frames"] > 1)
     return VideoAmount(*(clips.clips * each for each in (keyframes, pairs, seconds * pixels / 1e6)))
+
+
+def mean_seconds(videos: Sequence[Item]) -> float:
+    """The mean length of some videos, by the headers of ASKED that are spread over them; 0 if none states one."""
+    found = _headers(videos[:: math.ceil(len(videos) / ASKED)])
+    return fmean(seconds for seconds, _ in found) if found else 0.0
 
 
 def _headers(items: Iterable[Item]) -> list[tuple[float, float]]:

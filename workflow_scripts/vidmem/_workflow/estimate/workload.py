@@ -15,7 +15,7 @@ import pandas as pd
 
 from ..._base.clip_table import REFERENCE_SPLITS
 from ..._calibrate.region_controls import REGION_CONTROLS
-from ..._config.coverage import is_whole
+from ..._config.coverage import is_whole, searched_corpora
 from ..._config.schema import Config
 from ..._datasets.layouts import is_still
 from ..._datasets.listing import list_corpus
@@ -244,12 +244,10 @@ def count_workload(config: Config) -> Workload:
         config: completed configuration.
     """
     hints, models = config["estimate"], config["models"]
-    used = sorted({entry["corpus"] for kind in ("models", "inversions") for entry in config[kind].values()})
+    used = sorted({*searched_corpora(config), *(entry["corpus"] for entry in config["inversions"].values())})
     corpora = {name: look_at_corpus(name, config["corpora"][name], hints["clips"]) for name in used}
     prompts = {name: count_prompts(name, model, corpora[model["corpus"]], hints["prompts"]) for name, model in models.items()}
-    sets = [
-        clips for name in sorted({model["corpus"] for model in models.values()}) for clips in _own_sets(config, corpora, name)
-    ]
+    sets = [clips for name in searched_corpora(config) for clips in _own_sets(config, corpora, name)]
     sets += [_generated(f"generated-{name}", model, prompts[name] * model.get("samples", 1)) for name, model in models.items()]
     for name, mitigation in config["mitigations"].items():
         model = models[mitigation["model"]]

@@ -13,6 +13,7 @@ _RULES = {
     "measuring motion": "flow_videos compute_flow measure_flow fit_background",
     "building the search index": "*_index certify_duplicates",
     "comparing real {things} with each other": "find_sources search_negatives cluster_corpus",
+    "comparing the motion of real videos": "search_real_motion",
     "searching for copied motion": "search_motion",
     "searching for duplicates": "search_duplicates",
     "searching for copies": "search_* sharpen_regions find",
@@ -27,8 +28,10 @@ _RULES = {
     "writing the split": "split",
 }
 """Activity -> its rules; a star stands for any letters. The first that fits counts. Other rules take no time to speak of."""
-COUNTED = re.compile(r"(?:read|generate|invert|compare|pairs)[^:]*: (\d+ of \d+)")
+COUNTED = re.compile(r"(?:read|extract|generate|invert|compare|pairs)[^:]*: (\d+ of \d+)")
 """Lines of a job's log that count what the user knows."""
+STEP = re.compile(r"(refine|score at full size|verify|scan|align motion): (\d+ of \d+)")
+"""Lines that count within one of several steps of a job."""
 
 
 def activity(rule: str, has_videos: bool = True) -> str:
@@ -46,5 +49,9 @@ def with_count(words: str, logged: str) -> str:
 
     >>> with_count("reading samples", "read samples: 12 of 20, 0.50 video/s, 16 s left")
     'reading samples, 12 of 20'
+    >>> with_count("searching for copies", "refine: 3 of 9, 0.50 video/s, 12 s left")
+    'searching for copies (refine: 3 of 9)'
     """
+    if step := STEP.match(logged):
+        return f"{words} ({step[0]})"
     return f"{words}, {found[1]}" if (found := COUNTED.match(logged)) else words

@@ -53,7 +53,7 @@ class View(NamedTuple):
     """A run at one moment.
 
     Attributes:
-        share: share of the jobs that are done, 0 to 1.
+        share: share of the work that is done, 0 to 1.
         head: how many are done, and how long the rest will take.
         jobs: a line for each running job.
     """
@@ -148,7 +148,7 @@ class RunDisplay(logging.Handler):
         """How many jobs are done, and how long the rest will take."""
         done, every = self._times.done.total(), sum(self._times.to_do.values())
         left = self._times.left(self._clock())
-        count = f"{100 * done // max(1, every)} %" if self._words else f"{done} of {every} jobs"
+        count = f"{int(100 * self._times.share(self._clock()))} %" if self._words else f"{done} of {every} jobs"
         return count + ("" if left is None or done == every else f", {rough_time(left)} left")
 
     def view(self) -> View:
@@ -160,7 +160,7 @@ class RunDisplay(logging.Handler):
             told = [with_count(words(job.rule), last_rate(job.log)) for job in jobs[:SHOWN] if words(job.rule)]
         told = ["".join(letter if letter.isprintable() else " " for letter in line) for line in told]  # names are hostile
         more = [f"and {len(jobs) - SHOWN} more"] if len(jobs) > SHOWN else []
-        return View(self._times.done.total() / max(1, sum(self._times.to_do.values())), self.head(), told + more)
+        return View(self._times.share(now), self.head(), told + more)
 
     def interrupt(self, number: int, frame: FrameType | None, local: bool = True) -> None:
         """Handler of the signal that Ctrl-C sends: end the jobs on this machine, which ignore the signal, and then the run.

@@ -16,6 +16,8 @@ from typing import NamedTuple
 PRIOR_S = 30.0
 """So many seconds of the run's own pace weigh as much as the estimate."""
 RATE = re.compile(r" INFO ([^\n]+: \d+ of [^\n]+)\n")
+WHOLE_JOB = re.compile(r"(?:read|extract|generate|invert|compare)[^:]*: (\d+) of ([1-9]\d*)")
+"""Such a line if it counts all the work of its job, and not one of several steps."""
 
 
 class Job(NamedTuple):
@@ -59,19 +61,38 @@ class RunTimes:
             self.done[job.rule] += 1
         return job
 
+    def share(self, now: float) -> float:
+        """How much of the run is done, 0 to 1: of its estimated seconds, or of its jobs while those are not known."""
+        finished, rest = self._work(now)
+        if math.isinf(finished + rest) or not finished + rest:
+            return self.done.total() / max(1, sum(self.to_do.values()))
+        return finished / (finished + rest)
+
     def left(self, now: float) -> float | None:
         """Seconds until the run ends; None if that is not known.
 
         The estimate is divided by the pace: estimated seconds that were done in each second of the run.
         """
-        rest = sum((count - self.done[rule]) * self.seconds.get(rule, math.inf) for rule, count in self.to_do.items()
-                   if count > self.done[rule])  # fmt: skip
-        begun = sum(
-            min(now - job.began, self.seconds.get(job.rule, 0.0)) for job in tuple(self.running.values())
-        )  # another thread reads
-        finished = sum(count * self.seconds.get(rule, 0.0) for rule, count in self.done.items()) + begun
+        finished, rest = self._work(now)
         pace = (finished + PRIOR_S * self.lanes) / (now - self.began + PRIOR_S)
-        return None if math.isinf(rest) else max(0.0, rest - begun) / pace
+        return None if math.isinf(finished + rest) else rest / pace
+
+    def _work(self, now: float) -> tuple[float, float]:
+        """Estimated seconds that are done, and that are left. They are infinite where a rule has no rate."""
+        done = self.done.copy()  # another thread counts
+        open_jobs = Counter(self.to_do) - done
+        rest = sum(count * self.seconds.get(rule, math.inf) for rule, count in open_jobs.items())
+        begun = sum(self._done_of(job, now) for job in tuple(self.running.values()))
+        finished = sum(count * self.seconds.get(rule, 0.0) for rule, count in done.items())
+        return finished + begun, max(0.0, rest - begun)
+
+    def _done_of(self, job: Job, now: float) -> float:
+        """Estimated seconds that a running job has done: by the items that its log counts, or else by the clock."""
+        seconds = self.seconds.get(job.rule, 0.0)
+        counted = WHOLE_JOB.match(last_rate(job.log))
+        if counted and math.isfinite(seconds):
+            return seconds * min(1.0, int(counted[1]) / int(counted[2]))
+        return min(now - job.began, seconds)
 
 
 def last_rate(log: str) -> str:

@@ -14,6 +14,7 @@ import yaml
 from ..._datasets.listing import list_source
 from ..._duplicates.split.folder import SplitFolder
 from ...errors import VidmemError
+from .first_pass import first_pass_by_size, with_chosen_first_pass
 from .folder_audit import (
     FEW_FILES,
     completed_config,
@@ -39,16 +40,18 @@ def settings_of_sides(run: str, sides: Mapping[str, dict[str, Any]]) -> dict[str
     """
     settings = {key: value for key, value in with_source_keys(run, sides, {}).items() if key in ("run", "preset", "corpora")}
     settings |= {"coverage": "whole", "duplicates": "training"}
-    counts = []
+    counts, items = [], []
     for source in completed_config(settings)["corpora"]["training"]["sources"]:
-        counts.append(sum(not item.problem for item in list_source(source)))
+        listed = [item for item in list_source(source) if not item.problem]
+        items += listed
+        counts.append(len(listed))
         if not counts[-1]:
             raise VidmemError("videos or images", "none", source["path"], "docs/reference/folders.md says what is read")
     settings["shards"] = 1 if sum(counts) <= FEW_FILES else min(MAX_SHARDS, 2 + sum(counts) // FILES_PER_SHARD)
     if counts[0] > MAX_EXACT_FILES:
         lists = 2 ** round(math.log2(2 * math.sqrt(counts[0])))
         settings["search"] = {"method": "index", "index": f"IVF{lists},PQ128x4", "parameters": f"nprobe={lists // 8}"}
-    return settings
+    return settings | first_pass_by_size(items)
 
 
 def write_settings(given: argparse.Namespace) -> Path:
@@ -77,6 +80,7 @@ def write_settings(given: argparse.Namespace) -> Path:
         source["path"] = paths[source["name"]]
     settings |= {"shards": stored.get("shards", settings["shards"]), "gpus": "all"}  # other shards would read all again
     settings |= labels_section(given, stored, file) | training_sources(given, stored)
+    settings = with_chosen_first_pass(settings, getattr(given, "first_pass", None), stored)
     if given.command == "split":
         out = os.path.abspath(given.out)
         SplitFolder(given.out, folders["training"], [*folders.values()][1:])  # refuses a folder that is not ours

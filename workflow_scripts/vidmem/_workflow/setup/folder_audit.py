@@ -24,6 +24,7 @@ from ..._datasets.layouts import LAYOUTS, is_still
 from ..._datasets.samples.first_frames import checked_folder
 from ..._datasets.samples.listing import as_source
 from ...errors import VidmemError
+from .first_pass import first_pass_by_size, with_chosen_first_pass
 from .given_paths import is_dataset, is_folder, is_list
 from .training_steps import sample_names_key
 
@@ -131,7 +132,7 @@ def configuration_of(given: argparse.Namespace, others: Sequence[str], file: Pat
         print(f"These keys of {file} still hold: {', '.join(kept)}. Delete them there to have them guessed.", file=sys.stderr)
     settings |= labels_section(given, stored, file) | training_sources(given, stored) | _sample_names(given, stored)
     settings |= {"gpus": "all"} if not stored or "gpus" in stored else {}
-    return settings
+    return with_chosen_first_pass(settings, getattr(given, "first_pass", None), stored)
 
 
 def checked_labels(path: Path | str) -> str:
@@ -328,6 +329,7 @@ def _follow_folders(settings: _Keys, stored: _Keys, asked: str) -> _Keys:
         {"controls": stored.get("controls") or _few_controls(len(training))} if not stored or "controls" in stored else {}
     )
     settings["motion"] = ({"metric": metric} if metric else {}) | settings["motion"]
+    settings |= first_pass_by_size(training) if coverage == "whole" and not stored else {}
     if coverage in ("whole", "windows"):
         report = stored.get("report", {"pairs": PAIRS})
         return {"run": settings["run"], "coverage": coverage} | settings | ({"report": report} if any_moves else {})

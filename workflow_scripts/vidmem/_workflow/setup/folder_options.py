@@ -87,6 +87,14 @@ def _add_sources(parser: argparse._ActionsContainer) -> None:
     )
 
 
+def _add_first_pass(parser: argparse._ActionsContainer) -> None:
+    parser.add_argument(
+        "--first-pass",
+        action=argparse.BooleanOptionalAction,
+        help="scan at a small size, and score only the best matches at full size; the default from 20 minutes of video",
+    )
+
+
 def add_options(parser: argparse.ArgumentParser) -> None:
     """Give a parser the options of an audit of folders."""
     data = parser.add_argument_group(
@@ -114,6 +122,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
         help="where the names of samples have their training step: a template such as '{run}_{step}_{prompt}', a regular "
         "expression with such groups, none, or auto (the names of common trainers; the default)",
     )
+    _add_first_pass(data)
     data.add_argument("--name", help="results go to results/NAME; default: the name of the samples or the model")
     for title, options in (("with --model", OF_MODEL), ("overriding what the inventory says was guessed", READING)):
         group = parser.add_argument_group(title)
@@ -134,6 +143,7 @@ def add_duplicate_options(parser: argparse.ArgumentParser, splits: bool) -> None
         _add_sources(parser)
         parser.add_argument("--copy", action="store_true", help="copy the files in place of linking them")
     parser.add_argument("--against", type=Path, action=_Last, metavar="FOLDER", help="another set: what both have is a leak")
+    _add_first_pass(parser)
     parser.add_argument("--name", help="results go to results/NAME; default: FOLDER-duplicates")
     group = parser.add_argument_group("overriding what the inventory says was guessed")
     for key in (key for key in READING if key != "grid"):

@@ -85,6 +85,7 @@ _REPLACED = {
     "flow_videos": "compute_flow",
     "search_videos": "search_content",
     "search_negatives": "search_content",
+    "search_real_motion": "search_motion",
     "verify_matches": "search_content",
     "read_training_frames": "read_corpus",
     "search_duplicates": "search_content",

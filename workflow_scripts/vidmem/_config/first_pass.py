@@ -1,0 +1,55 @@
+"""Whether an audit has a first pass, and what that changes. See docs/reference/methods/first-pass.md."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+from typing import Any
+
+from .coverage import is_whole
+
+FULL_PRESET = "sscd-288"
+SMALL_PRESET = "sscd-128"
+FAST_ESTIMATOR = "dis-fast"
+SPARE_NEGATIVES = 0.1
+"""Share of further training items that are searched. A duplicate, or a video that cannot be read again, drops out."""
+
+
+def settle_first_pass(completed: dict[str, Any], stated: Mapping[str, Any]) -> None:
+    """Turn `first_pass: auto` into true or false, and give a first pass its number of negatives.
+
+    Args:
+        completed: a configuration with its defaults; changed in place.
+        stated: the same as the user wrote it.
+    """
+    if completed.get("first_pass") == "auto":
+        completed["first_pass"] = not _states_method(stated)
+    if has_first_pass(completed) and "negatives" not in stated.get("calibration", {}):
+        calibration = completed["calibration"]
+        needed = 2 / calibration["false_positive_rate"]  # two training sources share one pair; see RankTest
+        calibration["negatives"] = min(calibration["negatives"], math.floor(needed * (1 + SPARE_NEGATIVES)))
+
+
+def _states_method(stated: Mapping[str, Any]) -> bool:
+    """Whether the user has chosen how features are computed. vidmem itself chooses the preset for a GPU."""
+    has_descriptor = stated.get("descriptors", {}).get("preset") not in (None, "sscd-288-gpu")
+    has_flow = bool(stated.get("flow") or stated.get("motion", {}).get("background", {}).get("file"))
+    return has_descriptor or has_flow or stated.get("preset", "standard") != "standard"
+
+
+def has_first_pass(config: Mapping[str, Any]) -> bool:
+    """Whether a completed configuration has a first pass. An audit of windows never has one."""
+    return bool(config.get("first_pass")) and is_whole(config)
+
+
+def stored_preset(config: Mapping[str, Any]) -> str:
+    """The preset of the descriptors that an audit stores and scans."""
+    preset = config["descriptors"]["preset"]
+    return SMALL_PRESET if has_first_pass(config) and preset == FULL_PRESET else preset
+
+
+def stored_estimator(config: Mapping[str, Any]) -> str:
+    """The estimator of the flow that an audit stores and scans."""
+    estimator = config["flow"]["estimator"]
+    is_default = estimator == "dis" and config["motion"]["metric"] == "cofs"
+    return FAST_ESTIMATOR if has_first_pass(config) and is_default else estimator

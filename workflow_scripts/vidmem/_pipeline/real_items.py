@@ -1,0 +1,68 @@
+"""Choose the real items that are searched as if they were samples."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+
+import numpy as np
+import pandas as pd
+
+from .._base.clip_table import REFERENCE_SPLITS, choose_negatives, usable
+from .._base.seeding import seed_of
+from .._calibrate.negatives import MIN_LENGTH_SHARE, choose_excerpts, fixed_excerpts, seconds_of
+from .._calibrate.sources import Sources
+from .._verify.grades import HELD_OUT, LEFT_OUT
+from .records import Settings
+
+CLIP_COLUMNS = ("clip_id", "split", "status", "provenance", "count", "fps")
+"""Columns of a clip table that the choice reads."""
+MAX_VIDEOS_PER_NEGATIVE = 5
+"""Where videos are shorter than the samples, a first pass searches up to so many times as many."""
+
+
+def excerpts_of(
+    clips: pd.DataFrame, sources: Sources, sample_seconds: Sequence[np.ndarray], settings: Settings
+) -> pd.DataFrame:
+    """The negatives of a corpus; see choose_excerpts. A window is its own excerpt, and needs only clip_id and kind."""
+    clips = sources.without_regularization(clips)
+    count = settings.calibration.negatives
+    if settings.first_pass:
+        count *= _videos_per_negative(clips, sample_seconds)
+        clips = _spread_over_sources(clips, sources, count, settings.seed)
+    if settings.whole:
+        return choose_excerpts(clips, sample_seconds, count, settings.calibration.background, settings.seed)
+    training = list(usable(clips, REFERENCE_SPLITS)["clip_id"])
+    kinds = dict.fromkeys(usable(clips, ["heldout"])["clip_id"], HELD_OUT)
+    kinds |= dict.fromkeys(choose_negatives(training, count, settings.seed), LEFT_OUT)
+    return pd.DataFrame({"clip_id": [*kinds], "kind": [*kinds.values()]})
+
+
+def motion_excerpts_of(clips: pd.DataFrame, sources: Sources, settings: Settings) -> pd.DataFrame:
+    """The excerpts of whole videos that set the threshold of COFS, whatever the samples are; see fixed_excerpts."""
+    clips = sources.without_regularization(clips)
+    count = settings.calibration.negatives
+    if settings.first_pass:
+        clips = _spread_over_sources(clips[(clips["fps"] > 0) | (clips["split"] == "heldout")], sources, count, settings.seed)
+    return fixed_excerpts(clips, count, settings.calibration.background, settings.seed)
+
+
+def _spread_over_sources(clips: pd.DataFrame, sources: Sources, count: int, seed: int) -> pd.DataFrame:
+    """The held-out items, and `count` training items: one of each source, then a second one, and so on.
+
+    A false-positive rate rests on the number of sources, to which a further take adds nothing.
+    """
+    training = usable(clips, REFERENCE_SPLITS)["clip_id"]
+    names = pd.Series(sorted(training, key=lambda name: (seed_of("negatives", seed, name), name)), dtype="str")
+    turns = names.groupby(names.map(sources.of)).cumcount()
+    chosen = names[turns.sort_values(kind="stable").index[:count]]
+    return clips[clips["clip_id"].isin(chosen) | (clips["split"] == "heldout")]
+
+
+def _videos_per_negative(clips: pd.DataFrame, sample_seconds: Sequence[np.ndarray]) -> int:
+    """About how many training items choose_excerpts joins, so that they are as long as a sample."""
+    wanted = MIN_LENGTH_SHARE * max((own.mean() for own in sample_seconds if len(own)), default=0.0)
+    lengths = seconds_of(usable(clips, REFERENCE_SPLITS))
+    if not wanted or not lengths.any():
+        return 1
+    return min(MAX_VIDEOS_PER_NEGATIVE, math.ceil(wanted / lengths.mean()))

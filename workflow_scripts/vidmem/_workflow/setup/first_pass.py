@@ -1,0 +1,37 @@
+"""Decide whether a command on folders uses a first pass."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from ..._datasets.items.item import Item
+from ..._datasets.layouts import is_still
+
+MIN_VIDEO_S = 20 * 60
+"""Seconds of training video from which a first pass pays. In a smaller set, most videos are looked at closely anyway."""
+
+
+def first_pass_by_size(training: Sequence[Item]) -> dict[str, Any]:
+    """The key `first_pass` for a new search of some training items; {} for a small set."""
+    videos = [item for item in training if not is_still(item)]
+    if not videos:
+        return {}
+    from ..estimate.whole_videos import mean_seconds  # it loads the decoders
+
+    return {"first_pass": "auto"} if mean_seconds(videos) * len(videos) >= MIN_VIDEO_S else {}
+
+
+def with_chosen_first_pass(
+    settings: dict[str, Any], chosen: bool | None, stored: Mapping[str, Any] | None = None
+) -> dict[str, Any]:
+    """A configuration with the user's choice, or else with that of its stored run: another would read everything again."""
+    if chosen is not None:
+        return settings | {"first_pass": chosen}
+    if not stored:
+        return settings
+    if stored.get("first_pass") is False:
+        print("--no-first-pass of the last run still holds; --first-pass drops it.", file=sys.stderr)
+    kept = {"first_pass": stored["first_pass"]} if "first_pass" in stored else {}
+    return {key: value for key, value in settings.items() if key != "first_pass"} | kept
