@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, fields, replace
+from functools import cached_property
 from pathlib import Path
 
 import numpy as np
@@ -80,12 +81,23 @@ class ClipFeatures:
 
     def table_of(self, clip_ids: Sequence[str]) -> pd.DataFrame:
         """Feature rows of several clips, in the order of `select`."""
-        places = []
+        return self.rows.iloc[self._places_of(clip_ids)]
+
+    def measures_of(self, clip_ids: Sequence[str]) -> FlowFeatures:
+        """The motion_features of several clips, in the order of `select`. A search asks for them once for each candidate."""
+        return FlowFeatures(*self._measures[:, self._places_of(clip_ids)])
+
+    @cached_property
+    def _measures(self) -> np.ndarray:
+        return np.stack(list(vars(motion_features(self.rows)).values()))
+
+    def _places_of(self, clip_ids: Sequence[str]) -> np.ndarray:
+        places = [np.zeros(0, int)]
         for clip_id in (clip_id for clip_id in clip_ids if clip_id in self.spans):
             _, first, last = self.spans[clip_id]
             begin = self._first_row(clip_id)
             places.append(np.arange(begin, begin + last - first))
-        return self.rows.iloc[np.concatenate(places) if places else []]
+        return np.concatenate(places)
 
     def select(self, clip_ids: Sequence[str]) -> tuple[np.ndarray, np.ndarray]:
         """Features of several clips, concatenated along the first axis, and the number of features of each clip."""

@@ -82,6 +82,8 @@ def pool_flows(flows: np.ndarray, grid: int) -> np.ndarray:
     height, width = flows.shape[2:]
     if height % grid or width % grid:
         raise VidmemError(f"a divisor of the flow grid {height} x {width}", grid, "config key search.motion_grid")
+    if (height, width) == (grid, grid):
+        return flows
     return flows.reshape(len(flows), 2, grid, height // grid, grid, width // grid).mean(axis=(3, 5))
 
 

@@ -15,7 +15,7 @@ from .._base.hashes import hash_file
 from .._base.logs import LOGGER, progress
 from .._base.machine.threads import in_order
 from .._datasets.recording import Recording
-from .._extract.fast_flow import fast_flows
+from .._extract.fast_flow import fast_flows, small_grey
 from .._extract.flow import Estimator, clip_flows, estimator_mark, load_estimator
 from .._extract.indexing import Companion, Features, index_video, indexed_rows
 from .._metrics.background import GRID, on_grid
@@ -27,8 +27,6 @@ from .records import Settings, Video
 
 FRAME_PAIRS_AT_ONCE = 32
 """Flow is estimated for so many frame pairs at once, so that a whole video need not fit into memory."""
-BORDER_PIXEL_STEP = 4
-"""A first pass looks for still borders at every so many pixels, which is about one for each cell of the flow."""
 
 Extracted = Iterator[tuple[dict[str, Any], Features | None]]
 """Each video's row of the clip table, and its features; None where the row says why there are none."""
@@ -148,23 +146,18 @@ def full_flow(settings: Settings, recording: Recording, pairs: range) -> tuple[n
         frames = [recording.fitted(frame) for _, frame, _ in recording.pictures(range(pairs.start, pairs.stop + 1))]
         if len(frames) <= len(pairs):
             raise ClipError("undecodable", "it has fewer frames now")
-        return _measure_flow(np.stack(frames), partial(load_estimator, "dis"), full)
+        return _measure_flow(np.stack(frames), load_estimator("dis"), full)
 
     return Entry(recording.key, flow_mark(full), pairs).get(compute)
 
 
-def _measure_flow(frames: np.ndarray, estimator: Callable[[], Estimator], settings: Settings) -> tuple[np.ndarray, np.ndarray]:
+def _measure_flow(frames: np.ndarray, estimator: Estimator, settings: Settings) -> tuple[np.ndarray, np.ndarray]:
     """The flows between some frames, uint8 [T, H, W, 3], and their measures; see Features.
 
     The flows of whole videos are measured on the full grid, and then pooled.
     """
-    if settings.flow.is_first_pass:
-        flows = fast_flows(frames, settings.flow.grid)
-        picture = without_borders(frames[:, ::BORDER_PIXEL_STEP, ::BORDER_PIXEL_STEP])
-    else:
-        flows = clip_flows(frames, estimator(), settings.flow.side, settings.flow.grid)
-        picture = without_borders(frames)
-    measures = flow_features(flows, size=frames.shape[1:3], picture=picture)
+    flows = clip_flows(frames, estimator, settings.flow.side, settings.flow.grid)
+    measures = flow_features(flows, size=frames.shape[1:3], picture=without_borders(frames))
     if settings.whole:
         flows = on_grid(flows.astype(np.float32)).astype(np.float16)
     return flows, np.column_stack(astuple(measures))
@@ -187,7 +180,7 @@ class _FlowEstimator(Companion):
         self._estimator = estimator
         self._is_due = is_due
         device = settings.device if settings.flow.is_network else "cpu"
-        self._cache_key = (mark, device)
+        self._cache_key = (mark, device, settings.size if settings.flow.is_first_pass else ())
         self._frames: list[np.ndarray] = []
         self._parts: list[tuple[np.ndarray, np.ndarray]] = []
 
@@ -201,7 +194,7 @@ class _FlowEstimator(Companion):
     def observe(self, recording: Recording, frame: np.ndarray) -> None:
         """Take the next frame."""
         if self._is_due and self._settings.frames > 1:
-            self._frames.append(recording.fitted(frame))
+            self._frames.append(small_grey(recording, frame) if self._settings.flow.is_first_pass else recording.fitted(frame))
         if len(self._frames) > FRAME_PAIRS_AT_ONCE:
             self._parts.append(self._measure(np.stack(self._frames)))
             del self._frames[:-1]
@@ -220,6 +213,8 @@ class _FlowEstimator(Companion):
         return replace(video, flows=flows, flow_measures=measures)
 
     def _compute(self, recording: Recording) -> tuple[np.ndarray, ...]:
+        if recording.held is not None and self._settings.flow.is_first_pass:
+            return self._measure(np.stack([small_grey(recording, frame) for frame in recording.held]))
         if recording.held is not None:
             return self._measure(recording.held)
         if not self._frames:
@@ -234,4 +229,7 @@ class _FlowEstimator(Companion):
         return np.concatenate(flows), np.concatenate(measures)
 
     def _measure(self, frames: np.ndarray) -> tuple[np.ndarray, np.ndarray]:
-        return _measure_flow(frames, self._estimator, self._settings)
+        if self._settings.flow.is_first_pass:
+            flows, measures = fast_flows(frames, self._settings.size, self._settings.flow.grid)
+            return flows, np.column_stack(astuple(measures))
+        return _measure_flow(frames, self._estimator(), self._settings)

@@ -10,13 +10,16 @@ import pandas as pd
 
 from .._base.clip_table import REFERENCE_SPLITS, choose_negatives, usable
 from .._base.seeding import seed_of
-from .._calibrate.negatives import MIN_LENGTH_SHARE, choose_excerpts, fixed_excerpts, seconds_of
+from .._base.statistics import negatives_needed
+from .._calibrate.negatives import choose_excerpts, fixed_excerpts
 from .._calibrate.sources import Sources
 from .._verify.grades import HELD_OUT, LEFT_OUT
 from .records import Settings
 
-CLIP_COLUMNS = ("clip_id", "split", "status", "provenance", "count", "fps")
+CLIP_COLUMNS = ("clip_id", "split", "status", "provenance", "fps")
 """Columns of a clip table that the choice reads."""
+MOTION_SHARE = 0.6
+"""Share of its negatives that a first pass searches by motion. A threshold needs half as many as the margin of content."""
 MAX_VIDEOS_PER_NEGATIVE = 5
 """Where videos are shorter than the samples, a first pass searches up to so many times as many."""
 
@@ -28,8 +31,7 @@ def excerpts_of(
     clips = sources.without_regularization(clips)
     count = settings.calibration.negatives
     if settings.first_pass:
-        count *= _videos_per_negative(clips, sample_seconds)
-        clips = _spread_over_sources(clips, sources, count, settings.seed)
+        return _few_excerpts(clips, sources, sample_seconds, settings)
     if settings.whole:
         return choose_excerpts(clips, sample_seconds, count, settings.calibration.background, settings.seed)
     training = list(usable(clips, REFERENCE_SPLITS)["clip_id"])
@@ -43,6 +45,7 @@ def motion_excerpts_of(clips: pd.DataFrame, sources: Sources, settings: Settings
     clips = sources.without_regularization(clips)
     count = settings.calibration.negatives
     if settings.first_pass:
+        count = max(math.ceil(MOTION_SHARE * count), min(count, negatives_needed(settings.calibration.false_positive_rate)))
         clips = _spread_over_sources(clips[(clips["fps"] > 0) | (clips["split"] == "heldout")], sources, count, settings.seed)
     return fixed_excerpts(clips, count, settings.calibration.background, settings.seed)
 
@@ -59,10 +62,19 @@ def _spread_over_sources(clips: pd.DataFrame, sources: Sources, count: int, seed
     return clips[clips["clip_id"].isin(chosen) | (clips["split"] == "heldout")]
 
 
-def _videos_per_negative(clips: pd.DataFrame, sample_seconds: Sequence[np.ndarray]) -> int:
-    """About how many training items choose_excerpts joins, so that they are as long as a sample."""
-    wanted = MIN_LENGTH_SHARE * max((own.mean() for own in sample_seconds if len(own)), default=0.0)
-    lengths = seconds_of(usable(clips, REFERENCE_SPLITS))
-    if not wanted or not lengths.any():
-        return 1
-    return min(MAX_VIDEOS_PER_NEGATIVE, math.ceil(wanted / lengths.mean()))
+def _few_excerpts(
+    clips: pd.DataFrame, sources: Sources, sample_seconds: Sequence[np.ndarray], settings: Settings
+) -> pd.DataFrame:
+    """The excerpts of a first pass. Videos that are shorter than the samples share a negative, so more of them are drawn."""
+    calibration = settings.calibration
+
+    def drawn(count: int) -> pd.DataFrame:
+        chosen = _spread_over_sources(clips, sources, count, settings.seed)
+        return choose_excerpts(chosen, sample_seconds, count, calibration.background, settings.seed)
+
+    excerpts = drawn(calibration.negatives)
+    n_negatives = excerpts.loc[excerpts["kind"] == LEFT_OUT, "group"].nunique()
+    has_all_sources = usable(clips, REFERENCE_SPLITS)["clip_id"].map(sources.of).nunique() <= calibration.negatives
+    if not n_negatives or (has_all_sources and n_negatives >= negatives_needed(calibration.false_positive_rate)):
+        return excerpts
+    return drawn(round(calibration.negatives * min(MAX_VIDEOS_PER_NEGATIVE, calibration.negatives / n_negatives)))

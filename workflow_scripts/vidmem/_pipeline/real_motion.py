@@ -18,7 +18,6 @@ from .._calibrate.calibration import negative_rows
 from .._calibrate.nearest_references import nearest_motion
 from .._calibrate.negatives import MATCHES_PER_EXCERPT, MIN_LENGTH_SHARE, MOTION_S, items_of, narrowed
 from .._calibrate.threshold_choice import choose_thresholds
-from .._extract.clip_features import motion_features
 from .._metrics.flow_encoder import encoder_key
 from .._metrics.registry import Metric, aligning_metrics
 from .real_items import CLIP_COLUMNS, motion_excerpts_of
@@ -38,6 +37,8 @@ def search_real_motion(
     assert corpus.comparison is not None
     number, n_parts = part
     fixed = _fixed_excerpts(corpus, settings)
+    if settings.first_pass:  # it has fewer negatives by motion than by content
+        excerpts = excerpts[excerpts["clip_id"].isin(fixed["clip_id"]).groupby(excerpts["group"]).transform("any")]
     is_served = excerpts["clip_id"].isin(fixed["clip_id"]) & (MIN_LENGTH_SHARE * excerpts["seconds"] <= MOTION_S)
     search = _Search(corpus, settings)
     tables = []
@@ -111,7 +112,7 @@ class _Search:
         references = self._corpus.references["motion"]
         parts: list[object] = [self._corpus.sources.table.drop(columns="neighbours").to_csv()]
         for shard in map(references.shard, range(len(references))):
-            arrays = [*shard.arrays, *vars(motion_features(shard.rows)).values()]
+            arrays = [*shard.arrays, *vars(shard.measures_of(list(shard.spans))).values()]
             parts.append(hash_text(shard.provenance, shard.spans, list(shard.clips["split"]), *map(array_hash, arrays)))
         return hash_text(*parts)
 

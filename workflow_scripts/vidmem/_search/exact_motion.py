@@ -4,10 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
+from functools import cache, partial
 from typing import NamedTuple
 
 import numpy as np
 
+from .._base.cache import Entry, array_hash, get_all
+from .._metrics.background import GRID
+from .._metrics.flow_encoder import encoder_key
 from .._metrics.flow_measures import FlowFeatures
 from .._metrics.motion import best_window, window_scores, window_sums
 from .._metrics.motion_rule import MotionRule
@@ -61,13 +65,24 @@ def motion_block(
     """
     own, reasons = np.asarray(counts, np.int64), why_left_out(counts, features, rule)
     seen = rule.seen(flows) if query else {"": flows}
-    fields = [rule.fields(view) for view in seen.values()]
+    fields = [rule.fields(view) for view in seen.values()] if query else _stored_fields(flows, own, rule)
     times = len(seen)
     views = [view for view in seen for _ in own]
     block = MotionBlock(list(clip_ids) * times, np.tile(own, times), np.concatenate(fields), np.tile(reasons, times), views)
     if query and rule.aligns_segments:
         block.flows = seen
     return block
+
+
+def _stored_fields(flows: np.ndarray, counts: np.ndarray, rule: MotionRule) -> list[np.ndarray]:
+    """The fields of some training clips, in parts. The cache keeps what an encoder makes of the flow of a whole video."""
+    if rule.encoder is None or rule.weights is not None or flows.shape[2:] != (GRID, GRID) or not len(flows):
+        return [rule.fields(flows)]
+    clips = [clip for clip in np.split(flows, np.cumsum(counts)[:-1]) if len(clip)]
+    method = cache(partial(encoder_key, rule.encoder))
+    # Like frames, fields are large and quick to compute again, so they are evicted first.
+    entries = [Entry(array_hash(clip), "fields", method, are_frames=True, raw=True) for clip in clips]
+    return get_all(entries, lambda new: [rule.fields(clips[index]) for index in new])
 
 
 def why_left_out(counts: Sequence[int] | np.ndarray, features: FlowFeatures, rule: MotionRule) -> np.ndarray:

@@ -10,7 +10,7 @@ import numpy as np
 import pandas as pd
 
 from .._base.logs import progress
-from .._extract.clip_features import ClipFeatures, motion_features
+from .._extract.clip_features import ClipFeatures
 from .._metrics.motion import pool_flows
 from .._metrics.motion_rule import MotionRule
 from .._metrics.registry import UNFILTERED, aligning_metrics
@@ -34,8 +34,7 @@ def block_of(
     """
     flows, counts = features.select(clip_ids)
     flows = pool_flows(flows, grid) if grid and not rule.pools_flows else flows
-    measured = motion_features(features.table_of(clip_ids))
-    return motion_block(clip_ids, counts, flows, measured, rule, query)
+    return motion_block(clip_ids, counts, flows, features.measures_of(clip_ids), rule, query)
 
 
 _PIECE = 4096

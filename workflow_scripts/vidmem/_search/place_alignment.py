@@ -75,11 +75,11 @@ class PlaceAlignment:
 
     @cached_property
     def _sample_thumbnails(self) -> list[Thumbnail]:
-        return self.sample_reader.thumbnails(self.place.sample_frames)
+        return self.sample_reader.thumbnails(self.place.sample_frames, self.place.seeds[0].sample_frame)
 
     @cached_property
     def _source_thumbnails(self) -> list[Thumbnail]:
-        return self.source_reader.thumbnails(self.place.source_frames)
+        return self.source_reader.thumbnails(self.place.source_frames, self.place.seeds[0].source_frame)
 
     def _sample_frame(self, number: int) -> np.ndarray:
         return self.sample_reader.frame(number, self.place.sample_frames)

@@ -9,7 +9,7 @@ import numpy as np
 
 from .._align.images import DETAIL_SIGMAS, distances
 from .._align.in_space import overlay
-from .._align.overlays import EQUAL_CORRELATION, MIN_DIFFERING_DISTANCE
+from .._align.overlays import EQUAL_CORRELATION, MIN_DIFFERING_DISTANCE, Overlay
 from .changes import HALF_GRID_NEIGHBOURHOOD, OTHER_SPEED_COST, Change, shared_change
 from .moments import Moment, band_pass, on_grid
 
@@ -54,17 +54,20 @@ class Shots(NamedTuple):
 class Pair:
     """A moment of a sample and one of its source. Each measurement is made when it is first needed.
 
+    Args:
+        registered: the overlay, if it is known. No other frame of the source is tried then.
+
     Attributes:
         overlay: the registration of their matching frames.
         source: the given moment, or the same one at a nearby frame that fits the sample better.
     """
 
-    def __init__(self, sample: Moment, source: Moment):
+    def __init__(self, sample: Moment, source: Moment, registered: Overlay | None = None):
         self.sample = sample
         self.source = source
-        self.overlay = overlay(sample.image, source.image)
+        self.overlay = registered or overlay(sample.image, source.image)
         is_settled = self.overlay.differs_nowhere or (self.overlay.shows_one_scene and sample.is_video)
-        if source.is_video and not is_settled:
+        if source.is_video and not is_settled and not registered:
             self._try_nearest_source_frame()
 
     def _try_nearest_source_frame(self) -> None:

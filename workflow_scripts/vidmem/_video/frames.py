@@ -32,7 +32,8 @@ def fit_frames(frames: np.ndarray, size: tuple[int, int], fit: str = "crop", pix
         frames = _crop_to_aspect(frames, height / width * pixel_aspect)
     shrinks = frames.shape[1] * frames.shape[2] >= height * width
     method = cv2.INTER_AREA if shrinks else cv2.INTER_LINEAR
-    return np.stack([cv2.resize(frame, (width, height), interpolation=method) for frame in frames])
+    fitted = [cv2.resize(frame, (width, height), interpolation=method) for frame in frames]
+    return fitted[0][None] if len(fitted) == 1 else np.stack(fitted)
 
 
 def _crop_to_aspect(frames: np.ndarray, aspect: float) -> np.ndarray:

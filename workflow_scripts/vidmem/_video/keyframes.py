@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Iterable, Iterator
+from statistics import median
 
 import cv2
 import numpy as np
@@ -44,7 +45,7 @@ def keyframes(pictures: Iterable[tuple[int, np.ndarray]], every: int) -> Iterato
         small = cv2.warpAffine(picture, 2 * np.eye(2, 3), half, flags=cv2.INTER_NEAREST | cv2.WARP_INVERSE_MAP)
         small = cv2.resize(small, (24, 24), interpolation=cv2.INTER_AREA)
         change = 0.0 if before is None else float(cv2.absdiff(small, before).mean())
-        cut = change >= max(CUT, SUDDEN * float(np.median(changes)) if changes else 0.0)
+        cut = change >= max(CUT, SUDDEN * median(changes) if changes else 0.0)
         changes.extend([] if before is None else [change])
         if cut or len(stretch) == every:
             if _counts(stretch, every, shot_has_one):

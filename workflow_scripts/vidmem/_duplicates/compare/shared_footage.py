@@ -6,22 +6,24 @@ It aligns and tests as an audit does, but asks for more: a model may redraw a vi
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple
 
 import numpy as np
 
+from ..._align.in_space import closeness_of, overlay_by_boxes, polish_overlay
 from ..._align.in_time import SPEED_STEPS, SURE_CORRELATION
 from ..._extract.indexing import Features
 from ..._search.places import places_of
 from ..._search.refining import refine
 from ..._search.segments import Segment, joined_segments
-from ..._verify.agreement import is_same_footage, pixels_agree
+from ..._verify.agreement import MIN_CHANGE_EVIDENCE, is_same_footage, pixels_agree
 from ..._verify.candidates import DISTINCT_FRAME_SCORE
 from ..._verify.changes import SEGMENT_S
 from ..._verify.moments import SAMPLE_REACH_S, SOURCE_REACH_S, Moment
 from ..._verify.pairs import Pair
+from ..._video.regions import FRAME
 from ...errors import ClipError
 from .every_frame import agreement
 from .same_frames import same_frames
@@ -42,6 +44,8 @@ MIN_SURE_CHANGE, CLEAR_CHANGE = 0.5, 0.8
 """Evidence from which two frames may differ, and from which all may. Two people who take one path have reached 0.53."""
 MAX_CONTRADICTING_S, MIN_STATES = 0.3, 3
 """See Agreement. So many equal frames show one footage where it moves too fast for its changes to be compared."""
+PLAINLY_CONTRADICTING_S = 2 * MAX_CONTRADICTING_S
+"""The same for a first look at a few seconds, whose registration is rougher."""
 MAX_INTRO_SHARE = 2 / 3
 """Share of the longer video up to which a common beginning or end is an intro. Beyond that they are versions of one video."""
 MIN_NEAR_SHARE = 0.5
@@ -153,7 +157,7 @@ def _to_ends(segment: Segment, sample: Features, source: Features) -> Segment:
     return replace(segment, query_first=first, frames=last + 1 - first, reference_first=shown)
 
 
-def _tests(segment: Segment, sample: Features, source: Features) -> Iterator[Pair]:
+def _moments(segment: Segment, sample: Features, source: Features) -> Iterator[tuple[Moment, Moment]]:
     """A segment at the keyframes that the other video explains least and best, and then at frames far from these."""
     own, step = range(segment.query_first, segment.query_first + segment.frames), _step(segment, sample, source)
     ends = sorted(round(segment.reference_first + passed * step) for passed in (0, len(own) - 1))
@@ -166,9 +170,7 @@ def _tests(segment: Segment, sample: Features, source: Features) -> Iterator[Pai
     for frame in tested if theirs else ():
         other = min(max(round(segment.reference_first + (frame - own.start) * step), theirs[0]), theirs[-1])
         moment = Moment(sample.recording, frame, SAMPLE_REACH_S, own, int(np.sign(step)))
-        yield Pair(
-            moment.at(frame), Moment(source.recording, other, SOURCE_REACH_S * max(1, abs(segment.speed)), theirs).at(other)
-        )
+        yield (moment.at(frame), Moment(source.recording, other, SOURCE_REACH_S * max(1, abs(segment.speed)), theirs).at(other))
 
 
 def _changes_alike(pair: Pair, speed: float) -> bool:
@@ -181,18 +183,33 @@ def _changes_alike(pair: Pair, speed: float) -> bool:
     return any(signs) or pair.overlay.differs_nowhere
 
 
+def _is_other_take(sample: Moment, source: Moment, shown_at: Callable[[int], int]) -> bool:
+    """Whether two moments plainly show other events before one camera. It needs no keypoints, and settles most neighbours."""
+    whole = overlay_by_boxes(sample.image, source.image, FRAME, FRAME, mirrored=False)
+    registered = max(whole, polish_overlay(whole), key=closeness_of)
+    if not registered.shows_one_scene:
+        return False
+    pair = Pair(sample, source, registered)
+    if not pair.change or pair.evidence >= MIN_CHANGE_EVIDENCE:
+        return False
+    return agreement(pair, sample.span[:-1], shown_at).contradicting_s > PLAINLY_CONTRADICTING_S
+
+
 def _tested(segment: Segment, sample: Features, source: Features) -> tuple[str, View | None]:
     """Whether a segment is MOVING or IDLE footage of both videos, NEAR, one SCENE, or ''; and the view that registers them."""
     tested, step = list[Pair](), _step(segment, sample, source)
-    for pair in _tests(segment, sample, source):
-        tested.append(pair)
-        # The first test is where they agree least. Clear changes there hold under new subtitles, too.
-        if len(tested) == 1 and _changes_alike(pair, segment.speed) and pair.evidence >= CLEAR_CHANGE:
-            return MOVING, View.of(pair.overlay)
     frames = range(segment.query_first, segment.query_first + segment.frames)
 
     def shown_at(frame: int) -> int:
         return round(segment.reference_first + (frame - frames.start) * step)
+
+    for moments in _moments(segment, sample, source):
+        if not tested and not segment.view and _is_other_take(*moments, shown_at):
+            return SCENE, None
+        tested.append(pair := Pair(*moments))
+        # The first test is where they agree least. Clear changes there hold under new subtitles, too.
+        if len(tested) == 1 and _changes_alike(pair, segment.speed) and pair.evidence >= CLEAR_CHANGE:
+            return MOVING, View.of(pair.overlay)
 
     def second_look() -> list[View]:
         probed = dict.fromkeys([tested[0].sample.frame, *(frames[len(frames) * sixth // 6] for sixth in (3, 1, 5))])

@@ -23,6 +23,8 @@ from .workload import ClipSet, Span
 
 ASKED = 20
 """Files of a set whose mean length stands for all."""
+ASKED_FOR_SIZE = 8
+"""The same where only the order of magnitude counts."""
 USUAL_PIXELS = 1280 * 720 * 30
 """Pixels in a second of a video that is not there yet."""
 
@@ -53,8 +55,8 @@ def footage_of(config: Config, clips: ClipSet) -> VideoAmount:
 
 
 def mean_seconds(videos: Sequence[Item]) -> float:
-    """The mean length of some videos, by the headers of ASKED that are spread over them; 0 if none states one."""
-    found = _headers(videos[:: math.ceil(len(videos) / ASKED)])
+    """The mean length of some videos, by the headers of a few that are spread over them; 0 if none states one."""
+    found = _headers(videos[:: math.ceil(len(videos) / ASKED_FOR_SIZE)])
     return fmean(seconds for seconds, _ in found) if found else 0.0
 
 
