@@ -41,6 +41,7 @@ rule search_duplicates:
         references=ITS_FEATURES,
         index=ITS_INDEX,
         recall=ITS_RECALL,
+        weights=WHOLE_WEIGHTS,
     output:
         "results/{run}/duplicates/{part}.parquet",
     log:

@@ -39,7 +39,9 @@ def test_every_sharded_rule_is_an_array(rules, profile):
 def test_jobs_of_a_part_state_how_many_there_are(rules):
     """Which shards are a part's depends on it: files of another number must not pass for theirs."""
     parted = {name: text for name, text in rules.items() if "{part}" in outputs(text)}
-    searches = {f"search_{what}" for what in ("content", "regions", "motion", "videos", "negatives", "duplicates")}
+    searches = {
+        f"search_{what}" for what in ("content", "regions", "motion", "videos", "negatives", "real_motion", "duplicates")
+    }
     assert set(parted) == {"fill_index", "sharpen_regions", "verify_matches", *searches}
     assert [name for name, text in parted.items() if "parts=len(audit.sample_shards)" not in text] == []
 

@@ -14,7 +14,7 @@ from .._metrics.motion_rule import MotionRule
 from .._metrics.registry import REGIONS, Metric, metrics_of
 from .._search.content_search import exact_matches
 from .._search.exact_motion import MotionBlock
-from .._search.full_motion import FullMotion, fewer_candidates
+from .._search.full_motion import FullMotion
 from .._search.matches import COLUMNS as MATCH_COLUMNS
 from .._search.matches import SPARE
 from .._search.motion_matches import block_of, motion_matches, rescored_motion, scan_shard
@@ -113,8 +113,7 @@ def nearest_motion(
             if sources:
                 is_take = np.vectorize(sources.are_takes, [bool])(np.array(block.clip_ids)[:, None], found.names)
                 found.names[is_take] = ""
-            chosen = fewer_candidates(block, found, top=1) if full else found
-            matches = rescored_motion(block, references, chosen, rule, rule.filter.sides, depth, full)
+            matches = rescored_motion(block, references, found, rule, rule.filter.sides, depth, full)
             tables.append(motion_matches(block, matches, metric.name, "exact", preset))
     return pd.concat(tables[1:] or tables, ignore_index=True)
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 import numpy as np
 import pandas as pd
+import scipy
 
 from .._base.statistics import negatives_needed, threshold_at
 from .._metrics.registry import metric_names, metric_of
@@ -14,6 +16,7 @@ from .thresholds import PAPER_THRESHOLD
 
 _CEILING = 0.95  # resizing and compression alone leave a copy about this GSSCD
 _FEWEST_COPIES = 8
+_SIGNIFICANCE = 0.05
 
 
 def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
@@ -43,6 +46,22 @@ def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
         if not enough and (raised := metric_of(metric).raise_threshold):
             chosen[metric] |= raised(values[values > FLOOR])
     return chosen
+
+
+def unless_by_chance(scores: pd.DataFrame, metric: str, choice: Mapping[str, Any]) -> dict[str, str]:
+    """The key `unused` for a threshold of choose_thresholds that chance alone may have raised above the usual one; else {}.
+
+    Among few negatives the threshold is the second highest score, which varies widely. So a binomial test must show that
+    the usual threshold has more false positives than the rate allows.
+    """
+    values = negatives_of(scores[~scores["crowded"]], metric)
+    count = int((values >= PAPER_THRESHOLD).sum())
+    if not count or choice["threshold"] is None or choice["threshold"] <= PAPER_THRESHOLD:
+        return {}
+    if scipy.special.bdtrc(count - 1, len(values), choice["rate"]) < _SIGNIFICANCE:
+        return {}
+    reached = f"{count} of {len(values)} real videos reach {PAPER_THRESHOLD:g}"
+    return {"unused": f"{reached}, which is too few to show a false-positive rate above {100 * choice['rate']:g} %"}
 
 
 def why_blind(scores: pd.DataFrame, metric: str, threshold: float) -> str:

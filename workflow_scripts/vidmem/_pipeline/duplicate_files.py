@@ -9,6 +9,7 @@ from typing import Any
 import pandas as pd
 
 from .._base.store import load_csv, load_tables, save_csv, save_json, save_text
+from .._config.first_pass import stored_preset
 from .._datasets.items.item import Item
 from .._datasets.listing import list_corpus
 from .._decide.review import decided_pairs
@@ -23,6 +24,10 @@ from .records import Corpus, Settings
 TABLE_FILES = Tables("duplicates.csv", "pairs.csv", "captions.csv")
 NUMBER_COLUMNS = ("seconds", "score", "start_s", "end_s", "other_start_s", "other_end_s", "repeats", "items")
 BOOLEAN_COLUMNS = ("keep", "leak")
+SMALL_SCAN_NOTE = (
+    "A first pass at a small size chose which files were compared. It can miss a copy that fills only a part of the frame, "
+    "which was not measured here; --no-first-pass turns it off."
+)
 
 
 def corpus_name(config: Mapping[str, Any]) -> str:
@@ -47,6 +52,9 @@ def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found
     answer["examples"] = recognized(cleaned)
     answer["summary"] += example_lines(answer["examples"])
     answer["summary"] += possible_pairs(tables.items)
+    if stored_preset(config) != config["descriptors"]["preset"]:
+        answer["first_pass"] = {"descriptors": stored_preset(config)}
+        answer["summary"].append(SMALL_SCAN_NOTE)
     save_json(root / "duplicates.json", answer)
     save_text(root / "duplicates.txt", "\n".join(answer["summary"]) + "\n")
     return tables

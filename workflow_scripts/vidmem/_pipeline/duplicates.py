@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from typing import Any
 
 import numpy as np
@@ -18,11 +19,13 @@ from .._duplicates.pair_judge import PairJudge, rows_of
 from .._duplicates.pairs import NOT_COMPARED, Rows, pair_table
 from .._extract.indexing import Features, as_set
 from .._search.content_matches import nearest_clips
+from .._search.full_content import best_at_full_size
 from .._search.index_recall import measured_recall, sampled_queries
 from .._search.through_index import content_candidates
 from .._verify.candidates import Keyframes, keyframes_of
+from ..errors import ClipError
 from .records import Corpus, Settings
-from .search import videos_of
+from .search import closest_keyframes, videos_of
 
 DUPLICATE_SEARCH_DEPTH = 128
 """Nearest neighbours that the search keeps for an item. The far ones show what an unrelated item scores; see worth_a_test."""
@@ -62,7 +65,8 @@ def related_pairs(corpus: Corpus, names: Sequence[str], settings: Settings) -> p
             if not neighbours:
                 break
             to_search_again = {}
-            for name in progress(neighbours, "compare similar items", unit="item"):
+            is_whole_job = len(queries) == len(names)  # the display takes this label for the progress of the job
+            for name in progress(neighbours, "compare similar items" if is_whole_job else "verify", unit="item"):
                 found = search.among(name, neighbours[name])
                 rows += found
                 remaining = search.without_intro(name, queries[name], found)
@@ -86,7 +90,20 @@ def pairs_of_part(corpus: Corpus, settings: Settings, part: tuple[int, int] = (0
     """The related_pairs of a part of the items of a corpus. `part` has its number, and the number of parts."""
     names = usable(corpus.clips("clip_id", "split", "status"))["clip_id"].to_numpy()
     number, n_parts = part
-    return related_pairs(corpus, np.array_split(names, n_parts)[number].tolist(), settings)
+    pairs = related_pairs(corpus, np.array_split(names, n_parts)[number].tolist(), settings)
+    if settings.describe_fully:
+        # Scenes keep the score of the first pass: a clip has up to MAX_SCENE_NEIGHBOURS, and nothing is dropped for them.
+        sharing = pairs[pairs["relation"] != SCENE]
+        videos = videos_of(corpus, {*sharing["query"], *sharing["other"]}, settings)
+        for row in sharing.itertuples():
+            one = videos[row.query]
+            other = videos[row.other]
+            with suppress(ClipError):  # the row names a lost file
+                best = best_at_full_size(
+                    [closest_keyframes(one, other)], one.recording, other.recording, settings.describe_fully
+                )
+                pairs.loc[row.Index, "score"] = best.score
+    return pairs
 
 
 def index_recall(corpus: Corpus, settings: Settings, queries: int, level: float) -> dict[str, Any]:

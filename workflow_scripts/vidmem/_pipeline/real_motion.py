@@ -17,7 +17,7 @@ from .._base.store import stacked
 from .._calibrate.calibration import negative_rows
 from .._calibrate.nearest_references import nearest_motion
 from .._calibrate.negatives import MATCHES_PER_EXCERPT, MIN_LENGTH_SHARE, MOTION_S, items_of, narrowed
-from .._calibrate.threshold_choice import choose_thresholds
+from .._calibrate.threshold_choice import choose_thresholds, unless_by_chance
 from .._metrics.flow_encoder import encoder_key
 from .._metrics.registry import Metric, aligning_metrics
 from .real_items import CLIP_COLUMNS, motion_excerpts_of
@@ -44,7 +44,7 @@ def search_real_motion(
     tables = []
     for metric in corpus.comparison.metrics:
         remaining = excerpts
-        if metric.name in aligning_metrics():
+        if metric.name in aligning_metrics() or settings.first_pass:
             of_fixed = search.matches(metric, fixed.iloc[number::n_parts])
             served = of_fixed[of_fixed["query"].isin(excerpts.loc[is_served, "clip_id"])]
             tables += [of_fixed.assign(is_fixed=True), served.assign(is_fixed=False)]
@@ -80,6 +80,8 @@ def motion_thresholds(
             rows = negative_rows(matches_by(metric, matches, is_fixed=True), fixed, items_of(fixed, tests), None)
             scores = mark(rows.assign(metric=metric.name, normalisation="raw"))
             chosen[metric.name] = choose_thresholds(scores, settings.calibration.false_positive_rate)[metric.name]
+            if settings.first_pass:
+                chosen[metric.name] |= unless_by_chance(scores, metric.name, chosen[metric.name])
     return chosen
 
 

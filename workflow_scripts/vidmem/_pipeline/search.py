@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import fields, replace
 from functools import partial
 from itertools import chain
+from typing import NamedTuple
 
 import pandas as pd
 
@@ -17,11 +18,11 @@ from .._base.store import stacked
 from .._datasets.recent_frames import holding_frames
 from .._datasets.recording import Recording, Recordings
 from .._extract.clip_features import ClipFeatures
-from .._extract.indexing import Features, as_set, index_video, stored_video
+from .._extract.indexing import Describer, Features, as_set, index_video, stored_video
 from .._metrics.content import gsscd
 from .._metrics.registry import GSSCD, OWN, metric_of, searched_metrics
 from .._search.content_search import search_content
-from .._search.full_content import rescored_segments
+from .._search.full_content import MIN_RESCORED_SCORE, rescored_segments
 from .._search.full_motion import FullMotion
 from .._search.given_frames import after_inputs, beyond_inputs, counted_from_start, given_pairs
 from .._search.matches import COLUMNS
@@ -48,6 +49,24 @@ SCORE_TOLERANCE = 1e-4
 
 Pair = tuple[str, str]
 """The ids of a sample and of a training video."""
+
+
+class _Pairs(NamedTuple):
+    """What the scan of keyframes has found for some samples.
+
+    Attributes:
+        sources: the training videos that may be looked at closely.
+        candidates, targets: sample -> the ids of those that are refined with it.
+        seeds: the closest keyframes of all pairs that give a match, the best of each sample first.
+        are_real: whether the samples are videos of the corpus.
+    """
+
+    samples: Mapping[str, Features]
+    sources: Mapping[str, Features]
+    candidates: Mapping[str, Sequence[str]]
+    targets: Mapping[str, str]
+    seeds: Mapping[Pair, Seed]
+    are_real: bool
 
 
 @holding_frames()
@@ -88,7 +107,7 @@ def full_motion(flows: ClipFeatures, footage: Recordings, corpus: Corpus, settin
     """What scores the best motion matches of some queries again; None if their flow is not that of a first pass."""
     if not settings.flow.is_first_pass:
         return None
-    return FullMotion(flows, footage, corpus.footage, partial(full_flow, settings))
+    return FullMotion(flows, footage, corpus.footage, partial(full_flow, settings), settings.search.top_k)
 
 
 def _beyond_given_frames(matches: Matches) -> Matches:
@@ -144,48 +163,49 @@ def _search_whole(
 
     prompted = zip(queries.clips["clip_id"], queries.clips.get("target", ()))
     targets = {name: target for name, target in prompted if name in samples}
-    sources = videos_of(corpus, set(chain(targets.values(), *candidates.values())), settings)
+    closest = coarse.groupby("query").head(MIN_CANDIDATES)["reference"] if settings.describe_fully else ()
+    sources = videos_of(corpus, set(chain(targets.values(), closest, *candidates.values())), settings)
     targets = {name: target for name, target in targets.items() if target in sources}
 
-    refined = _refined(samples, sources, candidates, targets, settings, only_leading=are_real)
     seeds = _seeds_of_scan(coarse, candidates, top_k)
     for name, target in targets.items():
-        seeds[name, target] = _closest_keyframes(samples[name], sources[target])
-    segments = _with_coarse_segments(seeds, refined)
-    if not settings.describe_fully:
-        table = _segment_table(segments)
-        return _match_table(table.assign(preset=settings.describe.computed_by), targets, corpus, settings), table
+        seeds[name, target] = closest_keyframes(samples[name], sources[target])
+    pairs = _Pairs(samples, sources, candidates, targets, seeds, are_real)
+    if settings.describe_fully:
+        scored, segments = _after_first_pass(pairs, settings, settings.describe_fully)
+    else:
+        segments = _segment_table(_with_coarse_segments(seeds, _refined(pairs, settings, settings.threads)))
+        scored = segments.assign(preset=settings.describe.computed_by)
+    return _match_table(scored, targets, corpus, settings), segments
 
-    table = _segment_table(_at_full_size(segments, samples, targets, corpus, settings))
-    scored = table.assign(preset=settings.describe_fully.computed_by)
-    if are_real:  # their further matches name their duplicates, and stand in for them
-        further = _segment_table(segments).assign(preset=settings.describe.computed_by)
-        further["score"] = further["score"].clip(upper=further["query"].map(table.groupby("query")["score"].max()))
+
+def _after_first_pass(pairs: _Pairs, settings: Settings, describe_fully: Describer) -> tuple[pd.DataFrame, pd.DataFrame]:
+    """The segments that give matches, with their `preset`; and those with a score of the full network.
+
+    A sample is refined and scored again in one go, while its frames and those of its matches are in memory.
+    """
+    seeds: dict[str, dict[Pair, Seed]] = defaultdict(dict)
+    for pair, seed in pairs.seeds.items():
+        seeds[pair[0]][pair] = seed
+
+    def segments_of(name: str) -> tuple[list[Segment], list[Segment]]:
+        sample = pairs.samples[name]
+        target = pairs.targets.get(name, "")
+        rough = _with_coarse_segments(seeds[name], _refined(pairs._replace(samples={name: sample}), settings))
+        closest = [source for _, source in seeds[name]][:MIN_CANDIDATES]
+        among = {source: pairs.sources[source] for source in (*closest, *pairs.candidates[name], target) if source}
+        return rough, rescored_segments(rough, sample, among, describe_fully, target)
+
+    found = list(progress(in_order(segments_of, sorted(seeds), settings.threads), "refine", len(seeds), "video"))
+    segments = _segment_table(segment for _, full in found for segment in full)
+    scored = segments.assign(preset=describe_fully.computed_by)
+    if pairs.are_real:  # their further matches name their duplicates, and stand in for them
+        further = _segment_table(segment for rough, _ in found for segment in rough)
+        best = further["query"].map(segments.groupby("query")["score"].max()).astype(float)
+        further = further.assign(score=further["score"].clip(upper=best), preset=settings.describe.computed_by)
         scored = stacked([scored, further]).drop_duplicates(["query", "reference"])
         scored = scored.sort_values(["query", "score"], ascending=[True, False], kind="stable")
-    return _match_table(scored, targets, corpus, settings), table
-
-
-def _at_full_size(
-    segments: Iterable[Segment], samples: Mapping[str, Features], targets: Mapping[str, str], corpus: Corpus, settings: Settings
-) -> list[Segment]:
-    """The segments of a first pass that may matter, among the closest videos of each sample; see rescored_segments."""
-    by_sample = defaultdict(list)
-    for segment in sorted(segments, key=lambda segment: (-segment.score, segment.reference)):
-        by_sample[segment.query].append(segment)
-    closest = {}
-    for name, ranked in by_sample.items():
-        references = list(dict.fromkeys(segment.reference for segment in ranked))
-        closest[name] = {*references[: _count_candidates(samples[name].recording)], targets.get(name, references[0])}
-    sources = videos_of(corpus, set(chain(*closest.values())), settings)
-
-    def rescore(name: str) -> list[Segment]:
-        assert settings.describe_fully is not None
-        among = {source: sources[source] for source in closest[name]}
-        return rescored_segments(by_sample[name], samples[name], among, settings.describe_fully, targets.get(name, ""))
-
-    rescored = in_order(rescore, sorted(by_sample), settings.threads)
-    return list(chain.from_iterable(progress(rescored, "score at full size", len(by_sample), "video")))
+    return scored, segments
 
 
 def _seeds_of_scan(coarse: pd.DataFrame, candidates: Mapping[str, Sequence[str]], top_k: int) -> dict[Pair, Seed]:
@@ -200,7 +220,8 @@ def _seeds_of_scan(coarse: pd.DataFrame, candidates: Mapping[str, Sequence[str]]
     return seeds
 
 
-def _closest_keyframes(sample: Features, source: Features) -> Seed:
+def closest_keyframes(sample: Features, source: Features) -> Seed:
+    """The most similar keyframes of two videos."""
     score, row, column = gsscd(sample.descriptors, source.descriptors)
     return Seed(score, int(sample.keyframes[row]), int(source.keyframes[column]))
 
@@ -235,34 +256,34 @@ def _match_table(segments: pd.DataFrame, targets: Mapping[str, str], corpus: Cor
     return matches.assign(natural="", view="", query_box="", reference_box="")[COLUMNS]
 
 
-def _refined(
-    samples: Mapping[str, Features],
-    sources: Mapping[str, Features],
-    candidates: Mapping[str, Sequence[str]],
-    targets: Mapping[str, str],
-    settings: Settings,
-    only_leading: bool,
-) -> dict[Pair, list[Segment]]:
+def _refined(pairs: _Pairs, settings: Settings, threads: int = 0) -> dict[Pair, list[Segment]]:
     """The segments that each sample shares with each of its candidates, and with its target.
 
+    For real videos, only the places are refined that are the best for some frame; see Place.
+
     Args:
-        only_leading: whether to refine only the places that are the best for some frame of a sample; see Place.
+        threads: 0 if the caller runs the threads, and tells of the progress.
     """
+    samples = pairs.samples
+    sources = pairs.sources
     places: list[Place] = []
     for name, sample in samples.items():
-        target = targets.get(name, "")
-        among = {source: sources[source] for source in (*candidates[name], target) if source}
+        target = pairs.targets.get(name, "")
+        among = {source: sources[source] for source in (*pairs.candidates[name], target) if source}
         if among:
             places += places_of(name, sample, among, target)
 
-    if only_leading:
-        segments = _refine_places([place for place in places if place.leading], samples, sources, settings)
+    refine_all = partial(_refine_places, pairs=pairs, describe=settings.describe, threads=threads)
+    if pairs.are_real:
+        segments = refine_all([place for place in places if place.leading])
         # If the best match of a real video turns out to be its duplicate, its score has to come from a further match.
         duplicated = {segment.query for segment in segments if segment.score >= LIKELY_DUPLICATE_SCORE}
         further = [place._replace(leading=True) for place in places if not place.leading and place.query in duplicated]
-        segments += _refine_places(further, samples, sources, settings)
+        segments += refine_all(further)
+    elif settings.describe_fully:  # each further place costs the decoding of a training video
+        segments = refine_all([place for place in places if place.leading or place.seeds[0].score >= MIN_RESCORED_SCORE])
     else:
-        segments = _refine_places(places, samples, sources, settings)
+        segments = refine_all(places)
 
     by_pair = defaultdict(list)
     for segment in segments:
@@ -273,9 +294,7 @@ def _refined(
     }
 
 
-def _refine_places(
-    places: Sequence[Place], samples: Mapping[str, Features], sources: Mapping[str, Features], settings: Settings
-) -> list[Segment]:
+def _refine_places(places: Sequence[Place], pairs: _Pairs, describe: Describer, threads: int) -> list[Segment]:
     """The segments at some places. All places in one training video are refined together."""
     if not places:
         return []
@@ -284,10 +303,10 @@ def _refine_places(
         by_source[place.reference].append(place)
 
     def refine_source(name: str) -> Iterable[Segment]:
-        return refine(by_source[name], samples, sources[name], settings.describe)
+        return refine(by_source[name], pairs.samples, pairs.sources[name], describe)
 
-    refined = in_order(refine_source, sorted(by_source), settings.threads)
-    return list(chain.from_iterable(progress(refined, "refine", len(by_source), "video")))
+    refined = in_order(refine_source, sorted(by_source), threads)
+    return list(chain.from_iterable(progress(refined, "refine", len(by_source), "video") if threads else refined))
 
 
 def _count_candidates(sample: Recording) -> int:

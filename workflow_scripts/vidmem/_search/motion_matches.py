@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from itertools import chain, groupby
 
 import numpy as np
@@ -133,13 +134,16 @@ def rescored_motion(
         Matches of each query clip, in the order of the block. A reference has one match, by the best view.
     """
     if not rule.aligns_segments:
-        return rescored_windows(queries, references, found, rule, sides, top)
-    groups = progress(passes(queries, found, top), "align motion", len(list(few_clips(queries, AT_ONCE))), "group")
-    each = (_compared(references, some, rule, Aligner(queries, rule, sides).matches) for some in groups)
-    ranked = _ranked(queries, chain.from_iterable(each), max(top, AMONG))
-    if full:
-        return [own[:top] for own in full.above_rivals(queries, ranked, references, rule, sides)]
-    return [own[:top] for own in above_rivals(queries, ranked, references, rule)]
+        return rescored_windows(queries, references, full.shortlist(queries, found) if full else found, rule, sides, top)
+
+    def align(candidates: Candidates) -> list[list[MotionMatch]]:
+        groups = progress(passes(queries, candidates, top), "align motion", len(list(few_clips(queries, AT_ONCE))), "group")
+        each = (_compared(references, some, rule, Aligner(queries, rule, sides).matches) for some in groups)
+        return _ranked(queries, chain.from_iterable(each), max(top, AMONG))
+
+    judge = partial(above_rivals, queries, references=references, rule=rule)
+    judged = full.matches(queries, found, align, judge, rule, sides) if full else judge(align(found))
+    return [own[:top] for own in judged]
 
 
 def rescored_windows(

@@ -13,7 +13,7 @@ from .._metrics.motion_comparison import MotionComparison
 from .._metrics.motion_rule import MotionRule
 from .._metrics.registry import UNFILTERED, Metric
 from ..errors import VidmemError
-from .full_motion import FullMotion, fewer_candidates
+from .full_motion import FullMotion
 from .matches import COLUMNS
 from .motion_matches import block_of, motion_matches, nearest_motion, rescored_motion
 from .references import ReferenceShards, ScanState
@@ -74,6 +74,5 @@ def _matches_of_block(
         methods[0], found = index.words, [motion_candidates(index.index, coarse, references, rule, search)]
     found += SEARCHES[metric.search](block, references, rule, sides[len(found) :], search["top_k"], state)
     for name, method, side, candidates in zip((metric.name, metric.name + UNFILTERED), methods, sides, found, strict=True):
-        chosen = fewer_candidates(block, candidates, search["top_k"]) if full else candidates
-        matches = rescored_motion(block, references, chosen, rule, side, search["top_k"], full)
+        matches = rescored_motion(block, references, candidates, rule, side, search["top_k"], full)
         yield motion_matches(block, matches, name, method, preset)

@@ -30,7 +30,7 @@ _RULES = {
 """Activity -> its rules; a star stands for any letters. The first that fits counts. Other rules take no time to speak of."""
 COUNTED = re.compile(r"(?:read|extract|generate|invert|compare|pairs)[^:]*: (\d+ of \d+)")
 """Lines of a job's log that count what the user knows."""
-STEP = re.compile(r"(refine|score at full size|verify|scan|align motion): (\d+ of \d+)")
+STEP = re.compile(r"(refine|verify|scan|align motion): (\d+ of \d+)")
 """Lines that count within one of several steps of a job."""
 
 
