@@ -24,6 +24,7 @@ rule find_sources:
         listed=digest_of_source_tables,
         negatives=config["calibration"]["negatives"],
         seed=config["seed"],
+        first_pass=config.get("first_pass", False),
         code=digest_of("find_sources"),
     script:
         "../workflow_scripts/find_sources.py"

@@ -6,6 +6,11 @@ Makes: descriptors of keyframes; pooled flows; content matches with their segmen
 
 from vidmem._config.first_pass import has_first_pass
 
+# What the choice of negatives depends on.
+NEGATIVE_KEYS = {key: config["calibration"][key] for key in ("negatives", "background")}
+if has_first_pass(config):
+    NEGATIVE_KEYS["first_pass_rate"] = config["calibration"]["false_positive_rate"]
+
 
 rule read_videos:
     input:
@@ -73,9 +78,8 @@ rule choose_excerpts:
     resources:
         mem_mb=growing(2000),
     params:
-        calibration={key: config["calibration"][key] for key in ("negatives", "background")},
+        calibration=NEGATIVE_KEYS,
         seed=config["seed"],
-        first_pass=has_first_pass(config),
         code=digest_of("choose_excerpts"),
     script:
         "../workflow_scripts/choose_excerpts.py"
@@ -135,6 +139,8 @@ rule search_real_motion:
     params:
         parts=len(audit.sample_shards),
         motion=audit.motion_search,
+        search=EXACT,
+        calibration=NEGATIVE_KEYS,
         code=digest_of("search_real_motion"),
     script:
         "../workflow_scripts/search_real_motion.py"

@@ -215,8 +215,8 @@ properties:
               properties: {n: {type: integer}, found: {type: integer}, mean_loss: {type: [number, "null"]}}
             first_pass:
               description: >-
-                Only after a first pass: its descriptors and flow. By content and by motion, n edited copies were searched,
-                and for `found` of them the best match is their source.
+                Only after a first pass: its descriptors and flow. `content` has the counts of `recall`. By motion, n edited
+                copies were searched, and for `found` of them the best match is their original.
               type: object
               additionalProperties: false
               required: [descriptors, flow]

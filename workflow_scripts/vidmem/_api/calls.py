@@ -90,7 +90,7 @@ def compare(
             if fps is None and items and {"frames", "arrays"} & {*items[0].read_as} and not is_still(items[0]):
                 rate = parse_part(items[0].place.part)[1]
                 print(f"{name} states no frame rate, so {rate:g} Hz is assumed: set fps, or --frame-rate.", file=sys.stderr)
-        audit = _audit(Path(root), sides, fps, descriptors, content_threshold, motion_threshold)
+        audit = _audit(Path(root), sides, fps, descriptors, content_threshold, motion_threshold, further={"first_pass": False})
         with _prepared(audit, progress, cache, weights) as (training, generated, settings, folder):
             folder.save_matches(steps.match(training, generated, settings, folder), choose_in_force(settings.thresholds, {}))
         run = folder.results()

@@ -35,12 +35,13 @@ from .._search.references import OpenReferences
 from .._verify.candidates import GROUP_SEARCH_DEPTH, keyframes_of, look_up
 from .._verify.grades import HELD_OUT, LEFT_OUT
 from ..errors import ClipError
+from .cached_motion import CachedMotionSearch
 from .duplicates import shares_footage
 from .held_out_duplicates import held_out_duplicates
 from .real_items import CLIP_COLUMNS, excerpts_of
 from .real_motion import matches_by, motion_thresholds, search_real_motion
 from .records import Baseline, Corpus, Matches, Negatives, Queries, Settings
-from .search import full_motion, search, videos_of
+from .search import search, videos_of
 from .verify import verify
 
 CONTROLS_AT_ONCE = 16
@@ -247,16 +248,18 @@ def _search_by_motion(
     excerpt_flows = narrowed(real_flows, excerpts)
     control_flows = controls.features["motion"]
     top = settings.calibration.top
-    full = full_motion(control_flows, controls.footage, corpus, settings)
+    cached = CachedMotionSearch(corpus, settings)
+    background = _background(excerpts)
     found = {}
     for metric in comparison.metrics:
         nearest = partial(nearest_references.nearest_motion, metric, comparison=comparison, top=MATCHES_PER_EXCERPT)
         of_negatives = matches_by(metric, real_matches, is_fixed=False)
-        of_controls = nearest(control_flows, control_ids, training, full=full)
-        background = OpenReferences(real_flows, _background(excerpts))
-        negative_levels = background_level(nearest(excerpt_flows, list(excerpts["clip_id"]), background), top)
-        control_levels = background_level(nearest(control_flows, control_ids, background), top)
-        levels = pd.concat([negative_levels, control_levels])
+        of_controls = cached.of_controls(metric, controls, control_ids)
+        levels = pd.Series(dtype=float)
+        if background:
+            among = OpenReferences(real_flows, background)
+            negative_levels = background_level(nearest(excerpt_flows, list(excerpts["clip_id"]), among), top)
+            levels = pd.concat([negative_levels, background_level(nearest(control_flows, control_ids, among), top)])
         found[metric.name] = _MetricMatches(of_negatives, of_controls, levels, comparison.preset(metric, training.provenance))
     return found
 

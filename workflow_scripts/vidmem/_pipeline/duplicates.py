@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from typing import Any
 
 import numpy as np
@@ -96,7 +97,7 @@ def pairs_of_part(corpus: Corpus, settings: Settings, part: tuple[int, int] = (0
         sharing = pairs[pairs["relation"] != SCENE]
         videos = videos_of(corpus, {*sharing["query"], *sharing["other"]}, settings)
         for row in sharing.itertuples():
-            one = videos[row.query]
+            one = _within(videos[row.query], row.start_s, row.end_s)
             other = videos[row.other]
             with suppress(ClipError):  # the row names a lost file
                 best = best_at_full_size(
@@ -104,6 +105,13 @@ def pairs_of_part(corpus: Corpus, settings: Settings, part: tuple[int, int] = (0
                 )
                 pairs.loc[row.Index, "score"] = best.score
     return pairs
+
+
+def _within(video: Features, start_s: float, end_s: float) -> Features:
+    """A video with only the keyframes of a span; with all of them if the span has none."""
+    seconds = video.recording.start_s + video.keyframes / (video.recording.fps or 1)
+    inside = (start_s <= seconds) & (seconds < end_s)
+    return replace(video, keyframes=video.keyframes[inside], descriptors=video.descriptors[inside]) if inside.any() else video
 
 
 def index_recall(corpus: Corpus, settings: Settings, queries: int, level: float) -> dict[str, Any]:

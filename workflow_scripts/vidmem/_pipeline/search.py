@@ -22,12 +22,12 @@ from .._extract.indexing import Describer, Features, as_set, index_video, stored
 from .._metrics.content import gsscd
 from .._metrics.registry import GSSCD, OWN, metric_of, searched_metrics
 from .._search.content_search import search_content
-from .._search.full_content import MIN_RESCORED_SCORE, rescored_segments
+from .._search.full_content import MIN_RESCORED_SCORE, NOT_RESCORED, below, rescored_segments
 from .._search.full_motion import FullMotion
 from .._search.given_frames import after_inputs, beyond_inputs, counted_from_start, given_pairs
 from .._search.matches import COLUMNS
 from .._search.motion_search import search_motion_set
-from .._search.places import Place, Seed, places_of
+from .._search.places import MIN_EMBEDDED_SCORE, Place, Seed, places_of
 from .._search.references import ScanState
 from .._search.refining import coarse_segment, refine
 from .._search.segments import Segment, joined_segments
@@ -59,6 +59,7 @@ class _Pairs(NamedTuple):
         candidates, targets: sample -> the ids of those that are refined with it.
         seeds: the closest keyframes of all pairs that give a match, the best of each sample first.
         are_real: whether the samples are videos of the corpus.
+        min_rescored: see rescored_segments.
     """
 
     samples: Mapping[str, Features]
@@ -67,6 +68,7 @@ class _Pairs(NamedTuple):
     targets: Mapping[str, str]
     seeds: Mapping[Pair, Seed]
     are_real: bool
+    min_rescored: float
 
 
 @holding_frames()
@@ -170,7 +172,9 @@ def _search_whole(
     seeds = _seeds_of_scan(coarse, candidates, top_k)
     for name, target in targets.items():
         seeds[name, target] = closest_keyframes(samples[name], sources[target])
-    pairs = _Pairs(samples, sources, candidates, targets, seeds, are_real)
+    # The best match of a sample that was given frames is its input, so its further matches matter, too.
+    min_rescored = MIN_EMBEDDED_SCORE if queries.given.frame_lists else MIN_RESCORED_SCORE
+    pairs = _Pairs(samples, sources, candidates, targets, seeds, are_real, min_rescored)
     if settings.describe_fully:
         scored, segments = _after_first_pass(pairs, settings, settings.describe_fully)
     else:
@@ -194,15 +198,16 @@ def _after_first_pass(pairs: _Pairs, settings: Settings, describe_fully: Describ
         rough = _with_coarse_segments(seeds[name], _refined(pairs._replace(samples={name: sample}), settings))
         closest = [source for _, source in seeds[name]][:MIN_CANDIDATES]
         among = {source: pairs.sources[source] for source in (*closest, *pairs.candidates[name], target) if source}
-        return rough, rescored_segments(rough, sample, among, describe_fully, target)
+        return rough, rescored_segments(rough, sample, among, describe_fully, pairs.min_rescored, target)
 
     found = list(progress(in_order(segments_of, sorted(seeds), settings.threads), "refine", len(seeds), "video"))
     segments = _segment_table(segment for _, full in found for segment in full)
-    scored = segments.assign(preset=describe_fully.computed_by)
+    is_unread = segments["note"].str.startswith(NOT_RESCORED)
+    scored = segments.assign(preset=is_unread.map({False: describe_fully.computed_by, True: settings.describe.computed_by}))
     if pairs.are_real:  # their further matches name their duplicates, and stand in for them
         further = _segment_table(segment for rough, _ in found for segment in rough)
         best = further["query"].map(segments.groupby("query")["score"].max()).astype(float)
-        further = further.assign(score=further["score"].clip(upper=best), preset=settings.describe.computed_by)
+        further = further.assign(score=below(further["score"], best), preset=settings.describe.computed_by)
         scored = stacked([scored, further]).drop_duplicates(["query", "reference"])
         scored = scored.sort_values(["query", "score"], ascending=[True, False], kind="stable")
     return scored, segments
@@ -281,7 +286,7 @@ def _refined(pairs: _Pairs, settings: Settings, threads: int = 0) -> dict[Pair, 
         further = [place._replace(leading=True) for place in places if not place.leading and place.query in duplicated]
         segments += refine_all(further)
     elif settings.describe_fully:  # each further place costs the decoding of a training video
-        segments = refine_all([place for place in places if place.leading or place.seeds[0].score >= MIN_RESCORED_SCORE])
+        segments = refine_all([place for place in places if place.leading or place.seeds[0].score >= pairs.min_rescored])
     else:
         segments = refine_all(places)
 

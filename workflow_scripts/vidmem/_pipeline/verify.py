@@ -16,7 +16,7 @@ from .._base.seeding import seed_of
 from .._datasets.recent_frames import holding_frames
 from .._extract.indexing import Describer
 from .._metrics.registry import GSSCD
-from .._search.full_content import best_at_full_size
+from .._search.full_content import below, best_at_full_size
 from .._search.places import Seed
 from .._verify.cached import CachedVerifier
 from .._verify.candidates import Match, outside_own_video, with_rivals
@@ -30,7 +30,6 @@ from .._verify.templates import without_templates
 from .._verify.verifier import Verifier
 from ..errors import ClipError, VidmemError
 from .records import Matches, Settings
-from .search import SCORE_TOLERANCE
 
 QUERIES_PER_FETCH = 32
 """Queries whose footage is fetched together, because each fetch lists a streamed corpus."""
@@ -105,8 +104,8 @@ def _candidates(matches: Matches, settings: Settings) -> tuple[pd.DataFrame, pd.
     best = pairs.groupby("query")["score"].max()
     pairs = with_rivals(features, pairs, references)
     if settings.describe_fully:  # a score of the first pass must not overtake the match that the search has chosen
-        ceiling = pairs["query"].map(best).astype(float) - SCORE_TOLERANCE
-        pairs["score"] = pairs["score"].mask(pairs[IS_ROUGH].ne(False), pairs["score"].clip(upper=ceiling))
+        ceiling = pairs["query"].map(best).astype(float)
+        pairs["score"] = pairs["score"].mask(pairs[IS_ROUGH].isna(), below(pairs["score"], ceiling))
     is_left_out = pairs["query"].map(dict(roles)).eq(LEFT_OUT)
     pairs = pd.concat([pairs[~is_left_out], outside_own_video(pairs[is_left_out])])
     pairs = pairs.sort_values(["query", "score", "reference"], ascending=[True, False, True], kind="stable")

@@ -22,7 +22,7 @@ from .._datasets.reading import Wanted
 from .._datasets.recording import SLACK_S, Recording
 from .._datasets.samples.listing import list_made
 from .._decide.results import Results
-from .._metrics.registry import GSSCD, KINDS
+from .._metrics.registry import GSSCD
 from .._video.files import POINTER
 from .._video.images import ALPHA_TRACK, COMPOSITED, SCALED
 from .._video.reels import ANIMATION
@@ -160,18 +160,17 @@ def _recall(run: Results, corpus: str) -> dict[str, Mapping]:
 
 
 def _first_pass(run: Results, corpus: str) -> dict[str, Mapping]:
-    """How a first pass looked at the videos, and for how many edited copies it led to their source; {} without one."""
+    """How a first pass looked at the videos, and how many edited copies it found; {} without one."""
     if not has_first_pass(run.settings):
         return {}
     scores = run.scores(f"calibration-{corpus}")
     copies = scores[(scores["normalisation"] == "raw") & (scores["kind"] == "positive")].dropna(subset="value")
     found: dict[str, Any] = {"descriptors": stored_preset(run.settings), "flow": stored_estimator(run.settings)}
-    source_of = run.sources(corpus).of
-    for kind in KINDS:
-        rows = copies[copies["metric"] == run.settings[kind]["metric"]]
-        if len(rows):
-            is_found = (rows["value"] > FLOOR) | (rows["match"].map(source_of) == rows["cluster"])
-            found[kind] = {"n": len(rows), "found": int(is_found.sum())}
+    if (recall := _recall(run, corpus).get("recall")) and recall["n"]:
+        found["content"] = {key: recall[key] for key in ("n", "found")}
+    rows = copies[copies["metric"] == run.settings["motion"]["metric"]]
+    if len(rows):
+        found["motion"] = {"n": len(rows), "found": int((rows["value"] > FLOOR).sum())}
     return {"first_pass": found}
 
 

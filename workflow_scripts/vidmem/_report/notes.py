@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
 from .._base.text import on_one_line, percent, short_name, some
+from .._config.first_pass import SMALL_PRESET
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS
 from .._metrics.registry import KINDS, REGIONS
 from .._verify.grades import template_words
@@ -121,13 +122,16 @@ def _coverage(model: Model) -> Iterator[Note]:
 def _first_pass(found: Mapping[str, Any]) -> Note:
     """What a first pass may have lost. A miss of the self-test may also be one that a full search makes."""
     tested = {kind: found[kind] for kind in KINDS if kind in found}
-    counts = [f"{own['found']} of {own['n']} by {kind}" for kind, own in tested.items()]
-    text = "A first pass at a small size chose which training videos were compared closely. "
+    words = {"content": "flagged {found} of {n} by content", "motion": "found the source of {found} of {n} by motion"}
+    counts = [words[kind].format(**own) for kind, own in tested.items()]
+    text = "A cheap first pass chose which training videos were compared closely. "
     if counts:
-        text += f"In a self-test with edited copies, the search found the source of {' and '.join(counts)}. "
+        text += f"In a self-test with edited copies, the search {' and '.join(counts)}. "
     else:
-        text += "What it lost was not measured: only a whole audit of moving videos has a self-test. "
-    text += "It can miss a copy that fills only a part of the frame; --no-first-pass turns it off."
+        text += "This answer has no self-test of what it lost; the report of a whole audit usually has one. "
+    if found["descriptors"] == SMALL_PRESET:
+        text += "The first pass can miss a copy that fills only a part of the frame. "
+    text += "Turn it off with --no-first-pass."
     numbers = {f"{kind}_{key}": count for kind, own in tested.items() for key, count in own.items()}
     return Note("first_pass", NOT_COMPARED, numbers, text)
 

@@ -136,11 +136,24 @@ def search_motion(
         Candidates for each of `sides`. A query clip has none if none of its windows can support a verdict.
     """
     found = [no_candidates(len(queries.clip_ids), top) for _ in sides]
+    if list(sides) == ["either"] and rule.pairing == "max":
+        queries = _without_natural(queries, rule.k)
+        blocks = (_without_natural(block, rule.k) for block in blocks)
     for block in blocks:
         names = np.broadcast_to(np.array(block.clip_ids), (len(queries.clip_ids), len(block.clip_ids)))
         for place, scores in enumerate(clip_scores(queries, block, rule, sides)):
             found[place] = merge_candidates(found[place], _best_of_block(Candidates(scores, names), found[place].scores[:, -1]))
     return found
+
+
+def _without_natural(block: MotionBlock, k: int) -> MotionBlock:
+    """A block without the fields that lie only in natural windows, whose products would be thrown away. Places change."""
+    if not len(block.natural):
+        return block
+    kept = np.convolve(block.natural == "", np.ones(k))[: len(block.natural)] > 0
+    owners = np.repeat(np.arange(len(block.counts)), block.counts)
+    counts = np.bincount(owners[kept], minlength=len(block.counts))
+    return MotionBlock(block.clip_ids, counts, block.fields[kept], block.natural[kept], block.views)
 
 
 def _best_of_block(block: Candidates, floor: np.ndarray) -> Candidates:

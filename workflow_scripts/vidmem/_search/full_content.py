@@ -10,6 +10,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 import numpy as np
+import pandas as pd
 
 from .._base.cache import Entry, get_all
 from .._datasets.recording import Recording
@@ -17,13 +18,17 @@ from .._extract.indexing import Describer, Features
 from .._video.keyframes import indexed_part
 from .._video.regions import Box, cut_region
 from ..errors import ClipError
-from .places import ALIGNED_REACH_S, Seed
+from .places import ALIGNED_REACH_S, MIN_EMBEDDED_SCORE, Seed
 from .segments import Segment
 
 MIN_RESCORED_SCORE = 0.4
 """Score in the first pass from which a match is scored again, although it is not the best. The two differ by about 0.04."""
 FURTHER_PAIRS = 2
 """Pairs of keyframes that are also tried for the best match from that score on. The two sizes prefer other frames."""
+NOT_RESCORED = "scored by the first pass"
+"""Beginning of the note on a segment whose file could not be read again."""
+ORDER_STEP = 1e-3
+"""Scores that are held below a limit lie within this distance of it."""
 
 
 class _Part(NamedTuple):
@@ -34,7 +39,12 @@ class _Part(NamedTuple):
 
 
 def rescored_segments(
-    segments: Sequence[Segment], sample: Features, sources: Mapping[str, Features], describe: Describer, target: str = ""
+    segments: Sequence[Segment],
+    sample: Features,
+    sources: Mapping[str, Features],
+    describe: Describer,
+    min_score: float,
+    target: str = "",
 ) -> list[Segment]:
     """The segments of one sample that may matter, with the scores of the full network.
 
@@ -42,21 +52,30 @@ def rescored_segments(
 
     Args:
         sources: the training videos that may be read.
-        target: one of them whose best segment is scored in any case.
+        min_score: see MIN_RESCORED_SCORE.
+        target: a training video whose best segment is scored in any case.
     """
     ranked = sorted((one for one in segments if one.reference in sources), key=lambda one: (-one.score, one.reference))
     of_target = next((segment for segment in ranked if segment.reference == target), None)
+    # The verifier tests two videos, and the two sizes may rank them otherwise.
+    others = (one for one in ranked if one.reference != ranked[0].reference and one.score >= MIN_EMBEDDED_SCORE)
+    runner_up = next(others, None)
     rescored = []
     for segment in ranked:
         is_best = segment is ranked[0]
-        is_close = segment.score >= MIN_RESCORED_SCORE
-        if is_best or is_close or segment is of_target:
+        is_close = segment.score >= min_score
+        if is_best or is_close or segment is of_target or segment is runner_up:
             source = sources[segment.reference]
             seeds = [Seed(segment.score, segment.query_frame, segment.reference_frame, segment.boxes)]
             if is_best and is_close:
                 seeds += _further_pairs(segment, sample, source)
             rescored.append(_rescored(segment, seeds, sample.recording, source.recording, describe))
     return rescored
+
+
+def below(scores: pd.Series, limits: pd.Series) -> pd.Series:
+    """Scores of the first pass in their order, held just below the best full score of their query, which they must not pass."""
+    return scores.clip(upper=limits - ORDER_STEP * (1 - scores / 2))
 
 
 def _further_pairs(segment: Segment, sample: Features, source: Features) -> list[Seed]:
@@ -74,7 +93,7 @@ def _rescored(segment: Segment, seeds: Sequence[Seed], sample: Recording, source
     try:
         best = best_at_full_size(seeds, sample, source, describe)
     except ClipError as error:
-        return replace(segment, note=f"scored by the first pass: {error.reason}")
+        return replace(segment, note=f"{NOT_RESCORED}: {error.reason}")
     return replace(segment, score=best.score, query_frame=best.sample_frame, reference_frame=best.source_frame)
 
 

@@ -5,8 +5,9 @@ The rough flow ranks the source of a copy first, but scores it lower. Samples an
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass, field, replace
+from functools import partial
 
 import numpy as np
 
@@ -14,12 +15,14 @@ from .._base.identity import video_of
 from .._base.logs import LOGGER
 from .._datasets.recording import Recording, Recordings
 from .._extract.clip_features import ClipFeatures
+from .._metrics.cofs import THRESHOLD
+from .._metrics.flow_encoder import SegmentAligner
 from .._metrics.flow_measures import FlowFeatures
 from .._metrics.motion_rule import MotionRule
 from ..errors import ClipError, VidmemError
 from .exact_motion import MotionBlock, MotionMatch, motion_block
-from .motion_rivals import is_own
-from .motion_segments import CANDIDATES, Aligner, aligner_of
+from .motion_rivals import RIVALS, is_own
+from .motion_segments import Aligner, aligner_of
 from .references import Candidates
 
 CANDIDATES_PER_VIEW = 12
@@ -27,7 +30,9 @@ CANDIDATES_PER_VIEW = 12
 MIN_RESCORED_SCORE = 0.4
 """Score in the first pass from which the best match is aligned again. About one unrelated real video in ten reaches it."""
 MAX_RESCORED_MATCHES = 2
-"""Matches of a query that are aligned again. The next one is, if it has become the best."""
+"""Matches of a query that are aligned again. The rough flow may swap the best two."""
+ROUGH_ERROR = 0.03
+"""By about so much rough rivals may lower a score too far, because the noise of their flow has helped to select them."""
 MAX_WHOLE_QUERY = 64
 """Frame pairs up to which all of a query is aligned again, so that the same segments are tried as without a first pass."""
 PADDING = 8
@@ -35,13 +40,6 @@ PADDING = 8
 
 Ranked = list[list[MotionMatch]]
 """The matches of each query, the best first."""
-
-
-def _first_candidates(queries: MotionBlock, found: Candidates, count: int) -> Candidates:
-    """The best `count` candidates of each query in each view. A real video also keeps itself."""
-    videos = np.vectorize(video_of, [str])
-    is_other = (found.names != "") & (videos(found.names) != videos(queries.clip_ids)[:, None])
-    return Candidates(found.scores, np.where(is_other & (is_other.cumsum(axis=1) > count), "", found.names))
 
 
 @dataclass(frozen=True)
@@ -53,6 +51,7 @@ class FullMotion:
         query_footage, corpus_footage: the whole videos.
         flow_of: gives the flows of some frame pairs, float16 [P, 2, g, g], and their measures, float [P, 5].
         top_k: the matches that are wanted of each query.
+        unread: collects the matches that have kept their rough score, because a file could not be read again.
     """
 
     queries: ClipFeatures
@@ -60,10 +59,14 @@ class FullMotion:
     corpus_footage: Recordings
     flow_of: Callable[[Recording, range], tuple[np.ndarray, np.ndarray]]
     top_k: int
+    unread: list[MotionMatch] = field(default_factory=list)
 
     def shortlist(self, block: MotionBlock, found: Candidates) -> Candidates:
-        """The candidates that are compared with a query that resembles nothing."""
-        return _first_candidates(block, found, max(self.top_k, CANDIDATES_PER_VIEW))
+        """The candidates that are compared with a query that resembles nothing. A real video also keeps itself."""
+        videos = np.vectorize(video_of, [str])
+        is_other = (found.names != "") & (videos(found.names) != videos(block.clip_ids)[:, None])
+        is_spare = is_other & (is_other.cumsum(axis=1) > max(self.top_k, CANDIDATES_PER_VIEW))
+        return Candidates(found.scores, np.where(is_spare, "", found.names))
 
     def matches(
         self,
@@ -76,46 +79,39 @@ class FullMotion:
     ) -> Ranked:
         """What `judge(align(found))` gives. Only a query that comes near a threshold gets all candidates, and the full flow."""
         judged = judge(align(self.shortlist(block, found)))
-        close = {number: matches[0].query for number, matches in enumerate(judged) if _due_reference(matches)}
+        close = {number: matches[0].query for number, matches in enumerate(judged) if _close_references(matches)}
         if not close:
             return judged
-        scores, names = _first_candidates(block, found, max(self.top_k, CANDIDATES))
-        ranked = align(Candidates(scores, np.where(np.isin(block.clip_ids, list(close.values()))[:, None], names, "")))
-        due = list(close)
-        for _ in range(MAX_RESCORED_MATCHES):
-            for number in due:
-                ranked[number] = self._with_rescored(ranked[number], _due_reference(judged[number]), rule, sides)
-            for number, matches in zip(due, judge([ranked[number] for number in due])):
-                judged[number] = matches
-            due = [number for number in due if _due_reference(judged[number])]
+        is_close = np.isin(block.clip_ids, list(close.values()))
+        ranked = align(Candidates(found.scores, np.where(is_close[:, None], found.names, "")))
+        rough = [ranked[number] for number in close]
+        rescore = partial(self._with_rescored, rule=rule, sides=sides)
+        full = [rescore(matches, _close_references(own)) for matches, own in zip(rough, judge(rough))]
+        # Rivals that match by chance gain nothing from the full flow, and those with the same action gain as the best one
+        # does. Their own flow is estimated only where that difference decides.
+        highest = judge(full)
+        lowest = judge([_with_raised_rivals(*both, aligner_of(rule)) for both in zip(rough, full)])
+        for number, matches, low, high in zip(close, full, lowest, highest):
+            judged[number] = _lower_of(low, high)
+            if _best_score(low) < THRESHOLD <= min(_best_score(high) + ROUGH_ERROR, _best_score(matches)):
+                rivals = [match.reference for match in matches if not is_own(match)][: 1 + RIVALS]
+                (judged[number],) = judge([rescore(matches, rivals)])
         return judged
 
-    def _with_rescored(self, matches: list[MotionMatch], name: str, rule: MotionRule, sides: str | None) -> list[MotionMatch]:
-        """The matches of one query, after that with one training video has been aligned again.
-
-        Its rivals would gain from the full flow, too, where they show the same action. Estimating their flow would cost
-        eight times as much, so their evidence is raised by the factor that the best match has gained.
-        """
-        rough = next((match for match in matches if match.reference == name), None)
-        if rough is None:
-            return matches
-        aligner = aligner_of(rule)
-
-        def evidence(match: MotionMatch) -> float:
-            return float(aligner.evidence_of(np.array(match.score or 0.0)))
-
-        full = self._rescored(rough, rule, sides)
-        others = [match for match in matches if match is not rough]
-        gain = evidence(full) / evidence(rough)
-        if gain > 1 and all(match.support is None for match in others):
-            others = [replace(match, score=aligner.score_of(gain * evidence(match))) for match in others]
-        return sorted([full, *others], key=lambda match: -(match.score or 0.0))
+    def _with_rescored(
+        self, matches: list[MotionMatch], names: Sequence[str], rule: MotionRule, sides: str | None
+    ) -> list[MotionMatch]:
+        """The matches of one query, after those with some training videos have been aligned again."""
+        return _best_first(
+            self._rescored(one, rule, sides) if one.reference in names and _is_rough(one) else one for one in matches
+        )
 
     def _rescored(self, match: MotionMatch, rule: MotionRule, sides: str | None) -> MotionMatch:
         try:
             return self._aligned_again(match, rule, sides)
         except (ClipError, VidmemError) as error:
             LOGGER.warning("%s and %s keep the motion score of the first pass: %s", match.query, match.reference, error)
+            self.unread.append(match)
             return match
 
     def _aligned_again(self, match: MotionMatch, rule: MotionRule, sides: str | None) -> MotionMatch:
@@ -149,12 +145,42 @@ class FullMotion:
         )
 
 
-def _due_reference(matches: Sequence[MotionMatch]) -> str:
-    """The training video of the best match, if that is to be aligned again; else ''."""
-    best = next((match for match in matches if not is_own(match)), None)
-    if best is None or best.support is not None or (best.score or 0.0) < MIN_RESCORED_SCORE:
-        return ""
-    return best.reference
+def _with_raised_rivals(rough: list[MotionMatch], full: list[MotionMatch], aligner: SegmentAligner) -> list[MotionMatch]:
+    """The matches `full`, in which those that are still rough have gained the same factor of evidence as the best one."""
+
+    def evidence(score: float | None) -> float:
+        return float(aligner.evidence_of(np.array(score or 0.0)))
+
+    if _best_score(full) <= _best_score(rough):
+        return full
+    gain = evidence(_best_score(full)) / evidence(_best_score(rough))
+    return _best_first(
+        replace(one, score=aligner.score_of(gain * evidence(one.score))) if _is_rough(one) else one for one in full
+    )
+
+
+def _lower_of(low: list[MotionMatch], high: list[MotionMatch]) -> list[MotionMatch]:
+    """Each match with the lower of its two scores, so that no rival is reported with evidence that was never measured."""
+    others = {match.reference: match for match in high}
+    return _best_first(min(match, others[match.reference], key=lambda one: one.score or 0.0) for match in low)
+
+
+def _is_rough(match: MotionMatch) -> bool:
+    return match.support is None
+
+
+def _best_first(matches: Iterable[MotionMatch]) -> list[MotionMatch]:
+    return sorted(matches, key=lambda match: -(match.score or 0.0))
+
+
+def _best_score(matches: Sequence[MotionMatch]) -> float:
+    return max((match.score or 0.0 for match in matches if not is_own(match)), default=0.0)
+
+
+def _close_references(matches: Sequence[MotionMatch]) -> list[str]:
+    """The training videos that are aligned with a query again, from its matches in the first pass."""
+    close = [match.reference for match in matches if not is_own(match) and (match.score or 0.0) >= MIN_RESCORED_SCORE]
+    return close[:MAX_RESCORED_MATCHES]
 
 
 def _padded(first: int, length: int, count: int) -> range:

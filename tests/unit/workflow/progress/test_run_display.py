@@ -192,3 +192,16 @@ def test_without_rich_a_terminal_has_lines(monkeypatch):
     screen = screen_on(Terminal())(lambda: View(0.0, "", []))
     screen.close()
     assert isinstance(screen, PlainScreen)
+
+
+def test_the_share_goes_by_work_and_by_the_items_that_a_running_job_has_counted(shown, tmp_path):
+    display, times, clock, _ = shown
+    times.seconds = {"describe": 1.0, "score": 96.0, "all": 0.0}
+    times.done["describe"] = 4
+    assert display.view().share == pytest.approx(0.04)
+    log = tmp_path / "score.log"
+    log.write_text("12:00 INFO read real videos: 25 of 100, 0.02 video/s\n")
+    display.emit(job(1, "score", str(log)))
+    clock.now += 1000  # ten times its estimate
+    assert display.view().share == pytest.approx(0.28)
+    assert times.left(clock.now) > 600
