@@ -35,7 +35,7 @@ def test_each_negative_is_of_another_source_however_long_the_samples_are(corpus,
     assert by_motion["leave-one-out"] <= set(training["clip_id"])  # so the verifier knows their duplicates
 
 
-@pytest.mark.parametrize(("n_high", "is_unused"), [(0, False), (2, True), (3, True), (4, False), (30, False)])
+@pytest.mark.parametrize(("n_high", "is_unused"), [(0, False), (2, True), (5, True), (6, False), (30, False)])
 def test_a_threshold_rises_only_if_the_usual_one_has_surely_too_many_false_positives(n_high, is_unused):
     values = [0.6] * n_high + [0.3] * (132 - n_high)
     scores = pd.DataFrame(

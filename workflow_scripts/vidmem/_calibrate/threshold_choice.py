@@ -16,7 +16,7 @@ from .thresholds import PAPER_THRESHOLD
 
 _CEILING = 0.95  # resizing and compression alone leave a copy about this GSSCD
 _FEWEST_COPIES = 8
-_SIGNIFICANCE = 0.05
+_SIGNIFICANCE = 0.01  # a threshold that is raised in error hides half of the copied motion
 
 
 def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
