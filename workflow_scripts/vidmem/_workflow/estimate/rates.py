@@ -38,7 +38,7 @@ class Rate:
     Attributes:
         of: a rule, 'torch' for the start of any job of MODEL_RULES, 'other' for rules without a rate, or the path of a model.
         variant: a descriptor preset, a flow estimator, '<frames>x<height>x<width>' for a model, or ''.
-        unit: clip, frame, pair, megapixel, multiply-add, evaluation or job.
+        unit: clip, frame, sampled frame, pair, megapixel, multiply-add, evaluation or job.
         seconds: seconds per unit; start: seconds of a job before its first unit.
         source: what was measured, where and when.
         rule: for an evaluation, the rule in which it was measured. For example, a generation also decodes and records.

@@ -58,28 +58,29 @@ devices:
       - {of: other, unit: job, seconds: 3.8}
   # Audits of folders or of whole videos take these before those of cpu, scaled by how long this machine takes for the probe.
   whole videos:
-    source: "rates.yaml, whole videos: real footage on one core of a Xeon and of an EPYC, 2026-12-28"
+    source: "rates.yaml, whole videos: real footage on one core of a Xeon and of an EPYC, 2026-12-31"
     rates:
       - {of: probe, unit: pair, seconds: 0.018}
       - {of: read_videos, unit: megapixel, seconds: 0.0095, start: 1.0}
       - {of: read_videos, unit: sampled frame, seconds: 0.008}
+      - {of: read_videos, variant: not kept, unit: sampled frame, seconds: 0.001}
       - {of: describe_frames, variant: sscd-288, unit: frame, seconds: 0.2, start: 1.0}
       # Other presets in the ratios of cpu, and 0.01 s to prepare a frame.
       - {of: describe_frames, variant: sscd-160, unit: frame, seconds: 0.082, start: 1.0}
       - {of: describe_frames, variant: sscd-320, unit: frame, seconds: 0.246, start: 1.0}
       - {of: describe_frames, variant: sscd-distilled-288, unit: frame, seconds: 0.059, start: 1.0}
       - {of: describe_frames, variant: sscd-distilled-160, unit: frame, seconds: 0.029, start: 1.0}
-      - {of: describe_frames, variant: sscd-128, unit: frame, seconds: 0.045, start: 1.0}
+      - {of: describe_frames, variant: sscd-128, unit: frame, seconds: 0.04, start: 1.0}
       - {of: compute_flow, variant: dis, unit: pair, seconds: 0.024}
-      - {of: compute_flow, variant: dis-fast, unit: pair, seconds: 0.005}
-      # The next five are up to twice as high where all videos show one scene, and a third where none is alike.
-      - {of: search_videos, unit: clip, seconds: 0.2}
+      - {of: compute_flow, variant: dis-fast, unit: pair, seconds: 0.0033}
+      # The next seven are up to twice as high where all videos show one scene, and a third where none is alike.
+      - {of: search_videos, unit: clip, seconds: 0.3}
       - {of: verify_matches, unit: clip, seconds: 0.33}
-      - {of: search_negatives, unit: clip, seconds: 0.7}
-      - {of: search_motion, unit: clip, seconds: 0.25}
-      - {of: search_real_motion, unit: clip, seconds: 0.6}
-      - {of: search_duplicates, unit: clip, seconds: 1.5}
-      - {of: calibrate_videos, unit: clip, seconds: 0.3, start: 3.0}
+      - {of: search_negatives, unit: clip, seconds: 0.55}
+      - {of: search_motion, unit: clip, seconds: 0.4}
+      - {of: search_real_motion, unit: clip, seconds: 0.5}
+      - {of: search_duplicates, unit: clip, seconds: 0.7}
+      - {of: calibrate_videos, unit: clip, seconds: 1.0, start: 3.0}
       - {of: make_controls, unit: clip, seconds: 0.3, start: 1.0}
       - {of: show_matches, unit: job, seconds: 10.0}
       - {of: write_report, unit: job, seconds: 16.0}

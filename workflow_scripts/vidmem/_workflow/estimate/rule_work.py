@@ -152,7 +152,8 @@ def _whole_work(config: Config, work: Workload, has_flow: bool) -> list[Work]:
     flows.append(("read_videos" if has_flow and has_first_pass(config) else "flow_videos", pairs["read_videos"]))
     return [
         *(Work(rule, "megapixel", total([own.megapixels for own in sets]), "read_videos") for rule, sets in read.items()),
-        *(Work(rule, "sampled frame", count, "read_videos") for rule, count in pairs.items()),
+        Work("read_videos", "sampled frame", pairs["read_videos"], variant="not kept" if has_first_pass(config) else ""),
+        Work("read_samples", "sampled frame", pairs["read_samples"], "read_videos"),
         *(Work(rule, "clip", count) for rule, count in searched.items()),
         *(Work(rule, "frame", frames, "describe_frames", stored_preset(config)) for rule, frames in scanned.items()),
         *(Work(rule, "frame", count * embedded, "describe_frames", preset) for rule, count in refined.items()),
