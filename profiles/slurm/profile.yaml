@@ -123,8 +123,6 @@ set-resources:
     runtime: 240 * attempt
     # slurm_partition: gpu              # yours
     # gpu_model: a100                   # yours
-  search_real_motion:
-    runtime: 240 * attempt
   calibrate_videos:
     runtime: 240 * attempt
     # slurm_partition: gpu              # yours

@@ -27,6 +27,7 @@ properties:
       compares only the first corpora.<name>.frames frames.
     enum: [whole, windows]
   first_pass:
+    expert: true
     description: >-
       true scans whole videos at a small size, and scores the best matches at full size (docs/reference/methods/first-pass.md).
       auto does so unless a descriptor, the flow or a paper's preset is stated. The default is false. An audit of folders

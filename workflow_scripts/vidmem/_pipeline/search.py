@@ -107,9 +107,10 @@ def search(
 
 def full_motion(flows: ClipFeatures, footage: Recordings, corpus: Corpus, settings: Settings) -> FullMotion | None:
     """What scores the best motion matches of some queries again; None if their flow is not that of a first pass."""
-    if not settings.flow.is_first_pass:
+    if not settings.flow.is_first_pass or not corpus.comparison:
         return None
-    return FullMotion(flows, footage, corpus.footage, partial(full_flow, settings), settings.search.top_k)
+    threshold = corpus.comparison.configured.default_threshold
+    return FullMotion(flows, footage, corpus.footage, partial(full_flow, settings), settings.search.top_k, threshold)
 
 
 def _beyond_given_frames(matches: Matches) -> Matches:

@@ -15,7 +15,6 @@ from .._base.identity import video_of
 from .._base.logs import LOGGER
 from .._datasets.recording import Recording, Recordings
 from .._extract.clip_features import ClipFeatures
-from .._metrics.cofs import THRESHOLD
 from .._metrics.flow_encoder import SegmentAligner
 from .._metrics.flow_measures import FlowFeatures
 from .._metrics.motion_rule import MotionRule
@@ -51,6 +50,7 @@ class FullMotion:
         query_footage, corpus_footage: the whole videos.
         flow_of: gives the flows of some frame pairs, float16 [P, 2, g, g], and their measures, float [P, 5].
         top_k: the matches that are wanted of each query.
+        threshold: the metric's usual one. That in force is not known yet, because these matches calibrate it.
         unread: collects the matches that have kept their rough score, because a file could not be read again.
     """
 
@@ -59,6 +59,7 @@ class FullMotion:
     corpus_footage: Recordings
     flow_of: Callable[[Recording, range], tuple[np.ndarray, np.ndarray]]
     top_k: int
+    threshold: float
     unread: list[MotionMatch] = field(default_factory=list)
 
     def shortlist(self, block: MotionBlock, found: Candidates) -> Candidates:
@@ -93,7 +94,7 @@ class FullMotion:
         lowest = judge([_with_raised_rivals(*both, aligner_of(rule)) for both in zip(rough, full)])
         for number, matches, low, high in zip(close, full, lowest, highest):
             judged[number] = _lower_of(low, high)
-            if _best_score(low) < THRESHOLD <= min(_best_score(high) + ROUGH_ERROR, _best_score(matches)):
+            if _best_score(low) < self.threshold <= min(_best_score(high) + ROUGH_ERROR, _best_score(matches)):
                 rivals = [match.reference for match in matches if not is_own(match)][: 1 + RIVALS]
                 (judged[number],) = judge([rescore(matches, rivals)])
         return judged

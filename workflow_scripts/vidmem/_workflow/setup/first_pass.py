@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Mapping, Sequence
+from functools import partial
 from typing import Any
 
+from ..._base.machine.faults import with_patience
 from ..._datasets.items.item import Item
 from ..._datasets.layouts import is_still
 
@@ -20,7 +22,8 @@ def first_pass_by_size(training: Sequence[Item]) -> dict[str, Any]:
         return {}
     from ..estimate.whole_videos import mean_seconds  # it loads the decoders
 
-    return {"first_pass": "auto"} if mean_seconds(videos) * len(videos) >= MIN_VIDEO_S else {}
+    seconds = with_patience(partial(mean_seconds, videos)) * len(videos)
+    return {"first_pass": "auto"} if seconds >= MIN_VIDEO_S else {}
 
 
 def with_chosen_first_pass(
