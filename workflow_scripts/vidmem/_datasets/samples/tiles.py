@@ -12,6 +12,7 @@ from itertools import product
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ..._base.machine.faults import with_patience
 from ...errors import VidmemError
 from ..items.guesses import Guesses, spread
 from ..items.item import Place
@@ -48,7 +49,7 @@ def tiles_of(places: Sequence[Place], model: Mapping[str, Any]) -> dict[Place, l
     with Guesses("grids", model["path"]) as guesses:
 
         def look(place: Place) -> dict[str, Any]:
-            return guesses.of(f"{grid} {place.part}", files_of(*place)[:1], lambda: _look(place, grid))
+            return guesses.of(f"{grid} {place.part}", files_of(*place)[:1], lambda: with_patience(lambda: _look(place, grid)))
 
         for own in folders.values():
             if any(layout["sure"] for place in spread(own, PROBED) for layout in look(place)["layouts"]):
