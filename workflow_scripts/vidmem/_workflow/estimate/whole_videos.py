@@ -3,28 +3,18 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Sequence
 from contextlib import suppress
-from functools import lru_cache
-from itertools import islice
 from statistics import fmean
 from typing import NamedTuple
 
-from ..._base.machine.faults import suppress_file_faults
 from ..._config.schema import Config
-from ..._datasets.items.item import Item
 from ..._datasets.listing import each_item
-from ..._datasets.reading import Wanted
-from ..._datasets.recording import Recording
 from ..._datasets.samples.listing import list_made
+from ..._datasets.video_lengths import first_headers
 from ..._video.keyframes import EVERY_S, FEWEST
 from ...errors import VidmemError
 from .workload import ClipSet, Span
 
-ASKED = 20
-"""Files of a set whose mean length stands for all."""
-ASKED_FOR_SIZE = 8
-"""The same where only the order of magnitude counts."""
 USUAL_PIXELS = 1280 * 720 * 30
 """Pixels in a second of a video that is not there yet."""
 
@@ -43,7 +33,7 @@ def footage_of(config: Config, clips: ClipSet) -> VideoAmount:
     corpus, found = config["corpora"][clips.corpus], list[tuple[float, float]]()
     with suppress(VidmemError):
         listed = (item for _, item in each_item(corpus["sources"])) if role == "corpus" else None
-        found = _headers(listed or (one.item for one in list_made(name, config["models"][name])))
+        found = first_headers(listed or (one.item for one in list_made(name, config["models"][name])))
     seconds = config["estimate"].get("video_s", {}).get(name, fmean(own for own, _ in found) if found else None)
     if seconds is None:
         return VideoAmount(Span(clips.clips.low, math.inf), Span(0, math.inf), Span(0, math.inf))
@@ -52,21 +42,3 @@ def footage_of(config: Config, clips: ClipSet) -> VideoAmount:
     pixels = fmean([pixels for _, pixels in found], [own + 1e-9 for own, _ in found]) if found else USUAL_PIXELS
     pairs = max(0, seconds * fps - 1) * (corpus["frames"] > 1)
     return VideoAmount(*(clips.clips * each for each in (keyframes, pairs, seconds * pixels / 1e6)))
-
-
-def mean_seconds(videos: Sequence[Item]) -> float:
-    """The mean length of some videos, by the headers of a few that are spread over them; 0 if none states one."""
-    found = _headers(videos[:: math.ceil(len(videos) / ASKED_FOR_SIZE)])
-    return fmean(seconds for seconds, _ in found) if found else 0.0
-
-
-def _headers(items: Iterable[Item]) -> list[tuple[float, float]]:
-    """See Recording.by_header, for the first items."""
-    found = []
-    for item in islice((item for item in items if not item.problem), ASKED):
-        with suppress_file_faults(Exception):  # decoders may raise anything on a damaged file
-            found.append(_header(Recording.of_item(item, Wanted(16, (1, 1), 8, "crop"))))
-    return [one for one in found if one]
-
-
-_header = lru_cache(16 * ASKED)(Recording.by_header)  # an estimate asks several times; a recording has its file's fingerprint

@@ -20,7 +20,7 @@ def first_pass_by_size(training: Sequence[Item]) -> dict[str, Any]:
     videos = [item for item in training if not is_still(item)]
     if not videos:
         return {}
-    from ..estimate.whole_videos import mean_seconds  # it loads the decoders
+    from ..._datasets.video_lengths import mean_seconds  # it loads the decoders
 
     seconds = with_patience(partial(mean_seconds, videos)) * len(videos)
     return {"first_pass": "auto"} if seconds >= MIN_VIDEO_S else {}
