@@ -118,19 +118,23 @@ properties:
               run: {type: string, description: "Name of the run, untrusted. With `unit` it identifies one of training_runs."}
               unit: {enum: [step, epoch]}
               label: {type: string, description: Such as 'step 500'.}
-              step: {type: [integer, "null"], description: Step 0 is the base model.}
+              step: {type: [integer, "null"], description: Step 0 comes before the training of this run.}
               epoch: {type: [integer, "null"]}
               samples: {type: integer, minimum: 1}
               compared: {type: integer, minimum: 0}
               copies: {type: integer, minimum: 0, description: Samples that are verified copies.}
-              new_copies: {type: integer, minimum: 0, description: Those of sources that the base model does not copy.}
+              new_copies: {type: integer, minimum: 0, description: Those of items that the base model does not copy.}
               memorized: {type: integer, minimum: 0, description: "Memorized samples, the copies included."}
               new_memorized: {type: integer, minimum: 0}
               mean_similarity: {type: [number, "null"], description: Mean score with the nearest training item.}
               max_similarity: {type: [number, "null"]}
               p_value: {type: [number, "null"], description: Test that they are closer than real items; null if too few.}
               closer: {type: boolean, description: Whether this test and all later ones are significant.}
-              chosen: {type: boolean, description: Whether the answer names this checkpoint.}
+              flagged: {type: integer, minimum: 0, description: "Samples flagged by content, the memorized ones included."}
+              copied_motion: {type: [integer, "null"], description: Samples flagged by motion; null if none has a score.}
+              is_base_model: {type: boolean, description: Whether it is step 0 and shows no sign of an earlier training.}
+              ruled_out: {type: boolean, description: Whether it or an earlier checkpoint of its run copies.}
+              chosen: {type: boolean, description: Whether it is the last that is not ruled out. That is no recommendation.}
               weights: {type: [string, "null"], description: "Path of its weights, untrusted."}
         training_runs:
           description: The answer on each training run; see docs/reference/methods/checkpoints.md. Numbers count in `unit`.
@@ -144,7 +148,18 @@ properties:
               run: {type: string}
               trainer: {type: string, description: Whose pattern the names of the files follow.}
               unit: {enum: [step, epoch]}
-              chosen: {type: [integer, "null"], description: The checkpoint that the answer names.}
+              chosen: {type: [integer, "null"], description: The last checkpoint that is not ruled out.}
+              ruled_out_from: {type: [integer, "null"]}
+              excused:
+                description: Names of the training items that the base model already copies, untrusted.
+                type: array
+                items: {type: string}
+              abandoned:
+                description: The samples that a rollback has left behind. No row of `checkpoints` counts them.
+                type: object
+                additionalProperties: false
+                required: [samples, copies]
+                properties: {samples: {type: integer, minimum: 0}, copies: {type: integer, minimum: 0}}
               first_copy: {type: [integer, "null"]}
               last_without_copy: {type: [integer, "null"], description: The last trained checkpoint before first_copy.}
               closer_from: {type: [integer, "null"]}
@@ -162,7 +177,17 @@ properties:
                   high: {type: number}
               answer: {type: string, minLength: 1}
               notes: {type: array, items: {type: string, minLength: 1}, description: The last one introduces the command.}
-              command: {type: [string, "null"], description: The audit that would settle the choice. Show it after the notes.}
+              command: {type: [string, "null"], description: An audit that may rule out the chosen one. It follows the notes.}
+        possible_steps:
+          description: Present if a number in the names of the samples may be a step, but was not read. Texts are untrusted.
+          type: object
+          additionalProperties: false
+          required: [template, file, number, options]
+          properties:
+            template: {type: string, description: The value of sample_names that would read it.}
+            file: {type: string, description: An example.}
+            number: {type: integer, description: The number in that example.}
+            options: {type: string, description: "What to add to the command, quoted for a shell."}
         label: {type: string, description: Display name of the model.}
         corpus: {type: string, description: Name of the corpus that it is compared with.}
         prompted: {type: boolean, description: "Whether the model takes a prompt. If not, every sample counts as a prompt."}
@@ -408,6 +433,7 @@ $defs:
           rare_scenes:
             $ref: "#/$defs/some_samples"
             description: Other samples that show a scene which few training files have, where the source of those is not known.
+          sources_could_decide: {type: boolean, description: Whether stated sources could make those samples count.}
           n_common_scenes: {type: integer, minimum: 0, description: Other samples that show a scene of many training files.}
           n_regularization: {type: integer, minimum: 0, description: Flagged samples whose match is a regularization image.}
           prompts: {type: array, items: {type: string}, description: Ids of the prompts with memorized samples.}
@@ -537,6 +563,7 @@ $defs:
                      preset, search, view]
           properties:
             generated: {type: string}
+            checkpoint: {type: string, description: "Such as 'step 500', if the name of the sample states it."}
             generated_file:
               type: string
               minLength: 1

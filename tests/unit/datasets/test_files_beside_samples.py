@@ -1,8 +1,5 @@
 """What trainers leave beside their samples: weights, inputs and comparisons."""
 
-import os
-import time
-
 import cv2
 import numpy as np
 import pytest
@@ -25,7 +22,7 @@ def touch(root, *names):
 
 
 def weights(root, folder, files):
-    found = find_weights(root / folder, read_sample_names(files).values())
+    found = find_weights(root / folder, read_sample_names(files)).paths
     return {key: path.relative_to(root).as_posix() for key, path in found.items()}
 
 
@@ -46,6 +43,8 @@ def listed(folder, **keys):
     ("folder", "sample", "right", "wrong"),
     [
         ("sample", KOHYA, "cat-step00000500.safetensors", "cat-000500.safetensors"),
+        ("sample", KOHYA, "cat-step00500.safetensors", "cat-step05000.safetensors"),
+        ("cat/samples", "1767268800000__000000500_0.jpg", "cat/cat_500.safetensors", "cat/cat_50.safetensors"),
         (".", f"a/sample/{KOHYA}", "a/cat-step00000500.ckpt", "cat-step00000500.safetensors"),
         ("sample", "e000002_00_20260101120000.png", "epoch-000002.safetensors", "dog-000002.safetensors"),
         ("cat/samples", "1767268800000__000000500_0.jpg", "cat/cat_000000500.safetensors", "cat/cat_000005000.safetensors"),
@@ -69,19 +68,13 @@ def test_weights_that_two_runs_could_own_are_not_named(tmp_path):
     assert weights(tmp_path, ".", ["cat_step500_0.png", "dog_step500_0.png"]) == {}
 
 
-def test_a_restart_owns_the_files_that_it_overwrote(tmp_path):
-    for step, day in ((250, 2), (500, 1)):
-        touch(tmp_path, name := f"cat-step{step:08d}.safetensors")
-        os.utime(tmp_path / name, (0, time.mktime((2026, 1, day, 13, 0, 0, 0, 0, -1))))
-    files = ["cat_000250_00_20260101110000.png", KOHYA, "cat_000250_00_20260102110000.png"]
-    assert set(weights(tmp_path, "sample", files)) == {("cat (run 1)", 500, None), ("cat (run 2)", 250, None)}
-
-
 @pytest.mark.parametrize(
     ("inputs", "samples"),
     [
         (["validation-5-0-0-a.png", "validation-5-0-1-a.mp4"], ["validation-5-0-2-a.mp4"]),
         (["validation-5-0-2-a.png", "validation-5-0-3-a.mp4"], ["validation-5-0-4-a.png"]),
+        (["control_video-validation-5-0-3-a.mp4", "control_image-final-5-0-2-a.png"], ["validation-5-0-4-a.mp4"]),
+        (["control_video-validation-5-0-3-a.mp4"], []),
         ([], ["validation-5-0-0-a.mp4", "validation-5-0-1-b.mp4", "validation-5-0-2-c.mp4"]),
         (["inputs_gs-000500.png", "reconstruction_gs-000500.png"], ["samples_cfg_scale_9.00_gs-000500.png"]),
         (["step500/0_gt.png", "step500/control/0.png"], ["step500/0.png"]),

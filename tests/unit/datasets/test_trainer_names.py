@@ -46,7 +46,7 @@ def runs(files):
 
 @pytest.mark.parametrize("file", KNOWN)
 def test_one_file_of_a_known_trainer_is_enough(file):
-    assert read_sample_names([file]) == {file: SampleName(*KNOWN[file])}
+    assert read_sample_names([file]) == {file: SampleName(*KNOWN[file], None)}
     assert read_sample_names([file], "none") == {}
 
 
@@ -178,7 +178,8 @@ def test_a_restart_is_another_run_and_a_resumed_run_is_not(first, second, is_res
 
 
 def test_the_first_sample_after_resuming_is_not_the_base_model():
-    assert runs([kohya(step, minute) for minute, step in enumerate((0, 250, 0, 500))]) == ["cat", "cat", None, "cat"]
+    names = read_sample_names([kohya(step, minute) for minute, step in enumerate((0, 250, 0, 500))])
+    assert [(name.run, name.step) for name in names.values()] == [("cat", step) for step in (0, 250, 250, 500)]
 
 
 @pytest.mark.parametrize(
@@ -186,7 +187,7 @@ def test_the_first_sample_after_resuming_is_not_the_base_model():
 )
 def test_a_pattern_of_the_user(pattern):
     names = read_sample_names(["out/my_cat_017_beach.png", "out/cover.png"], pattern)
-    assert names == {"out/my_cat_017_beach.png": SampleName("your pattern", "my_cat", 17, None, "beach")}
+    assert names == {"out/my_cat_017_beach.png": SampleName("your pattern", "my_cat", 17, None, "beach", None)}
 
 
 @pytest.mark.parametrize("pattern", ["", "{step", "{stpe}", "{run}", r"(\d+)", r"(?P<step>\d+", 5, None])

@@ -27,7 +27,16 @@ def row(step, copies=0, new=0, **keys):
 def test_the_base_model_and_possible_inputs_stop_nothing(trainer, rows, n_copies, expected):
     model = {"content": {"answer": "replays", "verified": {"n": n_copies}}}
     if rows:
-        model |= {"checkpoints": rows, "training_runs": [{"run": "", "unit": "step", "trainer": trainer}]}
+        model |= {
+            "checkpoints": rows,
+            "training_runs": [{"run": "", "unit": "step", "trainer": trainer, "abandoned": {"copies": 0}}],
+        }
     verdict = {"models": {"m": model}}
     assert (stops_training(verdict, True, False), stops_training(verdict, False, True)) == expected
     assert not stops_training(verdict, False, False)
+
+
+def test_copies_that_a_rollback_has_abandoned_stop_nothing():
+    run = {"run": "", "unit": "step", "trainer": "ai-toolkit", "abandoned": {"copies": 2}}
+    model = {"content": {"answer": "replays", "verified": {"n": 2}}, "checkpoints": [row(5)], "training_runs": [run]}
+    assert not stops_training({"models": {"m": model}}, True, True)

@@ -4,51 +4,48 @@ import shlex
 from dataclasses import replace
 from types import SimpleNamespace
 
-import numpy as np
 import pandas as pd
 import pytest
 
+from trained_runs import REAL, samples_of
 from vidmem._cli.arguments import parse
 from vidmem._decide.checkpoints import TrainingRun, judge_checkpoints
 from vidmem._report.checkpoint_answer import RunAnswer
-from vidmem._report.checkpoints import checkpoints_table, data_options_of, samples_by_run
-
-REAL = np.linspace(0.1, 0.3, 10)
-SIMILARITIES = {".": 0.2, "+": 0.4, "m": 0.6, "A": 0.9, "B": 0.9, "?": np.nan}
-"""A sample is new, close, memorized, a copy of the source A or B, or unreadable."""
+from vidmem._report.checkpoint_samples import samples_by_run
+from vidmem._report.checkpoints import checkpoints_table, data_options_of
 
 
-def answer_on(steps, content_answer="replays", real=REAL, **changes):
-    rows = [
-        {
-            "step": step,
-            "epoch": None,
-            "training_source": letter,
-            "similarity": SIMILARITIES[letter],
-            "copy": letter in "AB",
-            "memorized": letter in "ABm",
-        }
-        for step, letters in steps.items()
-        for letter in letters
-    ]
-    samples = pd.DataFrame(rows).astype({"step": "Int64", "epoch": "Int64"})
+def answer_on(steps, content_answer="replays", real=REAL, found=None, **changes):
+    files = {
+        f"checkpoint-{step}/{index}.png": letter for step, letters in steps.items() for index, letter in enumerate(letters)
+    }
+    samples = samples_of(files, **found or {}).table
     training = TrainingRun(judge_checkpoints(samples, "step", real, 0.05), 0.05, content_answer == "replays")
-    answer = RunAnswer(training, "step", {}, {"n": len(real)}, False, content_answer, 0, 0, ["--training", "my clips"])
+    answer = RunAnswer(training, "step", samples, content_answer, ["--training", "my clips"], {"n": len(real)})
     return replace(answer, **changes)
 
 
 @pytest.mark.parametrize(
     ("steps", "headline", "chosen"),
     [
-        ({1000: "AAB", 250: "...", 500: "...", 750: "A.."}, "Copies begin at step 750. Step 500 is the last without one.", 500),
-        ({1: "...", 2: "A..", 3: "..."}, "Copies begin at step 2. Step 1 is the last before them.", 1),
-        ({1: "...", 2: "???", 3: "A.."}, "Copies begin at step 3. Step 1 is the last without one.", 1),
-        ({1: "...", 2: "...", 3: "???"}, "No copy up to step 2.", 2),
-        ({0: "...", 1: "A.."}, "Copies begin at step 1. No earlier checkpoint was compared.", None),
+        (
+            {1000: "AAB", 250: "...", 500: "...", 750: "A.."},
+            "Copies begin at step 750. Steps 750 to 1000 are ruled out, and step 500 is the last that is not.",
+            500,
+        ),
+        (
+            {1: "...", 2: "A..", 3: "..."},
+            "Copies begin at step 2. Steps 2 to 3 are ruled out, and step 1 is the last that is not.",
+            1,
+        ),
+        ({1: "...", 2: "???", 3: "A.."}, "Copies begin at step 3. Step 3 is ruled out, and step 1 is the last that is not.", 1),
+        ({1: "...", 2: "...", 3: "???"}, "No copy was found up to step 2, so no checkpoint is ruled out.", 2),
+        ({0: "...", 1: "A.."}, "Copies begin at step 1. Step 1 is ruled out, and no earlier one was compared.", None),
         ({0: "..."}, "No sample of a trained checkpoint has been compared.", None),
         (
             {1: "...", 2: "mmm"},
-            "No copy is verified, but memorized samples begin at step 2. Step 1 is the last without one.",
+            "No copy is verified, but memorized samples begin at step 2. "
+            "Step 2 is ruled out, and step 1 is the last that is not.",
             1,
         ),
     ],
@@ -62,17 +59,18 @@ def test_the_headline_names_the_checkpoint_before_the_first_copy(steps, headline
 def test_a_checkpoint_whose_samples_are_half_memorized_is_rejected_before_the_first_copy():
     steps = {1: "....", 2: "m...", 3: "mm..", 4: "Amm."}
     assert answer_on(steps).headline() == (
-        "Copies begin at step 4, but step 3 already shows memorization in 2 of 4 samples. Step 2 is the last before that."
+        "Copies begin at step 4, but step 3 already shows memorization in 2 of 4 samples. "
+        "Steps 3 to 4 are ruled out, and step 2 is the last that is not."
     )
     assert answer_on(steps, "inconclusive").training.chosen.step == 3
 
 
 def test_what_the_base_model_copies_is_not_blamed_on_the_training():
-    answer = answer_on({0: "A..", 100: "A..", 200: "AB."})
+    answer = answer_on({0: "A..", 100: "A..", 200: "AB."}, excused=["a.png"])
     assert [(one.copies, one.new_copies) for one in answer.training.checkpoints] == [(1, 0), (1, 0), (2, 1)]
     assert answer.headline() == (
-        "The base model already copies training data, in 1 of 3 samples. "
-        "Copies of other training sources begin at step 200. Step 100 is the last without one."
+        "New copies begin at step 200. Step 200 is ruled out, and step 100 is the last that is not. "
+        "Copies of a.png are excused, because the base model already makes them."
     )
 
 
@@ -92,16 +90,20 @@ def test_a_memorized_sample_that_may_be_chance_is_told_but_rejects_no_checkpoint
         ({0: "+++", 1: "+++"}, {}, "Even the base model's samples"),
         ({1: "...", 2: "..."}, {}, "At no step"),
         ({1: "+++"}, {"real": REAL[:2]}, "too few samples or real items"),
-        ({1: "+++"}, {"baseline": None}, "--held-out"),
+        ({1: "+++"}, {"baseline": None}, "No real items"),
+        ({1: "A.."}, {"found": {"frames": 16, "sample_start": 0}}, "--first-frames"),
+        ({1: "..."}, {}, "The weights of step 1 were not found"),
+        ({1: "..."}, {"doubtful_weights": [1]}, "another run may have written it"),
+        ({1: "..."}, {"n_abandoned": 3, "n_abandoned_copies": 2}, "3 samples of the abandoned steps. Copies among them: 2"),
         ({1: "A.."}, {"may_be_conditioned": True}, "--first-frames"),
         ({1: "+++"}, {"is_conditioned": True}, "is not tested"),
         ({1: "..."}, {}, "With 3 samples, a copy rate of up to 64 % at step 1 could go unnoticed"),
-        ({1: "..."}, {}, "copying, not quality"),
+        ({1: "..."}, {}, "overtraining, lost prompts and quality are not measured"),
         ({1: "..?"}, {}, "1 sample could not be compared, at step 1"),
         (
             {1: "..."},
             {"n_unnamed": 2, "n_unnamed_copies": 1},
-            "2 samples without a step in the file name. Copies among them: 1",
+            "2 samples without a step in the file name",
         ),
         ({1: "..."}, {"content_answer": "inconclusive"}, "is inconclusive"),
         ({1: "...", 2: "...", 3: "A.."}, {"weights": {1: "early.pt", 3: "late.pt"}}, "are of step 1: early.pt"),
@@ -111,11 +113,11 @@ def test_the_notes_say_what_limits_the_answer(steps, changes, words):
     assert words in " ".join(answer_on(steps, **changes).notes())
 
 
-def test_the_command_compares_the_chosen_checkpoint_with_the_last_one_before_a_warning():
+def test_the_command_audits_more_samples_of_the_checkpoint_before_the_copies():
     answer = answer_on({1: "...", 2: "...", 3: "+++", 4: "+++", 5: "A++"})
     given = parse(shlex.split(answer.command())[1:])
     assert str(given.training) == "my clips"
-    assert [folder.name for folder in given.generated] == ["step-2", "step-4"]
+    assert [folder.name for folder in given.generated] == ["step-4"]
 
 
 def test_a_verdict_without_steps_gives_an_empty_table_with_its_columns():
@@ -124,9 +126,19 @@ def test_a_verdict_without_steps_gives_an_empty_table_with_its_columns():
     assert {"step", "samples", "copies"} <= set(table)
 
 
-def test_the_command_prefers_an_earlier_checkpoint_whose_weights_were_saved():
-    answer = answer_on(dict.fromkeys((1, 2, 3, 4), "..."), weights={2: "two.pt", 4: "four.pt"})
-    assert answer.command().endswith("--generated step-2/ --generated step-4/")
+def test_there_is_no_command_without_a_sign_of_copying_or_without_weights():
+    assert answer_on({1: "...", 2: "+++"}).command() is None
+    assert answer_on({1: "...", 2: "A.."}, weights={2: "two.pt"}).command() is None
+
+
+def test_the_headline_tells_of_copied_motion_and_of_copies_without_a_step():
+    answer = answer_on({1: "..", 2: ".."}, motion_answer="replays", n_unnamed_copies=2)
+    samples = answer.samples.assign(copied_motion=pd.array([None, None, True, False], "boolean"))
+    training = replace(answer.training, checkpoints=judge_checkpoints(samples, "step", REAL, 0.05))
+    assert [checkpoint.copied_motion for checkpoint in training.checkpoints] == [None, 1]
+    headline = replace(answer, samples=samples, training=training).headline()
+    assert "motion is copied in 1 of 4 samples, first at step 2" in headline
+    assert "2 samples without a step are copies" in headline
 
 
 def test_the_command_keeps_the_held_out_data_and_the_first_frames():

@@ -1,4 +1,4 @@
-"""Which checkpoint of a training run to keep, from the findings on the samples that its trainer wrote.
+"""Which checkpoints of a training run are ruled out, by the findings on the samples that its trainer wrote.
 
 docs/reference/methods/checkpoints.md explains the rule and the test.
 """
@@ -29,10 +29,12 @@ class Checkpoint:
         step, epoch: as the names of the files state them. One of them may be unknown.
         compared: how many of its samples could be compared with the training data.
         copies, memorized: how many are verified copies, and how many are memorized. Every copy is memorized.
-        new_copies, new_memorized: the same, without those of training sources that the base model already reproduces,
-            and without those of regularization images, which it has usually generated.
+        new_copies, new_memorized: the same, without those that with_excuses does not count against the training.
         mean_similarity, max_similarity: of the samples to their nearest training items, by the content metric.
         p_value: of the test that they are closer than real items; None if there are too few to ever be significant.
+        flagged: how many are flagged by content. Every memorized sample is.
+        copied_motion: how many are flagged by motion; None if none has a motion score.
+        is_base_model: whether this is step 0, and nothing shows that its weights were trained on this data.
     """
 
     step: int | None
@@ -46,11 +48,9 @@ class Checkpoint:
     mean_similarity: float | None
     max_similarity: float | None
     p_value: float | None
-
-    @property
-    def is_base_model(self) -> bool:
-        """Whether its samples were made before the training began."""
-        return self.step == 0
+    flagged: int = 0
+    copied_motion: int | None = None
+    is_base_model: bool = False
 
 
 @dataclass(frozen=True)
@@ -74,12 +74,12 @@ class TrainingRun:
 
     @property
     def base_model(self) -> Checkpoint | None:
-        """Step 0, if any of its samples was compared."""
+        """Step 0, if it is the base model and any of its samples was compared."""
         return next((checkpoint for checkpoint in self.checkpoints if checkpoint.compared and checkpoint.is_base_model), None)
 
     @property
     def first_copy(self) -> Checkpoint | None:
-        """The first checkpoint that copies a training source which the base model does not copy."""
+        """The first checkpoint that copies a training item which the base model does not copy."""
         return next((checkpoint for checkpoint in self.trained if checkpoint.new_copies), None)
 
     @property
@@ -89,7 +89,7 @@ class TrainingRun:
 
     @property
     def first_rejected(self) -> Checkpoint | None:
-        """The first checkpoint that should not be kept.
+        """The first checkpoint that is ruled out.
 
         The first copies of a model are too loose to be verified, so a few samples show a verified one late. The rate of
         memorized samples rises earlier. But these may be false positives, so they count only if the run is memorized.
@@ -105,16 +105,21 @@ class TrainingRun:
 
     @property
     def chosen(self) -> Checkpoint | None:
-        """The checkpoint that the answer names; None if the very first one is rejected."""
+        """The last checkpoint that is not ruled out, which is no recommendation; None if there is none."""
         return self.last_before(self.first_rejected)
+
+    @cached_property
+    def ruled_out(self) -> Sequence[Checkpoint]:
+        """The first rejected checkpoint and all later ones. A few samples easily miss what a model has already learned."""
+        return self.checkpoints[self.checkpoints.index(self.first_rejected) :] if self.first_rejected else []
 
     def before(self, limit: Checkpoint | None) -> list[Checkpoint]:
         """The trained checkpoints before one of them, or all of them for None."""
         return list(takewhile(lambda checkpoint: checkpoint is not limit, self.trained))
 
     def last_before(self, limit: Checkpoint | None) -> Checkpoint | None:
-        """The last of `before`, if there is one."""
-        return next(reversed(self.before(limit)), None)
+        """The last of `before`, if there is one. Step 0 is no result of this run, even where it is not the base model."""
+        return next((checkpoint for checkpoint in reversed(self.before(limit)) if checkpoint.step != 0), None)
 
     def is_significant(self, checkpoint: Checkpoint) -> bool:
         """Whether the test of one checkpoint is significant by itself, without regard to how many were tested."""
@@ -135,23 +140,17 @@ def judge_checkpoints(samples: pd.DataFrame, unit: str, real: np.ndarray, signif
     """Count and test the samples of one training run, checkpoint by checkpoint.
 
     Args:
-        samples: a row for each, with step, epoch, training_source, similarity (NaN if not compared), copy and memorized,
-            and perhaps is_regularization.
+        samples: rows of with_excuses that also have epoch, similarity, flagged and copied_motion (NA without a score).
         unit: 'step' or 'epoch'; the column that every sample has a value in.
         real: float [N], the similarities of real items; see real_similarities.
         significance: see TrainingRun.
     """
-    of_base_model = samples[samples["step"].eq(0).fillna(False)]
-    for finding in ("copy", "memorized"):
-        known_sources = of_base_model.loc[of_base_model[finding], "training_source"]
-        is_known = samples["training_source"].isin(known_sources) | samples.get("is_regularization", False)
-        is_new = samples[finding] & ~is_known
-        samples = samples.assign(**{f"new_{finding}": is_new})
     return [_checkpoint(rows, real, significance) for _, rows in samples.groupby(unit)]
 
 
 def _checkpoint(samples: pd.DataFrame, real: np.ndarray, significance: float) -> Checkpoint:
-    similarities = samples["similarity"].dropna().to_numpy(float)
+    similarities = samples.loc[samples["is_compared"], "similarity"].to_numpy(float)
+    is_trained = (samples["may_be_trained"] | samples["new_copy"]).any()
     return Checkpoint(
         step=_largest(samples["step"]),
         epoch=_largest(samples["epoch"]),
@@ -164,6 +163,9 @@ def _checkpoint(samples: pd.DataFrame, real: np.ndarray, significance: float) ->
         mean_similarity=round(float(similarities.mean()), 6) if len(similarities) else None,
         max_similarity=round(float(similarities.max()), 6) if len(similarities) else None,
         p_value=p_of_closer(similarities, real, significance),
+        flagged=int(samples["flagged"].sum()),
+        copied_motion=int(samples["copied_motion"].sum()) if samples["copied_motion"].notna().any() else None,
+        is_base_model=_largest(samples["step"]) == 0 and not is_trained,
     )
 
 

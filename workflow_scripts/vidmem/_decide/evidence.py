@@ -13,6 +13,7 @@ import pandas as pd
 import scipy
 
 from .._base.statistics import Interval, IntervalRule, wilson_interval
+from .._calibrate.margins import MIN_SOURCES_FOR_TAKES
 from .._calibrate.ranks import RankTest
 from .._verify.grades import HELD_OUT
 from .answers import Floor
@@ -400,6 +401,15 @@ class Evidence:
     def rare_scenes(self) -> pd.DataFrame:
         """The samples that would be memorized if the few training files with their scene were takes of one source."""
         return self.samples[self.samples["scene_is"] == RARE_SCENE]
+
+    @property
+    def sources_could_decide(self) -> bool:
+        """Whether stated sources could make the samples of rare scenes count. Joining a handful of files leaves no baseline."""
+        if not self.rank_test or self.rank_test.n < MIN_SOURCES_FOR_TAKES:
+            return False
+        count = len(self.rare_scenes) + int(self.samples["memorized"].sum())
+        at_best = self.rank_test._replace(n_above=0).p(count, len(self.samples))
+        return bool(at_best < 1 - self.interval.level or self.samples["verified"].any())
 
     @cached_property
     def exposed(self) -> list[Exposed]:

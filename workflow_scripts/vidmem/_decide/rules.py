@@ -232,10 +232,14 @@ def unknown_sources(evidence: Evidence, _: Circumstances) -> Grounds | None:
     if are_scenes_rare and without_takes.p(count + memorized, n_samples) < SUSPICION_LEVEL:
         samples = f"{count:,} of {some(n_samples, 'sample')} {'shows' if count == 1 else 'show'}"
         remedy = "Say which files are of one source with --sources, or add real data that the model never saw, with --held-out."
+        if not evidence.sources_could_decide:
+            remedy = REVIEW_REMEDY
         return Grounds(f"{samples} a scene that few training files have", remedy=remedy)
     # Probable takes count as false positives, which may be all that keeps the memorized samples from being significant.
     if evidence.real["is_take"].any() and without_takes.p(memorized, n_samples) < SUSPICION_LEVEL:
         remedy = "Some real items look like takes of a training source. If they are, say so with --sources."
+        if not evidence.sources_could_decide:
+            remedy = REVIEW_REMEDY
         return Grounds(_too_few_in_words(evidence), evidence.memorized, remedy=remedy)
     return None
 

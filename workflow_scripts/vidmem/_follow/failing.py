@@ -35,4 +35,5 @@ def _has_copies_without_step(model: Keys) -> bool:
     # A run that counts in both steps and epochs lists its base model twice. The larger row includes the other.
     rows = sorted(model.get("checkpoints", ()), key=lambda row: row["copies"])
     copies = {(row["run"], row["step"], row["epoch"]): row["copies"] for row in rows}
-    return model["content"]["verified"]["n"] > sum(copies.values())
+    abandoned = {run["run"]: run["abandoned"]["copies"] for run in model.get("training_runs", ())}
+    return model["content"]["verified"]["n"] > sum(copies.values()) + sum(abandoned.values())

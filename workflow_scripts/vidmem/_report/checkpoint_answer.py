@@ -3,18 +3,24 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 from typing import Any
 
+import pandas as pd
+
 from .._base.machine.system import as_typed
-from .._base.text import percent, some
-from .._decide.answers import INCONCLUSIVE
+from .._base.text import percent, short_name, some
+from .._datasets.trainers.conventions import TENSORBOARD
+from .._decide.answers import INCONCLUSIVE, REPLAYS, UNDEFINED
 from .._decide.checkpoints import Checkpoint, TrainingRun
 from .._decide.evidence import Copies
 
 SETTLING_SAMPLES = 60
-"""Samples to generate with each candidate. If none of them is a copy, the rate is under 5 %, with a confidence of 95 %."""
+"""Samples to generate with a checkpoint. If none of them is a copy, the rate is under 5 %, with a confidence of 95 %."""
+MAX_NAMED_ITEMS = 3
+NOT_MEASURED = "This is no recommendation: overtraining, lost prompts and quality are not measured."
+"""The first note on every training run. It is shown once, beside the answers."""
 
 
 @dataclass(frozen=True)
@@ -23,27 +29,35 @@ class RunAnswer:
 
     Attributes:
         unit: 'step' or 'epoch'.
-        weights: step or epoch -> path of its weights, where they were found.
-        baseline: that key of the verdict; None without real items.
-        is_conditioned: whether the model was given frames.
-        content_answer: the answer on the content of all samples together.
-        n_unnamed, n_unnamed_copies: the samples of the folder whose names state no step, and the copies among them.
+        samples: its rows of TrainerSamples.table.
+        content_answer, motion_answer: the answers on all samples together.
         data_options: --training and the other options that name the real data of this audit, with their values.
-        may_be_conditioned: whether samples look as if the model was given frames that nobody has named.
-        n_regularization: the samples of this run that copy a regularization image.
+        baseline: that key of the verdict; None without real items.
+        weights: step or epoch -> path of its weights, where they were found.
+        doubtful_weights: the steps or epochs whose file may be of another start of the trainer.
+        excused: the names of the training items that the base model already copies.
+        is_conditioned: whether the model was given frames.
+        may_be_conditioned: whether the samples of all steps look as if it was, although nobody has named any.
+        n_unnamed, n_unnamed_copies: the samples of the folder whose names state no step, and the copies among them.
+        n_abandoned, n_abandoned_copies: the same for the samples of this run that a rollback has left behind.
     """
 
     training: TrainingRun
     unit: str
-    weights: Mapping[int, str]
-    baseline: Mapping[str, Any] | None
-    is_conditioned: bool
+    samples: pd.DataFrame
     content_answer: str
-    n_unnamed: int
-    n_unnamed_copies: int
     data_options: Sequence[str]
+    baseline: Mapping[str, Any] | None
+    motion_answer: str = UNDEFINED
+    weights: Mapping[int, str] = field(default_factory=dict)
+    doubtful_weights: Collection[int] = ()
+    excused: Sequence[str] = ()
+    is_conditioned: bool = False
     may_be_conditioned: bool = False
-    n_regularization: int = 0
+    n_unnamed: int = 0
+    n_unnamed_copies: int = 0
+    n_abandoned: int = 0
+    n_abandoned_copies: int = 0
 
     def number(self, checkpoint: Checkpoint) -> int:
         """Its step or its epoch, whichever the run counts in."""
@@ -58,55 +72,90 @@ class RunAnswer:
         return self.weights.get(self.number(checkpoint))
 
     def headline(self) -> str:
-        """Where copies begin, and which checkpoint comes before them."""
-        base = self.training.base_model
-        known = []
-        if base and base.copies:
-            known.append(f"The base model already copies training data, in {base.copies:,} of {some(base.samples, 'sample')}.")
-        if count := self.n_regularization:
-            verb = "copies" if count == 1 else "copy"
-            known.append(f"{some(count, 'sample')} {verb} a regularization image, which rules out no checkpoint.")
-        return " ".join([*known, self._finding(" of other training sources" if known else "")])
+        """Which checkpoints are ruled out and why, and which findings were not counted against them."""
+        return " ".join([self._finding(), *self._motion(), *self._not_counted()])
 
-    def _finding(self, of_what: str) -> str:
+    def _finding(self) -> str:
         training = self.training
-        if not training.trained:
-            return "No sample of a trained checkpoint has been compared."
+        has_uncounted = any(one.copies > one.new_copies for one in training.checkpoints)
+        copy, copies = ("new copy", "New copies") if has_uncounted else ("copy", "Copies")
         rejected = training.first_rejected
+        if not rejected and not training.chosen:
+            return "No sample of a trained checkpoint has been compared."
         if not rejected:
-            return f"No copy{of_what} up to {self.label(training.trained[-1])}."
-        later = training.trained[training.trained.index(rejected) :]
-        is_unbroken = all(one.new_copies if training.first_copy else one.new_memorized for one in later)
-        place = "the last without one" if is_unbroken else "the last before them"
+            return f"No {copy} was found up to {self.label(training.trained[-1])}, so no checkpoint is ruled out."
         if rejected is training.first_copy:
-            onset = f"Copies{of_what} begin at {self.label(rejected)}."
+            onset = f"{copies} begin at {self.label(rejected)}."
         elif training.first_copy:
             memorized = f"{rejected.new_memorized:,} of {some(rejected.compared, 'sample')}"
-            onset = f"Copies{of_what} begin at {self.label(training.first_copy)}, "
+            onset = f"{copies} begin at {self.label(training.first_copy)}, "
             onset += f"but {self.label(rejected)} already shows memorization in {memorized}."
-            place = "the last before that"
         else:
-            onset = f"No copy{of_what} is verified, but memorized samples begin at {self.label(rejected)}."
-        if not training.chosen:
-            return f"{onset} No earlier checkpoint was compared."
-        return f"{onset} {self.label(training.chosen).capitalize()} is {place}."
+            onset = f"No {copy} is verified, but memorized samples begin at {self.label(rejected)}."
+        ruled_out = f"{self.label(rejected)} is"
+        if len(training.ruled_out) > 1:
+            ruled_out = f"{self.unit}s {self.number(rejected)} to {self.number(training.ruled_out[-1])} are"
+        rest = f"{self.label(training.chosen)} is the last that is not" if training.chosen else "no earlier one was compared"
+        return f"{onset} {ruled_out.capitalize()} ruled out, and {rest}."
+
+    def _motion(self) -> Iterator[str]:
+        copying = [checkpoint for checkpoint in self.training.checkpoints if checkpoint.copied_motion]
+        if copying and self.motion_answer in (REPLAYS, INCONCLUSIVE):
+            verb = "is" if self.motion_answer == REPLAYS else "may be"
+            count = f"{self.samples['copied_motion'].sum():,} of {some(len(self.samples), 'sample')}"
+            yield f"But motion {verb} copied in {count}, first at {self.label(copying[0])}; that rules out none."
+
+    def _not_counted(self) -> Iterator[str]:
+        if self.excused:
+            names = ", ".join(short_name(name, 40) for name in self.excused[:MAX_NAMED_ITEMS])
+            if len(self.excused) > MAX_NAMED_ITEMS:
+                names += f" and {len(self.excused) - MAX_NAMED_ITEMS:,} more"
+            yield f"Copies of {names} are excused, because the base model already makes them."
+        if count := int((self.samples["copy"] & self.samples["is_regularization"]).sum()):
+            verb = "copies" if count == 1 else "copy"
+            yield f"{some(count, 'sample')} {verb} a regularization image, which rules out no checkpoint."
+        if count := self.n_unnamed_copies:
+            yield f"{some(count, 'sample')} without a step {'is a copy' if count == 1 else 'are copies'}."
 
     def notes(self) -> list[str]:
         """What limits or explains the headline. The last note introduces `command`, if there is one."""
         return [
+            NOT_MEASURED,
             *self._given_frames(),
+            *self._step_zero(),
             *self._left_out(),
-            *self._other_weights(),
+            *self._missing_weights(),
             *self._memorized_earlier(),
             self._closeness(),
-            *self._base_model(),
-            "This measures copying, not quality: an early checkpoint may not have learned enough.",
             *self._uncertainty(),
         ]
 
+    @property
+    def _first_samples(self) -> pd.DataFrame:
+        return self.samples[self.samples[self.unit] == self.samples[self.unit].min()]
+
     def _given_frames(self) -> Iterator[str]:
-        if self.may_be_conditioned:
-            yield "If the model was given first frames of training videos, this answer may be wrong. Add --first-frames FOLDER."
+        if self.may_be_conditioned or self._first_samples["from_first_frame"].any():
+            yield (
+                "Samples match training data from their first frame. If the model was given that frame, "
+                "this answer may be wrong: add --first-frames FOLDER."
+            )
+
+    def _step_zero(self) -> Iterator[str]:
+        first = self.training.checkpoints[0]
+        if first.step != 0:
+            return
+        samples = self._first_samples
+        real = samples.loc[samples["copy"] & samples["may_be_real"] & ~samples["from_first_frame"], "file"]
+        if len(real):
+            yield (
+                f"{short_name(real.iloc[0], 60)} may be a real image that the trainer saved, so it excuses nothing. "
+                "If it is, leave such files out with --exclude, or mark such tiles as unrelated in the report."
+            )
+        if first.new_copies:
+            yield "The copies at step 0 excuse nothing, because this run may continue an earlier training."
+        elif self.excused:
+            yield "Step 0 is taken for the base model. If this run continues an earlier one, the excused copies count."
 
     def _left_out(self) -> Iterator[str]:
         incomplete = [checkpoint for checkpoint in self.training.checkpoints if checkpoint.compared < checkpoint.samples]
@@ -115,22 +164,28 @@ class RunAnswer:
             where = "at" if len(incomplete) == 1 else "the first at"
             yield f"{some(count, 'sample')} could not be compared, {where} {self.label(incomplete[0])}."
         if self.n_unnamed:
-            copies = f" Copies among them: {self.n_unnamed_copies:,}." if self.n_unnamed_copies else ""
-            yield f"This leaves out {some(self.n_unnamed, 'sample')} without a step in the file name.{copies}"
+            yield f"This leaves out {some(self.n_unnamed, 'sample')} without a step in the file name."
+        if self.n_abandoned:
+            note = f"The run was rolled back. This leaves out {some(self.n_abandoned, 'sample')} of the abandoned {self.unit}s."
+            if self.n_abandoned_copies:
+                note += f" Copies among them: {self.n_abandoned_copies:,}. Do not use the weights that made them."
+            yield note
         if self.content_answer == INCONCLUSIVE:
             yield "The answer on all samples together is inconclusive. Read its reason before you rely on a checkpoint."
 
-    def _other_weights(self) -> Iterator[str]:
+    def _missing_weights(self) -> Iterator[str]:
         """Trainers often sample more frequently than they save, or delete their older checkpoints."""
         chosen = self.training.chosen
-        if not chosen or not self.weights or self.weights_of(chosen):
+        if not chosen or self.weights_of(chosen):
             return
-        missing = f"The weights of {self.label(chosen)} were not found"
-        saved = [checkpoint for checkpoint in self.training.before(chosen) if self.weights_of(checkpoint)]
-        if saved:
-            yield f"{missing}. The last ones before it are of {self.label(saved[-1])}: {self.weights_of(saved[-1])}"
-        else:
-            yield f"{missing}, nor those of an earlier {self.unit} with samples."
+        note = f"The weights of {self.label(chosen)} were not found."
+        if self.number(chosen) in self.doubtful_weights:
+            note += " A file has their name, but another run may have written it: its date does not tie it to these samples."
+        if (self.samples["trainer"] == TENSORBOARD).any():
+            note += " Check what your script logs as the step: many of diffusers' examples log the epoch."
+        if saved := [checkpoint for checkpoint in self.training.before(chosen) if self.weights_of(checkpoint)]:
+            note += f" The last ones before it are of {self.label(saved[-1])}: {self.weights_of(saved[-1])}"
+        yield note
 
     def _memorized_earlier(self) -> Iterator[str]:
         first = self.training.first_memorized
@@ -145,7 +200,7 @@ class RunAnswer:
         if self.is_conditioned:
             return "Samples that start from given frames resemble the training data anyway, so their similarity is not tested."
         if not self.baseline:
-            return "No real items show which similarity is usual. Add some that the model never saw, with --held-out."
+            return "No real items show which similarity is usual."
         closer = "significantly closer to the training data than real items are"
         if training.closer and training.closer[0].is_base_model:
             return f"Even the base model's samples are {closer}, so judge each {self.unit} by its rise above them."
@@ -158,14 +213,8 @@ class RunAnswer:
             how_often = f"{len(significant):,} of {some(len(training.checkpoints), self.unit)}"
             return f"The samples are closer than real items at {how_often}, first at {first}, but not at the end."
         if all(checkpoint.p_value is None for checkpoint in training.checkpoints):
-            return "There are too few samples or real items to test the similarity. Add prompts, or use --held-out."
+            return "There are too few samples or real items to test the similarity."
         return f"At no {self.unit} are the samples, taken together, {closer}."
-
-    def _base_model(self) -> Iterator[str]:
-        if base := self.training.base_model:
-            yield f"{self.label(base).capitalize()} shows what the base model already knew."
-        elif self.training.first_rejected and not self.training.chosen:
-            yield "Samples of step 0 would show whether the base model already knew these training items."
 
     def _uncertainty(self) -> Iterator[str]:
         chosen = self.training.chosen
@@ -176,26 +225,18 @@ class RunAnswer:
         note = (
             f"With {some(chosen.compared, 'sample')}, a copy rate of up to {rate} at {self.label(chosen)} could go unnoticed."
         )
-        if candidates := self._candidates():
-            which = " and ".join(map(self.label, candidates))
-            note += f" To settle it, generate {SETTLING_SAMPLES} samples from your training captions with {which}, and run:"
+        if self.command():
+            note += f" More samples may rule it out: generate {SETTLING_SAMPLES} with it from your training captions, and run:"
         yield note
 
-    def _candidates(self) -> list[Checkpoint]:
-        """The chosen checkpoint, after a more cautious one: the last before any warning sign, or else the previous one."""
-        training = self.training
-        chosen = training.chosen
-        if not chosen or chosen.compared >= SETTLING_SAMPLES:
-            return []
-        earlier = training.before(chosen)
-        warnings = [checkpoint for checkpoint in earlier if checkpoint.new_memorized or checkpoint in training.closer]
-        cautious = (training.before(warnings[0]) or warnings[:1]) if warnings else earlier
-        saved = list(filter(self.weights_of, cautious))  # only these can generate further samples
-        return [*(saved or cautious)[-1:], chosen]
-
     def command(self) -> str | None:
-        """The audit that compares the candidates, given a folder of samples for each."""
-        options = []
-        for checkpoint in self._candidates():
-            options += ["--generated", f"{self.unit}-{self.number(checkpoint)}/"]
-        return as_typed(["vidmem", "audit", *self.data_options, *options]) if options else None
+        """The audit of more samples of the chosen checkpoint.
+
+        It can only rule that checkpoint out. So it needs a sign of copying there or later, and weights that may still exist.
+        """
+        chosen = self.training.chosen
+        if not chosen or chosen.compared >= SETTLING_SAMPLES or not (self.training.ruled_out or chosen.new_memorized):
+            return None
+        if (self.weights or self.doubtful_weights) and not self.weights_of(chosen):
+            return None
+        return as_typed(["vidmem", "audit", *self.data_options, "--generated", f"{self.unit}-{self.number(chosen)}/"])

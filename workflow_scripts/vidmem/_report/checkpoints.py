@@ -4,25 +4,25 @@ from __future__ import annotations
 
 import os
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import asdict
-from pathlib import Path
 from typing import Any
 
 import numpy as np
 import pandas as pd
 
 from .._datasets.items.item import readable
-from .._datasets.samples.provenance import file_of
-from .._datasets.trainers.checkpoint_files import find_weights
-from .._datasets.trainers.sample_names import SampleName, names_setting, read_sample_names
+from .._datasets.trainers.checkpoint_files import Checkpoint
 from .._decide.answers import REPLAYS
 from .._decide.checkpoints import TrainingRun, judge_checkpoints, real_similarities
 from .._decide.results import Results
 from .._decide.table import counted_rows, scored_rows
+from .._metrics.registry import KINDS
 from .._pipeline.decide import findings_of
 from .._verify.grades import HELD_OUT
 from .checkpoint_answer import RunAnswer
+from .checkpoint_samples import TrainerSamples, checkpoint_samples, samples_by_run
+from .match_rows import training_file
 
 COLUMNS = {
     "model": "str",
@@ -41,8 +41,11 @@ COLUMNS = {
     "closer": "bool",
     "chosen": "bool",
     "weights": "str",
+    "flagged": "Int64",
+    "copied_motion": "Int64",
+    "ruled_out": "boolean",
 }
-"""Columns of tables/checkpoints.csv -> their types."""
+"""Columns of tables/checkpoints.csv -> their types. The last three are empty for a verdict of 0.4.0."""
 BASELINE_QUANTILES = (0.05, 0.95)
 """The ends of the range that is shown for real items. A single near-duplicate in a large set does not stretch it."""
 
@@ -57,93 +60,60 @@ def checkpoints_table(verdict: Mapping[str, Any]) -> pd.DataFrame:
     return pd.DataFrame(rows, columns=list(COLUMNS)).astype(COLUMNS)
 
 
-def checkpoint_samples(run: Results, model: str) -> pd.DataFrame:
-    """A row for each sample of a model whose file name states a step or an epoch.
-
-    Returns:
-        `sample` (a clip id) and `file`; `trainer`, `run`, `step`, `epoch` and `prompt`, as the name states them;
-        `source` and `training_source` of the nearest training item, or ''; `similarity` to it, or NaN; `copy`; `memorized`;
-        `is_regularization`, if that item is a regularization image, and no other item is flagged.
-    """
-    return run.read_once(lambda: _named_samples(run, model), ("checkpoint samples", model))
-
-
-def _files_and_names(run: Results, model: str) -> tuple[dict[str, str], dict[str, SampleName]]:
-    """Clip id of each sample -> its file, and file -> what its name says."""
-    clips = run.clips(f"generated-{model}")
-    files = dict(zip(clips["clip_id"], map(file_of, clips["provenance"]), strict=True))
-    return files, read_sample_names(sorted(filter(None, files.values())), names_setting(run.settings))
-
-
-def _named_samples(run: Results, model: str) -> pd.DataFrame:
-    files, names = _files_and_names(run, model)
-    rows = [{"sample": sample, "file": file, **vars(names[file])} for sample, file in files.items() if file in names]
-    named = pd.DataFrame(rows, columns=["sample", "file", "trainer", "run", "step", "epoch", "prompt"])
-    named = named.astype({"sample": "str", "step": "Int64", "epoch": "Int64"})
-    pairs = findings_of(run, f"generated-{model}")
-    findings = counted_rows(pairs, "content").rename(columns={"score": "similarity", "verified": "copy"})
-    # A training image may have strayed among the regularization images, and must not excuse its own copies.
-    of_examples = pairs.loc[(pairs["kind"] == "content") & pairs["flagged"] & ~pairs["is_regularization"], "sample"]
-    findings["is_regularization"] &= ~findings["sample"].isin(of_examples)
-    columns = ["sample", "source", "training_source", "is_regularization", "similarity", "copy", "memorized"]
-    table = named.merge(findings[columns], on="sample")
-    return table.sort_values(["run", "step", "epoch", "file"], ignore_index=True)
-
-
-def checkpoint_keys(run: Results, model: str, pooled: Mapping[str, Any]) -> dict[str, Any]:
-    """The keys `checkpoints` and `training_runs` of the verdict on a model; {} if no file name states a step.
-
-    Args:
-        pooled: the verdict on all its samples together.
-    """
+def add_checkpoints(verdict: dict[str, Any], run: Results, model: str) -> None:
+    """Give the verdict on a model `checkpoints` and `training_runs`, and its matches `checkpoint`, if names state steps."""
     settings = run.settings["models"][model]
-    if settings["kind"] != "files":
-        return {}
-    samples = checkpoint_samples(run, model)
-    if samples.empty:
-        return {}
+    samples = checkpoint_samples(run, model, settings["path"]) if settings["kind"] == "files" else None
+    if not samples:
+        return
+    verdict |= {"checkpoints": [], "training_runs": []}
+    answers = list(_answers(samples, run, model, verdict))
+    labels = dict.fromkeys(samples.abandoned["sample"], "before a rollback")
+    for name, answer in answers:
+        verdict["checkpoints"] += [{"run": name} | row for row in _rows(answer)]
+        verdict["training_runs"].append({"run": name, "trainer": answer.samples["trainer"].iloc[0]} | _answer_keys(answer))
+        for sample, number in zip(answer.samples["sample"], answer.samples[answer.unit], strict=True):
+            labels[sample] = f"{answer.unit} {number}"
+    memorized = verdict["content"].get("memorized", {})
+    for part in filter(None, [*map(verdict.get, KINDS), memorized.get("unverified"), memorized.get("rare_scenes")]):
+        for match in part["worst"]:
+            if label := labels.get(match["generated"]):
+                match["checkpoint"] = label
+
+
+def _answers(samples: TrainerSamples, run: Results, model: str, pooled: Mapping[str, Any]) -> Iterator[tuple[str, RunAnswer]]:
+    """Yield the name of each training run, and the answer on it. `pooled` is the verdict on all samples together."""
+    settings = run.settings["models"][model]
     findings = counted_rows(findings_of(run, f"generated-{model}"), "content")
     is_conditioned = bool((findings["started_from"] != "").any())
     real, baseline = (np.empty(0), None) if is_conditioned else _baseline(run, settings["corpus"])
-    content_answer = pooled["content"]["answer"]
     significance = round(1 - run.interval.level, 9)
-    _, names = _files_and_names(run, model)
-    weights = find_weights(Path(settings["path"]), names.values())
-    unnamed = findings[~findings["sample"].isin(samples["sample"])]
-
-    keys: dict[str, Any] = {"checkpoints": [], "training_runs": []}
-    for name, unit, of_run in samples_by_run(samples):
+    unnamed = findings[~findings["sample"].isin([*samples.table["sample"], *samples.abandoned["sample"]])]
+    provenance = run.clips(f"corpus-{settings['corpus']}").set_index("clip_id")["provenance"]
+    paths = samples.weights.paths
+    for name, unit, of_run in samples_by_run(samples.table):
         checkpoints = judge_checkpoints(of_run, unit, real, significance)
+        excused = frozenset[str]().union(*of_run["excused_items"])
+        abandoned = samples.abandoned[samples.abandoned["run"] == name]
         answer = RunAnswer(
-            training=TrainingRun(checkpoints, significance, is_memorized=content_answer == REPLAYS),
+            training=TrainingRun(checkpoints, significance, is_memorized=pooled["content"]["answer"] == REPLAYS),
             unit=unit,
-            weights=_weights_by_number(weights, name, unit),
+            samples=of_run,
+            weights={number: readable(os.fspath(paths[key])) for number, key in _by_number(paths, name, unit).items()},
+            doubtful_weights=_by_number(samples.weights.doubtful, name, unit).keys(),
             baseline=baseline,
             is_conditioned=is_conditioned,
-            content_answer=content_answer,
+            content_answer=pooled["content"]["answer"],
+            motion_answer=pooled["motion"]["answer"],
             n_unnamed=len(unnamed),
             n_unnamed_copies=int(unnamed["verified"].sum()),
+            n_abandoned=len(abandoned),
+            n_abandoned_copies=int(abandoned["copy"].sum()),
+            excused=sorted(training_file(provenance[item])[0] or item for item in excused),
             data_options=data_options_of(run, settings),
             may_be_conditioned="first_frame_matches" in pooled,
-            n_regularization=int((of_run["copy"] & of_run["is_regularization"]).sum()),
         )
-        keys["checkpoints"] += [{"run": name} | row for row in _rows(answer)]
-        keys["training_runs"].append({"run": name, "trainer": of_run["trainer"].iloc[0]} | _answer_keys(answer))
-    return keys
-
-
-def samples_by_run(samples: pd.DataFrame) -> Iterator[tuple[str, str, pd.DataFrame]]:
-    """Yield the name, the unit and the samples of each run. A run that counts partly in steps, partly in epochs gives two."""
-    for name, of_run in samples.groupby("run"):
-        has_step = of_run["step"].notna()
-        if has_step.all():
-            yield name, "step", of_run
-        elif of_run["epoch"].notna().all():
-            yield name, "epoch", of_run
-        else:
-            yield name, "step", of_run[has_step]
-            is_base_model = (of_run["step"].eq(0) & of_run["epoch"].eq(0)).fillna(False)  # both series begin with it
-            yield name, "epoch", of_run[~has_step | is_base_model]
+        yield name, answer
 
 
 def _baseline(run: Results, corpus: str) -> tuple[np.ndarray, dict[str, Any] | None]:
@@ -159,13 +129,13 @@ def _baseline(run: Results, corpus: str) -> tuple[np.ndarray, dict[str, Any] | N
     return real, {"n": len(real), "label": label} | {key: round(float(value), 6) for key, value in numbers.items()}
 
 
-def _weights_by_number(weights: Mapping[tuple[str, int | None, int | None], Path], run: str, unit: str) -> dict[int, str]:
-    """Step or epoch -> the path of its weights, for one run."""
+def _by_number(checkpoints: Iterable[Checkpoint], run: str, unit: str) -> dict[int, Checkpoint]:
+    """The checkpoints of one run, by their step or epoch."""
     found = {}
-    for (name, step, epoch), path in weights.items():
+    for name, step, epoch in checkpoints:
         number = step if unit == "step" else epoch
         if name == run and number is not None:
-            found[number] = readable(os.fspath(path))
+            found[number] = (name, step, epoch)
     return found
 
 
@@ -190,6 +160,7 @@ def _rows(answer: RunAnswer) -> Iterator[dict[str, Any]]:
             "label": answer.label(checkpoint),
             "closer": checkpoint in answer.training.closer,
             "chosen": checkpoint is chosen,
+            "ruled_out": checkpoint in answer.training.ruled_out,
             "weights": answer.weights_of(checkpoint),
         }
 
@@ -198,6 +169,7 @@ def _answer_keys(answer: RunAnswer) -> dict[str, Any]:
     training = answer.training
     named = {
         "chosen": training.chosen,
+        "ruled_out_from": training.first_rejected,
         "first_copy": training.first_copy,
         "last_without_copy": training.last_before(training.first_copy),
         "closer_from": next(iter(training.closer), None),
@@ -206,6 +178,8 @@ def _answer_keys(answer: RunAnswer) -> dict[str, Any]:
         "unit": answer.unit,
         **{key: answer.number(checkpoint) if checkpoint else None for key, checkpoint in named.items()},
         "weights": answer.weights_of(training.chosen) if training.chosen else None,
+        "excused": list(answer.excused),
+        "abandoned": {"samples": answer.n_abandoned, "copies": answer.n_abandoned_copies},
         "baseline": answer.baseline,
         "answer": answer.headline(),
         "notes": answer.notes(),

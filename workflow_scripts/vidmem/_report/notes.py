@@ -84,6 +84,14 @@ def first_frame_notes(model: Model) -> Iterator[Note]:
         yield Note("without_input", NOT_COMPARED, dict(found), text)
 
 
+def steps_question(model: Model) -> str:
+    """Asks about a number that may be a step; '' without one. It stands beside the answer, followed by the options."""
+    if not (found := model.get("possible_steps")):
+        return ""
+    number = f"the {found['number']} in “{short_name(found['file'], 60)}”"
+    return f"This answer pools all samples. If {number} is a training step or an epoch, judge each checkpoint by adding:"
+
+
 def unusable_notes(unusable: Mapping[str, Mapping[str, Any]]) -> Iterator[Note]:
     """For each side with items that could not be used: their number, one such file, and the most common cause."""
     for side, found in unusable.items():
@@ -177,8 +185,10 @@ def rare_scenes_in_words(model: Model) -> str:
         return ""
     samples = some(count, "more sample" if model["content"]["memorized"]["count"] else "sample")
     verb, they = ("shows", "It is") if count == 1 else ("show", "They are")
-    how = "--sources scenes assumes so" if model["training_sources"]["can_be_scenes"] else "if they are, say so with --sources"
     found = f"{samples} {verb} a scene that few training files have."
+    if not model["content"]["memorized"].get("sources_could_decide", True):
+        return f"{found} That may be memorization or chance, so look at {'it' if count == 1 else 'them'}."
+    how = "--sources scenes assumes so" if model["training_sources"]["can_be_scenes"] else "if they are, say so with --sources"
     return f"{found} {they} memorized if those files are takes of one source; {how}."
 
 
@@ -221,7 +231,7 @@ def _sources(model: Model) -> Iterator[Note]:
         text = f"The training data has {some(sources['n_files'], 'file')} of {some(sources['n'], 'source')}"
         yield Note("sources", EXPLAINS, numbers, f"{text}, because duplicates count as one.")
     else:
-        yield Note("sources", DETAIL, numbers, "Each training file counts as one source; --sources says which belong together.")
+        yield Note("sources", DETAIL, numbers, "Each training file counts as one source.")
 
 
 def _memorized_from(test: Mapping[str, Any]) -> str:

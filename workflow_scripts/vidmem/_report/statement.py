@@ -18,6 +18,7 @@ from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
 from .._decide.results import Results
 from .._metrics.registry import KINDS
 from .calibrated_thresholds import copies_found
+from .checkpoint_answer import NOT_MEASURED
 from .checkpoints import checkpoints_table
 from .notes import Model
 from .phrases import match_sentence, things
@@ -117,6 +118,7 @@ def _checkpoints(model: Model) -> Iterator[str]:
     for run in model.get("training_runs", ()):
         yield plain(f"Run {run['run']}: {run['answer']}" if run["run"] else run["answer"], 1000)
     if "checkpoints" in model:
+        yield NOT_MEASURED
         yield "All that follows is about the samples of all steps together."
 
 

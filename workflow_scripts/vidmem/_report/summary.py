@@ -12,8 +12,8 @@ from .._base.statistics import Interval
 from .._base.text import on_one_line, percent, sentence, some
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS, difference_interval
 from .._metrics.registry import KINDS, REGIONS
-from .checkpoint_lines import checkpoint_paragraphs
-from .notes import DETAIL, Model, notes_on, rare_scenes_in_words
+from .checkpoint_lines import MAX_LETTERS, checkpoint_paragraphs, run_answer_lines
+from .notes import DETAIL, Model, notes_on, rare_scenes_in_words, steps_question
 from .phrases import ends, match_sentence, wrapped
 
 SHOWN = {"content": "content", "motion": "motion", REGIONS: "regions"}
@@ -40,8 +40,27 @@ def summary_lines(models: Sequence[Model], level: float) -> list[str]:
 
 def summary_of_audit(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
     answers = answer_sentences if len(models) <= _MOST_MODELS else _answer_table
-    paragraphs = [answers(models, kinds), _pairs(models, kinds), _note_lines(models, kinds, _MOST_NOTES)]
-    return [line for paragraph in checkpoint_paragraphs(models) + paragraphs if paragraph for line in ("", *paragraph)][1:]
+    return _summary(models, kinds, answers(models, kinds), _MOST_NOTES)
+
+
+def _summary(models: Sequence[Model], kinds: Sequence[str], answers: list[str], most_notes: int | None) -> list[str]:
+    paragraphs = [
+        run_answer_lines(models),
+        answers,
+        _steps_question_lines(models),
+        _pairs(models, kinds),
+        *checkpoint_paragraphs(models),
+        _note_lines(models, kinds, most_notes),
+    ]
+    return [line for paragraph in paragraphs if paragraph for line in ("", *paragraph)][1:]
+
+
+def _steps_question_lines(models: Sequence[Model]) -> list[str]:
+    """One option holds for all models, so it is offered once. It is never wrapped, so that it can be copied."""
+    for model in models:
+        if question := steps_question(model):
+            return [*wrapped(question, further=""), f"  {on_one_line(model['possible_steps']['options'], MAX_LETTERS)}"]
+    return []
 
 
 def _answered(model: Model, kinds: Sequence[str]) -> list[str]:
@@ -102,7 +121,7 @@ def _cell(found: Mapping[str, Any]) -> str:
 
 
 def _pairs(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
-    """The pairs behind the answers, under a heading for each kind: copies, or else flagged pairs, or else the closest one."""
+    """The pairs behind the answers, under a heading for each kind: copies, or else flagged pairs. The closest follow."""
     lines: list[str] = []
     listed: set[tuple[str, ...]] = set()
     by_sources = [_by_sources(model, len(models) > 1) for model in models if len(models) <= _MOST_MODELS]
@@ -122,7 +141,23 @@ def _pairs(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
                 lines.append("  and more in the CSV file of matches")
         if kind == "content":
             lines += chain.from_iterable(by_sources)
+    if not lines or any("checkpoints" in model or "possible_steps" in model for model in models):
+        lines += _closest_lines(models, lines)
     return lines or closest_match_lines(models)
+
+
+def closest_pairs(models: Sequence[Model]) -> list[tuple[Model, Mapping[str, Any]]]:
+    """The few pairs that come closest by content, copies first. A loose copy can stay below every threshold."""
+    pairs = [(model, match) for model in models for match in model["content"]["worst"]]
+    return sorted(pairs, key=lambda pair: (not pair[1].get("verified"), -pair[1]["score"]))[:_MOST_PAIRS]
+
+
+def _closest_lines(models: Sequence[Model], printed: Sequence[str]) -> list[str]:
+    """The closest pairs that are not among some printed lines."""
+    pairs = [_pair_lines(model, match, len(models) > 1) for model, match in closest_pairs(models)]
+    others = [lines for lines in pairs if "\n".join(lines) not in "\n".join(printed)]
+    heading = "Closest pairs by content:" if others == pairs else "Next closest pairs by content:"
+    return [heading, *chain.from_iterable(others)] if others else []
 
 
 def _by_sources(model: Model, with_label: bool) -> list[str]:
@@ -165,8 +200,7 @@ def _pairs_of(model: Model, kind: str, names_by_sources: bool) -> list[Mapping[s
 def closest_match_lines(models: Sequence[Model]) -> list[str]:
     for model in models if (best := strongest_match(models)) else ():
         if any(match is best for kind in KINDS for match in model[kind]["worst"]):
-            heading = "Closest match, a template:" if best and best.get("shared") else "Closest match:"
-            return [heading, *_pair_lines(model, best or {}, len(models) > 1)]
+            return ["Closest match:", *_pair_lines(model, best or {}, len(models) > 1)]
     return []
 
 
@@ -181,6 +215,10 @@ def _pair_lines(model: Model, match: Mapping[str, Any], with_label: bool) -> lis
         text = match_sentence(match)
     score = f"{match['score']:.2f}" if match["score"] else " n/a"  # lettering verifies without a score
     label = f"{on_one_line(model['label'])}: " if with_label else ""
+    if "checkpoint" in match:
+        label += f"{match['checkpoint']}: "
+    if match.get("shared"):
+        text += " (a template)"
     return wrapped(f"{score}  {label}{text}", "  ", " " * 8)
 
 
@@ -203,8 +241,7 @@ def _note_lines(models: Sequence[Model], kinds: Sequence[str], most: int | None)
 def verbose_lines(models: Sequence[Model]) -> list[str]:
     """The summary as --verbose prints it."""
     kinds = [*SHOWN]
-    paragraphs = [answer_sentences(models, kinds), _pairs(models, kinds), _note_lines(models, kinds, None)]
-    return [line for paragraph in checkpoint_paragraphs(models) + paragraphs if paragraph for line in ("", *paragraph)][1:]
+    return _summary(models, kinds, answer_sentences(models, kinds), None)
 
 
 def notes_of(model: Model) -> list[str]:

@@ -16,6 +16,7 @@ from .._base.store import stacked
 from .._compat.formats import KNOWN
 from .._config.audit import CALIBRATED
 from .._config.schema import read_yaml
+from .._datasets.trainers.sample_names import names_setting
 from .._decide.results import Results
 from .._decide.review import listed_decisions
 from .._metrics.registry import KINDS, REGIONS
@@ -23,7 +24,7 @@ from .._pipeline.decide import findings_of
 from .._weights.pinned import weights_in
 from ..errors import VidmemError
 from .calibrated_thresholds import calibrated_thresholds
-from .checkpoints import checkpoint_keys
+from .checkpoints import add_checkpoints
 from .coverage import add_reading, coverage_of
 from .match_rows import names_part
 from .model_verdict import ModelResults, digest_of_corpora, model_verdict
@@ -32,6 +33,7 @@ from .notes import notes_on
 from .rate_tables import shares
 from .sample_quality import doubts_of, shared_matches
 from .summary import comparison_of, summary_lines
+from .unread_steps import possible_steps_key
 from .verdict_keys import reviewed_key
 
 
@@ -77,7 +79,8 @@ def models_of(run: Results) -> dict[str, dict]:
         add_reading(model, run, name)
         model["motion"] |= recall_keys(run, model)
         model |= names_part(run, name, model) | _wrong_samples_key(run, name)
-        model |= checkpoint_keys(run, name, model)
+        add_checkpoints(model, run, name)
+        model |= possible_steps_key(results.clips, names_setting(run.settings), model)
         if n_decisions:
             model |= reviewed_key(results.findings, n_decisions, results.samples_by_id, results.training_by_id)
     if any(model.get("reviewed", {}).get("n") for model in models.values()):  # else each says that the file is of other clips

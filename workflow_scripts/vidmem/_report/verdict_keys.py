@@ -207,6 +207,7 @@ def memorized_key(evidence: Evidence, clips: pd.DataFrame, training: pd.DataFram
     keys["sources"] = [{"name": one.name, "samples": one.n_samples, "training": one.items} for one in evidence.exposed]
     for name, rows in (("unverified", unverified), ("rare_scenes", evidence.rare_scenes)):
         keys[name] = {"n": len(rows), "worst": _strongest(rows, evidence, clips, training)}
+    keys["sources_could_decide"] = evidence.sources_could_decide
     keys["n_common_scenes"] = int((samples["scene_is"] == COMMON_SCENE).sum())
     keys["n_regularization"] = int((samples["flagged"] & samples["is_regularization"]).sum())
     by_prompt = samples.groupby("prompt_id")["memorized"].agg("all" if evidence.needs_every_sample else "any")

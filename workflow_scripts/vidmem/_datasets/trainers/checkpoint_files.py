@@ -5,19 +5,20 @@ No file is opened, and only a few folders are listed. In doubt no weights are na
 
 from __future__ import annotations
 
-import math
 import os
 import re
-from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
 from itertools import islice
 from pathlib import Path
 from typing import NamedTuple
 
 from ..._base.machine.faults import suppress_file_faults
-from .conventions import AI_TOOLKIT, MUSUBI, ONE_TRAINER, ONE_TRAINER_START, SD_SCRIPTS
+from .conventions import AI_TOOLKIT, MUSUBI, ONE_TRAINER, ONE_TRAINER_START, SD_SCRIPTS, TENSORBOARD
+from .file_dates import date_of, root_of
 from .name_parts import EMA, FOOTAGE_SUFFIXES, NO_EMA, SAMPLE_WORD, matched_parts, only_says_samples, words_of
-from .runs import Run, RunKey
+from .overwriting import abandoned_samples, is_only_writer, saving_period
+from .runs import Origin, RunKey
 from .sample_names import SampleName
 from .step_numbers import EPOCH, STEP, worded_numbers
 
@@ -34,11 +35,11 @@ _WEIGHTS_WORD = re.compile(
 _NO_WEIGHTS = re.compile(
     r"(?<![a-z])(optim|optimizer|scheduler|states?|critic|discriminator|latents?|rng|tmp)(?![a-z])", re.IGNORECASE
 )
-_OF_KOHYA = re.compile(r"(?P<run>.+)-(?:step(?P<step>\d{8})|(?P<epoch>\d{6}))")
+_OF_KOHYA = re.compile(r"(?P<run>.+?)(?:[-_]step[-_]?(?P<step>\d+)|-(?P<epoch>\d+))")
 _CONVENTIONS = {
     SD_SCRIPTS: _OF_KOHYA,
     MUSUBI: _OF_KOHYA,
-    AI_TOOLKIT: re.compile(r"(?!CRITIC_)(?P<run>.+?)(?:_LoRA)?_(?P<step>\d{9})(?:_high_noise|_low_noise)?"),
+    AI_TOOLKIT: re.compile(r"(?!CRITIC_)(?P<run>.+?)(?:_LoRA)?_(?P<step>\d+)(?:_high_noise|_low_noise)?"),
     ONE_TRAINER: re.compile(ONE_TRAINER_START + r"(?:save|backup)-(?P<step>\d+)-\d+-\d+"),
 }
 _KOHYA_DEFAULT_NAMES = ("at", "epoch")
@@ -58,33 +59,65 @@ class _Saved(NamedTuple):
     time: float | None = None
 
 
-def find_weights(samples: Path, names: Iterable[SampleName]) -> dict[Checkpoint, Path]:
-    """Run, step and epoch -> the file or folder with its weights. A checkpoint whose weights are not found is absent.
+class SavedWeights(NamedTuple):
+    """What the weights near some samples show.
+
+    Attributes:
+        paths: the file or folder of each checkpoint, where it is the one that made the samples.
+        doubtful: the checkpoints whose weights have the right name, but may be of another start of the trainer.
+        abandoned: the files of the samples that a rollback has left behind.
+    """
+
+    paths: dict[Checkpoint, Path]
+    doubtful: set[Checkpoint]
+    abandoned: set[str]
+
+
+def find_weights(samples: Path, names: Mapping[str, SampleName]) -> SavedWeights:
+    """Find the weights that made the samples of each checkpoint.
 
     Args:
         samples: the folder of the samples, or their list.
         names: what read_sample_names gave for all of them.
     """
-    root = samples.parent if os.path.isfile(samples) else samples
-    runs = defaultdict[tuple[Run, str], set[Checkpoint]](set)
-    for name in names:
-        run = name.origin or Run(name.run, RunKey((), name.run, "", ""))
-        runs[run, name.trainer].add((name.run, name.step, name.epoch))
+    runs = {(name.origin.key, name.trainer) for name in names.values()}
+    saved = {run: _saved_by(root_of(samples), *run) for run in runs}
+    of_final_weights = {key.name for key, _ in runs}  # cat-2.safetensors may end the run cat-2, and be no epoch of cat
+    present = set[Checkpoint]()
+    of_rounds: dict[str, Path] = {}
+    for file in sorted({name.origin.round.files[0] for name in names.values()}):
+        name = names[file]
+        fitting = [one for one in saved[name.origin.key, name.trainer] if _is_at(one, name)]
+        if fitting := [one for one in fitting if one.path.stem not in of_final_weights]:
+            present.add((name.run, name.step, name.epoch))
+        if own := [one for one in fitting if _has_made(one, name.origin, names)]:
+            of_rounds[file] = min(own, key=_preference).path
 
-    claims: dict[tuple[Path, RunKey], Checkpoint] = {}
-    # A restart overwrites the files of the same steps, so its claim replaces the earlier one.
-    for run, trainer in sorted(runs, key=lambda pair: pair[0].started):
-        saved = _saved_by(root, run, trainer)
-        for checkpoint in sorted(runs[run, trainer], key=str):
-            if fitting := [one for one in saved if _is_at(one, checkpoint)]:
-                claims[min(fitting, key=_preference).path, run.key] = checkpoint
-    n_runs = Counter(path for path, _ in claims)
-    return {checkpoint: path for (path, _), checkpoint in claims.items() if n_runs[path] == 1}
+    abandoned = abandoned_samples(names, of_rounds)
+    claims = defaultdict[Path, set[Checkpoint]](set)
+    for file, path in of_rounds.items():
+        if file not in abandoned:
+            claims[path].add((names[file].run, names[file].step, names[file].epoch))
+    paths = {checkpoint: path for path, owners in claims.items() if len(owners) == 1 for checkpoint in owners}
+    return SavedWeights(paths, present - paths.keys(), abandoned)
 
 
-def _is_at(saved: _Saved, checkpoint: Checkpoint) -> bool:
-    _, step, epoch = checkpoint
-    return saved.epoch == epoch if step is None else saved.step == step
+def _is_at(saved: _Saved, name: SampleName) -> bool:
+    return saved.epoch == name.epoch if name.step is None else saved.step == name.step
+
+
+def _has_made(saved: _Saved, origin: Origin, names: Mapping[str, SampleName]) -> bool:
+    """Whether weights of the right name were saved with these samples. A later start overwrites the files of its steps."""
+    if saved.time is not None and origin.round.first_time:
+        time = saved.time + (origin.zone_shift or 0)
+    elif origin.zone_shift is not None:
+        # A folder keeps its date when its files are overwritten.
+        files = [path for path in _entries(saved.path) if path.suffix in WEIGHT_SUFFIXES]
+        time = max(date_of(path) or 0 for path in files or [saved.path])
+    else:
+        return is_only_writer(origin, names)
+    earliest, latest = saving_period(origin)
+    return earliest <= time <= latest
 
 
 def _preference(saved: _Saved) -> tuple[int, bool, float, Path]:
@@ -94,14 +127,16 @@ def _preference(saved: _Saved) -> tuple[int, bool, float, Path]:
     return kind, not saved.path.parent.name.endswith("weights"), -(saved.time or 0), saved.path
 
 
-def _saved_by(root: Path, run: Run, trainer: str) -> list[_Saved]:
-    """The weights of a run, from the nearest folder that has any."""
-    if trainer == ONE_TRAINER and run.key.variant == NO_EMA:  # it saves the average
+def _saved_by(root: Path, key: RunKey, trainer: str) -> list[_Saved]:
+    """The weights with the name of a run, from the nearest folder that has any."""
+    if trainer == ONE_TRAINER and key.variant == NO_EMA:  # it saves the average
         return []
-    for home in _homes(root, run.key):
+    if trainer == TENSORBOARD:  # many scripts log the epoch as its step
+        return []
+    for home in _homes(root, key):
         saved = [one for path in _candidates(home) if (one := _read(path, trainer)) and _holds_weights(path)]
-        if own := _of_run(saved, run.key, trainer, home):
-            return [one for one in own if _is_in_time(one, run)]
+        if own := _of_run(saved, key, trainer, home):
+            return own
     return []
 
 
@@ -188,14 +223,3 @@ def _of_run(saved: Sequence[_Saved], key: RunKey, trainer: str, home: Path) -> l
     if not key.name and len(by_words) == 1:
         return by_words.popitem()[1]
     return by_words[_own_words(key.name or _name_of(home))] or by_words[frozenset()]
-
-
-def _is_in_time(saved: _Saved, run: Run) -> bool:
-    """Whether weights were saved by this start of a run, and not by an earlier or a later one."""
-    if saved.time is not None:
-        return run.started <= saved.time < run.replaced
-    if run.started == -math.inf and run.replaced == math.inf:
-        return True
-    with suppress_file_faults(OSError):
-        return run.started <= saved.path.stat().st_mtime < run.replaced
-    return False

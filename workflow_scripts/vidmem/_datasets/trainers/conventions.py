@@ -21,6 +21,7 @@ SIMPLE_TUNER = "SimpleTuner"
 FINETRAINERS = "finetrainers"
 DIFFUSERS = "diffusers"
 WANDB = "wandb"
+TENSORBOARD = "TensorBoard"
 EVERY_DREAM = "EveryDream"
 
 ONE_TRAINER_START = r"(?P<run>[^/]*?)[-_ ]?(?:(?P<time>\d{4}-\d\d-\d\d_\d\d-\d\d-\d\d)-)?"
@@ -30,6 +31,8 @@ _KOHYA = _KOHYA_RUN + r"(?:e(?P<epoch>\d{6})|(?P<step>\d{6,7}))_(?P<prompt>\d{2,
 _SIMPLE_TUNER_PROMPT = r"(?P<prompt>[^/]+?)_(?:\d+x\d+|\(\d+, \d+\))"
 
 _PATTERNS = (
+    # An image inside an event file, as the listing names it. The time is that at which the trainer started.
+    (TENSORBOARD, r"[^/]*tfevents(?:\.(?P<time>\d{10}))?[^/]*/(?P<prompt>.+)/step_(?P<step>\d{1,12})_\d+"),
     # `sample_image_inference` of musubi-tuner. It numbers an image as the first frame of a video.
     (MUSUBI, _KOHYA + r"(?:_0\d\d|(?=\.mp4))"),
     # `sample_image_inference` of sd-scripts, which is alike for all its models.
@@ -54,6 +57,7 @@ _PATTERNS = (
     # trainer/*/trainer.py. The number after the step is the process. Earlier versions lack the time, or the index too.
     (
         FINETRAINERS,
+        r"(?P<input>(?:control|input)(?:_[a-z]+)?-)?"
         r"(?:validation|final)-(?!20\d\d-\d\d-\d\d)(?P<step>0|[1-9]\d{0,6})-(?:0|[1-9]\d{0,2})-(?:(?P<index>\d)-)?"
         r"(?P<prompt>[^/]*?)(?:-(?P<time>\d{10}))?",
     ),

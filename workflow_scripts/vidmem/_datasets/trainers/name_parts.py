@@ -32,6 +32,8 @@ class NameParts:
         name: the name that the user gave the run, or ''.
         variant: which weights of the run made it, such as EMA; '' if the trainer samples only one kind.
         time: when it was written, in seconds since 1970.
+        zone_shift: the seconds by which the file's date has corrected that time; None if the date says nothing.
+        is_input: whether the name says that the model was given this file.
         index: its place among the files that finetrainers saves for one prompt.
         digest: the hash of its content, as wandb states it.
     """
@@ -44,6 +46,8 @@ class NameParts:
     prompt: str = ""
     variant: str = ""
     time: float | None = None
+    zone_shift: float | None = None
+    is_input: bool = False
     index: int | None = None
     digest: str = ""
 
@@ -108,6 +112,7 @@ def matched_parts(trainer: str, folder: str, match: re.Match[str]) -> NameParts:
         epoch=number("epoch"),
         prompt=prompt_label(groups.get("prompt", "")),
         time=seconds_of(groups.get("time", "")),
+        is_input=bool(groups.get("input")),
         index=number("index"),
         digest=groups.get("digest", ""),
     )

@@ -37,7 +37,7 @@ _PROMPT_AT_END = re.compile(
 )
 _PROMPT_FOLDER = re.compile(r"(prompt|p|seed|sample|class|gpu)?[-_= ]?\d{1,3}|prompt.*|an?[-_ ].+", re.IGNORECASE)
 _RUN_WORDS = r"(?<![a-z])(?:run|exp|experiment|version|v|lr|lora|model|rank|dim|trial|\de)"
-_OF_RUN = re.compile(rf"{_RUN_WORDS}(?-i:(?![a-z]))|20\d\d-?\d\d-?\d\d", re.IGNORECASE)
+OF_RUN = re.compile(rf"{_RUN_WORDS}(?-i:(?![a-z]))|20\d\d-?\d\d-?\d\d", re.IGNORECASE)
 _NO_SAMPLE = re.compile(r"checkpoint-\d+/assets/|\.(bin|pt|pth|pkl|ckpt|safetensors|distcp)$")
 """The images of a model card repeat samples, and the state of a trainer may be listed as a file that was not read."""
 
@@ -115,7 +115,7 @@ def _with_prompts_in_front(parts: dict[str, NameParts]) -> dict[str, NameParts]:
     for path, own in parts.items():
         parent, _, folder = own.folder.rpartition("/")
         label = own.name or folder
-        if not own.prompt and not only_says_samples(label) and not _OF_RUN.search(label) and worded_numbers(path):
+        if not own.prompt and not only_says_samples(label) and not OF_RUN.search(label) and worded_numbers(path):
             moved[path] = replace(own, folder=own.folder if own.name else parent, name="", prompt=label)
     n_prompts = Counter(folder for folder, _ in {(own.folder, own.prompt) for own in moved.values()})
     return parts | {path: own for path, own in moved.items() if n_prompts[own.folder] > 1}

@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
-import math
+import re
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Mapping, Sequence
-from itertools import groupby
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
-from .conventions import MUSUBI, SD_SCRIPTS
-from .name_parts import NameParts, only_says_samples
-from .step_numbers import EPOCH, STEP, worded_numbers
+from .name_parts import CLOCK, NameParts, only_says_samples, seconds_of
+from .starts import MIN_RESTART_S, Round, Start, position_of, starts_of
+from .step_numbers import STEP, worded_numbers
 
-MIN_RESTART_S = 30
-"""A trainer needs at least so long to start again and write a sample."""
+_OF_ONE_START = re.compile(rf"{CLOCK.pattern}(-[a-z\d]{{8}}(?![^/]))?|(?<=version_)\d{{1,6}}")
+"""What sets the folder of one start apart: its time, perhaps with the id of wandb, or the counter of Lightning."""
 
 
 class RunKey(NamedTuple):
@@ -25,50 +25,82 @@ class RunKey(NamedTuple):
     trainer: str
 
 
-class Run(NamedTuple):
-    """One training run.
+class Origin(NamedTuple):
+    """Where and when a sample was written.
 
     Attributes:
-        label: its name in the report, which no other run has. It may be '' for the only run.
-        started: for a restart, the time of its first sample, in seconds since 1970.
-        replaced: the time of the first sample of the next restart.
+        run: the name of its run in the report, which no other run has. It may be '' for the only run.
+        starts: all starts of the trainer under this name, in the order of time.
+        start: the index of its own among them.
+        zone_shift: see NameParts.
     """
 
-    label: str
+    run: str
     key: RunKey
-    started: float = -math.inf
-    replaced: float = math.inf
+    starts: Sequence[Start]
+    start: int
+    round: Round
+    zone_shift: float | None
 
 
-class _Round(NamedTuple):
-    """The samples that were written in a row, at one step or epoch."""
-
-    unit: str
-    number: int
-    start: float
-    end: float
-    files: list[str]
-
-
-def runs_of(parts: Mapping[str, NameParts]) -> dict[str, Run]:
-    """File -> its run. A sample is absent if its name states a wrong step."""
+def origins_of(parts: Mapping[str, NameParts]) -> dict[str, Origin]:
+    """File -> its origin. A restart begins another run, and a resumed run stays one."""
+    keys = {file: _key(own) for file, own in parts.items()}
     groups = defaultdict[RunKey, dict[str, NameParts]](dict)
     for file, own in parts.items():
-        groups[_key(own)][file] = own
-    runs = {}
-    for key, label in _labels(list(groups)).items():
-        starts = _starts(groups[key])
-        times = [-math.inf, *(rounds[0].start for rounds in starts[1:]), math.inf]
-        for index, rounds in enumerate(starts):
-            numbered = f"{label} (run {index + 1})" if label else f"run {index + 1}"
-            run = Run(numbered if len(starts) > 1 else label, key, times[index], times[index + 1])
-            runs.update({file: run for one in rounds for file in one.files})
-    return runs
+        groups[keys[file]][file] = own
+    joined = _with_resumed_folders(groups)
+    origins = {}
+    for key, label in _labels(list(joined)).items():
+        starts = starts_of(joined[key])
+        has_restart = not all(start.is_resumed for start in starts[1:])
+        n_runs = 0
+        for index, start in enumerate(starts):
+            n_runs += not start.is_resumed
+            numbered = f"{label} (run {n_runs})" if label else f"run {n_runs}"
+            run = numbered if has_restart else label
+            for one in start.rounds:
+                origins |= {file: Origin(run, keys[file], starts, index, one, parts[file].zone_shift) for file in one.files}
+            origins |= {file: origins[one.files[0]] for file, one in start.resampled.items()}
+    return origins
 
 
-def _position(parts: NameParts) -> tuple[str, int]:
-    """The unit and the number that say how far the training of a sample had come."""
-    return (EPOCH, parts.epoch or 0) if parts.step is None else (STEP, parts.step)
+def _with_resumed_folders(groups: Mapping[RunKey, dict[str, NameParts]]) -> dict[RunKey, dict[str, NameParts]]:
+    """Many trainers open a folder for each start. Join a folder with the one before it if it goes on with that one's count."""
+    joined: dict[RunKey, dict[str, NameParts]] = {}
+    latest: dict[RunKey, RunKey] = {}
+    for key in sorted(groups, key=_time_of_folder):
+        shared = key._replace(folders=tuple(_OF_ONE_START.sub("/", folder) for folder in key.folders))
+        earlier = latest.get(shared)
+        if earlier and _goes_on(joined[earlier], groups[key]):
+            joined[earlier] = _timed(joined[earlier], earlier) | _timed(groups[key], key)
+        else:
+            joined[key] = groups[key]
+            latest[shared] = key
+    return joined
+
+
+def _time_of_folder(key: RunKey) -> float:
+    """A time that orders the folders of several starts. A counter states only their order."""
+    found = [match[0] for match in _OF_ONE_START.finditer("/".join(key.folders))]
+    return (seconds_of(found[-1]) or MIN_RESTART_S * int(found[-1])) if found else 0
+
+
+def _timed(parts: Mapping[str, NameParts], key: RunKey) -> dict[str, NameParts]:
+    time = _time_of_folder(key)
+    return {file: replace(own, time=time) if own.time is None else own for file, own in parts.items()}
+
+
+def _goes_on(earlier: Mapping[str, NameParts], later: Mapping[str, NameParts]) -> bool:
+    """Whether the later samples begin in the middle of a training, at the interval of the earlier ones."""
+    before = sorted({position_of(own)[1] for own in earlier.values()} - {0})
+    after = sorted({position_of(own)[1] for own in later.values()})
+    if not before or after[0] <= before[0]:
+        return False
+    interval = before[1] - before[0] if len(before) > 1 else before[0]
+    if len(after) == 1:
+        return after[0] == before[-1] + interval
+    return after[1] - after[0] == interval and after[0] > interval
 
 
 def _key(parts: NameParts) -> RunKey:
@@ -80,7 +112,7 @@ def _key(parts: NameParts) -> RunKey:
 
 def _is_within_run(folder: str, parts: NameParts) -> bool:
     """Whether a folder is named as the samples of any run, or after the step of a sample."""
-    unit, number = _position(parts)
+    unit, number = position_of(parts)
     if folder.isdecimal():
         return unit == STEP and int(folder) == number
     stated = (one for one in worded_numbers(folder) if one.end - one.start == len(folder) and not one.word.endswith("s"))
@@ -106,47 +138,3 @@ def _labels(keys: Sequence[RunKey]) -> dict[RunKey, str]:
         text = label(key)
         labels[key] = text if counts[text] == 1 else f"{text} ({key.trainer or '/'.join((*key.folders, key.name))})"
     return labels
-
-
-def _rounds(parts: Mapping[str, NameParts]) -> Iterator[_Round]:
-    times = {file: own.time or 0.0 for file, own in parts.items()}
-    ordered = sorted(parts, key=lambda file: (times[file], _position(parts[file])))
-    for position, group in groupby(ordered, lambda file: _position(parts[file])):
-        files = list(group)
-        yield _Round(*position, times[files[0]], times[files[-1]], files)
-
-
-def _starts(parts: Mapping[str, NameParts]) -> list[list[_Round]]:
-    """The rounds of each start of a run, in the order of time."""
-    rounds = list(_rounds(parts))
-    if any(own.time is None for own in parts.values()):
-        return [rounds]
-    is_of_kohya = next(iter(parts.values())).trainer in (SD_SCRIPTS, MUSUBI)
-    starts = [rounds[:1]]
-    for index, current in enumerate(rounds[1:], 1):
-        following = rounds[index + 1] if index + 1 < len(rounds) else None
-        if is_of_kohya and current.number == 0 and following and _continues(starts[-1], following):
-            continue  # --sample_at_first names the weights that it resumes from epoch 0, but they are not the base model
-        if _begins_again(starts[-1], current, following):
-            starts.append([])
-        starts[-1].append(current)
-    # Without a sample that was made twice, only orderly series are evidence of a restart: a clock may have been set back.
-    made = {(_position(own), own.prompt, own.time) for own in parts.values()}
-    if len(made) > len({one[:2] for one in made}):
-        return starts
-    is_orderly = all(len(own) > 1 and own == sorted(own) for own in starts) and len({one[:2] for one in rounds}) == len(rounds)
-    return starts if is_orderly else [rounds]
-
-
-def _continues(earlier: Sequence[_Round], current: _Round) -> bool:
-    numbers = [one.number for one in earlier if one.unit == current.unit and one.number]
-    return bool(numbers) and current.number > numbers[0] and current.number >= max(numbers)
-
-
-def _begins_again(earlier: Sequence[_Round], current: _Round, following: _Round | None) -> bool:
-    """Whether the count falls back to the beginning. A resumed run falls back only to its last checkpoint."""
-    numbers = [one.number for one in earlier if one.unit == current.unit or 0 in (one.number, current.number)]
-    if not numbers or current.number >= max(numbers) or current.start - earlier[-1].end < MIN_RESTART_S:
-        return False
-    has_new_interval = current.number not in numbers and following is not None and following.number == 2 * current.number
-    return current.number <= min(numbers) or has_new_interval

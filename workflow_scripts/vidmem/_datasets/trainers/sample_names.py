@@ -8,12 +8,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from pathlib import Path
 from typing import Any
 
 from .conventions import SIMPLE_TUNER, read_by_conventions
+from .file_dates import root_of, with_file_dates
 from .name_parts import EMA, NameParts, split_tile
 from .other_trainers import read_by_words
-from .runs import Run, runs_of
+from .runs import Origin, origins_of
 from .saved_inputs import saved_inputs
 from .user_pattern import read_by_pattern
 
@@ -28,9 +30,9 @@ class SampleName:
 
     Attributes:
         run: a label that only the samples of its run have; '' if there is one run, and that has no name.
-        step: 0 for the base model. Epoch 0 alone does not say so, because many trainers call their first epoch 0.
+        step: 0 for the weights that the training began with. Epoch 0 alone may be the first trained epoch.
         prompt: a label that is the same for one prompt at all steps; '' if the name has none.
-        origin: where and when its run took place, which leads to the weights.
+        origin: where and when it was written, which leads to the weights.
     """
 
     trainer: str
@@ -38,7 +40,7 @@ class SampleName:
     step: int | None
     epoch: int | None
     prompt: str
-    origin: Run | None = field(default=None, compare=False, repr=False)
+    origin: Origin = field(compare=False, repr=False)
 
 
 def names_setting(config: Mapping[str, Any]) -> str:
@@ -46,11 +48,12 @@ def names_setting(config: Mapping[str, Any]) -> str:
     return config.get("sample_names", AUTO)
 
 
-def read_sample_names(files: Sequence[str], setting: str = AUTO) -> dict[str, SampleName]:
+def read_sample_names(files: Sequence[str], setting: str = AUTO, samples: Path | None = None) -> dict[str, SampleName]:
     """File -> what its name says. A file without a step or an epoch is absent.
 
     Args:
         files: the relative paths of all samples of a model, as Made.file has them. Names are judged together.
+        samples: their folder or list. With it, the dates of the files correct the time zones of their names.
 
     Raises:
         VidmemError: the setting is a malformed pattern.
@@ -62,13 +65,16 @@ def read_sample_names(files: Sequence[str], setting: str = AUTO) -> dict[str, Sa
     of_paths = read_paths(sorted({path for path, _ in tiles.values()}), setting)
     for path in saved_inputs(of_paths):  # a list, or the key `include`, may have them audited
         del of_paths[path]
+    if samples:
+        of_paths = with_file_dates(root_of(samples), of_paths)
     parts = {file: _of_tile(of_paths[path], position) for file, (path, position) in tiles.items() if path in of_paths}
-    runs = runs_of(parts)
-    return {
-        file: SampleName(own.trainer, runs[file].label, own.step, own.epoch, own.prompt, runs[file])
-        for file, own in parts.items()
-        if file in runs
-    }
+    origins = origins_of(parts)
+    names = {}
+    for file, own in parts.items():
+        origin = origins[file]
+        stated = parts[origin.round.files[0]] if own.step == 0 else own  # see Start.resampled
+        names[file] = SampleName(own.trainer, origin.run, stated.step, stated.epoch, own.prompt, origin)
+    return names
 
 
 def read_paths(paths: Collection[str], setting: str = AUTO) -> dict[str, NameParts]:

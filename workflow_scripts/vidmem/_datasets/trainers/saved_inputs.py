@@ -11,10 +11,13 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 
 from ..items.item import IMAGE_SUFFIXES
-from .conventions import FINETRAINERS, WANDB, read_by_convention
+from .conventions import FINETRAINERS, TENSORBOARD, WANDB, read_by_convention
 from .name_parts import SAMPLE_WORD, NameParts, without_suffix
 from .other_trainers import OTHER_TRAINER
+from .user_pattern import USER_PATTERN
 
+FREELY_NAMED = (WANDB, TENSORBOARD, OTHER_TRAINER, USER_PATTERN)
+"""Trainers under whose names any script may save any image."""
 _ROLE = (
     r"(?!cond[-_ ]sample|control[-_ ](?:lora|net))"
     r"(?:inputs?|recon|reconstructions?|cond|condition|conditioning|control|gt|ground[-_ ]?truth|reals?|ref|reference"
@@ -29,13 +32,13 @@ def saved_inputs(parts: Mapping[str, NameParts]) -> set[str]:
     groups = defaultdict[tuple[str, str], dict[str, NameParts]](dict)
     for path, own in parts.items():
         groups[own.trainer, "" if own.trainer == OTHER_TRAINER else own.folder][path] = own
-    inputs = set[str]()
+    inputs = {path for path, own in parts.items() if own.is_input}
     for (trainer, _), group in groups.items():
         if trainer == FINETRAINERS:
             inputs.update(_by_index(group))
         if trainer == WANDB:
             inputs.update(_by_hash(group))
-        if trainer in (WANDB, OTHER_TRAINER):
+        if trainer in FREELY_NAMED:
             inputs.update(_by_role(group))
     return inputs
 

@@ -43,7 +43,7 @@ _NUMBER_FIRST = re.compile(
     re.IGNORECASE,
 )
 _BARE = re.compile(r"(?<![^-_ /])\d{1,9}(?![^-_ /])")
-_OF_SAMPLER = re.compile(
+OF_SAMPLER = re.compile(
     r"(?<![a-z])(ddim|infer|inference|sampling|sampler|denois[a-z]*|noise|num|n|max|total|time|seed)[-_ =]?$", re.IGNORECASE
 )
 """What stands before a number of steps that is a setting."""
@@ -51,7 +51,7 @@ _SETTINGS = re.compile(
     r"(?<![a-z])(cfg|guidance|scale|euler|dpm|dpmpp|ddim|unipc|heun|lcm|karras|turbo|sampler|denois[a-z]*|comfyui)(?![a-z])",
     re.IGNORECASE,
 )
-_OF_OTHER_NUMBERS = re.compile(
+OF_OTHER_NUMBERS = re.compile(
     r"(?<![a-z])(seeds?|s|frames?|f|t|time|timesteps?|steps?|size|res|resolution|width|height|w|h|class|id|cfg|scale|rank|dim"
     r"|clip|scene|episode|img|image|photo|dsc|comfyui|prompt|batch|shard|part)[-_ /]$|frame",
     re.IGNORECASE,
@@ -84,7 +84,7 @@ def worded_numbers(path: str) -> list[Number]:
     numbers: list[Number] = []
     for match in (*_NUMBER_FIRST.finditer(path), *_WORD_FIRST.finditer(path)):
         is_taken = any(other.start < match.end() and match.start() < other.end for other in numbers)
-        if is_taken or _OF_SAMPLER.search(path, 0, match.start()):
+        if is_taken or OF_SAMPLER.search(path, 0, match.start()):
             continue
         if path[: match.start()].count(" ") > 1 and re.match(r"[a-z] [a-z]+[-_]", path[match.start() - 2 :]):
             continue  # the last word of a prompt, as in `a man climbs the steps-3`
@@ -170,7 +170,7 @@ def _counts_training(series: dict[str, Number]) -> bool:
         return len(values) > 1 or is_padded
     if len(epochs) > 1 and not _grows_with_epochs(series):
         return False
-    if len(values) > 2 and _interval(values) == 1:
+    if len(values) > 2 and interval_of(values) == 1:
         return False
     if is_padded:
         return True
@@ -180,8 +180,8 @@ def _counts_training(series: dict[str, Number]) -> bool:
         is_setting = first.word == "steps" or "denois" in path.lower()
         return values[-1] > MAX_DENOISING_STEPS if is_setting else is_large
     if first.word == "steps":
-        return values[-1] > MAX_DENOISING_STEPS or (is_large and _interval(values) > 0)
-    return is_large or bool(epochs) or _interval(values) > 1 or (values[0] == 0 and math.gcd(*values) != 1)
+        return values[-1] > MAX_DENOISING_STEPS or (is_large and interval_of(values) > 0)
+    return is_large or bool(epochs) or interval_of(values) > 1 or (values[0] == 0 and math.gcd(*values) != 1)
 
 
 def are_dates_or_seeds(values: list[int]) -> bool:
@@ -190,12 +190,12 @@ def are_dates_or_seeds(values: list[int]) -> bool:
     >>> are_dates_or_seeds([260101, 260102]), are_dates_or_seeds([100000, 125000])
     (True, False)
     """
-    return values[0] >= MIN_DATE_OR_SEED and (_is_irregular(values) or _interval(values) == 1)
+    return values[0] >= MIN_DATE_OR_SEED and (_is_irregular(values) or interval_of(values) == 1)
 
 
 def _is_irregular(values: list[int]) -> bool:
     """Whether sorted numbers are neither evenly spaced nor mostly round."""
-    return not _interval(values) and 2 * sum(value % ROUND_INTERVAL == 0 for value in values) < len(values)
+    return not interval_of(values) and 2 * sum(value % ROUND_INTERVAL == 0 for value in values) < len(values)
 
 
 def _grows_with_epochs(series: dict[str, Number]) -> bool:
@@ -207,12 +207,12 @@ def _grows_with_epochs(series: dict[str, Number]) -> bool:
     return 2 * n_steps > len(pairs)
 
 
-def _interval(values: list[int]) -> int:
+def interval_of(values: list[int]) -> int:
     """The interval at which sorted steps were sampled; 0 if they have none.
 
     A run may also sample at step 1, and at its last step. A few steps may be missing.
 
-    >>> _interval([1, 250, 500, 750, 820]), _interval([20, 30, 50])
+    >>> interval_of([1, 250, 500, 750, 820]), interval_of([20, 30, 50])
     (250, 0)
     """
     if len(values) > 3 and values[-1] - values[-2] < values[-2] - values[-3]:
@@ -228,13 +228,17 @@ def _interval(values: list[int]) -> int:
 
 def _bare_series(paths: Iterable[str]) -> Iterator[dict[str, Number]]:
     """The numbers without a word that advance as only steps or epochs do."""
-    candidates = defaultdict[str, dict[str, Number]](dict)
+    candidates = defaultdict[tuple[str, int], dict[str, Number]](dict)
     for path in paths:
-        for match in _BARE.finditer(path):
+        matches = list(_BARE.finditer(path))
+        for match in matches:
             before = re.sub(r"\d+", "0", path[: match.start()])
-            candidates[before][path] = Number(STEP, int(match[0]), "", *match.span(), _is_padded(match[0]))
-    for before, series in candidates.items():
-        if _OF_OTHER_NUMBERS.search(before):
+            number = Number(STEP, int(match[0]), "", *match.span(), _is_padded(match[0]))
+            candidates[before, 0][path] = number
+            # A name without a step has another number in its place, so names with equally many numbers are tried, too.
+            candidates[before, len(matches)][path] = number
+    for (before, _), series in candidates.items():
+        if OF_OTHER_NUMBERS.search(before):
             continue
         if _are_bare_steps(series):
             yield series
@@ -244,7 +248,7 @@ def _bare_series(paths: Iterable[str]) -> Iterator[dict[str, Number]]:
 
 def _are_bare_steps(series: dict[str, Number]) -> bool:
     values = _values(series)
-    interval = _interval(values)
+    interval = interval_of(values)
     if not interval or interval % ROUND_INTERVAL or values[1] % interval or values[0] > interval:
         return False
     path, first = next(iter(series.items()))
@@ -267,4 +271,4 @@ def _are_tutorial_epochs(series: dict[str, Number]) -> bool:
     """Diffusers' training tutorial counts epochs from 0, and samples after every tenth: 0009.png, 0019.png."""
     values = _values(series)
     is_named_so = all(re.fullmatch(r"(.*/)?\d{4}", path) for path in series)
-    return is_named_so and len(values) > 2 and _interval(values) == values[0] + 1 and (values[0] + 1) % 5 == 0
+    return is_named_so and len(values) > 2 and interval_of(values) == values[0] + 1 and (values[0] + 1) % 5 == 0

@@ -23,6 +23,7 @@ from ..match_rows import NUMBERS, TEXTS
 from ..summary import chance_of
 from . import page_rows, rendering
 from .checkpoint_section import checkpoint_parts
+from .closest_pairs import closest_pair_parts
 from .page_matches import add_files, add_places, add_wofs, in_review_order, shown_pairs, timelines
 from .previews import ROOM, previews
 from .table_summaries import findings
@@ -94,6 +95,7 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
         "sheets": {name: sheet and address(f"sheet-{name}.jpg", sheet) for name, sheet in sheets.items()},
         "pictures": {what: address(f"{what}.png", Path(path).read_bytes()) for what, path in pictures.items()},
     }  # fmt: skip
+    parts["closest_pairs"] = closest_pair_parts(run, verdict, address, threads)
     room = _room_beside(parts)
     if by_checkpoint := checkpoint_parts(run, verdict, rows, address, room // 2, threads):
         parts |= by_checkpoint

@@ -13,8 +13,9 @@ from ..._base.clip_table import usable
 from ..._datasets.trainers.sample_names import AUTO
 from ..._decide.results import Results
 from ...errors import VidmemError
+from ..checkpoint_answer import NOT_MEASURED
 from ..checkpoint_lines import rows_of_run
-from ..checkpoints import checkpoint_samples, samples_by_run
+from ..checkpoint_samples import checkpoint_samples, samples_by_run
 from ..verdict_file import read_verdict
 from .checkpoint_curve import curve_of, finding_of
 from .checkpoint_grid import Grid
@@ -49,6 +50,7 @@ def checkpoint_parts(
         section["aspect"] = _aspect(grid, thumbnails)
     return {
         "training_runs": sections,
+        "not_measured": NOT_MEASURED,
         "thumbnail_numbers": {frame: number for number, frame in enumerate(thumbnails)},
         "thumbnails": [
             address(f"thumbnail-{number}{thumbnail['ending']}", thumbnail["bytes"].tobytes())
@@ -81,7 +83,8 @@ def _training_runs(run: Results, verdict: Row, model: str) -> Iterator[tuple[Row
     stated = verdict["models"][model]
     if "training_runs" not in stated:
         return
-    samples = {(name, unit): rows for name, unit, rows in samples_by_run(checkpoint_samples(run, model))}
+    named = checkpoint_samples(run, model, stated["model"]["path"])
+    samples = {(name, unit): rows for name, unit, rows in samples_by_run(named.table)} if named else {}
     for training_run in stated["training_runs"]:
         key = training_run["run"], training_run["unit"]
         if key not in samples:

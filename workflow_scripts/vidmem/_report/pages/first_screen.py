@@ -126,7 +126,9 @@ def advice(models: Sequence[Model], to_fix: Sequence[Mapping[str, Any]]) -> list
     ]:
         return [*dict.fromkeys(remedies)]
     is_weak = any(model["content"].get("bound", 0) > WEAK_BOUND for model in models)
-    first = "Audit more samples, because so few show only frequent copying." if is_weak else "Nothing needs fixing."
+    first = "Look at the closest pairs. This audit measures copying, and neither overtraining nor quality."
+    if is_weak:
+        first = "Audit more samples, because so few show only frequent copying."
     if any(map(to_review, models)):
         first = "Look at the samples that are named for review."
     return [first, "Keep verdict.json: vidmem gate compares the next model with it."]

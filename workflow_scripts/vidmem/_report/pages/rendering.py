@@ -14,7 +14,7 @@ from jinja2.utils import htmlsafe_json_dumps
 
 from ..._base.text import clock, percent, short_name
 from ..._metrics.registry import METRICS
-from ..notes import notes_on
+from ..notes import notes_on, steps_question
 from ..phrases import match_sentence
 from ..summary import answer_text, region_sentence
 from .browser_trials import browser_trials
@@ -61,7 +61,7 @@ def _environment() -> jinja2.Environment:
     environment.filters |= {"percent": percent, "region_sentence": region_sentence, "clock": clock, "place": match_sentence}
     environment.filters |= {"to_review": to_review, "short_name": short_name, "pooled_label": pooled_label}
     environment.filters |= {"answer": answer_of, "rates": rates_of, "advice": advice, "over_training": over_training}
-    environment.filters |= {"answer_text": answer_text, "notes": notes_on, "packed": _packed}
+    environment.filters |= {"answer_text": answer_text, "notes": notes_on, "steps_question": steps_question, "packed": _packed}
     environment.filters["counted"] = lambda prompted: "prompts" if prompted else "samples"
     environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))
     environment.globals["browser_trials"] = _trials_for_viewer

@@ -63,8 +63,9 @@ def digest_weights(config: Config) -> str:
         if model["kind"] == "files":
             with suppress(VidmemError):  # the check of that folder says what is wrong
                 files = [one.file for one in list_made(name, model) if one.file]
-                names = read_sample_names(files, names_setting(config))
-                paths += map(ascii, find_weights(Path(model["path"]), names.values()).values())
+                names = read_sample_names(files, names_setting(config), Path(model["path"]))
+                weights = find_weights(Path(model["path"]), names)
+                paths += map(ascii, [*weights.paths.items(), *weights.doubtful, *weights.abandoned])
     return hash_text("\n".join(sorted(paths)))
 
 

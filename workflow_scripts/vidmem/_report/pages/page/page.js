@@ -58,6 +58,7 @@ withData((data) => {
   if (hasGrids) fillGrids(pairOfCell);
   const view = startViewer(pairs, data.videos, data.labels);
   if (hasGrids) connectGrids(pairOfCell, view);
+  for (const button of document.querySelectorAll("#closest button")) button.addEventListener("click", () => view(pairOfCell(button)));
   const openRow = (row, kind) => {
     const by = row[kind] ? kind : KINDS.find((name) => row[name]);
     if (by) view(pairOfRow(row, by));

@@ -1,0 +1,149 @@
+"""Find a number that may be a step although no rule is sure of it, and the template that would read it.
+
+Such a number advances while the rest of the name repeats. It may as well be a seed or a counter, so only the user can tell.
+Standard library only.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Sequence
+from itertools import takewhile
+from typing import NamedTuple
+
+from .name_parts import split_tile, without_suffix
+from .other_trainers import OF_RUN
+from .step_numbers import OF_OTHER_NUMBERS, OF_SAMPLER, are_dates_or_seeds, interval_of
+from .user_pattern import read_by_pattern
+
+MAX_NAMES = 5000
+"""Names that are looked at."""
+_NUMBER = re.compile(r"(?<!\d)(?<!\d\.)\d{1,9}(?!\.?\d)")
+_TOKEN = re.compile(r"\d+|[^\W\d_]+|.", re.DOTALL)
+_OF_EPOCH = re.compile(r"(?<![a-z])(e|ep|epochs?)[-_= ]?$", re.IGNORECASE)
+_OF_STEP = re.compile(r"(?<![a-z])(step|it|itr|iter|gs|model|milestone)[-_= ]?$", re.IGNORECASE)
+_OF_SETTING = re.compile(r"(?<![a-z])(frames?|cfg|guidance|scale|strength|size|res|rank|dim|comfyui)[-_= ]?$", re.IGNORECASE)
+
+
+class PossibleSteps(NamedTuple):
+    """A value for --sample-names, and as an example a file with the number that it would read."""
+
+    template: str
+    file: str
+    number: int
+
+
+class _Place(NamedTuple):
+    """A number in a path, and the text on both sides of it."""
+
+    path: str
+    before: str
+    value: int
+    after: str
+
+
+def possible_steps(files: Collection[str]) -> PossibleSteps | None:
+    """The number that most likely is a step, if one advances in at least half of the names of some samples.
+
+    >>> possible_steps([f"{prompt}_{epoch}_00.png" for prompt in ("dog", "owl") for epoch in (25, 50, 75)]).template
+    '{prompt}_{step}_00'
+    """
+    tried = sorted({split_tile(file)[0] for file in files})[:MAX_NAMES]
+    candidates = [places for places in _series(tried) if 2 * len(places) >= len(tried) and _advances(places)]
+    for places in sorted(candidates, key=_merit, reverse=True):
+        template = _template(places)
+        if "(?" in template or not template.isprintable():  # the first would be taken for a regular expression
+            continue
+        read = {path: own.step or own.epoch or 0 for path, own in read_by_pattern(tried, template).items()}
+        if all(read.get(place.path) == place.value for place in places):
+            example = max(places, key=lambda place: (place.value, -len(place.path)))
+            return PossibleSteps(template, example.path, example.value)
+    return None
+
+
+def _series(paths: Sequence[str]) -> Iterator[list[_Place]]:
+    """The numbers at one place. A prompt may have numbers of its own, so places are counted from either end, and from both."""
+    series = defaultdict[tuple[int | None, int | None, int], list[_Place]](list)
+    for path in paths:
+        stem = without_suffix(path)
+        matches = list(_NUMBER.finditer(stem))
+        for index, match in enumerate(matches):
+            place = _Place(path, stem[: match.start()], int(match[0]), stem[match.end() :])
+            from_end = len(matches) - index
+            for ends in ((index, None), (None, from_end), (index, from_end)):
+                series[*ends, place.after.count("/")].append(place)
+    for places in series.values():
+        yield _with_repeating_words(places)
+
+
+def _with_repeating_words(places: Sequence[_Place]) -> list[_Place]:
+    """The places whose names recur with another value. Their other numbers, such as a seed or a loss, may differ."""
+    by_words = defaultdict[str, list[_Place]](list)
+    for place in places:
+        by_words[re.sub(r"\d+", "0", f"{place.before}\0{place.after}")].append(place)
+    return [place for own in by_words.values() if len(_values(own)) > 1 for place in own]
+
+
+def _values(places: Sequence[_Place]) -> list[int]:
+    return sorted({place.value for place in places})
+
+
+def _has_word(place: _Place) -> bool:
+    return bool(_OF_EPOCH.search(place.before) or _OF_STEP.search(place.before))
+
+
+def _advances(places: Sequence[_Place]) -> bool:
+    """Whether numbers are evenly spaced or round, and nothing says that they count something else."""
+    values = _values(places)
+    before = places[0].before
+    if are_dates_or_seeds(values) or OF_SAMPLER.search(before) or _OF_SETTING.search(before):
+        return False
+    if _has_word(places[0]):
+        return True
+    interval = interval_of(values)
+    are_round = 3 * sum(value % 5 == 0 for value in values) > 2 * len(values)
+    if interval > 1 or are_round:
+        return len(values) > 2 or are_round
+    # A counter of files is followed by each file's own seed, or has a word that says what it counts.
+    rests = {(place.before, place.after) for place in places}
+    is_counter = 2 * len(rests) > len(places) or OF_OTHER_NUMBERS.search(before.rstrip("-_ ") + "_")
+    return interval == 1 and len(values) > 2 and not is_counter
+
+
+def _merit(places: Sequence[_Place]) -> tuple[bool, bool, bool, bool, int, int]:
+    """Prefer a number with a word, one that no counter would give, one of one kind of name, and one in a folder's name."""
+    values = _values(places)
+    interval = interval_of(values)
+    return _has_word(places[0]), interval != 1, interval > 0, "/" in places[0].after, len(places), len(values)
+
+
+def _template(places: Sequence[_Place]) -> str:
+    """The text that all names share, with {prompt} for the first words that differ, and * for any others."""
+    unit = "{epoch}" if _OF_EPOCH.search(places[0].before) else "{step}"
+    before = _shared([place.before.rpartition("/")[2] for place in places])
+    after = "/".join(map(_shared, zip(*(place.after.split("/") for place in places), strict=True)))
+    template = before + unit + after
+    # Folders above a template tell runs apart. One prompt's copies would then not count against the others' steps.
+    folders = {place.before.rpartition("/")[0].rpartition("/")[2] for place in places}
+    if len(folders) > 1 and all(folders) and not any(map(OF_RUN.search, folders)):
+        template = f"*/{template}"
+    return template.replace("*", "{prompt}", 1)
+
+
+def _shared(texts: Sequence[str]) -> str:
+    """A template of some texts: their common start and end, where numbers may differ, and * between them."""
+    tokens = [_TOKEN.findall(text) for text in set(texts)]
+    start = _common(tokens)
+    rests = [own[len(start) :][::-1] for own in tokens]
+    end = _common(rests)[::-1]
+    if not any(len(own) > len(end) for own in rests):
+        return "".join(start + end)
+    # The words that prompts share are a part of them.
+    return re.sub(r"[^-_={}]*\*[^-_={}]*(?=[-_=]|$)", "*", "".join([*start, "*", *end]))
+
+
+def _common(tokens: Sequence[Sequence[str]]) -> list[str]:
+    columns = map(set, zip(*tokens, strict=False))
+    alike = takewhile(lambda column: len(column) == 1 or all(map(str.isdecimal, column)), columns)
+    return ["{seed}" if len(column) > 1 else re.sub(r"[{}]", r"\g<0>\g<0>", min(column)) for column in alike]
