@@ -103,7 +103,7 @@ class RunAnswer:
         if copying and self.motion_answer in (REPLAYS, INCONCLUSIVE):
             verb = "is" if self.motion_answer == REPLAYS else "may be"
             count = f"{self.samples['copied_motion'].sum():,} of {some(len(self.samples), 'sample')}"
-            yield f"But motion {verb} copied in {count}, first at {self.label(copying[0])}; that rules out none."
+            yield f"But motion {verb} copied in {count}, first at {self.label(copying[0])}."
 
     def _not_counted(self) -> Iterator[str]:
         if self.excused:
@@ -121,6 +121,7 @@ class RunAnswer:
         """What limits or explains the headline. The last note introduces `command`, if there is one."""
         return [
             NOT_MEASURED,
+            *self._why_motion_stays(),
             *self._given_frames(),
             *self._step_zero(),
             *self._left_out(),
@@ -133,6 +134,10 @@ class RunAnswer:
     @property
     def _first_samples(self) -> pd.DataFrame:
         return self.samples[self.samples[self.unit] == self.samples[self.unit].min()]
+
+    def _why_motion_stays(self) -> Iterator[str]:
+        if any(self._motion()):
+            yield "Copied motion rules out no checkpoint, because some trainings are meant to copy it."
 
     def _given_frames(self) -> Iterator[str]:
         if self.may_be_conditioned or self._first_samples["from_first_frame"].any():

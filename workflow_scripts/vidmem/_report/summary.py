@@ -13,6 +13,7 @@ from .._base.text import on_one_line, percent, sentence, some
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WORDS, difference_interval
 from .._metrics.registry import KINDS, REGIONS
 from .checkpoint_lines import MAX_LETTERS, checkpoint_paragraphs, run_answer_lines
+from .closest_pairs import closest_pairs
 from .notes import DETAIL, Model, notes_on, rare_scenes_in_words, steps_question
 from .phrases import ends, match_sentence, wrapped
 
@@ -144,12 +145,6 @@ def _pairs(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
     if not lines or any("checkpoints" in model or "possible_steps" in model for model in models):
         lines += _closest_lines(models, lines)
     return lines or closest_match_lines(models)
-
-
-def closest_pairs(models: Sequence[Model]) -> list[tuple[Model, Mapping[str, Any]]]:
-    """The few pairs that come closest by content, copies first. A loose copy can stay below every threshold."""
-    pairs = [(model, match) for model in models for match in model["content"]["worst"]]
-    return sorted(pairs, key=lambda pair: (not pair[1].get("verified"), -pair[1]["score"]))[:_MOST_PAIRS]
 
 
 def _closest_lines(models: Sequence[Model], printed: Sequence[str]) -> list[str]:

@@ -64,7 +64,7 @@ def possible_steps(files: Collection[str]) -> PossibleSteps | None:
 
 def _series(paths: Sequence[str]) -> Iterator[list[_Place]]:
     """The numbers at one place. A prompt may have numbers of its own, so places are counted from either end, and from both."""
-    series = defaultdict[tuple[int | None, int | None, int], list[_Place]](list)
+    series = defaultdict[tuple[int | None, ...], list[_Place]](list)
     for path in paths:
         stem = without_suffix(path)
         matches = list(_NUMBER.finditer(stem))

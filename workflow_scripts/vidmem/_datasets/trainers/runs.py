@@ -50,7 +50,7 @@ def origins_of(parts: Mapping[str, NameParts]) -> dict[str, Origin]:
     for file, own in parts.items():
         groups[keys[file]][file] = own
     joined = _with_resumed_folders(groups)
-    origins = {}
+    origins: dict[str, Origin] = {}
     for key, label in _labels(list(joined)).items():
         starts = starts_of(joined[key])
         has_restart = not all(start.is_resumed for start in starts[1:])

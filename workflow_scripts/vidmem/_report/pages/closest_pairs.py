@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from ..._decide.results import Results
-from ..summary import closest_pairs
+from ..closest_pairs import closest_pairs
 from .previews import Address
 from .thumbnails import FrameId, thumbnails_of
 

@@ -31,7 +31,7 @@ def answer_of(model: Model) -> tuple[str, str]:
     if motion["answer"] == REPLAYS:
         return REPLAYS, f"{name} copies the motion of training videos. {answer_text(motion)}"
     if content["answer"] == NO_EVIDENCE:
-        return NO_EVIDENCE, f"There is no sign that {name} copies training data. {answer_text(content)}"
+        return NO_EVIDENCE, f"This audit found no evidence that {name} copies training data. {answer_text(content)}"
     why = content.get("text") or answer_text(content)  # the advice beside it has the remedy
     return content["answer"], f"It is unclear whether {name} copies training data. {why}"
 
