@@ -140,6 +140,15 @@ def test_on_request_the_gate_fails_on_a_newly_exposed_source():
     assert [row["passes"] for limit in (0.01, 0.02) for row in check_limits(now, {"memorized_rate": limit})] == [False, True]
 
 
+def test_the_gate_notes_that_times_were_recognized_in_more_names():
+    now = exposing({"baby": "a"})
+    before = verdict(["a"], baseline=0.95)
+    for one, count in ((now, 3), (before, 9)):
+        one["models"]["m"]["training_sources"] = {"found_by": "an id with times", "n": count}
+    passes, text = gate(now, before, new_sources=0)
+    assert (passes, "into other sources" in text) == (True, True)
+
+
 def test_the_baseline_of_a_verdict_without_sources_does_not_blind_the_gate():
     now = exposing({"baby": "a"})
     now["models"]["m"]["training_sources"] = {"found_by": "their folders"}

@@ -281,10 +281,12 @@ def with_other_sources(now: Mapping[str, Any], before: Mapping[str, Any]) -> tup
     """The older of two verdicts as the gate compares it, and a note; '' unless they group the training files otherwise.
 
     Releases took each file for a source. Their baseline may therefore be so high that the gate would call itself blind.
+    0.4.0 recognized times in fewer names, which only the number of sources shows.
     """
 
-    def ways(verdict: Mapping[str, Any]) -> set[str]:
-        return {model.get("training_sources", {}).get("found_by", "") for model in verdict["models"].values()}
+    def ways(verdict: Mapping[str, Any]) -> set[tuple[str, int]]:
+        stated = [model.get("training_sources", {}) for model in verdict["models"].values()]
+        return {(own.get("found_by", ""), own["n"] if "an id with times" in own.get("found_by", "") else 0) for own in stated}
 
     if ways(now) == ways(before):
         return before, ""

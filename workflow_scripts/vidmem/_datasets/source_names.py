@@ -5,7 +5,6 @@ The key `training_sources` of a configuration, or --sources, says which of them.
 
 from __future__ import annotations
 
-import os
 import re
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
@@ -13,7 +12,7 @@ from pathlib import PurePosixPath
 from typing import Any, NamedTuple
 
 from ..errors import VidmemError
-from .items.item import IMAGE_SUFFIXES
+from .timed_names import recordings_of
 
 AUTO, FILES, FOLDERS, SCENES = "auto", "files", "folders", "scenes"
 """Values of the setting. Any other value is a column or a pattern."""
@@ -27,20 +26,8 @@ CONVENTIONS = {
 """Convention in words -> the start of a file's name. Its first group is the source."""
 MAX_RECOGNIZED_SHARE = 0.75
 """Share of the training files above which a recognized source is not used: too little would be left to compare or hold out."""
-LONGEST_CLIP_S = 3600
-"""Two numbers that lie further apart are not the start and the end of a clip."""
 LISTED = "the list of the data set"
 TIMES = "an id with times"
-TIMED_NAMES = [
-    re.compile(rf"(?P<id>{name})[-_.](?P<start>{time})(?:[-_]|_?to_?)(?P<end>{time})")
-    for name, time in (
-        (r".+", r"0\d{5}"),  # Kinetics; the zero tells it from a date
-        (r".+", r"\d\d[.:]\d\d[.:]\d\d(?:\.\d+)?"),  # a clock, as LosslessCut writes it
-        (r".+", r"\d+\.\d+s?|\d+s"),
-        # Plain numbers are times only after an id of YouTube: eleven characters in mixed case that are no words.
-        (r"(?=.{0,10}[a-z])(?=.{1,10}[A-Z])(?!.{0,5}[a-z]{3}[-_]?[A-Z][a-z]{2})[\w-]{11}", r"\d+"),
-    )
-] + [re.compile(r"(?P<id>.+)_\d+_(?P<start>\d+)to(?P<end>\d+)")]  # OpenVid numbers the clips of a video, too
 
 
 class File(NamedTuple):
@@ -174,25 +161,5 @@ def _by_convention(file: File) -> Source | None:
 
 
 def _by_times(files: Sequence[File]) -> dict[str, Source]:
-    """The videos whose names are an id, a start and an end. If one name of an id is no such span, all are dates or counters."""
-    ids: dict[str, str] = {}
-    not_timed = set()
-    for file in files:
-        stem, ending = os.path.splitext(file.name.rpartition("/")[2])
-        found = next(filter(None, (pattern.fullmatch(stem) for pattern in TIMED_NAMES)), None)
-        if found and ending.lower() not in IMAGE_SUFFIXES:
-            ids[file.clip_id] = found["id"]
-            if not 0 < _seconds(found["end"]) - _seconds(found["start"]) <= LONGEST_CLIP_S:
-                not_timed.add(found["id"])
-    return {clip_id: Source(name, TIMES) for clip_id, name in ids.items() if name not in not_timed}
-
-
-def _seconds(time: str) -> float:
-    """A time in a name.
-
-    >>> _seconds("00.01.02.500"), _seconds("12.25s")
-    (62.5, 12.25)
-    """
-    if clock := re.fullmatch(r"(\d\d)[.:](\d\d)[.:](.+)", time):
-        return 3600 * int(clock[1]) + 60 * int(clock[2]) + float(clock[3])
-    return float(time.removesuffix("s"))
+    names = {file.clip_id: file.name.rpartition("/")[2] for file in files if not file.recording}
+    return {clip_id: Source(name, TIMES) for clip_id, name in recordings_of(names).items()}
