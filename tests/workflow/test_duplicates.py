@@ -70,10 +70,10 @@ def test_the_command_groups_an_excerpt_places_an_overlap_and_splits_without_a_le
 
     sides = pd.read_csv(folder / "data/split.csv").set_index("file")["side"]
     assert sides["early.mp4"] == sides["late.mp4"]
-    assert (sides[HOSTILE], sides["junk.mp4"]) == ("left out", "training")
+    assert (sides[HOSTILE], sides["junk.mp4"]) == ("left out", "left out")
     assert split["n_held_out"] == 2
     assert (folder / "data" / sides["other.mp4"] / "other.txt").read_text() == "a caption"
-    assert all((folder / "data" / side / name).is_symlink() for name, side in sides.drop(HOSTILE).items())
+    assert all((folder / "data" / side / name).is_symlink() for name, side in sides.drop([HOSTILE, "junk.mp4"]).items())
     assert split["audit"].startswith("vidmem audit --training data/training --held-out data/held-out")
 
 

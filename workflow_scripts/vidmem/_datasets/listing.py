@@ -151,6 +151,11 @@ def spread_item(item: Item, count: int) -> list[Item]:
     return [replace(item, window=(1, count)), *further]
 
 
+def first_of(item: Item) -> str:
+    """The clip id of the item that a marked one repeats; '' if it repeats none."""
+    return item.clip_id.rpartition("-repeat")[0] if item.problem.startswith(REPEATS) else ""
+
+
 def mark_repeats(listed: list[tuple[dict, Item]]) -> list[tuple[dict, Item]]:
     """Give repeated items new ids and a problem, so that they are counted but not read again."""
     seen: dict[str, int] = {}

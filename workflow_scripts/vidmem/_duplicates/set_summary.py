@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import posixpath
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Set
 from typing import Any
 
 import pandas as pd
@@ -24,20 +24,24 @@ CHANGES = {
 """Key of split.json with a list of lines -> its title in the summary."""
 
 
-def recognized(sets: Iterable[Examples]) -> dict[str, Any]:
-    """The key `examples` of duplicates.json: their number, and counts of their parts, sidecars and labels."""
+def recognized(sets: Iterable[Examples], without: Set[str] = frozenset()) -> dict[str, Any]:
+    """The key `examples` of duplicates.json: their number, and counts of their parts, sidecars and labels.
+
+    Args:
+        without: clip ids of the items that do not count.
+    """
     counts = {key: Counter[str]() for key in ("parts", "sidecars", "labels", "set_aside")}
     lists: list[str] = []
     total = 0
     for own in sets:
-        parts = [part for clip_id, part in own.parts.items() if own.files.items[clip_id].split != "heldout"]
+        parts = [part for one, part in own.parts.items() if own.files.items[one].split != "heldout" and one not in without]
         roles = defaultdict[tuple[str, str], list[str]](list)
         for part in parts:
             if not part.set_aside:
                 roles[part.example, part.label].append(part.role)
         total += len(roles)
         counts["parts"].update(" + ".join(sorted(names)) for names in roles.values() if len(names) > 1)
-        counts["sidecars"].update(own.kind_of(name) for name, clip_ids in own.owners.items() if clip_ids)
+        counts["sidecars"].update(own.kind_of(name) for name, clip_ids in own.owners.items() if clip_ids - without)
         counts["labels"].update(label for _, label in roles if label)
         counts["set_aside"].update(part.set_aside for part in parts if part.set_aside)
         lists += map(readable, own.lists)

@@ -50,14 +50,18 @@ def save_duplicates(root: Path, config: Mapping[str, Any], corpus: Corpus, found
     answer["weights"] = weights_in([corpus.references["content"].provenance])
     answer |= save_kept_files(root, tables.items, listed, cleaned)
     answer["examples"] = recognized(cleaned)
-    answer["summary"] += example_lines(answer["examples"])
-    answer["summary"] += possible_pairs(tables.items)
     if stored_preset(config) != config["descriptors"]["preset"]:
         answer["first_pass"] = {"descriptors": stored_preset(config)}
-        answer["summary"].append(SMALL_SCAN_NOTE)
+    answer["summary"] = whole_summary(answer, tables.items)
     save_json(root / "duplicates.json", answer)
     save_text(root / "duplicates.txt", "\n".join(answer["summary"]) + "\n")
     return tables
+
+
+def whole_summary(answer: Mapping[str, Any], items: pd.DataFrame) -> list[str]:
+    """The summary of answer_of, with the lines for the keys that save_duplicates adds."""
+    notes = [SMALL_SCAN_NOTE] if "first_pass" in answer else []
+    return [*answer["summary"], *example_lines(answer["examples"]), *possible_pairs(items), *notes]
 
 
 def load_duplicates(root: Path) -> Tables:

@@ -12,18 +12,20 @@ import pandas as pd
 from .._base.folder_walk import walk_folder
 from .._base.machine.system import as_typed, relative
 from .._base.store import save_csv, save_json, save_text
-from .._datasets.folders.episode_lists import save_episode_lists
+from .._datasets.folders.episode_lists import remove_episode_lists, save_episode_lists
 from .._datasets.items.item import Item, readable
 from .._datasets.items.segments import SEGMENTS
+from .._datasets.listing import first_of
 from .._datasets.source_names import AUTO, SCENES, File, named_sources, setting_of
-from .._duplicates.answer import TRAINING
+from .._duplicates.answer import TRAINING, Tables, answer_of
 from .._duplicates.examples.assembly import Examples, examples_of
-from .._duplicates.set_summary import change_lines
-from .._duplicates.split.choice import HELD_OUT, LEFT_OUT, SIDES, split_answer, split_table
+from .._duplicates.set_summary import change_lines, recognized
+from .._duplicates.split.choice import HELD_OUT, LEFT_OUT, SIDES, split_answer, split_table, with_repeats
 from .._duplicates.split.folder import SplitFolder
 from .._duplicates.split.sides import Sides
+from .._duplicates.split.unusable import file_faults, unusable_items, unusable_records
 from ..errors import VidmemError
-from .duplicate_files import corpus_name, listed_items, load_duplicates, training_datasets
+from .duplicate_files import corpus_name, listed_items, load_duplicates, training_datasets, whole_summary
 from .records import Corpus
 
 SPLIT_FILES = "split-files.csv"
@@ -53,27 +55,28 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
     folder = split_folder(config)
     listed = listed_items(config)
     item_of = {name: item for name, (_, item) in listed.items()}
-    asked = config["split"]
     (source,) = training_datasets(config)
     examples = examples_of(listed.values())[source["name"]]
     items = tables.items[tables.items["set"] == TRAINING]
+    items = items.assign(first=[first_of(item_of[name]) for name in items["id"]])
+    repeats = items[items["first"] != ""]
+    items = items.drop(repeats.index)
+    unusable = unusable_items(items, file_faults(examples.files))
+    records = unusable_records(items, unusable, source["path"])
     keys = _record_keys(items, corpus)
     training = [item_of[name] for name in items["id"]]
     earlier = sides_of_whole_files(training, folder.sides)
     earlier |= _earlier_sides(items, keys, folder.sides)
-    setting = setting_of(config)
-    files = [File(item.clip_id, item.name, item.source, item.scene) for item in training]
-    sources = {name: found.name for name, found in named_sources(files, setting, [source]).items()}
-    set_aside = {name: part.set_aside for name, part in examples.parts.items() if part.set_aside}
-    scenes = asked["scenes"] or setting == SCENES
-    table = split_table(tables, earlier, asked["held_out"], config["seed"], scenes, sources, set_aside)
+    table = with_repeats(_chosen(config, tables._replace(items=items), examples, earlier, unusable), repeats)
 
     placed = {side: [item_of[name] for name in table.loc[table["side"] == side, "id"]] for side in SIDES}
     for side, of_side in placed.items():
-        folder.sides |= {key: side for item in of_side for key in keys[item.clip_id]}
+        folder.sides |= {key: side for item in of_side for key in keys.get(item.clip_id, ())}
     sides = Sides(examples, placed, dict(zip(table["id"], table["reason"])))
-    sides.fill(folder, asked["copy"])
+    sides.fill(folder, config["split"]["copy"])
     episodes = save_episode_lists(folder.out, Path(source["path"]), placed)
+    if not episodes:
+        folder.removed += remove_episode_lists(folder.out, SIDES)
 
     has_segments = examples.files.is_list and any(SEGMENTS in item.read_as for item in examples.files.listed)
     paths = {side: folder.out / side / (examples.files.subject if has_segments else "") for side in SIDES}
@@ -81,14 +84,14 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
     holds_out = any(item.episode not in trained for item in placed[HELD_OUT])
     has_videos = items["seconds"].notna().any()
     command = audit_command(config, episodes.paths if episodes else paths, has_videos, holds_out)
-    answer = split_answer(table, command) | _changes(examples, sides, folder)
+    answer = split_answer(table, command, records) | _changes(examples, sides, folder)
     *lines, last_line = answer["summary"]
     lines += change_lines(answer)
     if episodes:
         answer["episodes"] = episodes.answer
         lines += episodes.lines
     duplicates = json.loads((root / "duplicates.json").read_text(encoding="utf-8"))
-    answer["summary"] = [*duplicates["summary"], *lines, last_line]
+    answer["summary"] = [*_search_lines(duplicates, tables, examples, {*unusable, *repeats["id"]}), *lines, last_line]
     answer["duplicates"] = duplicates
 
     every_file = _file_table(examples, sides)
@@ -98,6 +101,28 @@ def save_split(root: Path, config: Mapping[str, Any], corpus: Corpus) -> pd.Data
     save_json(root / "split.json", answer)
     save_text(root / "split.txt", "\n".join(answer["summary"]) + "\n")
     return table
+
+
+def _chosen(
+    config: Mapping[str, Any], tables: Tables, examples: Examples, earlier: Mapping[str, str], unusable: Mapping[str, str]
+) -> pd.DataFrame:
+    """The split_table of some items of the first set, with the settings of a configuration."""
+    setting = setting_of(config)
+    counted = (examples.files.items[name] for name in tables.items["id"] if name in earlier or name not in unusable)
+    files = [File(item.clip_id, item.name, item.source, item.scene) for item in counted]
+    sources = {name: found.name for name, found in named_sources(files, setting, training_datasets(config)).items()}
+    set_aside = {name: part.set_aside for name, part in examples.parts.items() if part.set_aside}
+    scenes = config["split"]["scenes"] or setting == SCENES
+    return split_table(tables, earlier, config["split"]["held_out"], config["seed"], scenes, sources, set_aside, unusable)
+
+
+def _search_lines(duplicates: dict[str, Any], tables: Tables, examples: Examples, uncounted: set[str]) -> list[str]:
+    """The summary of duplicates.json, without the items that a split does not count."""
+    if not uncounted:
+        return duplicates["summary"]
+    items = tables.items[~tables.items["id"].isin(uncounted)]
+    answer = duplicates | answer_of(tables._replace(items=items), duplicates["search"])
+    return whole_summary(answer | {"examples": recognized([examples], uncounted)}, items)
 
 
 def _record_keys(items: pd.DataFrame, corpus: Corpus) -> dict[str, list[str]]:

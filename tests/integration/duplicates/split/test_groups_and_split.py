@@ -50,7 +50,7 @@ def test_a_set_without_pairs_names_what_is_unread_and_what_shares_a_caption():
     assert kept(tables) == "abcd"
     assert [one["file"] for one in answer["not_compared"]] == ["d"]
     assert answer["captions"] == [{"caption": "A cat", "items": 3, "example": "a"}]
-    assert all(sides_of(tables, share=0.9, seed=seed)["d"] == "training" for seed in range(5))
+    assert all(sides_of(tables, share=0.9, seed=seed)["d"] == "left out" for seed in range(5))
 
 
 @pytest.mark.parametrize("seed", range(8))

@@ -83,6 +83,10 @@ LISTS = {
     "excel.csv": lines("img\\@.png;café, noir\r\n", "My title\r\nimage;note\r\n", "cp1252"),
     "unicode.tsv": lines("@.png\tü\r\n", "file\tcaption\r\n", "utf-16"),
     "headless.csv": lines("img/@.png,3\n"),
+    "converted.csv": lines("img/@.webp,x\n", "file_name,text\n"),
+    "capitals.txt": lines("IMG/@.PNG\n"),
+    "addresses.jsonl": lines('{"url": "https://example.org/@.png"}\n'),
+    "misnamed.csv": lines("imgs/@.png,x\n", "file_name,text\n"),
     "kaggle.csv": lines("@,tabby\n", "id,breed\n"),
     "train.txt": lines("./img/@.png 4\n", "# a comment\n"),
     "ImageSets/Main/cat_train.txt": lines("@ -1\n"),
@@ -131,6 +135,13 @@ def test_a_list_as_the_subject_brings_what_its_rows_name(tmp_path, start):
     (row,) = pd.read_csv(tmp_path / "out/held-out/train.csv").itertuples()
     assert found.keys() == {"train.csv", row.path, row.conditioning_image, row.path.replace(".png", ".xml")}
     assert found[row.conditioning_image] == (source / "other/bb.png").read_bytes()
+
+
+def test_a_wrong_path_that_fits_both_sides_is_on_neither(tmp_path):
+    source = write_set(tmp_path / "set", ["cat/1.png", "dog/1.png"], {"train.txt": "cats/1.png\ndog/1.png\n"})
+    made = split_set(source, tmp_path / "out", held=["cat/1.png"])
+    assert (tmp_path / "out/training/train.txt").read_text() == "dog/1.png\n"
+    assert made.warnings == ["train.txt: rows that name files of both sides are on neither (1)."]
 
 
 def test_segments_of_one_file_are_told_by_their_rows(tmp_path):

@@ -42,3 +42,18 @@ def test_what_a_regularization_image_shows_is_not_held_out(seed):
     tables = tables_of([{"id": name} for name in "abr"], [("a", "r")])
     table = split_table(tables, {}, 0.5, seed, False, None, {"r": REGULARIZATION})
     assert list(table["side"]) == ["training", "held-out", "training"]
+
+
+@pytest.mark.parametrize(
+    ("status", "training"), [("missing", 8), ("undecodable", 8), ("gone", 8), ("mismatch", 8), ("skipped", 23), ("failed", 23)]
+)
+def test_the_fraction_is_of_what_was_read(status, training):
+    rows = [{"id": str(number), "status": "ok" if number < 10 else status} for number in range(25)]
+    answer = split_answer(split_table(tables_of(rows), {}, 0.2, 0, False), "")
+    assert (answer["n_training"], answer["n_held_out"], len(answer["not_compared"])) == (training, 2, training - 8)
+
+
+def test_a_broken_part_takes_its_example_along_and_an_earlier_one_still_binds_its_source():
+    rows = [{"id": "a", "status": "missing"}, {"id": "b", "example": "a"}, {"id": "c"}, {"id": "d"}]
+    table = split_table(tables_of(rows), {"a": "held-out"}, 0.1, 0, False, dict.fromkeys("ac", "film"))
+    assert list(table["side"]) == ["left out", "left out", "held-out", "training"]

@@ -109,6 +109,14 @@ def save_episode_lists(out: Path, source: Path, placed: Placed) -> EpisodeLists 
     return lists
 
 
+def remove_episode_lists(out: Path, sides: Iterable[str]) -> list[str]:
+    """Remove the lists of an earlier split, and return their names. As plain files, their episodes may be on either side."""
+    names = [f"{side}{ENDING}" for side in sides if is_episode_list(out / f"{side}{ENDING}")]
+    for name in names:
+        (out / name).unlink()
+    return names
+
+
 def _lines(folder: Path, lists: EpisodeLists) -> Iterator[str]:
     files = " and ".join(path.name for path in lists.paths.values())
     yield f"Episodes for LeRobotDataset(repo_id, root=..., episodes=[...]), also in {files}:"

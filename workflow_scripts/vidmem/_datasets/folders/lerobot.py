@@ -7,6 +7,7 @@ The formats are those of lerobot/datasets/utils.py. In version 2 (lerobot 0.3), 
 from __future__ import annotations
 
 import math
+import os
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -31,6 +32,8 @@ UNKNOWN_EPISODES = "unknown_episodes"
 """Mark of a video that is read whole, because the folder meta does not say where its episodes lie."""
 LEFTOVER = "a frame that LeRobot left behind when it saved its episode"
 """Problem of such a file. The loader never reads it, so it must not replace its episode as a duplicate."""
+NO_EPISODE = "LeRobot's folder meta names no episode for it"
+"""How the reason begins for which a split leaves out other footage in a data set."""
 RECORDED_FRAME = re.compile(r"images/.+/episode[-_][0-9]+/frame[-_][0-9]+\.\w+")
 INFO = ("meta", "info.json")
 FIELD = re.compile(r"\{(\w+)(?::(0\d)?d)?\}")
@@ -238,6 +241,20 @@ class Episodes:
             read_as=(EPISODES,),
             **about,
         )
+
+
+def strays_among(items: Iterable[Item], files: Iterable[Path]) -> dict[str, str]:
+    """Clip id -> reason, for the items that lie in a data set and are of no episode. Each may show any of its episodes.
+
+    Args:
+        files: absolute paths of the files of the set, without the excluded ones.
+    """
+    roots = {path.parent.parent for path in files if path.parts[-2:] == INFO and Dataset(path.parent.parent).version}
+    found = {}
+    for item in items if roots else ():
+        if not item.episode and not roots.isdisjoint(Path(os.path.abspath(item.place.file)).parents):
+            found[item.clip_id] = f"{NO_EPISODE} ({item.noticed})" if UNKNOWN_EPISODES in item.read_as else NO_EPISODE
+    return found
 
 
 def _file_of(dataset: Dataset, episode: int, prefix: str) -> Path:

@@ -99,7 +99,7 @@ class ListReader:
         return None
 
     def _names_file(self, listed: str, text: str) -> bool:
-        return bool(self._by_path(listed, text) or self._by_id(listed, text))
+        return bool(self._by_path(listed, text) or self._by_id(listed, text) or self._by_stem(listed, text))
 
     def _read(self, name: str) -> FileList | None:
         table = self._table(name)
@@ -112,6 +112,9 @@ class ListReader:
             columns = self._id_columns(name, table.rows)
             for row, own in zip(table.rows, mentions):
                 own += [_mention(cell, ids, row) for cell in row if cell[0] in columns and (ids := self._by_id(name, cell[1]))]
+        if not any(mentions):
+            by_stem = cache(partial(self._by_stem, name))
+            mentions = [[_mention(cell, found, row) for cell in row if (found := by_stem(cell[1]))] for row in table.rows]
         if not any(mentions) and name != self._files.subject:
             return None
         others = (number for number, own in enumerate(mentions) if not own)
@@ -138,6 +141,17 @@ class ListReader:
     def _ids(self) -> _Tails:
         videos = self._files.videos_of_frames
         return _Tails((name if name in videos else posixpath.splitext(name)[0], name) for name in sorted(self._footage))
+
+    @cached_property
+    def _stems(self) -> _Tails:
+        return _Tails((posixpath.splitext(name)[0].casefold(), name) for name in sorted(self._footage))
+
+    def _by_stem(self, listed: str, text: str) -> list[str]:
+        """The footage that a path or an address means, if it was converted to another format or differs in case."""
+        stated = text.replace("\\", "/")
+        if not is_footage(stated) or os.path.isfile(self._files.root / posixpath.dirname(listed) / stated):
+            return []
+        return self._stems.ending_in(posixpath.splitext(stated)[0].casefold())
 
     def _by_path(self, listed: str, text: str) -> list[str]:
         if not ending_of(text)[1:2].strip() or len(text) > MAX_PATH_LENGTH or "\0" in text or "://" in text:

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import math
-from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections import ChainMap, Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 import pandas as pd
@@ -18,11 +18,13 @@ from ..compare.shared_footage import INTRO, SCENE
 from ..groups import both_ways, components
 from ..pairs import MAX_LOST_S
 from .holding_out import Labels, held_out_groups, smallest_group
+from .unusable import unusable_items, unusable_lines
 
 HELD_OUT, LEFT_OUT = "held-out", "left out"
 SIDES = TRAINING, HELD_OUT
 BRIDGE = "it shares footage or a scene with both sides"
 EARLIER = "placed earlier"
+REPEAT = "it repeats a row of its list, and follows that row"
 COLUMNS = ["file", "side", "reason", "leak", "group", "status", "training_source", "example", "label", "set_aside", "id"]
 LEVEL = 0.95
 """Confidence of the one-sided exact bound on a rate, where no held-out item is flagged."""
@@ -38,6 +40,7 @@ def split_table(
     scenes: bool,
     sources: Mapping[str, str] | None = None,
     set_aside: Mapping[str, str] | None = None,
+    unusable: Mapping[str, str] | None = None,
 ) -> pd.DataFrame:
     """A row for each item of the first set, with its `side` and a `reason`. `leak` marks earlier items that share footage.
 
@@ -47,6 +50,8 @@ def split_table(
         scenes: whether items of the same scene stay together, too.
         sources: id -> its training source, where that is known. The items of a source stay together.
         set_aside: id -> REGULARIZATION or SAMPLE, for the items that are no training examples.
+        unusable: the unusable_items; by default those that the statuses show. They are left out, but one
+            that was placed earlier still binds its source to its side.
     """
     items = tables.items[tables.items["set"] == TRAINING].set_index("id")
     rows = {row.Index: row for row in items.itertuples()}
@@ -56,7 +61,8 @@ def split_table(
     for name, row in rows.items():
         parts[row.example].append(name)
     links = _links(tables, scenes, parts.values())
-    settled = _settled(rows, parts.values(), earlier, links, set_aside)
+    unusable = dict(unusable or unusable_items(items.reset_index(), {}))
+    settled = _settled(rows, parts.values(), earlier, links, set_aside, unusable)
     sides = {name: side for name, (side, _) in settled.items()}
     reasons = {name: reason for name, (_, reason) in settled.items()}
 
@@ -67,15 +73,13 @@ def split_table(
     groups = [*components(order, together)]
     free = [group for group in groups if not any(name in sides for name in group)]
     for group in groups:
-        if known := {sides[name] for name in group if name in sides}:
-            for example in dict.fromkeys(rows[name].example for name in group if name not in sides):
-                near = _sides_near(parts[example], links, sides)
-                side = LEFT_OUT if len(near) > 1 else min(near or known, key=SIDES.index)
-                sides |= dict.fromkeys(parts[example], side)
-                reasons |= dict.fromkeys(parts[example], BRIDGE if side == LEFT_OUT else "")
+        sides |= _following(group, {name: parts[rows[name].example] for name in group}, links, sides)
+    reasons |= {name: BRIDGE for name in placed if sides.get(name) == LEFT_OUT} | unusable
+    sides |= dict.fromkeys(unusable, LEFT_OUT)
 
     def labels(names: Iterable[str]) -> Labels:
-        return Counter({rows[name].example: rows[name].label for name in names if name not in set_aside}.values())
+        counted = (rows[name] for name in names if name not in set_aside and rows[name].status in USABLE)
+        return Counter({row.example: row.label for row in counted}.values())
 
     training, held = (labels(name for name in sides if sides[name] == side) for side in SIDES)
     sizes = [labels(group) for group in free]
@@ -85,11 +89,33 @@ def split_table(
     for number, group in enumerate(free):
         sides |= dict.fromkeys(group, HELD_OUT if number in chosen else TRAINING)
 
-    crossing = {name for name in earlier if _sides_near([name], links, sides) >= {*SIDES} or rows[name].leak}
+    crossing = {name for name in earlier.keys() - unusable if _sides_near([name], links, sides) >= {*SIDES} or rows[name].leak}
     table = items.assign(side=pd.Series(sides), reason=pd.Series(reasons, dtype=str), leak=items.index.isin(crossing))
     table["training_source"] = [sources.get(name, "") for name in table.index]
     table["set_aside"] = [set_aside.get(name, "") for name in table.index]
     return table.fillna({"reason": ""}).reset_index()[COLUMNS]
+
+
+def _following(
+    group: Sequence[str], parts: Mapping[str, list[str]], links: Mapping[str, set[str]], sides: dict[str, str]
+) -> dict[str, str]:
+    """Id -> side, for the new items of a group in which others have a side. `parts` has the ids of each item's example."""
+    known = {sides[name] for name in group if name in sides}
+    found: dict[str, str] = {}
+    so_far = ChainMap(found, sides)
+    for name in group if known else ():
+        if name not in so_far:
+            near = _sides_near(parts[name], links, so_far)
+            found |= dict.fromkeys(parts[name], LEFT_OUT if len(near) > 1 else min(near or known, key=SIDES.index))
+    return found
+
+
+def with_repeats(table: pd.DataFrame, repeats: pd.DataFrame) -> pd.DataFrame:
+    """A split_table with the items that repeat a row of a list. Each follows its `first` row, whose footage it names."""
+    rows = table.set_index("id").reindex(repeats["first"]).set_axis(repeats.index)
+    rows = rows.assign(id=repeats["id"], file=repeats["file"], status=repeats["status"], reason=REPEAT, leak=False, group="")
+    rows = rows.fillna({"side": LEFT_OUT}).fillna("")  # the first row is of the other set
+    return pd.concat([table, rows]).sort_values("file", kind="stable", ignore_index=True) if len(rows) else table
 
 
 def _sides_near(names: Iterable[str], links: Mapping[str, set[str]], sides: Mapping[str, str]) -> set[str]:
@@ -103,10 +129,12 @@ def _settled(
     earlier: Mapping[str, str],
     links: Mapping[str, set[str]],
     set_aside: Mapping[str, str],
+    unusable: Mapping[str, str],
 ) -> dict[str, tuple[str, str]]:
     """Id -> side and reason, for the examples whose side is no matter of choice. `parts` has the ids of each example."""
     seconds = {name: 0 if pd.isna(row.seconds) else row.seconds for name, row in rows.items()}
-    longest = {rows[name].group: name for name in sorted(earlier, key=seconds.__getitem__) if rows[name].group}
+    present = [name for name in earlier if name not in unusable]
+    longest = {rows[name].group: name for name in sorted(present, key=seconds.__getitem__) if rows[name].group}
 
     def is_there(row: Any) -> bool:
         return row.group in longest and seconds[row.Index] <= seconds[longest[row.group]] + MAX_LOST_S
@@ -115,7 +143,9 @@ def _settled(
     for names in parts:
         own = [rows[name] for name in names]
         unread = [row for row in own if row.status not in USABLE]
-        if known := {earlier[name] for name in names if name in earlier}:
+        if names[0] in unusable:
+            found |= {name: (LEFT_OUT, unusable[name]) for name in names}
+        elif known := {earlier[name] for name in names if name in earlier}:
             found |= dict.fromkeys(names, (min(known, key=SIDES.index), ""))
         elif why := set_aside.get(names[0]):
             found |= dict.fromkeys(names, (LEFT_OUT if why == SAMPLE else TRAINING, why))
@@ -160,8 +190,8 @@ def _links(tables: Tables, scenes: bool, parts: Iterable[list[str]]) -> dict[str
     return both_ways(pair for pair in found if pair[0] != pair[1])
 
 
-def split_answer(table: pd.DataFrame, command: str) -> dict[str, Any]:
-    """The content of split.json, given a split_table and the command that audits a model with it."""
+def split_answer(table: pd.DataFrame, command: str, unusable: Sequence[Mapping[str, str]] = ()) -> dict[str, Any]:
+    """The content of split.json, given a split_table, the command that audits a model with it, and unusable_records."""
     counts = {
         f"n_{side.replace('-', '_').replace(' ', '_')}": int((table["side"] == side).sum()) for side in (*SIDES, LEFT_OUT)
     }
@@ -171,18 +201,22 @@ def split_answer(table: pd.DataFrame, command: str) -> dict[str, Any]:
     whole = table[(table["side"] != LEFT_OUT) & (table["set_aside"] == "")].drop_duplicates(["example", "side"])
     classes = whole[whole["label"] != ""].groupby("label")["side"]
     proper_side = table["set_aside"].map({SAMPLE: LEFT_OUT}).fillna(TRAINING)
+    is_misplaced = (table["set_aside"] != "") & (table["side"] != proper_side) & (table["side"] != LEFT_OUT)
+    is_compared = table["example"].isin(table.loc[table["status"].isin(USABLE), "example"])
     independent = len(held_sources) - int(held_sources[held_sources != ""].duplicated().sum())
     answer = counts | {
         "n_held_out_sources": independent,
         "examples": {side: int((whole["side"] == side).sum()) for side in SIDES},
         "classes": {label: {side: int((own == side).sum()) for side in SIDES} for label, own in classes},
         "examples_on_both_sides": whole.loc[whole["example"].duplicated(), "example"].tolist(),
-        "not_set_aside": table.loc[(table["set_aside"] != "") & (table["side"] != proper_side), "file"].tolist(),
+        "not_set_aside": table.loc[is_misplaced, "file"].tolist(),
         "n_sources": len(n_sides),
         "sources_on_both_sides": n_sides.index[n_sides > 1].tolist(),
         "smallest_rate": 1 - (1 - LEVEL) ** (1 / independent) if held else None,
         "n_earlier": int((table["reason"] == EARLIER).sum()),
         "left_out": table.loc[table["side"] == LEFT_OUT, ["file", "reason"]].to_dict("records"),
+        "unusable": [*unusable],
+        "not_compared": table.loc[(table["side"] == TRAINING) & ~is_compared, "file"].tolist(),
         "leaks": table.loc[table["leak"], "file"].tolist(),
         "still_duplicates": placed.loc[placed["group"].duplicated(keep=False), "file"].tolist(),
         "audit": command,
@@ -212,6 +246,7 @@ def _sentences(answer: Mapping[str, Any]) -> Iterator[str]:
     yield f"Split: {answer['n_training']:,} for training, {held:,} held out, {answer['n_left_out']:,} left out."
     if others := [one for one in answer["left_out"] if one["reason"] == BRIDGE or one["reason"].endswith(EARLIER)]:
         yield from examples([f"{short_name(one['file'], 50)}: {on_one_line(one['reason'], 120)}" for one in others])
+    yield from unusable_lines(answer)
     yield from _example_sentences(answer)
     if earlier := answer["n_earlier"]:
         yield f"{some(earlier, 'earlier file')} stayed in place. Split into a new folder to choose all anew."

@@ -12,6 +12,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import BinaryIO
 
+from ..._base.file_faults import file_fault
 from ..._base.hashes import hash_file
 from ..._base.machine.system import relative
 from ..._base.store import save_text, write_atomic
@@ -138,7 +139,8 @@ class SplitFolder:
             elif name in self._written and path.is_file():
                 is_copy = self._written[name] == _state(path)
                 is_made = not is_copy and (posixpath.splitext(inner)[0] in stems or posixpath.dirname(inner) in stems)
-                if inner not in sources and not is_made:
+                is_last = is_copy and inner in sources and not _has_content_of(sources[inner], path)
+                if is_last or (inner not in sources and not is_made):
                     self.orphans.append(name)
                 elif self._is_unchanged(name):
                     self._remove(name)
@@ -197,6 +199,10 @@ def make_link(goal: Path, file: Path) -> None:
     if not goal.is_symlink():
         hint = "add --copy (in Python copy=True); Windows allows links only in its developer mode"
         raise VidmemError("a folder in which links are allowed", why, str(goal.parent), hint)
+
+
+def _has_content_of(source: Path, copy: Path) -> bool:
+    return not file_fault(source) and (_state(source) == _state(copy) or _hash(source) == _hash(copy))
 
 
 def _hash(file: Path) -> str:

@@ -7,6 +7,7 @@ import os
 import posixpath
 import re
 from collections.abc import Iterator, Mapping
+from functools import cache
 from pathlib import Path
 
 import numpy as np
@@ -30,7 +31,7 @@ from ..._video.files import check_readable, state_of
 from ..._video.reels import Reel
 from ...errors import ClipError
 from ..examples.assembly import MASK, Examples
-from ..examples.file_lists import ABSOLUTE
+from ..examples.file_lists import ABSOLUTE, Mention
 from .destinations import Destination, destinations
 from .folder import SplitFolder
 from .subsets import card_for, write_parquet, write_tar
@@ -122,7 +123,19 @@ class Sides:
 
     def _torn_rows(self, name: str) -> int:
         on_any_side = self._examples.rows_about(name, set[str]().union(*self._clip_ids.values()))
-        return len(on_any_side.difference(*(self._examples.rows_about(name, own) for own in self._clip_ids.values())))
+        return len(on_any_side.difference(*(self._rows_of(name, side) for side in self._clip_ids)))
+
+    def _rows_of(self, name: str, side: str) -> set[int]:
+        """The rows of a list for a side. A path with a wrong folder may fit files of both sides, and is then on neither."""
+        others = set[str]().union(*self._clip_ids.values()) - self._clip_ids[side]
+        mentions = self._examples.lists[name].mentions
+
+        @cache
+        def may_cross(mention: Mention) -> bool:
+            is_unsure = len(mention.names) > 1 and "/" in posixpath.normpath(mention.text.replace("\\", "/"))
+            return is_unsure and not others.isdisjoint(self._examples.items_of(mention.names))
+
+        return {row for row in self._examples.rows_about(name, self._clip_ids[side]) if not any(map(may_cross, mentions[row]))}
 
     def _fail(self, name: str, reason: str) -> None:
         self.destinations[name] = Destination(frozenset(), f"not placed: {reason}")
@@ -191,7 +204,7 @@ class Sides:
     def _content(self, name: str, side: str) -> bytes:
         """The bytes of a list or a member for a side. Raises ClipError if a member cannot be read."""
         if listed := self._examples.lists.get(name):
-            rows = self._examples.rows_about(name, self._clip_ids[side]) | self._examples.general_rows(name)
+            rows = self._rows_of(name, side) | self._examples.general_rows(name)
             return listed.table.only(rows, self._moved_paths(name))
         file, part = self._files.places[name]
         return read_member(Path(file), parse_part(part)[1])
