@@ -38,8 +38,10 @@ from ..trainers.other_trainers import OTHER_TRAINER
 from ..trainers.sample_names import read_paths
 from ..trainers.saved_inputs import saved_inputs
 from .captions import Caption, FolderCaptions
+from .embedding_files import EMBEDDED_IMAGES, embedding_files, why_member_embeds
 from .folder_segments import FolderSegments
 from .lerobot import LEFTOVER, UNKNOWN_EPISODES, Episodes
+from .logged_samples import LoggedSamples
 from .masks import masks_among
 from .media_tables import MediaTables
 from .sequences import (
@@ -96,7 +98,7 @@ def _numbered(path: Path) -> tuple[tuple[str, str], int]:
 
 
 class Folder:
-    """A source of the configuration whose path is a folder, an archive, an array or a Parquet file with images or videos.
+    """A source of the configuration whose path is a folder, or a file that stands for one; see is_packed.
 
     Args:
         wanted: endings of its footage. Without those of videos, no frames become a video.
@@ -109,6 +111,7 @@ class Folder:
         self.source, self.wanted = source, wanted
         moves = bool(wanted & VIDEO_SUFFIXES) and source["split"] != "image"
         self.sequences = source.get("sequences", "auto" if moves else "never")
+        self._of_samples = bool(source.get("of_samples"))
         self.tree = Tree(source, self._matters)
         self.captions = FolderCaptions(self.tree.entries, wanted, source["captions"], self.tree, source)
         files = [entry.path for entry in self.tree.entries if entry.path.suffix.lower() in wanted]
@@ -123,13 +126,14 @@ class Folder:
         visible = [path for path in found if not self.tree.is_hidden(path) and path not in self._video_of]
         loose = self.tree.loose_files()
         # A sample is a whole file, whatever the metadata that was saved with it says.
-        described = loose if moves and not source.get("of_samples") else []
+        described = loose if moves and not self._of_samples else []
         self._episodes = Episodes(source, self.tree, described)
         visible = [path for path in visible if path not in self._episodes.leftovers]
-        self._of_trainer = read_paths([*map(self.tree.name, visible)]) if source.get("of_samples") else {}
-        inputs = {name for name in saved_inputs(self._of_trainer) if not self.tree.included(name)}
-        self._saved_inputs = {path for path in visible if self.tree.name(path) in inputs} if inputs else set()
-        visible = [path for path in visible if path not in self._saved_inputs]
+        self._logged = LoggedSamples(source, self.tree, loose if self._of_samples else ())
+        self._of_trainer = read_paths([*map(self.tree.name, visible), *self._logged.names()]) if self._of_samples else {}
+        self._saved_inputs = {name: SAVED_INPUT for name in saved_inputs(self._of_trainer) if not self.tree.included(name)}
+        if self._saved_inputs:
+            visible = [path for path in visible if self.tree.name(path) not in self._saved_inputs]
         self._segments = FolderSegments(described)
         self._kept_apart = dict[Path, str]()
         with Guesses("folder", self.tree.root / Path(source["path"]).name) as guesses:
@@ -142,7 +146,24 @@ class Folder:
             )
 
     def _matters(self, name: str, member: Member) -> bool:
-        return Path(name).suffix.lower() in self.wanted or may_hold_footage(name, member)
+        if Path(name).suffix.lower() in self.wanted or may_hold_footage(name, member):
+            return True
+        return bool(why_member_embeds(name, member, self._of_samples))
+
+    @cached_property
+    def _unread(self) -> dict[Path, str]:
+        """What why_unread says of each visible file that is read neither as footage nor for captions."""
+        footage = self.wanted | VIDEO_SUFFIXES
+        paths = (entry.path for entry in self.tree.entries if not entry.problem and entry.path.suffix.lower() not in footage)
+        read = {*self.captions.files, *self._tables.paths, *self._episodes.items}
+        others = (path for path in paths if path not in read and not self.tree.is_hidden(path))
+        return {path: why_unread(self.tree, path, self._stems) for path in others}
+
+    @cached_property
+    def _embedding(self) -> dict[Path, str]:
+        """The files that are side files by their names and first bytes, but have images inside."""
+        side_files = (path for path, why in self._unread.items() if not why)
+        return embedding_files(self.tree, side_files, self._stems, self._of_samples)
 
     def joins_images(self) -> bool:
         """Whether some images, in files or in an array, are taken for the frames of a video."""
@@ -160,6 +181,8 @@ class Folder:
                 yield made[entry.path]
             elif entry.path in self._batches and not entry.problem:
                 yield from self._of_arrays(entry, captions.get(entry.path, Caption()))
+            elif entry.path in self._logged.paths:
+                yield from self._logged.items(entry.path, self._saved_inputs)
             elif entry.path in self._tables.paths:
                 yield from self._tables.items(entry.path)
             elif entry.path in self._episodes.items and entry.path not in self._masks:
@@ -201,8 +224,9 @@ class Folder:
             caption = self.captions.of_side_file(path) if problem else self.captions.of_file(path, self._preview_of.get(path))
         mark = "unread_files" if problem.startswith(UNREAD) else "side_files" if problem in (HIDDEN, MASK) else ""
         packed = UNREAD_ARCHIVES * (entry.problem.startswith(UNREAD) and is_archive(path.name))
+        embedded = EMBEDDED_IMAGES * (problem.startswith(UNREAD) and path in self._embedding)
         about = {"problem": problem, "status": entry.status or "skipped"}
-        return self._item(path, self.tree.name(path), self.tree.place(path), caption, mark, packed, **about)
+        return self._item(path, self.tree.name(path), self.tree.place(path), caption, mark, packed, embedded, **about)
 
     def _problem_of(self, path: Path) -> str:
         """Why a file is no image or video of its own; '' if it is one."""
@@ -210,13 +234,13 @@ class Folder:
         if path.name.startswith(ATTRIBUTES):
             return FORKED
         if ending not in self.wanted:
-            why = "" if hidden or ending in VIDEO_SUFFIXES else why_unread(self.tree, path, self._stems)
+            why = self._unread.get(path) or self._embedding.get(path)
             return (
                 f"{UNREAD}: {why}" if why else f"{NO_FOOTAGE} {' '.join(sorted(self.wanted & (USUAL_IMAGES | USUAL_VIDEOS)))}"
             )
         if path in self._episodes.leftovers:
             return LEFTOVER
-        if path in self._saved_inputs:
+        if self.tree.name(path) in self._saved_inputs:
             return SAVED_INPUT
         if video := self._video_of.get(path):
             return f"{PREVIEW} {readable(video.name)}"

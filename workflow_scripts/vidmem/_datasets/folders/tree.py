@@ -17,7 +17,7 @@ from ..._video.files import File, check_file
 from ...errors import ClipError, VidmemError
 from ..formats.cells import holds_media
 from ..items.guesses import Guesses
-from ..items.item import UNREAD, Place
+from ..items.item import UNREAD, Place, is_event_file
 from ..items.places import MEMBER, part_text
 
 if TYPE_CHECKING:
@@ -46,8 +46,8 @@ def is_archive(name: str) -> bool:
 
 
 def is_packed(path: Path | str) -> bool:
-    """Whether a file holds many samples: an archive, an array, or a Parquet file of them. It may stand for a folder."""
-    return is_archive(Path(path).name) or Path(path).suffix.lower() in ARRAYS or holds_media(Path(path))
+    """Whether a file holds many samples: an archive, an array, an event file or a Parquet file. It may stand for a folder."""
+    return is_archive(Path(path).name) or Path(path).suffix.lower() in ARRAYS or is_event_file(path) or holds_media(Path(path))
 
 
 def matcher(patterns: Iterable[str]) -> Callable[[str], bool]:

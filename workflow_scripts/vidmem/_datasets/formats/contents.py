@@ -15,8 +15,9 @@ from ..._video.reels import Reel, digest_of, open_footage
 from ...errors import ClipError
 from ..items.guesses import spread
 from ..items.item import Place, names_image
-from ..items.places import ARRAY, CELL, CELL_FRAMES, FRAMES, MEMBER, Runs, files_of, frames_from, parse_part, runs_of
+from ..items.places import ARRAY, CELL, CELL_FRAMES, EVENT, FRAMES, MEMBER, Runs, files_of, frames_from, parse_part, runs_of
 from .cells import cell_bytes
+from .event_files import image_bytes
 
 Content = File | np.ndarray | Reel
 """An array is an image, uint8 [1, H, W, 3]."""
@@ -31,6 +32,8 @@ def content_at(place: Place, look: Look = USUAL) -> Content:
         from .archives import read_member
 
         return read_member(path, values[0])
+    if kind == EVENT:
+        return image_bytes(path, *values[1:])
     if kind == CELL:
         return cell_bytes(path, *values[1:])
     if kind == CELL_FRAMES:

@@ -13,6 +13,7 @@ from typing import Any, TypeVar
 from ..._base.code_digest import digest_packages
 from ..._base.identity import hash_text
 from ..._video.files import state_of
+from .item import is_event_file
 
 T = TypeVar("T")
 WORTH_S = 0.1
@@ -51,12 +52,15 @@ class Guesses:
         return Path(user_cache_dir("vidmem"), "guesses", self._name)
 
     def of(self, question: str, files: Iterable[Path | str], guess: Callable[[], Any]) -> Any:
-        """What `guess` returns, as JSON holds it. It is not called again while the question and the files are the same."""
+        """What `guess` returns, as JSON holds it. It is not called again while the question and the files are the same.
+
+        An event file may grow meanwhile. A question about an image in it must name the part, which has the image's checksum.
+        """
         try:
             key = hash_text(
                 digest_packages("_datasets", "_video"),
                 ascii(question),
-                *((ascii(os.path.abspath(one)), state_of(Path(one))) for one in files),
+                *((ascii(os.path.abspath(one)), () if is_event_file(one) else state_of(Path(one))) for one in files),
             )[:24]
         except (OSError, ValueError):  # the guess finds that the file is not there, too
             return guess()

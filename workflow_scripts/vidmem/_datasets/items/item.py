@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 from ..._base.file_faults import file_fault
 from ..._base.identity import hash_text, shard_of, slug, video_of
 from ..._base.lists.caption_text import checked_text, no_caption
-from .places import MEMBER, Episode, Row, files_of, parse_part
+from .places import EVENT, MEMBER, Episode, Row, files_of, parse_part
 
 USUAL_IMAGES = frozenset({".png", ".jpg", ".jpeg", ".bmp", ".webp", ".tif", ".tiff"})
 USUAL_VIDEOS = frozenset({".mp4", ".m4v", ".mov", ".mkv", ".webm", ".avi", ".gif", ".mpg", ".mpeg", ".ts", ".wmv"})
@@ -26,6 +26,7 @@ VIDEO_SUFFIXES = USUAL_VIDEOS | set(
 )
 VIDEO_ENDINGS = (".mp4", *sorted(USUAL_VIDEOS - {".mp4"}))
 """Endings that a listed video may have instead of the listed one, in the order in which they are looked for."""
+_PACKED = ".zip .tar .gz .tgz .bz2 .tbz2 .xz .txz .zst .7z .rar .npy .npz .parquet".split()
 STACKS = ".npy"
 """Ending of stacks of pictures. Only for such files may a list name a part, as FILE#INDEX."""
 
@@ -77,6 +78,16 @@ def names_image(place: Place) -> bool:
     if kind and kind != MEMBER:
         return not values[0]
     return PurePosixPath(values[0] if kind else place.file).suffix.lower() in IMAGE_SUFFIXES
+
+
+def is_event_file(path: Path | str) -> bool:
+    """Whether a file is one of TensorBoard by its name, which ends in that of a host or in any suffix.
+
+    >>> is_event_file("logs/events.out.tfevents.1767268800.node.1.0"), is_event_file("tfevents.zip")
+    (True, False)
+    """
+    name = os.path.basename(path).lower()
+    return "tfevents" in name and not name.endswith((*IMAGE_SUFFIXES, *VIDEO_SUFFIXES, *_PACKED))
 
 
 def parse_place(text: str) -> Place:
@@ -259,8 +270,10 @@ def readable(name: str) -> str:
 def file_state(item: Item) -> str:
     """Size and modification time of the files at an item's places that can be read; '' if there is none.
 
-    A part counts as its whole file.
+    A part counts as its whole file. An image of an event file has its checksum instead, because that file keeps growing.
     """
+    if parse_part(item.place.part)[0] == EVENT:
+        return "" if file_fault(item.place.file) else item.place.part
     found = (os.stat(file) for place in item.places for file in files_of(*place) if not file_fault(file))
     return " ".join(f"{state.st_size} {state.st_mtime_ns}" for state in found)
 

@@ -18,6 +18,7 @@ from ...errors import VidmemError
 MEMBER, FRAMES, ARRAY = "member", "frames", "array"
 CELL = "cell"
 CELL_FRAMES = "cell frames"
+EVENT = "event"
 NUMBERED = re.compile(r"(.*?)([0-9]+)((?:[^0-9/]+[0-9]+x[0-9]+)?[^0-9/]*\.[^./]+)", re.S)
 """A path with a number in its file name: what stands before the last number, the number, and the rest."""
 Runs = dict[tuple[str, str], list[tuple[int, str]]]
@@ -46,6 +47,7 @@ def part_text(kind: str, *values: Any) -> str:
             ARRAY has the rate (0 for an image), the array's name, the item (-1 for all as one video), black and white.
             CELL has whether it is a video, its row in a Parquet file from 0, and its address; see formats/cells.py.
             CELL_FRAMES has the rate, the column with the frames, their first row and their number.
+            EVENT has whether it is a video, and the offset, size and checksum of its bytes in an event file.
     """
     return json.dumps([kind, *values])
 
