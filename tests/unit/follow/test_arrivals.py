@@ -4,6 +4,7 @@ import numpy as np
 import pytest
 from PIL import Image
 
+from event_logs import SCALARS, TORCH
 from long_videos import write
 from vidmem._follow.arrivals import LONGEST_PAUSE_S, PATIENCE_S, Arrivals, Snapshot
 from vidmem._follow.file_ends import has_end
@@ -92,3 +93,19 @@ def test_a_quiet_folder_is_rarely_listed(tmp_path):
     assert not watched.arrivals.is_due()
     watched.now += LONGEST_PAUSE_S
     assert watched.arrivals.is_due()
+
+
+def test_an_event_file_is_news_only_with_a_new_image(tmp_path):
+    watched = Watched(tmp_path)
+    path = tmp_path / "events.out.tfevents.1.node"
+    path.write_bytes(SCALARS)
+    assert watched.after(0) == Snapshot()
+    path.write_bytes(SCALARS + TORCH)
+    first = watched.after(0)
+    assert list(first.complete) == [path]
+    path.write_bytes(SCALARS + TORCH + SCALARS[:-5])
+    assert not watched.after(0).has_news(first)
+    path.write_bytes(SCALARS + TORCH + SCALARS + TORCH)
+    second = watched.after(0)
+    assert second.has_news(first)
+    assert second.complete == first.complete  # so the earlier samples are not audited again

@@ -15,6 +15,8 @@ from pathlib import Path
 
 from .._base.folder_walk import walk_folder
 from .._base.machine.faults import suppress_file_faults
+from .._datasets.formats.event_files import Logged, list_images
+from .._datasets.items.item import is_event_file
 from .._video.files import state_of
 from .._workflow.setup.sides import FOOTAGE
 from .file_ends import TEMPORARY_NAME, has_end
@@ -29,8 +31,8 @@ IDLE_CPU_FRACTION = 0.002
 """Fraction of a core that may go into looking at all files, while no folder shows a change."""
 SHORTEST_PAUSE_S = 2.0
 LONGEST_PAUSE_S = 30.0
-"""Limits of the time between two such looks. Only they find a file that was overwritten in place."""
-OF_TRAINER = re.compile(r"\.(log|out|err|wandb)$|tfevents")
+"""Limits of the time between two such looks. Only they find a file that was overwritten in place, or appended to."""
+OF_TRAINER = re.compile(r"\.(log|out|err|wandb)$")
 """Files that change all the time during a training, and say nothing about a sample."""
 
 State = tuple[int, ...]
@@ -45,16 +47,19 @@ class Snapshot:
         complete: the state of each file that can be read now.
         unfinished: the files that seem to be still written.
         is_busy: whether some file has changed just now. More files of the same batch may follow.
+        logged: what each event file with images holds. Such a file never rests, and its images stay as they are while it
+            grows. So it is complete at once, with an empty state.
     """
 
     complete: Mapping[Path, State] = field(default_factory=dict)
     unfinished: frozenset[Path] = frozenset()
     is_busy: bool = False
+    logged: Mapping[Path, Logged] = field(default_factory=dict)
 
     def has_news(self, earlier: Snapshot) -> bool:
         """Whether a file was completed or deleted since an earlier snapshot. One that is being replaced is no news yet."""
         kept = {path: state for path, state in earlier.complete.items() if path not in self.unfinished}
-        return kept != self.complete
+        return kept != self.complete or earlier.logged != self.logged
 
 
 class Arrivals:
@@ -79,7 +84,10 @@ class Arrivals:
         began = time.thread_time()
         folder_states = {folder: _state(folder) for folder in self._folder_states}  # first, so that no change is missed
         entries = walk_folder(self._folder) if os.path.isdir(self._folder) else ()
-        states = {entry.path: _state(entry.path) for entry in entries if not OF_TRAINER.search(entry.path.name)}
+        paths = [entry.path for entry in entries]
+        events = {path: list_images(path) for path in paths if is_event_file(path)}
+        logged = {path: found for path, found in events.items() if found.images or found.problem}
+        states = {path: _state(path) for path in paths if path not in events and not OF_TRAINER.search(path.name)}
         now = self._clock()
         self._unchanged_since = {file: self._unchanged_since.get(file, now) for file in states.items()}
         complete = {
@@ -87,8 +95,9 @@ class Arrivals:
             for (path, state), since in self._unchanged_since.items()
             if self._last.complete.get(path) == state or now - since >= (QUIET_S if is_last else _quiet_needed(path))
         }
+        complete |= dict.fromkeys(logged, ())
         is_busy = any(now - since < QUIET_S for since in self._unchanged_since.values())
-        self._last = Snapshot(complete, frozenset(states.keys() - complete.keys()), is_busy)
+        self._last = Snapshot(complete, frozenset(states.keys() - complete.keys()), is_busy, logged)
 
         folders = {self._folder, *(path.parent for path in states)}
         self._folder_states = {folder: folder_states.get(folder, ()) for folder in folders}
