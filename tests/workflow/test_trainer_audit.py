@@ -88,6 +88,7 @@ def test_the_gate_compares_with_a_verdict_that_read_the_folders_otherwise(audite
             for mark in ("joined_tars", "unread_archives", "alpha_tracks", "photographs", "size_limits")
         ),
         ("few_numbered_images", "0.3.0", "0.4.0"),
+        *((mark, "0.4.0", "0.5.0") for mark in ("embedded_images", "event_files")),
         *((mark, "0.3.0", "0.4.0") for mark in ("episodes", "segments", "tables")),
     ],
 )
@@ -153,3 +154,17 @@ def test_only_misread_shards_are_read_again(project, run):
     (folder / READER).write_text(sound)
     planned = re.findall(r"wildcards: .*corpus=([\w-]+)", run(folder, "-n", "--quiet", "host", *call).text)
     assert sorted(planned) == ["animated", "cut-out", "deep"]
+
+
+def test_the_gate_lets_a_document_be_excluded_that_a_release_ignored(audited):
+    now, old = (json.loads(json.dumps(audited[2])) for _ in range(2))
+    for verdict in (now, old):
+        verdict["models"]["sample"]["training"] = {"n_clips": 12, "n_compared": 12}
+        del verdict["models"]["sample"]["coverage"]["training"]["unread"]
+    now["models"]["sample"]["coverage"]["training"]["excluded"].append("sheet.pdf")
+    old["provenance"] |= {"corpus_sha256": "0" * 64, "vidmem": "0.4.0"}
+    section = {"margin": 0, "common": 0.9}
+    assert any("excludes files that the older one ignored" in row["note"] for row in compare_verdicts(now, old, section, 0.95))
+    old["models"]["sample"]["coverage"]["sha256"] = "0" * 64
+    with pytest.raises(VidmemError, match="one corpus"):
+        list(compare_verdicts(now, old, section, 0.95))

@@ -29,6 +29,7 @@ AFTER_0_2 = ("alpha_tracks", "joined_tars", "photographs", "size_limits", "unrea
 UNCHANGED = "the samples begin alike and last as long, so they pass as unchanged"
 UNKNOWN_UNTIL = dict.fromkeys(AFTER_0_2, (0, 2, 0)) | {"few_numbered_images": (0, 3, 0)}
 UNKNOWN_UNTIL |= dict.fromkeys(("episodes", "segments", "tables"), (0, 3, 0))
+UNKNOWN_UNTIL |= dict.fromkeys(("embedded_images", "event_files"), (0, 4, 0))
 """Convention -> the last version that did not know it."""
 UNREAD_TABLE = "a table with files in it"
 """Part of the reason that releases gave a Parquet file with images in a folder."""
@@ -125,6 +126,30 @@ def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tup
     if not marks["training"] or is_one_corpus:
         return {**before, "models": models}, note
     return _of_any_corpus({**before, "models": models}), f"{note}, so it cannot be verified that both had one corpus"
+
+
+def with_excluded_side_files(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
+    """The older of two verdicts as the gate compares it, and a note on the difference; '' if there is none.
+
+    Releases ignored a document with images, which must now be excluded. Its row was a part of the hash of their corpus.
+    """
+
+    def excluded(verdict: Mapping[str, Any]) -> set[str]:
+        sides = (model.get("coverage", {}).get("training") or {} for model in verdict["models"].values())
+        return {pattern for side in sides for pattern in side.get("excluded", ())}
+
+    def compared(verdict: Mapping[str, Any]) -> set[int | None]:
+        return {(model["training"] or {}).get("n_compared") for model in verdict["models"].values()}
+
+    if before["provenance"]["corpus_sha256"] in (None, now["provenance"]["corpus_sha256"]):
+        return before, ""
+    if excluded(now) <= excluded(before) or not _was_unknown("embedded_images", "training", before):
+        return before, ""
+    hashes = [_whole_hashes(verdict) - {None} for verdict in (now, before)]
+    if compared(now) != compared(before) or (all(hashes) and hashes[0] != hashes[1]):
+        return before, ""
+    note = "this audit excludes files that the older one ignored, so it cannot be verified that both had one corpus"
+    return _of_any_corpus(before), note
 
 
 def _without_unread_tables(model: Mapping[str, Any]) -> dict[str, Any]:

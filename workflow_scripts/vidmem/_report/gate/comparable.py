@@ -9,6 +9,7 @@ from ..._base.text import on_one_line, percent
 from ..._compat.older_audits import (
     first_pass_note,
     version_note,
+    with_excluded_side_files,
     with_lost_clips,
     with_other_coverage,
     with_other_motion,
@@ -71,10 +72,11 @@ def as_compared(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapp
     """The older verdict with leave to differ where vidmem has changed since, and notes on that."""
     before, read = with_other_reading(now, before)
     before, lost = with_lost_clips(now, before)
+    before, excluded = with_excluded_side_files(now, before)
     before, covered = with_other_coverage(now, before)
     before, weights = with_other_weights(now, before)
     before, sources = with_other_sources(now, before)
-    notes = [read, lost, covered, weights, first_pass_note(now, before), version_note(now, before), sources]
+    notes = [read, lost, excluded, covered, weights, first_pass_note(now, before), version_note(now, before), sources]
     return with_other_motion(now, with_other_thresholds(before)), notes
 
 
