@@ -81,6 +81,20 @@ def test_on_a_phone_the_page_leads_with_the_verdict_and_shows_every_sample(opene
     assert page.evaluate("document.documentElement.scrollWidth") == 360
 
 
+def test_the_first_screen_has_the_closest_pairs_and_recommends_nothing(opened, results):
+    page = opened(results / "report.html", viewport={"width": 1280, "height": 720})
+    box = page.locator("#closest").bounding_box()
+    assert box["y"] + box["height"] < 720
+    assert page.locator("#closest img").count() == 10
+    assert page.inner_text("#closest button").strip().startswith("step 500")
+    assert page.inner_text("#run-2 th.ruled-out .name") == "step 500"
+    assert "no recommendation" in page.inner_text("#not-measured")
+    assert "chosen" not in page.inner_text("#answer")
+    page.keyboard.press("ArrowRight")
+    page.click("#closest button")
+    assert names_in_viewer(page) == ["astronaut.png", f"cat_000500_01{ENDING}"]
+
+
 def test_a_click_or_enter_opens_a_pair_and_escape_leads_back(opened, results):
     page = opened(results / "report.html")
     page.locator("#run-2 .grid button").first.click()

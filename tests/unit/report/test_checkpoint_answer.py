@@ -105,7 +105,6 @@ def test_a_memorized_sample_that_may_be_chance_is_told_but_rejects_no_checkpoint
             {"n_unnamed": 2, "n_unnamed_copies": 1},
             "2 samples without a step in the file name",
         ),
-        ({1: "..."}, {"content_answer": "inconclusive"}, "is inconclusive"),
         ({1: "...", 2: "...", 3: "A.."}, {"weights": {1: "early.pt", 3: "late.pt"}}, "are of step 1: early.pt"),
     ],
 )
@@ -139,6 +138,10 @@ def test_the_headline_tells_of_copied_motion_and_of_copies_without_a_step():
     headline = replace(answer, samples=samples, training=training).headline()
     assert "motion is copied in 1 of 4 samples, first at step 2" in headline
     assert "2 samples without a step are copies" in headline
+
+
+def test_the_headline_says_if_the_audit_is_inconclusive():
+    assert "is inconclusive" in answer_on({1: "..."}, "inconclusive").headline()
 
 
 def test_the_command_keeps_the_held_out_data_and_the_first_frames():

@@ -38,7 +38,7 @@ class RunAnswer:
         excused: the names of the training items that the base model already copies.
         is_conditioned: whether the model was given frames.
         may_be_conditioned: whether the samples of all steps look as if it was, although nobody has named any.
-        n_unnamed, n_unnamed_copies: the samples of the folder whose names state no step, and the copies among them.
+        n_unnamed, n_unnamed_copies: the compared samples whose names state no step, and the copies among them.
         n_abandoned, n_abandoned_copies: the same for the samples of this run that a rollback has left behind.
     """
 
@@ -116,6 +116,8 @@ class RunAnswer:
             yield f"{some(count, 'sample')} {verb} a regularization image, which rules out no checkpoint."
         if count := self.n_unnamed_copies:
             yield f"{some(count, 'sample')} without a step {'is a copy' if count == 1 else 'are copies'}."
+        if self.content_answer == INCONCLUSIVE:
+            yield "The audit is inconclusive, so it may have missed copies."
 
     def notes(self) -> list[str]:
         """What limits or explains the headline. The last note introduces `command`, if there is one."""
@@ -175,8 +177,6 @@ class RunAnswer:
             if self.n_abandoned_copies:
                 note += f" Copies among them: {self.n_abandoned_copies:,}. Do not use the weights that made them."
             yield note
-        if self.content_answer == INCONCLUSIVE:
-            yield "The answer on all samples together is inconclusive. Read its reason before you rely on a checkpoint."
 
     def _missing_weights(self) -> Iterator[str]:
         """Trainers often sample more frequently than they save, or delete their older checkpoints."""

@@ -88,7 +88,8 @@ def _answers(samples: TrainerSamples, run: Results, model: str, pooled: Mapping[
     is_conditioned = bool((findings["started_from"] != "").any())
     real, baseline = (np.empty(0), None) if is_conditioned else _baseline(run, settings["corpus"])
     significance = round(1 - run.interval.level, 9)
-    unnamed = findings[~findings["sample"].isin([*samples.table["sample"], *samples.abandoned["sample"]])]
+    is_named = findings["sample"].isin([*samples.table["sample"], *samples.abandoned["sample"]])
+    unnamed = findings[~is_named & (findings["source"] != "")]
     provenance = run.clips(f"corpus-{settings['corpus']}").set_index("clip_id")["provenance"]
     paths = samples.weights.paths
     for name, unit, of_run in samples_by_run(samples.table):

@@ -24,6 +24,7 @@ def checkpoints_of(samples, chosen=None):
             "step": step,
             "label": f"step {step}",
             "chosen": step == chosen,
+            "is_base_model": step == 0,
             "copies": rows["copy"].sum(),
             "mean_similarity": rows["similarity"].mean() if rows["similarity"].notna().any() else None,
         }
@@ -40,8 +41,8 @@ def drawn(samples, **stated):
 def test_the_curve_names_what_the_verdict_names():
     samples = [sample(0), sample(100), sample(200), sample(1000, similarity=1.0, copy=True)]
     baseline = {"low": 0.1, "mean": 0.2, "high": 0.3, "label": "held-out items"}
-    curve, texts = drawn(samples, chosen=100, closer_from=0, baseline=baseline)
-    assert {"base model", "chosen: step 100", "closer than real items from step 0", "step with copies"} <= set(texts)
+    curve, texts = drawn(samples, ruled_out_from=100, closer_from=0, baseline=baseline)
+    assert {"base model", "ruled out from step 100", "closer than real items from step 0", "step with copies"} <= set(texts)
     assert "usual for real items (held-out items)" in texts
     assert curve["dots"]["copy"] == [(curve["axes"].x(1000), TOP)]
 
@@ -53,7 +54,7 @@ def test_all_dots_lie_inside_the_plot(similarities):
     assert len(dots) == np.isfinite(similarities).sum()
     assert all(LEFT < x < RIGHT and TOP <= y <= BOTTOM for x, y in dots)
     assert len(curve["x_ticks"]) < 10
-    assert not [text for text in texts if text.startswith(("base", "chosen", "closer", "usual", "copy"))]
+    assert not [text for text in texts if text.startswith(("base", "ruled", "closer", "usual", "copy"))]
 
 
 def test_the_mean_is_not_drawn_across_a_step_that_was_not_compared():
