@@ -31,11 +31,28 @@ class Layout(NamedTuple):
     rows: Spans
     columns: Spans
     strength: float
+    has_strips: bool = False
+    """Whether the tiles were located by leaving out strips; see sheets.py."""
+
+    @property
+    def shape(self) -> tuple[int, int]:
+        """Numbers of rows and columns."""
+        return len(self.rows), len(self.columns)
+
+    @property
+    def n_tiles(self) -> int:
+        """Number of tiles, with the blank ones."""
+        return len(self.rows) * len(self.columns)
+
+    @property
+    def area(self) -> int:
+        """Pixels of all tiles."""
+        return int(np.diff(self.rows).sum() * np.diff(self.columns).sum())
 
     @property
     def is_sure(self) -> bool:
         """Whether the file alone shows that it has this layout."""
-        return self.strength >= (SURE if len(self.rows) * len(self.columns) > 2 else SURE_OF_TWO)
+        return self.strength >= (SURE if self.n_tiles > 2 else SURE_OF_TWO)
 
 
 def even_spans(length: int, count: int, gap: int = 0, margin: int = 0) -> Spans:
@@ -136,16 +153,30 @@ def layouts_of(frames: Sequence[np.ndarray]) -> list[Layout]:
     height, width = frames[0].shape[:2]
     if min(height, width) < SMALLEST or max(height, width) < 2 * SMALLEST:
         return []
-    grey = np.stack([cv2.cvtColor(frame, cv2.COLOR_RGB2GRAY) for frame in frames if frame.shape == frames[0].shape])
-    found = []
-    for axis, across in ((_Axis(grey.transpose(0, 2, 1)), width), (_Axis(grey), height)):
-        spans = {((0, axis.length),), *axis.candidates(), *([axis.panels()] if axis.length > ASPECT * across else [])}
-        # With black tiles on black padding, several widths of the padding fit.
-        ordered = sorted(sorted(spans), key=axis.sharpness, reverse=True)
-        found.append([(own, strength) for own in ordered if (strength := axis.strength(own)) >= LIKELY])
-    layouts = [Layout(rows, columns, min(one, other)) for (rows, one), (columns, other) in product(*found)]
-    fitting = [layout for layout in layouts if _has_usual_tiles(layout) and sum(shown(frames, layout)) > 1]
-    return sorted(fitting, key=lambda one: -len(one.rows) * len(one.columns))
+    grey = grey_of(frames)
+    found = product(seamed_columns(grey.transpose(0, 2, 1)), seamed_columns(grey))
+    layouts = [Layout(rows, columns, min(one, other)) for (rows, one), (columns, other) in found]
+    fitting = [layout for layout in layouts if is_usual(frames, layout)]
+    return sorted(fitting, key=lambda one: -one.n_tiles)
+
+
+def grey_of(frames: Sequence[np.ndarray]) -> np.ndarray:
+    """Those frames uint8 [H, W, 3] that have the size of the first, as uint8 [T, H, W]."""
+    return np.stack([cv2.cvtColor(frame, cv2.COLOR_RGB2GRAY) for frame in frames if frame.shape == frames[0].shape])
+
+
+def seamed_columns(grey: np.ndarray) -> list[tuple[Spans, float]]:
+    """The columns of tiles that frames uint8 [T, H, W] may have, each with its strength. The whole width is among them."""
+    axis = _Axis(grey)
+    spans = {((0, axis.length),), *axis.candidates(), *([axis.panels()] if axis.length > ASPECT * grey.shape[1] else [])}
+    # With black tiles on black padding, several widths of the padding fit.
+    ordered = sorted(sorted(spans), key=axis.sharpness, reverse=True)
+    return [(own, strength) for own in ordered if (strength := axis.strength(own)) >= LIKELY]
+
+
+def is_usual(frames: Sequence[np.ndarray], layout: Layout) -> bool:
+    """Whether the tiles of a layout have the shapes of samples, and several show something."""
+    return _has_usual_tiles(layout) and sum(shown(frames, layout)) > 1
 
 
 def _has_usual_tiles(layout: Layout) -> bool:
