@@ -10,7 +10,7 @@ from sweeps import slow_except
 from trainer_folders import encoded, fill, grid, pan, view
 from vidmem._datasets.reading import Wanted, read_items
 from vidmem._datasets.samples.listing import digest_made, list_made
-from vidmem._video.grids import layouts_of
+from vidmem._video.sheets import all_layouts
 
 
 def made(path, **keys):
@@ -94,4 +94,4 @@ SINGLE = {
 
 @pytest.mark.parametrize("kind", SINGLE)
 def test_an_ordinary_image_is_no_grid(kind):
-    assert [number for number in range(45) if any(one.is_sure for one in layouts_of([SINGLE[kind](number)]))] == []
+    assert [number for number in range(45) if any(one.is_sure for one in all_layouts([SINGLE[kind](number)]))] == []

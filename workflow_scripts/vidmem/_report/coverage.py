@@ -21,6 +21,7 @@ from .._datasets.listing import find_items
 from .._datasets.reading import Wanted
 from .._datasets.recording import SLACK_S, Recording
 from .._datasets.samples.listing import list_made
+from .._datasets.samples.provenance import file_of, may_be_sheet
 from .._decide.results import Results
 from .._metrics.registry import GSSCD
 from .._video.files import POINTER
@@ -175,7 +176,7 @@ def _first_pass(run: Results, corpus: str) -> dict[str, Mapping]:
 
 
 def add_reading(verdict: dict[str, Any], run: Results, name: str) -> None:
-    """Give the verdict on a model the key `read_as`, and its coverage the keys `unread` and `excluded`."""
+    """Give the verdict on a model the key `read_as`, and its coverage the keys `unread`, `excluded` and `unsplit_sheets`."""
     model = run.settings["models"][name]
     real, made = run.clips(f"corpus-{model['corpus']}"), run.clips(f"generated-{name}")
     sources = run.settings["corpora"][model["corpus"]]["sources"]
@@ -189,6 +190,13 @@ def add_reading(verdict: dict[str, Any], run: Results, name: str) -> None:
     for side, (clips, entries) in {"training": training, "generated": (made, [model])}.items():
         excluded = [pattern for keys in entries for pattern in keys.get("exclude", ())]
         verdict["coverage"][side] |= _unread(clips) | ({"excluded": excluded[:NAMED]} if excluded else {})
+    verdict["coverage"]["generated"] |= unsplit_sheets(made)
+
+
+def unsplit_sheets(samples: pd.DataFrame) -> dict[str, Any]:
+    """The key `unsplit_sheets` for a clip table: how many usable samples seem to be sheets, and the first; {} for none."""
+    files = [file_of(provenance) for provenance in usable(samples)["provenance"] if may_be_sheet(provenance)]
+    return {"unsplit_sheets": {"n": len(files), "file": min(files)}} if files else {}
 
 
 def _marks(clips: pd.DataFrame, entries: Iterable[Mapping[str, Any]]) -> list[str]:

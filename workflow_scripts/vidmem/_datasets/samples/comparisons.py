@@ -1,7 +1,7 @@
 """Find the panels of SimpleTuner's comparisons that a checkpoint has generated.
 
 It joins the input, the base model's sample, the checkpoint's sample and that of the EMA into one file, as far as each is
-configured. Standard library only, until a file has to be opened.
+configured, and may add a strip with the prompt. Standard library only, until a file has to be opened.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from ..items.item import Place
 from ..items.places import files_of
 from ..trainers.conventions import SIMPLE_TUNER, read_by_convention
 from ..trainers.name_parts import EMA
-from .tiles import Tile
+from .tiles import SHEETS, Tile
 
 SEPARATOR_PIXELS = 5
 SEPARATOR_LEVEL = 200
@@ -30,7 +30,7 @@ SAME_PANEL_LEVELS = 4
 """Two panels show the same if their thumbnails differ by at most so many grey levels everywhere."""
 
 _Panel = Mapping[str, Any]
-"""`left` and `width` as fractions of the file, a grey `thumbnail`, and whether it is the `usual` place of the sample."""
+"""A `crop` as in Item, a grey `thumbnail`, and whether it is the `usual` place of the sample."""
 
 
 def generated_panels(files: Mapping[str, Place], model: Mapping[str, Any]) -> dict[Place, list[Tile]]:
@@ -66,7 +66,7 @@ def _panels(file: str, place: Place) -> list[_Panel]:
     """The panels of the first frame of a file; none if it is a single sample, or cannot be read."""
     import cv2
 
-    from ..._video.separators import spans_between_lines
+    from ..._video.separators import rows_of_lines, spans_between_lines
     from ..formats.contents import glimpses
 
     frames = glimpses(place)
@@ -77,16 +77,18 @@ def _panels(file: str, place: Place) -> list[_Panel]:
     sample_width, sample_height = _stated_size(file)
     if width == sample_width and width % 8 == 0:  # models generate multiples of 8, which a separator would break
         return []
+    top, bottom = rows_of_lines(grey, SEPARATOR_LEVEL, SEPARATOR_TOLERANCE)
+    grey = grey[top:bottom]
     spans = spans_between_lines(grey, SEPARATOR_PIXELS, SEPARATOR_LEVEL, SEPARATOR_TOLERANCE, MIN_PANEL_PIXELS)
     usual = len(spans) - 1
     left, right = spans[-1]
-    if (right - left, height) == (2 * sample_width, sample_height):  # version 1 joins the control image on the right
+    if (right - left, bottom - top) == (2 * sample_width, sample_height):  # version 1 joins the control image on the right
         spans[-1:] = [(left, left + sample_width), (left + sample_width, right)]
     panels: list[_Panel] = []
     for index, (left, right) in enumerate(spans):
         small = cv2.resize(grey[:, left:right], (THUMBNAIL_PIXELS, THUMBNAIL_PIXELS), interpolation=cv2.INTER_AREA)
-        position = {"left": left / width, "width": (right - left) / width, "usual": index == usual}
-        panels.append(position | {"thumbnail": small.ravel().tolist()})
+        crop = left / width, top / height, (right - left) / width, (bottom - top) / height
+        panels.append({"crop": crop, "usual": index == usual, "thumbnail": small.ravel().tolist()})
     return panels
 
 
@@ -106,6 +108,8 @@ def _tiles(panels: Sequence[_Panel], generated: Sequence[int]) -> list[Tile]:
     tiles = []
     for index in generated:
         position = f"panel {index + 1} of {len(panels)}"
-        crop = panels[index]["left"], 0.0, panels[index]["width"], 1.0
-        tiles.append(Tile(position if index == generated[0] else f"{position}, {EMA}", crop, together=True))
+        if index != generated[0]:
+            position += f", {EMA}"
+        left, top, width, height = panels[index]["crop"]
+        tiles.append(Tile(position, (left, top, width, height), together=True, marks=(SHEETS,) if height < 1 else ()))
     return tiles

@@ -28,7 +28,7 @@ from ..own_layouts import PATH, list_folder
 from .comparisons import generated_panels
 from .first_frames import OPTION, NoSampleFitsError
 from .inputs import Inputs
-from .tiles import Tile, tiles_of
+from .tiles import UNSPLIT_SHEETS, Tile, tiles_of
 
 NOTED = ("model", "version", "created", "settings")
 """Columns that say how a clip was made. They are kept as provenance, and so is `seed`."""
@@ -89,7 +89,7 @@ def list_made(name: str, model: dict) -> list[Made]:
     places = {one.file: one.item.place for one in made if not one.item.problem and not unsplit(one.file)}
     tiles = generated_panels(places, model)
     tiles |= tiles_of([place for place in places.values() if place not in tiles], model)
-    made = [part for one in made for part in _split(one, tiles.get(one.item.place, []), samples)]
+    made = [part for one in made for part in _split(one, tiles.get(one.item.place), samples)]
     if not made:
         stray = stray_files(name, model)
         got = f"none, but {len(stray):,} other files such as {stray[0]}" if stray else "none"
@@ -120,10 +120,13 @@ def is_folder(model: Mapping[str, Any]) -> bool:
     return os.path.isdir(model["path"]) or is_packed(model["path"])
 
 
-def _split(made: Made, tiles: Sequence[Tile], samples: dict[str, dict[int, str]]) -> Iterator[Made]:
+def _split(made: Made, tiles: Sequence[Tile] | None, samples: dict[str, dict[int, str]]) -> Iterator[Made]:
     """A clip for each tile of a file; the clip itself without tiles. `samples` has the numbers that each prompt has given."""
-    yield from [] if tiles else [made]
-    for number, tile in enumerate(tiles):
+    if tiles is None:
+        yield made
+    elif not tiles:  # see tiles_of
+        yield replace(made, item=replace(made.item, read_as=(*made.item.read_as, UNSPLIT_SHEETS)))
+    for number, tile in enumerate(tiles or ()):
         file, prompt_id, clip_id = f"{made.file} ({tile.position})", made.prompt_id, made.item.clip_id
         if not tile.together and not made.item.caption:
             prompt_id = _prompt_id({"prompt": "", "path": file})
@@ -131,7 +134,7 @@ def _split(made: Made, tiles: Sequence[Tile], samples: dict[str, dict[int, str]]
             known = samples.setdefault(prompt_id, {})
             sample = next(free for free in count(len(known)) if free not in known)
             known[sample], clip_id = made.where, f"{prompt_id}-s{sample}"
-        item = replace(made.item, clip_id=clip_id, crop=tile.crop, read_as=(*made.item.read_as, "grids"))
+        item = replace(made.item, clip_id=clip_id, crop=tile.crop, read_as=(*made.item.read_as, "grids", *tile.marks))
         yield replace(made, item=item, file=file, prompt_id=prompt_id)
 
 
@@ -247,6 +250,8 @@ def digest_made(name: str, model: dict, named: bool = True) -> str:
     for one in made:
         file = f"{one.file} " if named else ""
         text = f"{one.item} {file}{one.prompt_id} {one.target} {one.seed} {one.noted}\n"
+        if UNSPLIT_SHEETS in one.item.read_as:  # the answer depends on this mark, and the text of an item has none
+            text += f"{UNSPLIT_SHEETS}\n"
         digest.update(text.encode("utf-8", "surrogateescape"))
     for one in made if len(made) <= LISTED_FILES else []:
         digest.update(f"{file_state(one.item)}\n".encode())

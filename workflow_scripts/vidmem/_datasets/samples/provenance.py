@@ -6,6 +6,7 @@ import json
 from typing import Any
 
 from .listing import Made
+from .tiles import UNSPLIT_SHEETS
 
 
 def provenance_of(made: Made) -> dict[str, Any]:
@@ -25,3 +26,15 @@ def file_of(provenance: str) -> str:
     """
     about = json.loads(provenance)
     return about.get("file", "") if about.get("kind") == "files" else ""
+
+
+def may_be_sheet(provenance: str) -> bool:
+    """Whether a clip seems to be a sheet of several samples, and was compared as one. Copies on it may be missed.
+
+    Args:
+        provenance: the clip's provenance in the clip table.
+
+    >>> may_be_sheet('{"read_as": ["unsplit_sheets"]}'), may_be_sheet('{"file": "unsplit_sheets"}')
+    (True, False)
+    """
+    return UNSPLIT_SHEETS in provenance and UNSPLIT_SHEETS in json.loads(provenance).get("read_as", ())

@@ -28,6 +28,7 @@ from ..._datasets.listing import LISTED_FILES, listed_items
 from ..._datasets.reading import Wanted
 from ..._datasets.recording import Recording
 from ..._datasets.samples.listing import Made, as_source, is_folder, list_made
+from ..._datasets.samples.tiles import UNSPLIT_SHEETS
 from ..._datasets.trainers.sample_names import names_setting
 from ..._video.decode import read_image
 from ..._video.files import check_file
@@ -123,10 +124,19 @@ def _folder(title: str, keys: Config, items: Sequence[Item], caption: str, side_
         "not split": ", ".join(_first([_path(pattern) for pattern in keys.get("unsplit", ())])),
         "left out": ", ".join(_first([_path(pattern) for pattern in keys.get("exclude", ())])),
         side_files: _ignored(item for item in items if item.problem),
+        "NOT SPLIT": _unsplit_sheets(read),
         "NOT READ": "; ".join(_unread(items)),
     }
     told = [f"  {label}: {text}" for label, text in lines.items() if text]
     return [f"{title} {_path(keys['path'])}{first}: {', '.join(found)}", *told]
+
+
+def _unsplit_sheets(items: Sequence[Item]) -> str:
+    names = [item.name for item in items if UNSPLIT_SHEETS in item.read_as]
+    if not names:
+        return ""
+    choice = "state rows and columns as in --grid 3x4, or --grid none for single samples"
+    return f"{some(len(names), 'sample')} that may show several tiles{_such_as(names[0], choice)}"
 
 
 def _first(texts: Sequence[str]) -> list[str]:
