@@ -21,7 +21,7 @@ from vidmem._datasets.formats.contents import glimpses
 from vidmem._datasets.layouts import is_still
 from vidmem._datasets.own_layouts import list_folder
 from vidmem._datasets.samples.listing import list_made
-from vidmem._video.grids import layouts_of
+from vidmem._video.sheets import all_layouts
 
 LENGTHS = (4, 5, 8, 16, 50, 200)
 
@@ -66,7 +66,7 @@ def main(work, table, folders):
     cells = (cell["bytes"] if isinstance(cell, dict) else cell for cell in cifar["image"])
     small = [np.asarray(Image.open(io.BytesIO(cell)).convert("RGB")) for cell in cells]
     large = (cv2.resize(image, (128, 128), interpolation=cv2.INTER_CUBIC) for image in small)
-    print(f"CIFAR-10 at 128 pixels taken for grids: {sum(any(one.is_sure for one in layouts_of([image])) for image in large)}"
+    print(f"CIFAR-10 at 128 pixels taken for grids: {sum(any(one.is_sure for one in all_layouts([image])) for image in large)}"
           f" of {len(small)}")  # fmt: skip
     print("CIFAR-10, sorted by class, taken for frames:", joined(work, cut(small)))
     items = [item for folder in folders for item in listed(folder)]
