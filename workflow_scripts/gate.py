@@ -18,9 +18,10 @@ def gate(verdict: Path, against: str, section: dict, level: float, destination: 
     for path in (table_file, page):  # a refusal must not leave the page of another comparison
         path.unlink(missing_ok=True)
     now = read_verdict(verdict, "verdict")
-    rows = [*check_complete(now), *check_limits(now, section["limits"])]
-    if against:
-        rows += compare_verdicts(now, read_verdict(against, "against"), section, level)
+    before = read_verdict(against, "against") if against else None
+    rows = [*check_complete(now, before), *check_limits(now, section["limits"])]
+    if before:
+        rows += compare_verdicts(now, before, section, level)
     table = pd.DataFrame(rows, columns=COLUMNS)
     save_csv(table_file, table)
     save_text(page, gate_text(table, now["models"]) + "\n")

@@ -319,6 +319,13 @@ $defs:
       estimated: {const: true, description: The durations are estimated from a subset of the files.}
       n_without_motion: {type: integer, description: Videos whose file was gone or changed when their flow was due.}
       n_unread: {type: integer, description: Unread files that may hold images or videos. They prevent the answer no evidence.}
+      n_unread_containers: {type: integer, description: "Those that are event files, documents or databases."}
+      unsplit_sheets:
+        description: Samples that seem to be sheets of several samples and were compared as one, and the first of them.
+        type: object
+        additionalProperties: false
+        required: [n, file]
+        properties: {n: {type: integer, minimum: 1}, file: {type: string}}
       unread:
         description: The first twenty of them. Files are untrusted.
         type: array

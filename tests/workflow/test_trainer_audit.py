@@ -63,6 +63,20 @@ def test_one_unread_file_rules_out_no_evidence_and_holds_the_gate(audited):
     assert "img/old.7z" in row["note"]
 
 
+def test_the_gate_names_a_doubt_that_a_release_could_not_have(audited):
+    now, released = (json.loads(json.dumps(audited[2])) for _ in range(2))
+    del released["models"]["sample"]["content"]["memorized"]
+    del released["models"]["sample"]["training_sources"]
+    model = now["models"]["sample"]
+    model["content"]["answer"] = "inconclusive"
+    model["coverage"]["generated"]["unsplit_sheets"] = {"n": 1, "file": "sheet.png"}
+    assert not next(check_complete(now, released))["passes"]  # releases knew that an archive was unread
+    model["coverage"]["training"]["n_unread_containers"] = 1
+    rows = [next(check_complete(now, before)) for before in (released, audited[2], None)]
+    assert [row["passes"] for row in rows] == [True, False, False]
+    assert "sheet.png" in rows[0]["note"]
+
+
 def test_the_gate_compares_with_a_verdict_that_read_the_folders_otherwise(audited):
     now, old = (json.loads(json.dumps(audited[2])) for _ in range(2))
     model = old["models"]["sample"]
@@ -88,7 +102,7 @@ def test_the_gate_compares_with_a_verdict_that_read_the_folders_otherwise(audite
             for mark in ("joined_tars", "unread_archives", "alpha_tracks", "photographs", "size_limits")
         ),
         ("few_numbered_images", "0.3.0", "0.4.0"),
-        *((mark, "0.4.0", "0.5.0") for mark in ("embedded_images", "event_files")),
+        *((mark, "0.4.0", "0.5.0") for mark in ("embedded_images", "event_files", "named_inputs", "sheets")),
         *((mark, "0.3.0", "0.4.0") for mark in ("episodes", "segments", "tables")),
     ],
 )

@@ -53,6 +53,7 @@ CASES = [
     ("frequent_matches", INCONCLUSIVE, rows_of(40, scene=22), held_out(40), {}),
     ("held_out_copies", INCONCLUSIVE, rows_of(200, copy=6), held_out(100, 3), {}),
     ("broken_samples", INCONCLUSIVE, rows_of(100), held_out(100), {"doubt": "noise"}),
+    ("unsplit_sheets", INCONCLUSIVE, rows_of(100), held_out(100), {"unsplit": "a.png was not split"}),
     ("unread_data", INCONCLUSIVE, rows_of(100), held_out(100), {"unread": "3 files were not read"}),
     ("untested_pairs", INCONCLUSIVE, rows_of(100, untested=1), held_out(100, flagged=1), {}),
     ("no_baseline", INCONCLUSIVE, rows_of(10, flagged=1), [], {}),
@@ -174,3 +175,11 @@ def test_the_exact_test_and_the_bound_are_those_of_their_formulas():
     tail = sum(math.comb(200, count) * math.comb(100, 9 - count) for count in range(6, 10)) / math.comb(300, 9)
     assert Copies(6, 200, 3, 100).p == pytest.approx(tail)
     assert Copies(0, 1000).bound(0.95) == pytest.approx(1 - 0.05 ** (1 / 1000))
+
+
+@pytest.mark.parametrize(("n_real", "n_rare", "could_decide"), [(5, 30, False), (12, 1, False), (60, 8, True)])
+def test_sources_are_asked_for_only_where_they_could_change_the_answer(n_real, n_rare, could_decide):
+    samples = rows_of(40, rare=n_rare)
+    assert ("--sources" in answer_on(samples, held_out(n_real)).grounds.remedy) == could_decide
+    evidence = Evidence("content", findings_from(samples), findings_from(held_out(n_real)), IntervalRule())
+    assert evidence.sources_could_decide == could_decide

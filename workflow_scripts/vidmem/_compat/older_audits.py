@@ -29,7 +29,7 @@ AFTER_0_2 = ("alpha_tracks", "joined_tars", "photographs", "size_limits", "unrea
 UNCHANGED = "the samples begin alike and last as long, so they pass as unchanged"
 UNKNOWN_UNTIL = dict.fromkeys(AFTER_0_2, (0, 2, 0)) | {"few_numbered_images": (0, 3, 0)}
 UNKNOWN_UNTIL |= dict.fromkeys(("episodes", "segments", "tables"), (0, 3, 0))
-UNKNOWN_UNTIL |= dict.fromkeys(("embedded_images", "event_files"), (0, 4, 0))
+UNKNOWN_UNTIL |= dict.fromkeys(("embedded_images", "event_files", "named_inputs", "sheets", "unsplit_sheets"), (0, 4, 0))
 """Convention -> the last version that did not know it."""
 UNREAD_TABLE = "a table with files in it"
 """Part of the reason that releases gave a Parquet file with images in a folder."""
@@ -126,6 +126,25 @@ def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tup
     if not marks["training"] or is_one_corpus:
         return {**before, "models": models}, note
     return _of_any_corpus({**before, "models": models}), f"{note}, so it cannot be verified that both had one corpus"
+
+
+def without_new_doubts(model: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
+    """A model of the new verdict without the unread containers and unsplit sheets that an older audit would have ignored."""
+    if "coverage" not in model or any(map(_knows_margins, before["models"].values())):  # both came after 0.4.0
+        return model
+    sides = {side: dict(model["coverage"][side]) for side in ("training", "generated")}
+    ignored = {side: own.get("n_unread_containers", 0) for side, own in sides.items()}
+    for side, own in sides.items():
+        own.pop("unsplit_sheets", None)
+        if ignored[side] == own.get("n_unread"):
+            del own["unread"]
+    return {
+        **model,
+        "coverage": model["coverage"] | sides,
+        "training": model["training"] | {"n_clips": model["training"]["n_clips"] - ignored["training"]},
+        "n_failed": model["n_failed"] - ignored["generated"],
+        "n_prompts": model["n_prompts"] - ignored["generated"],
+    }
 
 
 def with_excluded_side_files(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:

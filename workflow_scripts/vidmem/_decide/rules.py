@@ -19,6 +19,7 @@ SUSPICION_LEVEL = 0.1
 """Probability below which samples that outscore every real item are a sign of memorization, though no proof."""
 MAX_USEFUL_BOUND = 0.9
 """An audit that would only have shown a memorization rate above this cannot vouch for its flagged samples."""
+GRID_REMEDY = "State the rows and columns as in --grid 3x4, or --grid none for single samples."
 REVIEW_REMEDY = "Look at these pairs in the report, decide on them there, and run again with --labels."
 
 
@@ -30,6 +31,7 @@ class Circumstances:
         why_undefined: why no sample can have a score, where more is known than that none has.
         missing: too many training items could not be compared, or too many prompts produced no sample.
         unread: files or seconds that may hold a match were not read.
+        unsplit: sheets of several samples were compared as one.
         doubt: why the samples may be broken.
         margin: the memorization rate that the user wants to have ruled out; None if they stated none.
         benchmark: the metric's false positives in our benchmark, for a corpus that is too small to have its own baseline.
@@ -39,6 +41,7 @@ class Circumstances:
     why_undefined: str = ""
     missing: str = ""
     unread: str = ""
+    unsplit: str = ""
     doubt: str = ""
     margin: float | None = None
     benchmark: Rate | None = None
@@ -167,6 +170,13 @@ def unread_data(_: Evidence, circumstances: Circumstances) -> Grounds | None:
     """Files were not read, or many seconds could not be decoded."""
     if circumstances.unread:
         return Grounds(circumstances.unread, remedy="Repair these files, or leave them out with --exclude.")
+    return None
+
+
+def unsplit_sheets(_: Evidence, circumstances: Circumstances) -> Grounds | None:
+    """A sample seems to be a sheet that was not split. A copy in one of its tiles would not be found."""
+    if circumstances.unsplit:
+        return Grounds(circumstances.unsplit, remedy=GRID_REMEDY)
     return None
 
 
@@ -303,6 +313,7 @@ RULES: Sequence[tuple[Callable[[Evidence, Circumstances], Grounds | None], str]]
     (held_out_copies, INCONCLUSIVE),
     (broken_samples, INCONCLUSIVE),
     (unread_data, INCONCLUSIVE),
+    (unsplit_sheets, INCONCLUSIVE),
     (untested_pairs, INCONCLUSIVE),
     (no_baseline, INCONCLUSIVE),
     (above_real_items, INCONCLUSIVE),

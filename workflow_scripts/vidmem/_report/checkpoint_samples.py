@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 import numpy as np
 import pandas as pd
 
-from .._datasets.samples.provenance import file_of
+from .._datasets.samples.provenance import file_of, may_be_sheet
 from .._datasets.trainers.checkpoint_files import SavedWeights, find_weights
 from .._datasets.trainers.conventions import SIMPLE_TUNER, TENSORBOARD
 from .._datasets.trainers.name_parts import split_tile
@@ -83,7 +83,7 @@ def _found(findings: pd.DataFrame, clips: pd.DataFrame) -> pd.DataFrame:
     from_first_frame = rows["flagged"] & begins_at_once & (clips["count"] > 1) & (rows["started_from"] == "")
     columns = {
         "similarity": rows["score"],
-        "is_compared": rows["score"].notna(),
+        "is_compared": rows["score"].notna() & (rows["flagged"] | ~clips["provenance"].map(may_be_sheet).astype(bool)),
         "copy": rows["verified"],
         "memorized": rows["memorized"],
         "flagged": rows["flagged"],

@@ -16,6 +16,8 @@ from .._base.store import load_table
 from .._calibrate.calibration import FLOOR
 from .._config.coverage import is_whole, why_not_whole
 from .._config.first_pass import has_first_pass, stored_estimator, stored_preset
+from .._datasets.folders.embedding_files import EMBEDDED_IMAGES
+from .._datasets.folders.logged_samples import EVENT_FILES
 from .._datasets.items.item import UNREAD, Item
 from .._datasets.listing import find_items
 from .._datasets.reading import Wanted
@@ -41,6 +43,22 @@ NOTED |= {"alpha_tracks": ALPHA_TRACK, "size_limits": TOO_LARGE}
 
 def coverage_of(run: Results, name: str) -> dict[str, Any]:
     """The key `coverage` of a model's verdict; see verdict.schema.yaml."""
+    model = run.settings["models"][name]
+    real = run.clips(f"corpus-{model['corpus']}")
+    samples = run.clips(f"generated-{name}")
+    sources = [source for source in run.settings["corpora"][model["corpus"]]["sources"] if source["split"] != "heldout"]
+    coverage = _compared(run, name)
+    coverage["training"] |= _unread(real[real["split"].isin(REFERENCE_SPLITS)]) | _excluded(sources)
+    coverage["generated"] |= _unread(samples) | _excluded([model]) | unsplit_sheets(samples)
+    return coverage
+
+
+def _excluded(entries: Iterable[Mapping[str, Any]]) -> dict[str, list[str]]:
+    patterns = [pattern for keys in entries for pattern in keys.get("exclude", ())]
+    return {"excluded": patterns[:NAMED]} if patterns else {}
+
+
+def _compared(run: Results, name: str) -> dict[str, Any]:
     model = run.settings["models"][name]
     corpus, made = f"corpus-{model['corpus']}", f"generated-{name}"
     sides = {"training": usable(run.clips(corpus), REFERENCE_SPLITS), "generated": usable(run.clips(made))}
@@ -176,7 +194,7 @@ def _first_pass(run: Results, corpus: str) -> dict[str, Mapping]:
 
 
 def add_reading(verdict: dict[str, Any], run: Results, name: str) -> None:
-    """Give the verdict on a model the key `read_as`, and its coverage the keys `unread`, `excluded` and `unsplit_sheets`."""
+    """Give the verdict on a model the key `read_as`."""
     model = run.settings["models"][name]
     real, made = run.clips(f"corpus-{model['corpus']}"), run.clips(f"generated-{name}")
     sources = run.settings["corpora"][model["corpus"]]["sources"]
@@ -186,11 +204,6 @@ def add_reading(verdict: dict[str, Any], run: Results, name: str) -> None:
 
         if n_changed(model["prompts"]["file"], model["prompts"]["columns"]):
             verdict["read_as"]["generated"].append("sample_prompts")
-    training = real[real["split"].isin(REFERENCE_SPLITS)], [source for source in sources if source["split"] != "heldout"]
-    for side, (clips, entries) in {"training": training, "generated": (made, [model])}.items():
-        excluded = [pattern for keys in entries for pattern in keys.get("exclude", ())]
-        verdict["coverage"][side] |= _unread(clips) | ({"excluded": excluded[:NAMED]} if excluded else {})
-    verdict["coverage"]["generated"] |= unsplit_sheets(made)
 
 
 def unsplit_sheets(samples: pd.DataFrame) -> dict[str, Any]:
@@ -210,4 +223,6 @@ def _unread(clips: pd.DataFrame) -> dict[str, Any]:
     rows = clips[clips["reason"].str.startswith(UNREAD)]
     files = sorted((json.loads(provenance).get("file", ""), why) for provenance, why in zip(rows["provenance"], rows["reason"]))
     named = [{"file": file, "reason": why.removeprefix(f"{UNREAD}: ")} for file, why in files[:NAMED]]
-    return {"n_unread": len(files), "unread": named} if files else {}
+    marks = (json.loads(provenance).get("read_as", ()) for provenance in rows["provenance"])
+    n_containers = sum(EMBEDDED_IMAGES in own or EVENT_FILES in own for own in marks)
+    return {"n_unread": len(files), "n_unread_containers": n_containers, "unread": named} if files else {}

@@ -27,7 +27,7 @@ from . import verdict_keys as keys
 from .calibrated_thresholds import Calibrated
 from .clip_counts import clips_to_compare, count_unusable, is_clip
 from .first_frame_matches import first_frame_key
-from .phrases import lost_seconds, unread
+from .phrases import lost_seconds, unread, unsplit_files
 from .rate_tables import HELD_OUT
 
 NO_REGIONS = "the model is conditioned on frames, whose regions always match"
@@ -175,6 +175,7 @@ def _circumstances(evidence: Evidence, results: ModelResults) -> Circumstances:
         why_undefined=why_undefined,
         missing="; ".join(missing),
         unread="; ".join(lost_seconds({"coverage": results.coverage}, rule.missing, evidence.kind)),
+        unsplit=unsplit_files(results.coverage),
         doubt=results.doubt,
         margin=rule.margin if rule.enforce_margin else None,
         benchmark=_benchmark(evidence.kind, results),

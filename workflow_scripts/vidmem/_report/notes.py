@@ -8,12 +8,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
-from .._base.text import on_one_line, percent, short_name, some
+from .._base.text import on_one_line, percent, sentence, short_name, some
 from .._config.first_pass import SMALL_PRESET
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS
+from .._decide.rules import GRID_REMEDY
 from .._metrics.registry import KINDS, REGIONS
 from .._verify.grades import template_words
-from .phrases import HELD, SIDES, ends, seconds_compared, things, unread, unread_files
+from .phrases import HELD, SIDES, ends, seconds_compared, things, unread, unread_files, unsplit_files
 
 Model = Mapping[str, Any]
 """Part of a verdict on one model; see verdict.schema.yaml."""
@@ -116,6 +117,9 @@ def _coverage(model: Model) -> Iterator[Note]:
         yield Note("coverage", NOT_COMPARED, seconds, f"{compared}; {why}.")
     else:
         yield Note("coverage", EXPLAINS if sides else DETAIL, seconds, f"{compared}.")
+    if (sheets := unsplit_files(coverage)) and sheets not in model["content"]["reason"]:
+        count = coverage["generated"]["unsplit_sheets"]["n"]
+        yield Note("unsplit_sheets", NOT_COMPARED, {"n": count}, f"{sentence(sheets)} {GRID_REMEDY}")
     for side in SIDES:
         yield from _left_out(coverage[side], side)
     if (recall := coverage.get("recall")) and recall["n"]:

@@ -103,3 +103,12 @@ def unread_files(side: Mapping[str, Any], name: str) -> str:
     first, more = side["unread"][0], side["n_unread"] - 1
     files = short_name(first["file"], 60) + f" and {more:,} more" * bool(more)
     return f"{files} may hold {HELD[name]} and {'were' if more else 'was'} not read ({on_one_line(first['reason'])})"
+
+
+def unsplit_files(coverage: Mapping[str, Any]) -> str:
+    """The samples that seem to be sheets and were not split, as a part of a sentence; '' without any."""
+    if not (found := (coverage.get("generated") or {}).get("unsplit_sheets")):
+        return ""
+    if found["n"] == 1:
+        return f"the file {short_name(found['file'], 60)} seems to be a sheet of several samples, and was not split"
+    return f"{found['n']:,} files such as {short_name(found['file'], 60)} seem to be sheets of samples, and were not split"

@@ -225,8 +225,15 @@ class Folder:
         mark = "unread_files" if problem.startswith(UNREAD) else "side_files" if problem in (HIDDEN, MASK) else ""
         packed = UNREAD_ARCHIVES * (entry.problem.startswith(UNREAD) and is_archive(path.name))
         embedded = EMBEDDED_IMAGES * (problem.startswith(UNREAD) and path in self._embedding)
+        if not problem and self._has_named_inputs:
+            mark = "named_inputs"
         about = {"problem": problem, "status": entry.status or "skipped"}
         return self._item(path, self.tree.name(path), self.tree.place(path), caption, mark, packed, embedded, **about)
+
+    @cached_property
+    def _has_named_inputs(self) -> bool:
+        """Whether inputs are left out that 0.4.0 took for samples. The gate must know why the samples differ."""
+        return any(parts.is_input for parts in self._of_trainer.values())
 
     def _problem_of(self, path: Path) -> str:
         """Why a file is no image or video of its own; '' if it is one."""

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from ..._compat.older_audits import without_new_doubts
 from ..._decide.answers import REPLAYS, AnswerRule, lacking_parts
 from ..._metrics.registry import REGIONS
-from ..phrases import lost_seconds
+from ..phrases import lost_seconds, unsplit_files
 from .rows import NOT_DEFINED, gate_row
 
 LIMITS = {
@@ -22,15 +23,19 @@ LIMITS = {
 """Limit in the configuration -> kind, and part of its share."""
 
 
-def check_complete(verdict: Mapping[str, Any]) -> Iterator[dict]:
+def check_complete(verdict: Mapping[str, Any], before: Mapping[str, Any] | None = None) -> Iterator[dict]:
     """Rows of the gate for models of which too much is missing: an audit that saw little cannot let a model through.
+
+    Args:
+        before: the verdict that the gate compares with. What its version did not look for is named, but passes.
 
     Yields:
         A row of COLUMNS that fails for each such model. A whole audit gives no row.
     """
     for name, model in verdict["models"].items():
         if lacking := why_incomplete(verdict, model):
-            yield gate_row(name, model, rule="missing", passes=False, note="; ".join(lacking))
+            passes = before is not None and not why_incomplete(verdict, without_new_doubts(model, before))
+            yield gate_row(name, model, rule="missing", passes=passes, note="; ".join(lacking))
 
 
 def why_incomplete(verdict: Mapping[str, Any], model: Mapping[str, Any]) -> list[str]:
@@ -43,6 +48,8 @@ def why_incomplete(verdict: Mapping[str, Any], model: Mapping[str, Any]) -> list
     )
     found += [doubt] if (doubt := model.get("doubt")) and model["content"].get("answer") != REPLAYS else []
     found += lost_seconds(model, rule.missing) if model["content"].get("answer") != REPLAYS else []
+    if (sheets := unsplit_files(model.get("coverage", {}))) and model["content"].get("answer") != REPLAYS:
+        found.append(f"{sheets} (--grid)")
     unmade = " prompts produced no sample" if model["prompted"] else " samples were not generated"
     return [sentence.replace(" prompts produced no sample", unmade) for sentence in found]
 

@@ -15,6 +15,7 @@ from ..._base.text import on_one_line, short_name, some
 from ..._config.schema import Config
 from ..._datasets.folders.folder import FORKED, NO_FOOTAGE, PREVIEW, SAVED_INPUT, SIDE_FILES
 from ..._datasets.folders.lerobot import EPISODES, LEFTOVER, UNKNOWN_EPISODES
+from ..._datasets.folders.logged_samples import EVENT_FILES
 from ..._datasets.folders.media_tables import MASK_COLUMNS, TABLES, TEST_TABLES
 from ..._datasets.folders.sequences import FEW_IMAGES, PHOTOGRAPHS
 from ..._datasets.folders.tree import HIDDEN, MASK, is_hidden
@@ -206,6 +207,8 @@ def _parts_of_files(marked: defaultdict[str, list[Item]]) -> Iterator[str]:
     def examples(items: Sequence[Item], noun: str) -> str:
         return some(len({item.example for item in items}), noun)
 
+    if logged := marked[EVENT_FILES]:
+        yield f"{some(len(logged), 'sample')} in {files(logged, 'event file')}"
     if rows := marked[TABLES]:
         yield f"{examples(rows, 'row')} of {files(rows, 'Parquet file')}"
     if rows := marked[TEST_TABLES]:
