@@ -70,7 +70,7 @@ def test_it_ends_at_the_first_copy(folder):
         save(sample(folder, 100, "png"), 1)
         wait_for("no copy; the closest is a.png")
         save(sample(folder, 150, "png"), 2)
-        wait_for("No copy up to step 150")
+        wait_for("No copy was found up to step 150")
         save(sample(folder, 200, "png"), 0)
         assert process.wait(TIMEOUT_S) == 3, (folder / "log.txt").read_text()
     assert len(json.loads((folder / "out.json").read_text())["copies"]) == 1

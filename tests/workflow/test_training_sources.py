@@ -107,7 +107,7 @@ def test_regularization_images_are_named_and_reject_no_checkpoint(tmp_path, monk
     assert set(matches["reason"]) == {"a regularization image"}
     assert list(matches["memorized"]) == [True, False, True]
     assert list(result.checkpoints["chosen"]) == [False, True, False]
-    assert str(result).startswith("1 sample copies a regularization image")
+    assert "1 sample copies a regularization image" in str(result).split("\n\n")[0]
 
 
 def test_mirror_images_add_no_source_on_either_side(tmp_path, weights):

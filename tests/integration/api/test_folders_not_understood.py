@@ -1,18 +1,19 @@
 """A scan says what it has not understood of a folder of samples."""
 
 import shlex
+import shutil
 
-import cv2
-import numpy as np
 import pytest
+import skimage.data
 
 import vidmem
 from trainer_folders import fill, photograph, view
 
 
 @pytest.fixture
-def scan(weights_in_cache, tmp_path):
-    training = fill(tmp_path / "images", {"cup.png": view(1, 64, 64)})
+def scan(weights, user_cache, tmp_path):
+    shutil.copytree(weights, user_cache)
+    training = fill(tmp_path / "images", {"text.png": skimage.data.text()})
 
     def scan(files, **options):
         samples = fill(tmp_path / "samples", files)
@@ -21,19 +22,13 @@ def scan(weights_in_cache, tmp_path):
     return scan
 
 
-def blobs(seed):
-    return cv2.resize(
-        np.random.default_rng(seed).integers(0, 255, (5, 5, 3), np.uint8), (64, 64), interpolation=cv2.INTER_CUBIC
-    )
-
-
 def test_one_unread_file_among_many_samples_forbids_no_evidence_and_steps_are_asked_for(scan):
-    files = {f"{name}_{25 * step}_00.png": blobs([step, ord(name)]) for name in "abcd" for step in range(1, 7)}
+    files = {f"{name}_{25 * step}_00.png": view(4 * step + ord(name)) for name in "abcd" for step in range(1, 7)}
     result = scan(files | {"more.7z": b"7z"})
     content = result.verdict["models"]["generated"]["content"]
     assert (content["answer"], content["rule"]) == ("inconclusive", "unread_data")
     assert "  --sample-names '{prompt}_{step}_00'" in result.verdict["summary"]
-    assert str(result).count("is closest to cup.png") == 5
+    assert str(result).count("is closest to text.png") == 5
 
 
 @pytest.mark.slow

@@ -13,7 +13,7 @@ from trainer_folders import encoded, fill, view
 from vidmem._datasets.samples.listing import digest_made, list_made
 from vidmem._datasets.samples.provenance import provenance_of
 from vidmem._report.coverage import unsplit_sheets
-from vidmem._workflow.setup.inventory import _folder
+from vidmem._workflow.setup.inventory import folder_lines
 
 
 def model(path, **keys):
@@ -94,9 +94,22 @@ def test_a_sheet_that_is_not_split_is_named_until_the_grid_is_stated(tmp_path, k
     assert doubt() == {"unsplit_sheets": {"n": 1, "file": "b.png"}}
     assert doubt(grid="none") == doubt(grid="3x4") == doubt(unsplit=["b.png"]) == {}
     assert digest_made("m", model(tmp_path)) != digest_made("m", model(tmp_path, grid="none"))
-    line = _folder("Samples", model(tmp_path), [one.item for one in made(tmp_path)], "prompt")[-1]
+    line = folder_lines("Samples", model(tmp_path), [one.item for one in made(tmp_path)], "prompt")[-1]
     assert "NOT SPLIT: 1 sample" in line
     assert "--grid" in line
     if kind == "cut-outs":
         boxes = [(left + 16, top + 16, 96, 96) for left, top, _, _ in boxes]
     assert least_overlap(crops(tmp_path, grid="3x4", exclude=["a.png"]), boxes, image) > 0.85
+
+
+def test_a_file_without_seams_among_sheets_of_its_size_is_named(tmp_path):
+    sheets = {f"{name}.png": np.hstack(views(3)) for name in "ab"}
+    fill(tmp_path, sheets | {"c.png": cv2.resize(view(0), sheets["a.png"].shape[1::-1])})
+    assert [one.file for one in made(tmp_path) if "unsplit_sheets" in one.item.read_as] == ["c.png"]
+
+
+def test_small_objects_in_the_corners_are_no_sheet(tmp_path):
+    image = np.full((320, 320, 3), 255, np.uint8)
+    for number, (top, left) in enumerate([(10, 30), (10, 230), (255, 30), (255, 230)]):
+        image[top : top + 40 + 4 * number, left : left + 50] = cv2.resize(view(number), (50, 40 + 4 * number))
+    assert [one.item.read_as for one in made(fill(tmp_path, {"a.png": image}))] == [()]

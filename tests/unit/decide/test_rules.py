@@ -180,6 +180,7 @@ def test_the_exact_test_and_the_bound_are_those_of_their_formulas():
 @pytest.mark.parametrize(("n_real", "n_rare", "could_decide"), [(5, 30, False), (12, 1, False), (60, 8, True)])
 def test_sources_are_asked_for_only_where_they_could_change_the_answer(n_real, n_rare, could_decide):
     samples = rows_of(40, rare=n_rare)
-    assert ("--sources" in answer_on(samples, held_out(n_real)).grounds.remedy) == could_decide
-    evidence = Evidence("content", findings_from(samples), findings_from(held_out(n_real)), IntervalRule())
+    real = held_out(n_real, high=3 * n_real // 4)
+    assert ("--sources" in answer_on(samples, real).grounds.remedy) == could_decide
+    evidence = Evidence("content", findings_from(samples), findings_from(real), IntervalRule())
     assert evidence.sources_could_decide == could_decide

@@ -94,7 +94,7 @@ def test_a_memorized_sample_that_may_be_chance_is_told_but_rejects_no_checkpoint
         ({1: "A.."}, {"found": {"frames": 16, "sample_start": 0}}, "--first-frames"),
         ({1: "..."}, {}, "The weights of step 1 were not found"),
         ({1: "..."}, {"doubtful_weights": [1]}, "another run may have written it"),
-        ({1: "..."}, {"n_abandoned": 3, "n_abandoned_copies": 2}, "3 samples of the abandoned steps. Copies among them: 2"),
+        ({1: "..."}, {"n_abandoned": 3, "n_abandoned_copies": 2}, "3 samples of the abandoned steps"),
         ({1: "A.."}, {"may_be_conditioned": True}, "--first-frames"),
         ({1: "+++"}, {"is_conditioned": True}, "is not tested"),
         ({1: "..."}, {}, "With 3 samples, a copy rate of up to 64 % at step 1 could go unnoticed"),
@@ -138,6 +138,10 @@ def test_the_headline_tells_of_copied_motion_and_of_copies_without_a_step():
     headline = replace(answer, samples=samples, training=training).headline()
     assert "motion is copied in 1 of 4 samples, first at step 2" in headline
     assert "2 samples without a step are copies" in headline
+
+
+def test_the_headline_names_abandoned_weights_that_copy():
+    assert "do not use them: late.pt" in answer_on({1: "."}, n_abandoned_copies=2, left_over_weights=["late.pt"]).headline()
 
 
 def test_the_headline_says_if_the_audit_is_inconclusive():

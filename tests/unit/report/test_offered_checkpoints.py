@@ -19,7 +19,7 @@ def draw_run(seed, root):
         last = first + draw.randint(0, 3)
         weights = [draw.choice((4, 20, 100)), 1, 1, 1]
         steps = {250 * step: "".join(draw.choices(".ABC", weights, k=3)) for step in range(first, last + 1)}
-        if not any(path.suffix == ".ckpt" for path in root.iterdir()):
+        if start == 0:
             known |= set(steps.get(0, ""))
         trainer.train(steps, zone_hours=draw.choice((0, 0, -8, 5.5)) if keeps_dates else 3)
     return trainer if keeps_dates else trainer.lose_dates(), known
@@ -58,8 +58,22 @@ def test_a_restart_from_the_same_base_model_keeps_its_excuse(tmp_path):
     assert trainer.offered() == {"cat (run 1)": (500, "A.."), "cat (run 2)": (250, ".A.")}
 
 
-def test_a_step_0_of_nothing_but_copies_is_no_base_model(tmp_path):
-    assert Trainer(tmp_path).train({0: "ABC", 250: "ABC"}).offered() == {}
+def test_a_step_0_of_mostly_copies_is_no_base_model(tmp_path):
+    assert Trainer(tmp_path).train({0: "AB.", 250: "AB."}).offered() == {}
+
+
+def test_a_second_step_0_excuses_nothing_that_the_first_lacks(tmp_path):
+    assert Trainer(tmp_path).train({0: ".."}).train({0: "A.", 250: "A."}).offered() == {}
+
+
+def test_a_restart_with_a_longer_interval_is_no_rollback(tmp_path):
+    trainer = Trainer(tmp_path).train({0: "..", 250: "A.", 500: "A."}).train({0: "..", 500: "..", 1000: ".."})
+    assert trainer.offered() == {"cat (run 2)": (1000, "..")}
+
+
+def test_a_restart_may_have_saved_once_more_than_it_sampled(tmp_path):
+    trainer = Trainer(tmp_path).train({250: "..", 500: "..", 750: "A."}).train({250: "AA", 500: ""})
+    assert trainer.offered() == trainer.lose_dates().offered() == {"cat (run 1)": (500, None)}
 
 
 @pytest.mark.parametrize(("real", "letter"), [("step_0_1.png", "R"), ("step_0_0.png (panel 1 of 2)", "A")])
@@ -74,6 +88,7 @@ def test_what_a_rollback_abandoned_is_not_pooled(tmp_path, is_kohya, abandoned):
     trainer = Trainer(tmp_path, is_kohya).train({250: "...", 500: "..."} | abandoned).train({750: "...", 1000: "..."})
     assert list(trainer.offered().values()) == [(1000, "...")]
     assert len(trainer.samples().abandoned) == 3 * len(abandoned)
+    assert {step for _, step, _ in trainer.samples().weights.left_over} == abandoned.keys() - {750, 1000}
 
 
 def test_a_checkpoint_that_is_sampled_again_keeps_its_copies(tmp_path):
@@ -112,5 +127,5 @@ def test_a_run_that_is_resumed_into_a_new_folder_is_one_run(template):
         letters |= {template.format(start=2, step=step): "." for step in later_steps}
         return [run.chosen.step for run in runs_of(samples_of(letters)).values()]
 
-    assert chosen([750, 1000]) == [250]
+    assert chosen([750, 1000]) == chosen([600, 700]) == chosen([500, 750]) == [250]
     assert chosen([250, 500]) == [250, 500]

@@ -5,6 +5,8 @@ docs/reference/methods/checkpoints.md gives the reasons.
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 import pandas as pd
 
 FINDINGS = {"copy": "copied_items", "memorized": "memorized_items"}
@@ -18,13 +20,14 @@ def with_excuses(samples: pd.DataFrame) -> pd.DataFrame:
         samples: those of all runs of a folder, with the columns of FINDINGS, and
             `run`, `step`, `is_compared` and `is_regularization`;
             `training`, which the runs of one training's EMA and plain weights share;
+            `start`, which counts how often the trainer was started again;
             `time`, in seconds since 1970, or NaN if its zone is unknown;
             `may_be_trained`, if the name of a sample at step 0 does not prove that no training came before it;
             `may_be_real`, if it may be a real image that the trainer saved.
     """
     is_ignored = samples["is_regularization"] | (_is_at_start(samples) & samples["may_be_real"])
     for finding, column in FINDINGS.items():
-        known = {run: _known_items(own, samples, column) for run, own in samples.groupby("run")}
+        known = _known_items(samples, column)
         excused = [items & known[run] for items, run in zip(samples[column], samples["run"], strict=True)]
         is_new = samples[column] != pd.Series(excused, samples.index, object)
         samples = samples.assign(**{f"new_{finding}": samples[finding] & is_new & ~is_ignored})
@@ -37,21 +40,30 @@ def _is_at_start(samples: pd.DataFrame) -> pd.Series:
     return samples["step"].eq(0).fillna(False).astype(bool)
 
 
-def _known_items(own: pd.DataFrame, samples: pd.DataFrame, column: str) -> frozenset[str]:
-    """A run may continue any other that did not begin later. So an item must be reproduced at step 0 of all these."""
-    known = _items_at_start(own, column)
-    has_base_model = _is_at_start(own) & ~own["may_be_trained"]
-    is_proven = has_base_model.any()
-    for _, other in samples[samples["training"] != own["training"].iloc[0]].groupby("training") if known else ():
-        if not other["time"].min() > own["time"].min():
-            known &= _items_at_start(other, column)
-            is_proven |= (_is_at_start(other) & ~other["may_be_trained"]).any()
-    return known if is_proven else frozenset()
+class _Beginning(NamedTuple):
+    """When a run began, the items that its step 0 reproduces, and whether that step may be the base model."""
+
+    time: float
+    items: frozenset[str]
+    may_be_base_model: bool
 
 
-def _items_at_start(samples: pd.DataFrame, column: str) -> frozenset[str]:
-    start = samples[_is_at_start(samples) & samples["is_compared"] & ~samples["may_be_real"]]
-    # A base model knows an item or two. Weights that answer every prompt with another copy were trained on these items.
-    if start["copy"].all() and start["copied_items"].nunique() > 1:
-        return frozenset()
-    return frozenset[str]().union(*start[column])
+def _known_items(samples: pd.DataFrame, column: str) -> dict[str, frozenset[str]]:
+    """Run -> its excused items. A run may continue any that did not begin later, so all these must reproduce an item."""
+    trainings = {name: _beginning(rows, column) for name, rows in samples.groupby("training")}
+    known = {}
+    for run, name in samples.groupby("run")["training"].first().items():
+        earlier = [other for other in trainings.values() if not other.time > trainings[name].time]
+        has_base_model = any(other.may_be_base_model for other in earlier)
+        known[run] = frozenset.intersection(*(other.items for other in earlier)) if has_base_model else frozenset()
+    return known
+
+
+def _beginning(samples: pd.DataFrame, column: str) -> _Beginning:
+    first = samples[_is_at_start(samples) & samples["is_compared"] & ~samples["may_be_real"]]
+    items = [frozenset[str]().union(*rows[column]) for _, rows in first.groupby("start")]
+    # A base model knows an item or two. Weights that answer most prompts with different copies were trained on them.
+    copied = first.loc[first["copy"], "copied_items"]
+    if not items or (2 * len(copied) > len(first) and copied.nunique() > 1):
+        items = [frozenset()]
+    return _Beginning(samples["time"].min(), frozenset.intersection(*items), not first["may_be_trained"].all())

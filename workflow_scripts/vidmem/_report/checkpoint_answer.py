@@ -35,6 +35,7 @@ class RunAnswer:
         baseline: that key of the verdict; None without real items.
         weights: step or epoch -> path of its weights, where they were found.
         doubtful_weights: the steps or epochs whose file may be of another start of the trainer.
+        left_over_weights: the names of the weights that a rollback has left behind.
         excused: the names of the training items that the base model already copies.
         is_conditioned: whether the model was given frames.
         may_be_conditioned: whether the samples of all steps look as if it was, although nobody has named any.
@@ -51,6 +52,7 @@ class RunAnswer:
     motion_answer: str = UNDEFINED
     weights: Mapping[int, str] = field(default_factory=dict)
     doubtful_weights: Collection[int] = ()
+    left_over_weights: Sequence[str] = ()
     excused: Sequence[str] = ()
     is_conditioned: bool = False
     may_be_conditioned: bool = False
@@ -83,7 +85,8 @@ class RunAnswer:
         if not rejected and not training.chosen:
             return "No sample of a trained checkpoint has been compared."
         if not rejected:
-            return f"No {copy} was found up to {self.label(training.trained[-1])}, so no checkpoint is ruled out."
+            which = "none of the resumed run's checkpoints" if self.n_abandoned_copies else "no checkpoint"
+            return f"No {copy} was found up to {self.label(training.trained[-1])}, so {which} is ruled out."
         if rejected is training.first_copy:
             onset = f"{copies} begin at {self.label(rejected)}."
         elif training.first_copy:
@@ -96,6 +99,8 @@ class RunAnswer:
         if len(training.ruled_out) > 1:
             ruled_out = f"{self.unit}s {self.number(rejected)} to {self.number(training.ruled_out[-1])} are"
         rest = f"{self.label(training.chosen)} is the last that is not" if training.chosen else "no earlier one was compared"
+        if training.chosen and self.number(training.chosen) in self.doubtful_weights:
+            rest += ", but its weights may have been overwritten"
         return f"{onset} {ruled_out.capitalize()} ruled out, and {rest}."
 
     def _motion(self) -> Iterator[str]:
@@ -107,10 +112,10 @@ class RunAnswer:
 
     def _not_counted(self) -> Iterator[str]:
         if self.excused:
-            names = ", ".join(short_name(name, 40) for name in self.excused[:MAX_NAMED_ITEMS])
-            if len(self.excused) > MAX_NAMED_ITEMS:
-                names += f" and {len(self.excused) - MAX_NAMED_ITEMS:,} more"
-            yield f"Copies of {names} are excused, because the base model already makes them."
+            yield f"Copies of {_some_names(self.excused)} are excused, because the base model already makes them."
+        if count := self.n_abandoned_copies:
+            files = f": {_some_names(self.left_over_weights)}" if self.left_over_weights else ""
+            yield f"Weights that a rollback has abandoned copy in {some(count, 'sample')}, so do not use them{files}."
         if count := int((self.samples["copy"] & self.samples["is_regularization"]).sum()):
             verb = "copies" if count == 1 else "copy"
             yield f"{some(count, 'sample')} {verb} a regularization image, which rules out no checkpoint."
@@ -125,7 +130,7 @@ class RunAnswer:
             NOT_MEASURED,
             *self._why_motion_stays(),
             *self._given_frames(),
-            *self._step_zero(),
+            *self._first_step(),
             *self._left_out(),
             *self._missing_weights(),
             *self._memorized_earlier(),
@@ -148,21 +153,19 @@ class RunAnswer:
                 "this answer may be wrong: add --first-frames FOLDER."
             )
 
-    def _step_zero(self) -> Iterator[str]:
+    def _first_step(self) -> Iterator[str]:
         first = self.training.checkpoints[0]
-        if first.step != 0:
-            return
         samples = self._first_samples
         real = samples.loc[samples["copy"] & samples["may_be_real"] & ~samples["from_first_frame"], "file"]
         if len(real):
             yield (
-                f"{short_name(real.iloc[0], 60)} may be a real image that the trainer saved, so it excuses nothing. "
+                f"{short_name(real.iloc[0], 60)} may be a real image that the trainer saved. "
                 "If it is, leave such files out with --exclude, or mark such tiles as unrelated in the report."
             )
-        if first.new_copies:
+        if first.step == 0 and first.new_copies:
             yield "The copies at step 0 excuse nothing, because this run may continue an earlier training."
         elif self.excused:
-            yield "Step 0 is taken for the base model. If this run continues an earlier one, the excused copies count."
+            yield "Step 0 is taken for the base model. If this run continues another, leave step 0 out with --exclude."
 
     def _left_out(self) -> Iterator[str]:
         incomplete = [checkpoint for checkpoint in self.training.checkpoints if checkpoint.compared < checkpoint.samples]
@@ -173,10 +176,7 @@ class RunAnswer:
         if self.n_unnamed:
             yield f"This leaves out {some(self.n_unnamed, 'sample')} without a step in the file name."
         if self.n_abandoned:
-            note = f"The run was rolled back. This leaves out {some(self.n_abandoned, 'sample')} of the abandoned {self.unit}s."
-            if self.n_abandoned_copies:
-                note += f" Copies among them: {self.n_abandoned_copies:,}. Do not use the weights that made them."
-            yield note
+            yield f"The run was rolled back. This leaves out {some(self.n_abandoned, 'sample')} of the abandoned {self.unit}s."
 
     def _missing_weights(self) -> Iterator[str]:
         """Trainers often sample more frequently than they save, or delete their older checkpoints."""
@@ -227,9 +227,8 @@ class RunAnswer:
             return
         bound = Copies(0, chosen.compared).bound(1 - self.training.significance)
         rate = percent(math.ceil(100 * bound) / 100)
-        note = (
-            f"With {some(chosen.compared, 'sample')}, a copy rate of up to {rate} at {self.label(chosen)} could go unnoticed."
-        )
+        what = "a rate of other copies" if chosen.copies else "a copy rate"
+        note = f"With {some(chosen.compared, 'sample')}, {what} of up to {rate} at {self.label(chosen)} could go unnoticed."
         if self.command():
             note += f" More samples may rule it out: generate {SETTLING_SAMPLES} with it from your training captions, and run:"
         yield note
@@ -245,3 +244,8 @@ class RunAnswer:
         if (self.weights or self.doubtful_weights) and not self.weights_of(chosen):
             return None
         return as_typed(["vidmem", "audit", *self.data_options, "--generated", f"{self.unit}-{self.number(chosen)}/"])
+
+
+def _some_names(names: Sequence[str]) -> str:
+    text = ", ".join(short_name(name, 40) for name in names[:MAX_NAMED_ITEMS])
+    return f"{text} and {len(names) - MAX_NAMED_ITEMS:,} more" if len(names) > MAX_NAMED_ITEMS else text

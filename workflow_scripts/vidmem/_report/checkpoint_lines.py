@@ -32,7 +32,7 @@ def run_answer_lines(models: Sequence[Keys]) -> list[str]:
         lines += wrapped(f"{whose}: {run['answer']}" if whose else run["answer"])
         # Where nothing is ruled out, a path beside the answer would read as a recommendation.
         if run.get("ruled_out_from") is not None:
-            lines += _weights_lines(run)
+            lines += [f"  {line}" for line in _weights_lines(run)]
     return [*lines, *wrapped(NOT_MEASURED)] if lines else []
 
 

@@ -68,6 +68,7 @@ def _stated(name: SampleName) -> dict[str, Any]:
     return {
         **{key: getattr(name, key) for key in ("trainer", "run", "step", "epoch", "prompt")},
         "training": repr((origin.key.folders, origin.key.name, n_restarts)),
+        "start": origin.start,
         "time": np.nan if origin.zone_shift is None else origin.round.first_time,
         "may_be_trained": follows_training or name.trainer == TENSORBOARD,  # many scripts log their first epoch as step 0
     }

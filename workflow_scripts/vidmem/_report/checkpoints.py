@@ -110,6 +110,7 @@ def _answers(samples: TrainerSamples, run: Results, model: str, pooled: Mapping[
             n_unnamed_copies=int(unnamed["verified"].sum()),
             n_abandoned=len(abandoned),
             n_abandoned_copies=int(abandoned["copy"].sum()),
+            left_over_weights=[readable(path.name) for key, path in samples.weights.left_over.items() if key[0] == name],
             excused=sorted(training_file(provenance[item])[0] or item for item in excused),
             data_options=data_options_of(run, settings),
             may_be_conditioned="first_frame_matches" in pooled,

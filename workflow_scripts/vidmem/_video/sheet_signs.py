@@ -22,6 +22,8 @@ SIZE_TOLERANCE = 0.06
 """Relative difference of the sizes, or of the distances, that count as equal."""
 MAX_GAP_FILL = 0.03
 """Part of an empty line that labels and compression may fill."""
+MIN_OBJECT_SIZE = 1 / 3
+"""Least size of objects in rows, relative to their distance. The corners of one picture are smaller."""
 MIN_EXTENT = 0.6
 """Least part of an axis that equal tiles cover."""
 
@@ -74,4 +76,6 @@ def _are_in_step(runs: Spans) -> bool:
         return False
     sizes = np.diff(runs)
     distances = np.diff(np.mean(runs, axis=1))
+    if sizes.max() < MIN_OBJECT_SIZE * distances.min():
+        return False
     return bool(2 * sizes.min() >= sizes.max() and np.ptp(distances) <= 2 * SIZE_TOLERANCE * distances.max())

@@ -42,7 +42,7 @@ KNOWN = PLAIN | DOCUMENTS | set(".json .jsonl .csv .tsv .yaml .yml .xml .md .saf
 TORCH_FILE = re.compile(rb"PK\x03\x04.{26}[^/]*/data\.pkl", re.S)
 """How a file of torch.save begins, whatever its ending."""
 TENSORS = (".pt", ".pth", ".ckpt", ".bin", ".pkl", ".pickle", ".keras")
-OF_PIXELS = re.compile(r"(^|[^a-z])((data|test)_batch|images|imgs|videos|frames|samples|pixels)([^a-z]|$)", re.I)
+OF_PIXELS = re.compile(r"(^|[^a-z])((data|test)_batch|images|imgs|videos|frames|samples|^sample|pixels)([^a-z]|$)", re.I)
 """Names of files of TENSORS that hold pixels and no weights. Nobody knows without running their code."""
 FOOTAGE = re.compile(
     rb"\xff\xd8\xff|\x89PNG|GIF8|RIFF....(WEBP|AVI )|....ftyp|\x1a\x45\xdf\xa3|.{128}DICM|7z\xbc\xaf|Rar!|PK\x03\x04|\x1f\x8b"

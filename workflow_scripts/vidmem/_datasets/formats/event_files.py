@@ -185,16 +185,16 @@ def _stated_length(header: bytes) -> int | None:
 
 def _images_in(record: bytes, offset: int) -> Iterator[LoggedImage]:
     """The images of an Event that lies at an offset of its file. Raises ValueError if it is no protocol buffer."""
-    event = _fields(record, [slice(0, len(record))])
+    event = _message_fields(record, [slice(0, len(record))])
     step = _varint(record, event[EVENT_STEP][-1].start)[0] if event[EVENT_STEP] else 0
     if step >= 2**63:
         step -= 2**64
-    for span in _fields(record, event[EVENT_SUMMARY])[SUMMARY_VALUE]:
-        value = _fields(record, [span])
+    for span in _message_fields(record, event[EVENT_SUMMARY])[SUMMARY_VALUE]:
+        value = _message_fields(record, [span])
         tag = b"".join(record[text] for text in value[VALUE_TAG]).decode(errors="replace")
-        encoded = _fields(record, value[VALUE_IMAGE])[IMAGE_ENCODED][-1:]
+        encoded = _message_fields(record, value[VALUE_IMAGE])[IMAGE_ENCODED][-1:]
         # A writer may name the plugin only with the first tensor of a tag, so the strings themselves decide.
-        strings = _fields(record, value[VALUE_TENSOR])[TENSOR_STRINGS]
+        strings = _message_fields(record, value[VALUE_TENSOR])[TENSOR_STRINGS]
         encoded += [text for text in strings if IMAGE_START.match(record, text.start, text.stop)]
         for image in encoded:
             if content := memoryview(record)[image]:
@@ -202,7 +202,7 @@ def _images_in(record: bytes, offset: int) -> Iterator[LoggedImage]:
                 yield LoggedImage(tag, step, ending, offset + image.start, len(content), zlib.crc32(content))
 
 
-def _fields(record: bytes, messages: list[slice]) -> defaultdict[int, list[slice]]:
+def _message_fields(record: bytes, messages: list[slice]) -> defaultdict[int, list[slice]]:
     """Number of each field of some messages in a record -> where its values lie."""
     found = defaultdict[int, list[slice]](list)
     for message in messages:

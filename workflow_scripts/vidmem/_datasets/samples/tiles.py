@@ -107,6 +107,11 @@ def _chosen(looks: Mapping[Place, Mapping[str, Any]]) -> dict[Place, list[Tile]]
             found[place] = _tiles(layouts[0], _marks(layouts[0], look["layouts"]), *look["size"])
         elif look["seems_sheet"]:
             found[place] = []
+    # Tiles with alike edges show no seam, but a script saves all its sheets in one size.
+    n_split = Counter(str(looks[place]["size"]) for place, tiles in found.items() if tiles)
+    for place, look in looks.items():
+        if 2 * n_split[str(look["size"])] > sizes[str(look["size"])]:
+            found.setdefault(place, [])
     return found
 
 

@@ -66,11 +66,13 @@ class SavedWeights(NamedTuple):
         paths: the file or folder of each checkpoint, where it is the one that made the samples.
         doubtful: the checkpoints whose weights have the right name, but may be of another start of the trainer.
         abandoned: the files of the samples that a rollback has left behind.
+        left_over: the weights that made those samples, where they still exist.
     """
 
     paths: dict[Checkpoint, Path]
     doubtful: set[Checkpoint]
     abandoned: set[str]
+    left_over: dict[Checkpoint, Path]
 
 
 def find_weights(samples: Path, names: Mapping[str, SampleName]) -> SavedWeights:
@@ -95,11 +97,15 @@ def find_weights(samples: Path, names: Mapping[str, SampleName]) -> SavedWeights
 
     abandoned = abandoned_samples(names, of_rounds)
     claims = defaultdict[Path, set[Checkpoint]](set)
+    left_over: dict[Checkpoint, Path] = {}
     for file, path in of_rounds.items():
-        if file not in abandoned:
-            claims[path].add((names[file].run, names[file].step, names[file].epoch))
+        checkpoint = (names[file].run, names[file].step, names[file].epoch)
+        if file in abandoned:
+            left_over[checkpoint] = path
+        else:
+            claims[path].add(checkpoint)
     paths = {checkpoint: path for path, owners in claims.items() if len(owners) == 1 for checkpoint in owners}
-    return SavedWeights(paths, present - paths.keys(), abandoned)
+    return SavedWeights(paths, present - paths.keys(), abandoned, left_over)
 
 
 def _is_at(saved: _Saved, name: SampleName) -> bool:

@@ -8,12 +8,15 @@ from __future__ import annotations
 from collections.abc import Container, Mapping
 from itertools import pairwise
 
+from .conventions import AI_TOOLKIT, MUSUBI, SD_SCRIPTS
 from .runs import Origin
 from .sample_names import SampleName
 from .starts import Round, Start
 
 MIN_SAVING_S = 600
 """Weights may lie so far from their samples even if the trainer samples more often."""
+_TRAIN_BEFORE_SAMPLING = (SD_SCRIPTS, MUSUBI, AI_TOOLKIT)
+"""Trainers that do not usually write further samples under the step that they resume from."""
 
 
 def saving_period(origin: Origin) -> tuple[float, float]:
@@ -37,19 +40,26 @@ def _change_of_starts(earlier: Start, later: Start) -> float:
 
 def is_only_writer(origin: Origin, names: Mapping[str, SampleName]) -> bool:
     """Whether no other start can have saved the weights of a round. This is all that is known if the dates were lost."""
-    own = origin.round
     for index, start in enumerate(origin.starts):
         if index == origin.start or names[start.rounds[0].files[0]].origin.key != origin.key:
             continue
-        numbers = [one.number for one in start.rounds if one.unit == own.unit and one.number]
-        if not numbers:
-            if any(one.number for one in start.rounds):  # it counts in the other unit, so it may have come as far
-                return False
-        elif (min(numbers) if start.is_resumed else 0) <= own.number <= max(numbers):
-            later = origin.starts[max(index, origin.start)]
-            if abs(index - origin.start) > 1 or not _repeats_one_round(later):
-                return False
+        is_pooled = abs(index - origin.start) == 1 and _repeats_one_round(origin.starts[max(index, origin.start)])
+        if not is_pooled and _may_have_saved(start, origin, is_later=index > origin.start):
+            return False
     return True
+
+
+def _may_have_saved(start: Start, origin: Origin, is_later: bool) -> bool:
+    own = origin.round
+    trained = [one for one in start.rounds if one.number]
+    numbers = [one.number for one in trained if one.unit == own.unit]
+    if trained and not numbers:  # it counts in the other unit, so it may have come as far
+        return True
+    last = max(numbers, default=0)
+    if is_later:  # it may have saved once more, and stopped before it sampled
+        beyond = (one.number for one in origin.starts[origin.start].rounds if one.unit == own.unit and one.number > last)
+        last = min(beyond, default=last)
+    return (min(numbers, default=0) if start.is_resumed else 0) <= own.number <= last
 
 
 def _repeats_one_round(start: Start) -> bool:
@@ -71,16 +81,18 @@ def abandoned_samples(names: Mapping[str, SampleName], with_weights: Container[s
         for start in reversed(name.origin.starts):
             is_kept = start.rounds[0].files[0] not in abandoned
             for one in start.abandoned:
-                if not (is_kept and _may_be_sampled_again(one, start, with_weights)):
+                if not (is_kept and _may_be_sampled_again(one, start, name, with_weights)):
                     abandoned.add(one.files[0])
     return {file for file, name in names.items() if name.origin.round.files[0] in abandoned}
 
 
-def _may_be_sampled_again(earlier: Round, start: Start, with_weights: Container[str]) -> bool:
+def _may_be_sampled_again(earlier: Round, start: Start, name: SampleName, with_weights: Container[str]) -> bool:
     """Some trainers sample the checkpoint that they resume from. Its earlier samples are then of the same weights."""
     first = start.rounds[0]
     if earlier[:2] != first[:2]:
         return False
     if earlier.files[0] in with_weights:
         return True
-    return first.files[0] not in with_weights and (_repeats_one_round(start) or len(start.rounds) == 1)
+    if first.files[0] in with_weights:
+        return False
+    return name.trainer not in _TRAIN_BEFORE_SAMPLING or _repeats_one_round(start) or len(start.rounds) == 1

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
-from itertools import takewhile
+from itertools import pairwise, takewhile
 from typing import NamedTuple
 
 from .name_parts import split_tile, without_suffix
@@ -17,9 +17,13 @@ from .other_trainers import OF_RUN
 from .step_numbers import OF_OTHER_NUMBERS, OF_SAMPLER, are_dates_or_seeds, interval_of
 from .user_pattern import read_by_pattern
 
-MAX_NAMES = 5000
+MAX_NAMES = 50_000
 """Names that are looked at."""
-_NUMBER = re.compile(r"(?<!\d)(?<!\d\.)\d{1,9}(?!\.?\d)")
+MAX_GAP_RATIO = 1.1
+"""Steps count as evenly spaced if their gaps differ by at most this factor. Some trainers sample by the clock."""
+_HASH = r"(?<![^\W_])(?=[\da-f]*[a-f])(?=[a-f]*\d)[\da-f]{8,}(?![^\W_])"
+_NUMBER = re.compile(rf"{_HASH}|(?<![\d.])\d+\.\d+|(?P<digits>\d+)")
+"""The group `digits` has a whole number. Hashes and decimal fractions are matched so that their digits are none."""
 _TOKEN = re.compile(r"\d+|[^\W\d_]+|.", re.DOTALL)
 _OF_EPOCH = re.compile(r"(?<![a-z])(e|ep|epochs?)[-_= ]?$", re.IGNORECASE)
 _OF_STEP = re.compile(r"(?<![a-z])(step|it|itr|iter|gs|model|milestone)[-_= ]?$", re.IGNORECASE)
@@ -67,13 +71,13 @@ def _series(paths: Sequence[str]) -> Iterator[list[_Place]]:
     series = defaultdict[tuple[int | None, ...], list[_Place]](list)
     for path in paths:
         stem = without_suffix(path)
-        matches = list(_NUMBER.finditer(stem))
+        matches = [match for match in _NUMBER.finditer(stem) if match["digits"]]
         for index, match in enumerate(matches):
             place = _Place(path, stem[: match.start()], int(match[0]), stem[match.end() :])
             from_end = len(matches) - index
             for ends in ((index, None), (None, from_end), (index, from_end)):
                 series[*ends, place.after.count("/")].append(place)
-    for places in series.values():
+    for places in dict.fromkeys(map(tuple, series.values())):
         yield _with_repeating_words(places)
 
 
@@ -81,7 +85,7 @@ def _with_repeating_words(places: Sequence[_Place]) -> list[_Place]:
     """The places whose names recur with another value. Their other numbers, such as a seed or a loss, may differ."""
     by_words = defaultdict[str, list[_Place]](list)
     for place in places:
-        by_words[re.sub(r"\d+", "0", f"{place.before}\0{place.after}")].append(place)
+        by_words[_NUMBER.sub("0", f"{place.before}\0{place.after}")].append(place)
     return [place for own in by_words.values() if len(_values(own)) > 1 for place in own]
 
 
@@ -101,21 +105,41 @@ def _advances(places: Sequence[_Place]) -> bool:
         return False
     if _has_word(places[0]):
         return True
-    interval = interval_of(values)
-    are_round = 3 * sum(value % 5 == 0 for value in values) > 2 * len(values)
-    if interval > 1 or are_round:
-        return len(values) > 2 or are_round
+    if not _are_consecutive(values):
+        return _are_regular(values) or (len(values) == 2 and "/" in places[0].after)
+    if "/" in places[0].after:
+        return True
     # A counter of files is followed by each file's own seed, or has a word that says what it counts.
     rests = {(place.before, place.after) for place in places}
-    is_counter = 2 * len(rests) > len(places) or OF_OTHER_NUMBERS.search(before.rstrip("-_ ") + "_")
-    return interval == 1 and len(values) > 2 and not is_counter
+    has_other_word = len({after for _, after in rests}) == 1 and OF_OTHER_NUMBERS.search(before.rstrip("-_ ") + "_")
+    return len(values) > 2 and 2 * len(rests) <= len(places) and not has_other_word
 
 
-def _merit(places: Sequence[_Place]) -> tuple[bool, bool, bool, bool, int, int]:
-    """Prefer a number with a word, one that no counter would give, one of one kind of name, and one in a folder's name."""
+def _are_consecutive(values: list[int]) -> bool:
+    return interval_of(values) == 1 or values[-1] - values[0] < len(values)
+
+
+def _are_regular(values: list[int]) -> bool:
+    """Whether sorted numbers are mostly round, evenly spaced, or each twice the last."""
+    if 3 * sum(value % 5 == 0 for value in values) > 2 * len(values):
+        return True
+    gaps = [later - earlier for earlier, later in pairwise(values)]
+    return len(values) > 2 and (interval_of(values) > 0 or max(gaps) <= MAX_GAP_RATIO * min(gaps) or gaps == values[:-1])
+
+
+def _merit(places: Sequence[_Place]) -> tuple[int, ...]:
+    """How much a number looks like a step. The index of a sample is consecutive, stands in the file's name, and starts at 0."""
     values = _values(places)
-    interval = interval_of(values)
-    return _has_word(places[0]), interval != 1, interval > 0, "/" in places[0].after, len(places), len(values)
+    is_in_folder = "/" in places[0].after
+    return (
+        _has_word(places[0]),
+        not _are_consecutive(values),
+        is_in_folder,
+        interval_of(values) > 0,
+        len(places),
+        values[0] > 0,
+        len(values),
+    )
 
 
 def _template(places: Sequence[_Place]) -> str:

@@ -92,7 +92,7 @@ def _timed(parts: Mapping[str, NameParts], key: RunKey) -> dict[str, NameParts]:
 
 
 def _goes_on(earlier: Mapping[str, NameParts], later: Mapping[str, NameParts]) -> bool:
-    """Whether the later samples begin in the middle of a training, at the interval of the earlier ones."""
+    """Whether the later samples begin in the middle of a training, beyond the earlier ones or at their interval."""
     before = sorted({position_of(own)[1] for own in earlier.values()} - {0})
     after = sorted({position_of(own)[1] for own in later.values()})
     if not before or after[0] <= before[0]:
@@ -100,7 +100,8 @@ def _goes_on(earlier: Mapping[str, NameParts], later: Mapping[str, NameParts]) -
     interval = before[1] - before[0] if len(before) > 1 else before[0]
     if len(after) == 1:
         return after[0] == before[-1] + interval
-    return after[1] - after[0] == interval and after[0] > interval
+    own_interval = after[1] - after[0]
+    return after[0] > own_interval and (after[0] > before[-1] or own_interval == interval)
 
 
 def _key(parts: NameParts) -> RunKey:

@@ -124,7 +124,8 @@ def _begins_again(kept: Sequence[Round], coming: Sequence[Round]) -> bool:
     numbers = [one.number for one in _in_unit_of(kept, coming[0])]
     if not numbers or coming[0].number <= min(numbers):
         return True
-    return coming[0].number not in numbers and _begins_at_interval(coming)
+    has_new_interval = coming[0].number != min(filter(None, numbers), default=0)
+    return has_new_interval and _begins_at_interval(_in_unit_of(coming, coming[0]))
 
 
 def _begins_at_interval(rounds: Sequence[Round]) -> bool:

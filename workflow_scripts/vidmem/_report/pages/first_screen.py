@@ -111,7 +111,7 @@ def advice(models: Sequence[Model], to_fix: Sequence[Mapping[str, Any]]) -> list
         check = "Check the pairs below, and hold the model back."
         others = "take an earlier checkpoint, or train with fewer repeats or more data."
         if all("training_runs" in model for model in models):
-            check = "Check the marked pairs in the grid, and go by the answer above it."
+            check = "Check the marked pairs, and go by the answer at the top."
             others = "use fewer repeats or more data in the next training."
         if not duplicated:
             return [check, others.capitalize()]

@@ -64,14 +64,14 @@ def inventory(config: Config) -> list[str]:
                 if source["kind"] != "list" or _has_times(source):
                     items = list(islice(listed_items(source), LISTED_FILES))
                     # Side files follow their examples through `duplicates` and `split`.
-                    lines += _folder(title, source, items, "caption", "ignored" if config["models"] else "not compared")
+                    lines += folder_lines(title, source, items, "caption", "ignored" if config["models"] else "not compared")
     for name, model in config["models"].items():
         if model["kind"] == "files":
             with suppress(VidmemError):
                 side = [item for item in listed_items(as_source(name, model)) if item.problem] if is_folder(model) else []
                 samples = [one for one in list_made(name, model) if not one.item.problem]
                 made = [replace(one.item, name=one.file) for one in samples]
-                lines += _folder("Samples", model, made + side, "prompt")
+                lines += folder_lines("Samples", model, made + side, "prompt")
                 lines += _inputs(samples)
                 lines += step_lines([item.name for item in made], names_setting(config))
             continue
@@ -112,7 +112,7 @@ def _bytes(size: int) -> str:
     return f"{size / length:.1f} {unit}" if unit else some(size, "byte")
 
 
-def _folder(title: str, keys: Config, items: Sequence[Item], caption: str, side_files: str = "ignored") -> list[str]:
+def folder_lines(title: str, keys: Config, items: Sequence[Item], caption: str, side_files: str = "ignored") -> list[str]:
     items = [item if item.problem else replace(item, problem=_fault_of(item)) for item in items]
     read = [item for item in items if not item.problem]
     still = {item.place: is_still(item) for item in read}

@@ -65,7 +65,9 @@ def digest_weights(config: Config) -> str:
                 files = [one.file for one in list_made(name, model) if one.file]
                 names = read_sample_names(files, names_setting(config), Path(model["path"]))
                 weights = find_weights(Path(model["path"]), names)
-                paths += map(ascii, [*weights.paths.items(), *weights.doubtful, *weights.abandoned])
+                paths += map(
+                    ascii, [*weights.paths.items(), *weights.left_over.values(), *weights.doubtful, *weights.abandoned]
+                )
     return hash_text("\n".join(sorted(paths)))
 
 
