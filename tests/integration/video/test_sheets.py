@@ -103,9 +103,13 @@ def test_a_sheet_that_is_not_split_is_named_until_the_grid_is_stated(tmp_path, k
 
 
 def test_a_file_without_seams_among_sheets_of_its_size_is_named(tmp_path):
-    sheets = {f"{name}.png": np.hstack(views(3)) for name in "ab"}
+    sheets = {f"{name}.png": np.vstack(views(3)) for name in "ab"}
     fill(tmp_path, sheets | {"c.png": cv2.resize(view(0), sheets["a.png"].shape[1::-1])})
     assert [one.file for one in made(tmp_path) if "unsplit_sheets" in one.item.read_as] == ["c.png"]
+
+
+def test_a_file_in_the_shape_of_a_row_of_samples_is_named(tmp_path):
+    assert [one.item.read_as for one in made(fill(tmp_path, {"a.png": view(0, 64, 192)}))] == [("unsplit_sheets",)]
 
 
 def test_small_objects_in_the_corners_are_no_sheet(tmp_path):

@@ -40,6 +40,10 @@ def seems_sheet(frames: Sequence[np.ndarray], found: Sequence[Layout]) -> bool:
     grey = grey_of(frames)
     if min(grey.shape[1:]) < SMALLEST:
         return False
+    # Models hardly generate such a shape, but a row of square samples has it, even if blank ones hide its seams.
+    n_squares, rest = divmod(grey.shape[2], grey.shape[1])
+    if n_squares >= MIN_TILES and not rest:
+        return True
     layouts = [Layout(_equal_columns(grey.transpose(0, 2, 1)), _equal_columns(grey), 0.0)]
     for foreground in foregrounds(grey):
         rows = filled_columns(foreground.solid.T)
