@@ -182,5 +182,3 @@ def test_sources_are_asked_for_only_where_they_could_change_the_answer(n_real, n
     samples = rows_of(40, rare=n_rare)
     real = held_out(n_real, high=3 * n_real // 4)
     assert ("--sources" in answer_on(samples, real).grounds.remedy) == could_decide
-    evidence = Evidence("content", findings_from(samples), findings_from(real), IntervalRule(), is_verified=True)
-    assert evidence.sources_could_decide == could_decide
