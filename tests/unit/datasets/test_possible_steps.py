@@ -52,6 +52,7 @@ def test_the_offered_template_reads_one_run(layout, numbers):
     "files",
     [
         [],
+        [f"{name}.png" for name in "cat1 cat2 cat3 dog2 dog4 owl1 owl2 owl3 owl4".split()],
         [f"ComfyUI_{number:05d}_.png" for number in range(20)],
         [f"{number:05d}-{1234567 + number}.png" for number in range(20)],
         [f"image_{number}.png" for number in range(20)],

@@ -12,6 +12,7 @@ from vidmem._report.closest_pairs import closest_pairs
         ("abcdefg", [0, 1, 2, 3, 4]),
         ("aaaaab", [0, 1, 2, 3, 4]),
         ("aaaabcb", [0, 1, 2, 4, 6]),
+        ("abbbaa", [0, 1, 2, 4, 5]),
         ("AAAAbb", [0, 1, 2, 3, 4]),
     ],
 )

@@ -41,11 +41,11 @@ COLUMNS = {
     "closer": "bool",
     "chosen": "bool",
     "weights": "str",
-    "flagged": "Int64",
+    "flagged": "int64",
     "copied_motion": "Int64",
-    "ruled_out": "boolean",
+    "ruled_out": "bool",
 }
-"""Columns of tables/checkpoints.csv -> their types. The last three are empty for a verdict of 0.4.0."""
+"""Columns of tables/checkpoints.csv -> their types. A verdict of 0.4.0 lacks the last three."""
 BASELINE_QUANTILES = (0.05, 0.95)
 """The ends of the range that is shown for real items. A single near-duplicate in a large set does not stretch it."""
 
@@ -57,7 +57,8 @@ def checkpoints_table(verdict: Mapping[str, Any]) -> pd.DataFrame:
         for name, model in verdict["models"].items()
         for row in model.get("checkpoints", ())
     ]
-    return pd.DataFrame(rows, columns=list(COLUMNS)).astype(COLUMNS)
+    types = {name: kind for name, kind in COLUMNS.items() if not rows or name in rows[0]}
+    return pd.DataFrame(rows, columns=list(types)).astype(types)
 
 
 def add_checkpoints(verdict: dict[str, Any], run: Results, model: str) -> None:

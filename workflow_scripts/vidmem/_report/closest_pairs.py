@@ -21,13 +21,13 @@ def closest_pairs(models: Sequence[Model]) -> list[Pair]:
     So among the pairs that are not flagged, the training items of the closest ones take turns.
     """
     pairs = sorted(((model, match) for model in models for match in model["content"]["worst"]), key=_by_strength)
-    items = {match["training"] for _, match in pairs[:MAX_PAIRS]}
+    items = [match["training"] for _, match in pairs[:MAX_PAIRS]]
     seen = Counter[str]()
     turns = {}
     for place, (_, match) in enumerate(pairs):
-        if match["training"] in items:
-            seen[match["training"]] += 1
-            turns[place] = 0 if match["memorised"] else seen[match["training"]]
+        if (item := match["training"]) in items:
+            seen[item] += 1
+            turns[place] = (0, place) if match["memorised"] else (seen[item], items.index(item))
     return [pairs[place] for place in sorted(sorted(turns, key=turns.__getitem__)[:MAX_PAIRS])]
 
 

@@ -19,6 +19,8 @@ from .user_pattern import read_by_pattern
 
 MAX_NAMES = 50_000
 """Names that are looked at."""
+MIN_COMPLETE_SHARE = 0.9
+"""Share of all pairs of a prompt and a consecutive number that must exist. Users delete a few samples."""
 MAX_GAP_RATIO = 1.1
 """Steps count as evenly spaced if their gaps differ by at most this factor. Some trainers sample by the clock."""
 _HASH = r"(?<![^\W_])(?=[\da-f]*[a-f])(?=[a-f]*\d)[\da-f]{8,}(?![^\W_])"
@@ -112,7 +114,9 @@ def _advances(places: Sequence[_Place]) -> bool:
     # A counter of files is followed by each file's own seed, or has a word that says what it counts.
     rests = {(place.before, place.after) for place in places}
     has_other_word = len({after for _, after in rests}) == 1 and OF_OTHER_NUMBERS.search(before.rstrip("-_ ") + "_")
-    return len(values) > 2 and 2 * len(rests) <= len(places) and not has_other_word
+    # A trainer samples each of its prompts at every step, though the last step may be unfinished.
+    is_complete = len(places) > len(rests) * (len(values) - 1) or len(places) >= MIN_COMPLETE_SHARE * len(rests) * len(values)
+    return len(values) > 2 and is_complete and not has_other_word
 
 
 def _are_consecutive(values: list[int]) -> bool:
