@@ -47,6 +47,7 @@ include: "rules/detect.smk"
 include: "rules/mitigate.smk"
 include: "rules/exhibits.smk"
 include: "rules/decide.smk"
+include: "rules/literature.smk"
 include: "rules/inversion.smk"
 include: "rules/estimate.smk"
 include: "rules/preflight.smk"
@@ -77,6 +78,12 @@ rule all:
 rule content:
     input:
         f"{audit.root}/content.txt",
+        CHECKS,
+
+
+rule literature:
+    input:
+        multiext(f"{audit.root}/literature", ".txt", ".csv", ".md", ".tex"),
         CHECKS,
 
 

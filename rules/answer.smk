@@ -45,6 +45,7 @@ PAGES = {
     "hidden": ("CSV", ".csv"),
     "trial": ("JSON", ".json"),
     "content": ("CSV", ".csv"),
+    "literature": ("CSV", ".csv"),
     "duplicates": ("CSV", ".csv"),
     "split": ("CSV", ".csv"),
 }
@@ -207,7 +208,7 @@ def answer_without_jobs():
         return ""
     if invocation.targets <= {"all"} and not invocation.omits_jobs:
         return f"\n{repeated_answer()}"
-    return page_of(invocation.targets) if invocation.targets <= {"content", "duplicates"} else ""
+    return page_of(invocation.targets) if invocation.targets <= {"content", "literature", "duplicates"} else ""
 
 
 if invocation.is_main_process:

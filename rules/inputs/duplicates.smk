@@ -27,7 +27,7 @@ def check_duplicates():
             raise VidmemError(
                 "coverage: whole", "windows", "config key coverage", "vidmem duplicates FOLDER needs no configuration"
             )
-        if not audit.models and due & {"write_verdict", "write_content", "write_thresholds"}:
+        if not audit.models and due & {"write_verdict", "write_content", "write_thresholds", "show_literature"}:
             targets = "inversion" if config["inversions"] else "duplicates or split"
             raise VidmemError("a model to audit", "none", "config key models", f"without one, ask for {targets}")
         if "split" in due:

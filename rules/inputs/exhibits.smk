@@ -166,6 +166,17 @@ def content_files():
     return [*_files_of_content(), *parts_of("matches", REAL, "content.parquet"), *baseline, *_records_of_models()]
 
 
+def literature_files():
+    """Files that the numbers of other papers are made of. They need no threshold, and no verified sample."""
+    return [
+        *audit.lists("frames", GENERATED),
+        *audit.lists("content", REAL),
+        *parts_of("matches", GENERATED, "content.parquet"),
+        *parts_of("negatives", audit.whole, "parquet"),
+        *_REAL_ITEMS,
+    ]
+
+
 def _records_of_models():
     """What the fetch stage recorded of the files of each model that generates its samples here."""
     return below(*(f"models/{name}.json" for name in audit.prompted))

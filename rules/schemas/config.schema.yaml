@@ -175,7 +175,7 @@ $defs:
   descriptor:
     description: SSCD network and preprocessing. Scores of different presets are not comparable.
     enum: [sscd-288, sscd-288-gpu, sscd-160, sscd-320, sscd-distilled-288, sscd-distilled-160, sscd-mixup-288, sscd-mixup-320,
-           sscd-mixup-224-half, sscd-large-288, sscd-large-32, sscd-large-256, sscd-large-320]
+           sscd-mixup-224-half, sscd-large-224-half, sscd-large-288, sscd-large-32, sscd-large-256, sscd-large-320]
   threshold:
     description: >-
       Score from which a match is flagged. 'calibrated' picks the threshold whose false-positive rate on the corpus is

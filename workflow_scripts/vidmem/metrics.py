@@ -1,4 +1,4 @@
-"""The metrics as functions on arrays: similarity by content and by motion, and the statistics of their scores."""
+"""The metrics as functions on arrays: similarity by content and by motion, statistics, and the numbers of other papers."""
 
 from typing import TYPE_CHECKING
 
@@ -17,16 +17,22 @@ if TYPE_CHECKING:
         tpr_at_fpr,
     )
     from ._metrics.content import FrameMatch, gsscd, sscd, vsscd
+    from ._metrics.literature import DatasetSimilarity, PixelRate, carlini_rate, dataset_similarity, f_mem
     from ._metrics.motion import WindowMatch, best_window, normalise_flows, ofs_k, ofs_windows
 
 __all__ = [
+    "DatasetSimilarity",
     "FrameMatch",
     "Interval",
+    "PixelRate",
     "RatePoint",
     "WindowMatch",
     "auc",
     "auc_interval",
     "best_window",
+    "carlini_rate",
+    "dataset_similarity",
+    "f_mem",
     "gsscd",
     "negatives_needed",
     "normalise_flows",

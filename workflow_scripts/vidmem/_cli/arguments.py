@@ -37,6 +37,7 @@ COMMANDS = {
     "cache": "show the place and size of the feature cache and of the weights, or clear the features",
     "tables": "make only the tables",
     "figures": "make only the figures",
+    "literature": "report f_mem and the other numbers by which papers measure memorization",
     "hidden": "test whether mitigations remove memorization or only hide it",
 }
 SUBJECTS = {"find": "FILE", "collection": "FOLDER", "gate": "VERDICT.json"}
@@ -45,7 +46,7 @@ BEFORE_TRAINING = ("duplicates", "split")
 """Commands on a folder alone."""
 WITHOUT_SNAKEMAKE = ("init", "compare", "invert", "cache")
 """Commands that run in this process."""
-LEADING = ("audit", "content", *WITHOUT_SNAKEMAKE, *SUBJECTS)
+LEADING = ("audit", "content", "literature", *WITHOUT_SNAKEMAKE, *SUBJECTS)
 """Commands that may follow options. There the other commands are targets of Snakemake, which do the same."""
 PASSED_ON = """A word that ends in .yaml or .json is a configuration. All other options go to Snakemake, such as --cores 8,
 --resources gpu=4, --workflow-profile profiles/slurm, --config seed=1 or -n. Results go to ./results."""
@@ -129,7 +130,7 @@ def parser() -> Parser:
         elif name != "init":
             for kind in ("content", "motion"):
                 own.add_argument(f"--{kind}-threshold", type=SCORE, metavar="X", help=f"score from which {kind} is flagged")
-        if name in ("audit", "content", "preflight", "trial", "estimate"):
+        if name in ("audit", "content", "literature", "preflight", "trial", "estimate"):
             add_options(own)
     return top
 
@@ -210,7 +211,7 @@ def _in_order(words: list[str]) -> list[str]:
         free = _free_words(words)[0] if {*words} & {*LEADING} else []
         named = [one for one in free if not words[one].endswith(CONFIGURATIONS)]
         place = named[0] if named and words[named[0]] in LEADING else None
-        if place is not None and words[place] == "content" and len(named) > 1:
+        if place is not None and words[place] in ("content", "literature") and len(named) > 1:
             place = None  # one of several targets
     if place is None:
         return words

@@ -1,4 +1,8 @@
-"""The command `vidmem`. Each call runs the Snakemake call that it stands for, which --verbose prints."""
+"""The command `vidmem`.
+
+Most commands stand for a call of Snakemake, which --verbose prints. Those of WITHOUT_SNAKEMAKE, and `audit --follow`, run in
+this process.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +40,9 @@ from .termination import Terminated, ending_on_signals, run_snakemake
 
 ASKED = {"find": "clip", "gate": "against", "collection": "collection"}
 """Command that asks for a file or a folder -> key of the configuration that names it."""
-TARGETS = ("content", "preflight", "trial", "estimate", "fetch", "tables", "figures", "hidden", *ASKED, *BEFORE_TRAINING)
+OF_AN_AUDIT = ("literature", *ASKED)
+"""Commands that take the only finished audit, if they are given no configuration."""
+TARGETS = ("content", "preflight", "trial", "estimate", "fetch", "tables", "figures", "hidden", *OF_AN_AUDIT, *BEFORE_TRAINING)
 """Commands that are targets of the workflow."""
 CORES = ("-c", "--cores", "-j", "--jobs", "--profile", "--workflow-profile", "--executor", "-e")
 """Options of Snakemake that say how much runs at once."""
@@ -248,7 +254,7 @@ def _call(given: Namespace) -> list[str]:
         if not Path(path).is_file():
             raise VidmemError("a configuration", path, os.getcwd(), "vidmem init writes one")
     cores = [] if any(word.split("=")[0] in CORES or re.fullmatch(r"-[cj]\w+", word) for word in rest) else ["--cores", "all"]
-    files = configurations or [_only_audit(folder) if command in ASKED else _seen(folder / "config.yaml")]
+    files = configurations or [_only_audit(folder) if command in OF_AN_AUDIT else _seen(folder / "config.yaml")]
     if getattr(given, "labels", None):
         asked += _with_labels(given, Path(files[0]))
     for option, key in (("sources", "training_sources"), ("sample_names", "sample_names")):

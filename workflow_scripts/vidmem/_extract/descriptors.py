@@ -71,6 +71,7 @@ _HOW: dict[str, tuple[Any, ...]] = {
     "sscd-mixup-288": ("torchscript", 288, 288),
     "sscd-mixup-320": ("torchscript", 320, 320),
     "sscd-mixup-224-half": ("torchscript", 256, 224, "half"),
+    "sscd-large-224-half": ("torchscript", 256, 224, "half"),
     "sscd-large-288": ("torchscript", 288, 288),
     # The sizes at which InvMM's official code shows SSCD samples: of pixel models, latent models, and Stable Diffusion.
     "sscd-large-32": ("torchscript", 32, 32),

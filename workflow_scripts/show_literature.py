@@ -1,0 +1,16 @@
+"""Make the table of the numbers by which other papers measure memorization."""
+
+from pathlib import Path
+from typing import Any
+
+from vidmem._base.logs import start_logging
+from vidmem._decide.results import Results
+from vidmem._report.literature.display import save_literature
+from vidmem._report.literature.table import literature_table
+
+if "snakemake" in globals():
+    snakemake: Any
+    start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
+    csv = Path(snakemake.output.table)
+    run = Results(csv.parent, snakemake.input, snakemake.config)
+    save_literature(run, literature_table(run), csv, Path(snakemake.output.text))

@@ -1,0 +1,78 @@
+"""The table of the literature's numbers for people: in a terminal, in Markdown and in LaTeX."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pandas as pd
+
+from ..._base.store import save_text
+from ..._base.text import short_name
+from ..._decide.results import Results
+from ..exhibits.table_files import NOTHING, Exhibit, level_words, number, save_exhibit
+from ..phrases import wrapped
+from .scores import SAMPLES, TRAINING
+from .table import EXACT, SSCD_RATE
+
+CAPTION = "Memorization as other papers measure it"
+TITLES = {"f_mem": "f_mem", "carlini": "Carlini", SSCD_RATE: "SSCD > 0.5"}
+DEFINITIONS = (
+    "f_mem: the nearest training image in pixels is under a third as far as the second (Gu et al. 2023; Bonnaire et al. 2025).",
+    "Carlini: its distance is under half the mean of the 50 nearest (Carlini et al. 2023; not checked against the paper).",
+    "SSCD: the best score of each item; its 95th percentile is the data set similarity (Somepalli et al. 2023).",
+)
+LIMIT = "These numbers do not enter vidmem's answer. The pixel rules miss shifted, cropped and mirrored copies."
+MAX_NAME_LENGTH = 60
+
+
+def save_literature(run: Results, table: pd.DataFrame, csv: Path, text: Path) -> None:
+    """Save the table as CSV, as Markdown and LaTeX beside that, and as a text for the terminal."""
+    shown = table.assign(label=[_label(run, row) for row in table.itertuples()])
+    notes = [*DEFINITIONS, *dict.fromkeys(_notes(shown))]
+    intervals = f"Parentheses hold {level_words(run.interval.level)} for independent items."
+    save_exhibit(str(csv), table, Exhibit(CAPTION, " ".join([*notes, intervals]), _cells(shown, with_intervals=True)))
+
+    cells = _cells(shown, with_intervals=False).set_index("Items").rename_axis(None)
+    lines = [line for note in [*notes, LIMIT] for line in wrapped(note, "  * ", "    ")]
+    files = f"With intervals, for a paper: {csv.with_suffix('.tex')} and .md"
+    save_text(text, "\n".join([f"{CAPTION}:", "", cells.to_string(), "", *lines, "", files]))
+
+
+def _label(run: Results, row: Any) -> str:
+    if row.set != SAMPLES:
+        return f"real {row.set} items" + (f" of {row.corpus}" if len(run.corpora) > 1 else "")
+    names = dict.fromkeys([run.models[row.model]["label"], row.run])
+    moments = [f"{unit} {getattr(row, unit)}" for unit in ("step", "epoch") if pd.notna(getattr(row, unit))]
+    return ", ".join([*(short_name(name, MAX_NAME_LENGTH) for name in names if name), *moments])
+
+
+def _cells(table: pd.DataFrame, with_intervals: bool) -> pd.DataFrame:
+    def cell(row: dict[str, Any], rate: str) -> str:
+        if pd.isna(row[rate]):
+            return NOTHING
+        # Papers report rates of a few in ten thousand, which one decimal would show as zero.
+        value, low, high = (f"{100 * row[rate + ending]:.2f}" for ending in ("", "_low", "_high"))
+        return f"{value} % ({low} to {high})" if with_intervals else f"{value} %"
+
+    rates = {title: [cell(row, rate) for row in table.to_dict("records")] for rate, title in TITLES.items()}
+    return pd.DataFrame({"Items": table["label"], "n": table["n"], **rates, "SSCD 95th": table["sscd_p95"].map(number)})
+
+
+def _notes(table: pd.DataFrame) -> Iterator[str]:
+    """Yield how the numbers were made, and what they leave out. A note may come several times."""
+    for row in table[table["step"].isna() & table["epoch"].isna()].itertuples():
+        yield f"Training items: {row.n_training:,}. SSCD preset: {row.preset}; scores of other presets are not comparable."
+        if row.search != EXACT:
+            yield f"SSCD did not score all pairs (search: {row.search}), so its numbers are lower bounds."
+        if row.n_training_unread:
+            yield f"Training items that could not be read, and are left out: {row.n_training_unread:,}."
+        if row.n_not_compared:
+            yield f"{row.label}: {row.n_not_compared:,} of {row.n + row.n_not_compared:,} were not compared, and are left out."
+        if pd.notna(row.n_resized) and row.n_resized:
+            yield f"Real images that were resized to {row.pixels} pixels: {row.n_resized:,}."
+        if row.reason:
+            yield f"{NOTHING}: {row.reason}."
+        if row.set == TRAINING:
+            yield "A real item is compared with the training items of other sources. Its duplicates among them count."

@@ -1,0 +1,66 @@
+"""The best SSCD score of each sample and real item, as other papers take it: without a verdict, and with all duplicates."""
+
+from __future__ import annotations
+
+import pandas as pd
+
+from ..._base.store import load_table, stacked
+from ..._calibrate.negatives import MATCHES_PER_EXCERPT
+from ..._calibrate.sources import Sources
+from ..._config.audit import Audit
+from ..._decide.results import Results
+from ..._metrics.registry import GSSCD, metric_of
+from ..._pipeline.real_items import excerpts_of
+from ..._pipeline.settings import settings_of
+from ..._search.content_search import exact_matches
+from ..._verify.grades import LEFT_OUT
+
+SAMPLES = "samples"
+HELD_OUT = "held-out"
+TRAINING = "training"
+
+
+def stated_sources(run: Results, corpus: str) -> Sources:
+    """The training sources before the verifier has joined their duplicates."""
+    return Sources(load_table(run.file(f"data/corpus-{corpus}/sources.parquet")))
+
+
+def sample_scores(run: Results, model: str) -> pd.Series:
+    """Clip id -> best score; NaN for a sample that was not compared."""
+    matches = run.parts(f"matches/generated-{model}/*.content.parquet")
+    return _best(matches).reindex(run.clips(f"generated-{model}")["clip_id"])
+
+
+def real_scores(run: Results, corpus: str) -> dict[str, pd.Series]:
+    """The same for the held-out items, and for the training items of the baseline, each among the other sources."""
+    if run.files(f"negatives/{corpus}/*.parquet"):
+        items = run.parts(f"data/corpus-{corpus}/excerpts.parquet")
+        matches = run.parts(f"negatives/{corpus}/*.parquet")
+    else:
+        items, matches = _search_windows(run, corpus)
+    items = items.assign(
+        score=items["clip_id"].map(_best(matches)).astype(float),
+        set=(items["kind"] == LEFT_OUT).map({True: TRAINING, False: HELD_OUT}),
+    )
+    return {name: of_set.groupby("group")["score"].max() for name, of_set in items.groupby("set")}
+
+
+def _search_windows(run: Results, corpus: str) -> tuple[pd.DataFrame, pd.DataFrame]:
+    """The real items and their matches. An audit of windows stores only their scores outside their duplicates."""
+    name = f"corpus-{corpus}"
+    settings = settings_of(Audit(dict(run.settings)), name)
+    sources = stated_sources(run, corpus)
+    items = excerpts_of(run.clips(name), sources, [], settings)
+    queries = run.features(name, "content", items["clip_id"])
+    matches = stacked(
+        [
+            exact_matches(metric_of(GSSCD), queries, ids, others, MATCHES_PER_EXCERPT, settings.search.block, "")
+            for ids, others in sources.searches(list(items["clip_id"]), run.descriptors(name))
+        ]
+    )
+    is_own = matches["query"].map(sources.of) == matches["reference"].map(sources.of)
+    return items.assign(group=items["clip_id"]), matches[~is_own]
+
+
+def _best(matches: pd.DataFrame) -> pd.Series:
+    return matches[matches["metric"] == GSSCD].groupby("query")["score"].max().astype(float)

@@ -1,0 +1,130 @@
+"""The numbers of other papers, with a row for each model, for each of its checkpoints, and for the real items."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+import pandas as pd
+
+from ... import __version__
+from ..._base.clip_table import REFERENCE_SPLITS, is_usable
+from ..._config.audit import Audit
+from ..._datasets.samples.provenance import file_of
+from ..._datasets.trainers.checkpoint_files import find_weights
+from ..._datasets.trainers.sample_names import names_setting, read_sample_names
+from ..._decide.results import Results
+from ..._metrics.literature import PIXEL_RULES, dataset_similarity
+from ...errors import VidmemError
+from .images import size_words
+from .pixels import PixelSearch, Side, search_pixels
+from .scores import SAMPLES, real_scores, sample_scores
+
+EXACT = "exact"
+SSCD_RATE = "sscd_above_half"
+RATES = [*PIXEL_RULES, SSCD_RATE]
+COLUMNS = [
+    *("corpus", "model", "set", "run", "step", "epoch", "n", "n_not_compared"),
+    *(rate + ending for rate in RATES for ending in ("", "_count", "_low", "_high")),
+    *("sscd_p95", "n_training", "n_training_unread", "pixels", "n_resized", "preset", "search", "version", "reason"),
+]
+OPTIONAL_INTEGERS = ["step", "epoch", "n_resized", *(f"{rate}_count" for rate in RATES)]
+
+
+def literature_table(run: Results) -> pd.DataFrame:
+    """A table of COLUMNS. A number that is not defined is missing, and `reason` says why.
+
+    Raises:
+        VidmemError: no training item or no sample could be read, or an image cannot be read again.
+    """
+    rows = [row for corpus in run.corpora for row in _rows_of_corpus(run, corpus)]
+    table = pd.DataFrame(rows, columns=COLUMNS).astype(dict.fromkeys(OPTIONAL_INTEGERS, "Int64"))
+    if not table.loc[table["set"] == SAMPLES, "n"].any():
+        raise VidmemError("a sample that can be compared", "none", str(run.root), "vidmem audit says why")
+    return table
+
+
+def _rows_of_corpus(run: Results, corpus: str) -> Iterator[dict[str, Any]]:
+    about = _about_corpus(run, corpus)
+    models = [name for name, model in run.models.items() if model["corpus"] == corpus]
+    scores = {Side(model, SAMPLES): sample_scores(run, model) for model in models}
+    scores |= {Side("", name): of_set for name, of_set in real_scores(run, corpus).items()}
+    pixels = search_pixels(run, corpus, {side: list(of_side.dropna().index) for side, of_side in scores.items()})
+    for side, of_side in scores.items():
+        yield about | side._asdict() | _numbers(run, side, of_side, pixels)
+        for checkpoint, clip_ids in _checkpoints(run, side.model):
+            yield about | side._asdict() | checkpoint | _numbers(run, side, of_side[clip_ids], pixels)
+
+
+def _about_corpus(run: Results, corpus: str) -> dict[str, Any]:
+    name = f"corpus-{corpus}"
+    clips = run.clips(name)
+    is_read = is_usable(clips[clips["split"].isin(REFERENCE_SPLITS)])
+    if not is_read.any():
+        raise VidmemError("a training item that can be read", "none", f"corpus {corpus}", "vidmem audit says why")
+    audit = Audit(dict(run.settings))
+    return {
+        "corpus": corpus,
+        "run": "",
+        "n_training": int(is_read.sum()),
+        "n_training_unread": int((~is_read).sum()),
+        "preset": audit.preset_of(name),
+        "search": _search_of(audit, name, has_videos=bool((clips["fps"] > 0).any())),
+        "version": __version__,
+    }
+
+
+def _search_of(audit: Audit, name: str, has_videos: bool) -> str:
+    """The shortcuts of the search, each of which can miss a best score; EXACT if it has none."""
+    shortcuts = {
+        "first pass": audit.stored_preset_of(name) != audit.preset_of(name),
+        "index": audit.config["search"]["method"] != EXACT,
+        "keyframes" if audit.whole else "windows": has_videos,
+    }
+    return ", ".join(shortcut for shortcut, applies in shortcuts.items() if applies) or EXACT
+
+
+def _checkpoints(run: Results, model: str) -> Iterator[tuple[dict[str, Any], list[str]]]:
+    """Yield each checkpoint that the names of a model's samples state, in the order of training, with their clip ids."""
+    if not model or run.settings["models"][model]["kind"] != "files":
+        return
+    path = Path(run.settings["models"][model]["path"])
+    files = run.clips(f"generated-{model}").set_index("clip_id")["provenance"].map(file_of)
+    names = read_sample_names(sorted(filter(None, files)), names_setting(run.settings), path)
+    abandoned = find_weights(path, names).abandoned if names else ()
+    samples = defaultdict(list)
+    for clip_id, file in files.items():
+        if file in names and file not in abandoned:
+            name = names[file]
+            samples[name.run, name.step, name.epoch if name.step is None else None].append(clip_id)
+    for key in sorted(samples, key=lambda key: (key[0], key[2] or 0, key[1] or 0)):
+        yield dict(zip(("run", "step", "epoch"), key, strict=True)), samples[key]
+
+
+def _numbers(run: Results, side: Side, scores: pd.Series, pixels: PixelSearch) -> dict[str, Any]:
+    compared = scores.dropna()
+    row: dict[str, Any] = {"n": len(compared), "n_not_compared": len(scores) - len(compared)}
+    if compared.empty:
+        return row | {"reason": "no item was compared"}
+    similarity = dataset_similarity(compared)
+    row |= {"sscd_p95": similarity.p95} | _rate_columns(run, SSCD_RATE, similarity.rate, len(compared))
+    if side in pixels.reasons:
+        return row | {"reason": pixels.reasons[side]}
+
+    distances = np.stack([pixels.distances[side, clip_id] for clip_id in compared.index])
+    reasons = []
+    for name, rule in PIXEL_RULES.items():
+        if rule.is_defined(distances):
+            row |= _rate_columns(run, name, rule.apply(distances).rate, len(compared))
+        else:
+            reasons.append(f"{name} needs {rule.last} training images to compare each item with")
+    return row | {"pixels": size_words(pixels.size), "n_resized": pixels.n_resized, "reason": "; ".join(reasons)}
+
+
+def _rate_columns(run: Results, name: str, rate: float, total: int) -> dict[str, float]:
+    count = round(rate * total)
+    interval = run.interval.share(count, total)
+    return {name: rate, f"{name}_count": count, f"{name}_low": interval.low, f"{name}_high": interval.high}
