@@ -47,3 +47,8 @@ def test_a_stored_run_keeps_its_choice_until_the_user_makes_another():
     assert with_chosen_first_pass(grown, None, {"run": "of a release"}) == {}
     assert with_chosen_first_pass({}, None, grown) == grown
     assert with_chosen_first_pass({}, False, grown) == {"first_pass": False}
+
+
+def test_images_get_a_first_pass_on_request_unless_windows_are_stated():
+    assert with_chosen_first_pass({}, True) == {"first_pass": True, "coverage": "whole"}
+    assert with_chosen_first_pass({"coverage": "windows"}, True)["coverage"] == "windows"

@@ -30,6 +30,8 @@ def with_chosen_first_pass(
     settings: dict[str, Any], chosen: bool | None, stored: Mapping[str, Any] | None = None
 ) -> dict[str, Any]:
     """A configuration with the user's choice, or else with that of its stored run: another would read everything again."""
+    if chosen:  # images are read as windows by default, which have no first pass
+        return settings | {"first_pass": chosen, "coverage": settings.get("coverage", "whole")}
     if chosen is not None:
         return settings | {"first_pass": chosen}
     if not stored:
