@@ -1,4 +1,4 @@
-"""Audits without a model: test images of one class of CIFAR-10 take the place of samples. Prints a row of the README's table.
+"""Audits without a model: test images of one class of CIFAR-10 take the place of samples. Prints a row of the accuracy table.
 
     python benchmarks/unseen_images.py TRAIN.parquet TEST.parquet [--label airplane] [--draws 20]
 

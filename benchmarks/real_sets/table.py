@@ -1,4 +1,4 @@
-"""The README's table, in Markdown, from the outcomes of the samples."""
+"""The table of docs/reference/accuracy.md, in Markdown, from the outcomes of the samples."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -49,7 +49,7 @@ SETS = tuple(dict.fromkeys(row.set_name for row in ROWS))
 ON_REQUEST = ("ucf-large",)
 """Sets that take longer than all others together, and are audited only if they are named."""
 COLUMNS = TESTS["content"]
-HEADER = ("real data", "set", *COLUMNS, *(f"falsely {test}" for test in COLUMNS))
+HEADER = ("real data", "set", *(f"{samples} {test}" for samples in ("copies", "others") for test in COLUMNS))
 
 
 def count(outcomes: pd.Series, outcome: str) -> str:

@@ -64,3 +64,14 @@ def test_configurations_hold(schema, code):
         return
     errors = [error for error in Draft202012Validator(schema).iter_errors(example) if error.validator != "required"]
     assert [f"{'.'.join(map(str, error.path))}: {error.message[:200]}" for error in errors] == []
+
+
+def test_the_headline_figures_are_those_of_the_accuracy_table():
+    def counts_by_row(page):
+        rows = [line for line in (ROOT / page).read_text().splitlines() if line.startswith("|")]
+        return [counts for row in rows if (counts := set(re.findall(r"\d+ of \d+", row)))]
+
+    measured = counts_by_row("docs/reference/accuracy.md")
+    headlines = counts_by_row("README.md")
+    assert headlines
+    assert [counts for counts in headlines if not any(counts <= row for row in measured)] == []

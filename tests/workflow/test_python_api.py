@@ -156,9 +156,8 @@ def test_the_python_of_the_readme_runs(folder, audited):
     assert set(names["result"].copies["generated_file"]) == {"copy.mp4", "other.mp4"}
 
 
-def test_the_command_of_the_readme_compares(folder):
-    line = next(line for block in examples("bash") for line in block.splitlines() if line.startswith("vidmem compare"))
-    ended = command(folder, *shlex.split(line, comments=True)[1:], "--json", "--fail-on-copies")
+def test_the_command_compares_one_pair(folder):
+    ended = command(folder, "compare", "samples/copy.mp4", "clips/film.mp4", "--json", "--fail-on-copies")
     assert (ended.returncode, json.loads(ended.stdout)["training_s"]) == (3, pytest.approx([3.5, 5.5], abs=0.26))
 
 
