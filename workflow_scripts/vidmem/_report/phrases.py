@@ -13,6 +13,7 @@ from .._verify.grades import SCENE
 
 SIDES = {"training": "training videos", "generated": "samples"}
 HELD = {"training": "training data", "generated": "samples"}
+BASELINE = "The baseline consists of held-out items if there are any, or else of training items compared with other sources."
 WIDTH = 80
 """Columns of the terminal."""
 MOMENT_S = 0.3

@@ -1,6 +1,6 @@
 """The rates by score of the models and of the baseline, with their intervals: the rows of Table 2.
 
-The baseline is how real clips score that no model saw. Hardly any of them reaches a calibrated threshold.
+The baseline is how real items score: held-out ones, or else each training item against the other sources.
 """
 
 from __future__ import annotations
@@ -22,11 +22,14 @@ from .._search.scores import VerdictRule, is_defined, prompt_verdicts
 from .calibrated_thresholds import Calibrated, judged_at, not_calibrated_on
 
 HELD_OUT = "real held-out clips"
-"""Model name in the rows of Table 2 for real held-out clips, which no model generated."""
+"""The stored `model` of the baseline's rows in Table 2. Programs select by it, so it stays where nothing is held out.
+
+The column `kind` says which items they are, and the printed table names the row after that.
+"""
 
 
 def shares(run: Results, thresholds: Mapping[str, Mapping[str, Calibrated]] = MappingProxyType({})) -> pd.DataFrame:
-    """Table 2: the share of prompts that replay, for each model, and for the real clips of each corpus that no model saw.
+    """Table 2: the share of prompts that replay, for each model, and for the baseline of each corpus.
 
     See memorization_rows and real_rows.
 
@@ -113,7 +116,7 @@ def real_rows(
     corpus: str, clips: pd.DataFrame, scores: pd.DataFrame, rules: Mapping[str, VerdictRule], interval: IntervalRule,
     kind: str = "heldout",
 ) -> list[dict]:  # fmt: skip
-    """Rows of Table 2 for real clips that no model saw, matched against the members as if they were generated.
+    """Rows of Table 2 for the real items of the baseline, matched against the members as if they were generated.
 
     Args:
         clips: clip table, of which the held-out clips count, or all with another `kind`; see Unseen.

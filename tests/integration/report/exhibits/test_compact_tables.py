@@ -33,7 +33,7 @@ def test_a_metric_is_one_row_in_the_variant_of_the_audit():
     assert content["Recall"] == "62.5 %"  # (10 x 1 + 30 x 0.5) / 40
     assert (content["Metric"], motion["Metric"]) == ("GSSCD", "OFS-k")
     assert (content["Hardest copy"], content["AUC there"]) == ("reencode", "0.800 (0.700 to 0.850)")
-    assert (content["Held-out false positives"], content["Look-alike false positives"]) == ("4 of 60", "4 of 40")
+    assert (content["Baseline false positives"], content["Look-alike false positives"]) == ("4 of 60", "4 of 40")
     assert content["Recall there"] == "15 of 30"
     assert (motion["Recall"], motion["AUC there"][:5], motion["Look-alike false positives"]) == ("25.0 %", "0.700", "n/a")
     assert "gsscd 0.5, ofs_k 0.5" in exhibit.note
@@ -56,6 +56,17 @@ def test_a_model_is_one_row_with_its_held_out_prompts_beside_it():
     assert (own["Mean best GSSCD"], own["Mean best OFS-k"]) == ("0.400", "n/a")
     assert (real["Model"], real["n"], real["Content, held-out prompts"]) == ("real held-out clips", 8, "n/a")
     assert "content gsscd 0.5, motion wofs_k 0.4. Parentheses: 90 % intervals" in exhibit.note
+
+
+def test_training_items_are_not_printed_as_held_out():
+    table = pd.DataFrame([shares("a", "all", 10, 0.4, 0.1), shares("real held-out clips", "training", 8, 0.125, 0.0)])
+    assert memorization_exhibit(table, SECTIONS, 0.9).table["Model"].tolist() == ["a", "real training items"]
+
+
+def test_a_metric_without_edited_copies_has_no_recall():
+    table = pd.DataFrame([control("gsscd", "crop", "fires", np.nan, np.nan, positive=0)])
+    with np.errstate(invalid="ignore"):
+        assert validation_exhibit(table, {}, 0.95, {}).table["Recall there"].tolist() == ["n/a"]
 
 
 def found(detector, truth, data, copies, auc, model="a", steps="1", generations="1", status="ok", reason=""):

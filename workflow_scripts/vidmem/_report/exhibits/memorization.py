@@ -19,6 +19,7 @@ from ..._pipeline.duplicate_groups import groups_of
 from ..._search.scores import VerdictRule
 from ..clip_rows import training_clips
 from ..match_rows import matches_table
+from ..phrases import BASELINE
 from ..rate_tables import copies_rows, shares
 from ..training_to_fix import LOOK_AT_IT, clips_to_fix
 from .catalogue import checkpoints_of
@@ -79,7 +80,7 @@ def _items_to_fix(run: Run, training: pd.DataFrame) -> pd.DataFrame:
 
 
 def memorization_exhibit(table: pd.DataFrame, sections: Mapping[str, Mapping], level: float) -> Exhibit:
-    """Table 2: one row for each model and for the real clips that no model saw.
+    """Table 2: one row for each model and for each baseline.
 
     Args:
         table: rows of memorization_rows and real_rows.
@@ -93,7 +94,7 @@ def memorization_exhibit(table: pd.DataFrame, sections: Mapping[str, Mapping], l
         key = row["model"], row["corpus"]
         apart = held_out.loc[key] if row["kind"] == "all" and key in held_out.index else None
         rows.append({
-            "Model": "real training clips" if row["kind"] == "training" else row["model"],
+            "Model": "real training items" if row["kind"] == "training" else row["model"],
             "Corpus": row["corpus"], "n": row["n_prompts"],
             **({"Memorized samples": percent(row["memorized_rate"])} if "memorized_rate" in row else {}),
             "Content flagged": percent(row["content_share"], row["content_low"], row["content_high"]),
@@ -109,7 +110,7 @@ def memorization_exhibit(table: pd.DataFrame, sections: Mapping[str, Mapping], l
         f"n: prompts, or samples of a model without prompts. Prompts that produced no sample count as not flagged. "
         "Flagged look-alikes are not memorized. The answer says how many samples would be memorized by chance. "
         f"Thresholds: {stated}. "
-        f"Parentheses: {level_words(level)}. Real items provide the baseline: held-out ones, or each among other sources. "
+        f"Parentheses: {level_words(level)}. {BASELINE} "
         "Rows by source of the prompts are in the CSV."
     )
     caption = "Memorization across models. The papers report the rate of prompts that are flagged by their score."

@@ -16,6 +16,7 @@ from ..._calibrate.validation import FILTERS, unrelated_control
 from ..._decide.baseline import unseen_clips
 from ..._metrics.motion_comparison import variants_of
 from ..._metrics.registry import METRICS
+from ..phrases import BASELINE
 from .run import Run
 from .table_files import NOTHING, Exhibit, area, cut_exhibit, level_words, percent
 
@@ -47,7 +48,7 @@ def make(run: Run) -> None:
 
 
 def matched_by_chance(run: Run, corpus: str) -> dict[str, tuple[int, int]]:
-    """Metric -> how many of how many real clips that no model saw match some training clip: chance as an audit meets it."""
+    """Metric -> how many of how many real items of the baseline match some training clip: chance as an audit meets it."""
     real, thresholds = unseen_clips(run, corpus), run.thresholds(corpus)
     counts = {}
     for metric, own in real.scores.groupby("metric"):
@@ -167,14 +168,15 @@ def validation_exhibit(
             "Corpus": corpus, "Metric": METRICS[metric].label.format(k="k"), "Compared by": hardest["variant"],
             "Recall": percent((fires["recall"] * fires["n_positive"]).sum() / fires["n_positive"].sum()),
             "Hardest copy": hardest["control"],
-            "Recall there": f"{hardest['recall'] * hardest['n_positive']:.0f} of {hardest['n_positive']}",
+            "Recall there": f"{hardest['recall'] * hardest['n_positive']:.0f} of {hardest['n_positive']}"
+                if hardest["n_positive"] else NOTHING,
             "AUC there": area(*hardest[["auc", "auc_low", "auc_high"]]),
-            "Held-out false positives": " of ".join(map(str, chance.get(corpus, {}).get(metric, ()))) or NOTHING,
+            "Baseline false positives": " of ".join(map(str, chance.get(corpus, {}).get(metric, ()))) or NOTHING,
             "Look-alike false positives": _fired(silent),
         })  # fmt: skip
     note = (
         f"Thresholds: {_named(thresholds)}. Recall: on edited copies, which a metric must find. "
-        "Held-out: real items that no model saw, each searched against the whole corpus. "
+        f"{BASELINE} "
         "Look-alike: negative controls, such as camera moves. "
         f"Parentheses: {level_words(level)}. Every control, variant and filter is a row of the CSV."
     )
