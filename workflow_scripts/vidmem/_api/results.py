@@ -79,7 +79,8 @@ def strongest_first(matches: pd.DataFrame) -> pd.DataFrame:
 
 
 def _finding(match: dict[str, Any]) -> str:
-    return "memorized" if match["memorized"] and not match["verified"] else match.get("finding") or "flagged"
+    """The strongest of the three words that holds for a flagged pair."""
+    return "verified copy" if match["verified"] else "memorized" if match["memorized"] else "flagged"
 
 
 def _sentence(match: dict[str, Any]) -> str:
@@ -108,7 +109,7 @@ class Result:
 
     @property
     def memorized(self) -> pd.DataFrame:
-        """The rows of `matches` that are copies or single out one training source, the strongest first."""
+        """The rows of `matches` that are memorized, including the verified copies, the strongest first."""
         return strongest_first(self.matches[self.matches["memorized"]]).reset_index(drop=True)
 
     @property

@@ -118,7 +118,7 @@ def too_much_missing(_: Evidence, circumstances: Circumstances) -> Grounds | Non
 
 
 def memorized_samples(evidence: Evidence, _: Circumstances) -> Grounds | None:
-    """Significantly many samples single out a training source more clearly than real items do, by the rank test."""
+    """Significantly many samples are memorized, by the rank test."""
     if evidence.p_of_memorized < 1 - evidence.interval.level:
         return Grounds(f"{_memorized_in_words(evidence)} (rank test, p = {evidence.p_of_memorized:.2g})", evidence.memorized)
     return None

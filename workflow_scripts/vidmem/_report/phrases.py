@@ -13,6 +13,18 @@ from .._verify.grades import SCENE
 
 SIDES = {"training": "training videos", "generated": "samples"}
 HELD = {"training": "training data", "generated": "samples"}
+THREE_WORDS = {
+    "flagged": (
+        "it is similar enough to a training item to deserve a look. A new photograph of the same subject can be flagged, too."
+    ),
+    "memorized": (
+        "it reproduces one particular recording or person. "
+        "It is verified, or it singles out that source by a wider margin than real items do."
+    ),
+    "verified": "it is a copy. Its pixels agree with a training item, in more than the place or the person.",
+}
+"""What each word claims about a sample, the weakest first, as docs/explanations/memorization.md defines it."""
+THREE_WORDS_INTRODUCTION = "Each word makes a stronger claim about a sample than the one before, and includes it:"
 BASELINE = "The baseline consists of held-out items if there are any, or else of training items compared with other sources."
 WIDTH = 80
 """Columns of the terminal."""

@@ -21,7 +21,7 @@ from .calibrated_thresholds import copies_found
 from .checkpoint_answer import NOT_MEASURED
 from .checkpoints import checkpoints_table
 from .notes import Model
-from .phrases import match_sentence, things
+from .phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, match_sentence, things
 from .rate_tables import shares
 from .summary import SHOWN, answer_text, at_least, notes_of, strongest_match
 from .verdict import check_verdict, verdict_of
@@ -175,8 +175,8 @@ def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -
     how = how if whole else "The frames read from each sample were compared with those of every training item."
     yield f"{how} An exact copy scores 1. The thresholds for a match are {limits}."
     if any("verified" in model["content"] for model in verdict["models"].values()):
-        yield "A copy is verified if its pixels agree with those of the training item, in space and in time."
-        yield "A sample is memorized if it is a copy, or singles out a training source by a wider margin than real items do."
+        yield THREE_WORDS_INTRODUCTION
+        yield "\n".join(f"* **{word.capitalize()}:** {meaning}" for word, meaning in THREE_WORDS.items())
     floors = [model[kind]["held_out"] for model in verdict["models"].values() for kind in KINDS]
     trained = any(floor and floor.get("source") == "training" for floor in floors)
     others = "Training items were compared with all other sources" if trained else "Real held-out items were compared"

@@ -41,9 +41,7 @@ def to_review(model: Model) -> list[str]:
     memorized = model["content"].get("memorized", {})
     reasons = {"rare_scenes": rare_scenes_in_words(model)}
     if model["content"]["answer"] != REPLAYS:
-        reasons = {
-            "unverified": "A sample that singles out a training source is marked as memorized, but may be a false positive."
-        } | reasons
+        reasons = {"unverified": "A sample that is memorized but not verified may be a false positive."} | reasons
     texts = []
     for key, reason in reasons.items():
         if (samples := memorized.get(key)) and samples["n"]:

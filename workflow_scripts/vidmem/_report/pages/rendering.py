@@ -15,7 +15,7 @@ from jinja2.utils import htmlsafe_json_dumps
 from ..._base.text import clock, percent, short_name
 from ..._metrics.registry import METRICS
 from ..notes import notes_on, steps_question
-from ..phrases import match_sentence
+from ..phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, match_sentence
 from ..summary import answer_text, region_sentence
 from .browser_trials import browser_trials
 from .first_screen import advice, answer_of, over_training, pooled_label, rates_of, to_review
@@ -65,4 +65,5 @@ def _environment() -> jinja2.Environment:
     environment.filters["counted"] = lambda prompted: "prompts" if prompted else "samples"
     environment.filters["script"] = lambda name: jinja2.utils.markupsafe.Markup((PAGE / name).read_text(encoding="utf-8"))
     environment.globals["browser_trials"] = _trials_for_viewer
+    environment.globals.update(three_words=THREE_WORDS, three_words_introduction=THREE_WORDS_INTRODUCTION)
     return environment

@@ -36,7 +36,7 @@ withData((data) => {
   const pairOf = (row, kind, match) => {
     const finding = findingOf(match, kind), limit = data.counts[row.model].limits[kind];
     const why = match.dismissed ? "A person dismissed it." : match.verified ? "" : match.shared ? `It shows a template that ${match.shared} training items or more share.`
-      : match.memorized ? "It is no verified copy, but it singles out this training source more clearly than real items single out any."
+      : match.memorized ? "It is memorized, but the pixels verify no copy."
       : match.rare ? "Few training files show this scene. The sample is memorized if they are takes of one source."
       : match.scene ? "The pixels show one scene, but no copy." : !match.verdict || kind !== "content" ? ""
       : match.untested ? "It is flagged by its score. Its pixels were not tested." : "It is flagged by its score, but the pixels verify no copy.";
