@@ -197,7 +197,7 @@ def answer_after(rule_name):
         if rule_name == "write_content" and invocation.targets != {"content"}:
             text = Path(audit.root, "content.txt").read_text(encoding="utf-8")
             if os.environ.get(BRIEF):
-                return f"The answer on content is already in {audit.root}/content.txt."
+                return f"The audit goes on. You can read its answer on content now, in {audit.root}/content.txt."
             return f"\nThe answer on content is there. Motion and the validation are still to be done.\n\n{text}"
     return ""
 

@@ -98,6 +98,7 @@ def test_the_baseline_of_copies_has_held_out_leaks_but_no_duplicates_within_the_
 def test_a_rate_below_the_baseline_does_not_tighten_the_bound():
     found = answer_on(rows_of(161, "motion", flagged=6), held_out(49, kind="motion", flagged=6), "motion")
     assert (found.word, found.grounds.bound) == (NO_EVIDENCE, pytest.approx(IntervalRule().share(6, 161).high))
+    assert "against 6 of 49 real items, so that may be chance;" in found.grounds.reason
 
 
 def test_no_evidence_states_its_bound_and_a_missed_margin_the_samples_that_it_needs():

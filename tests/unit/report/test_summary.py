@@ -5,6 +5,7 @@ import copy
 import pytest
 
 from vidmem._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED
+from vidmem._report import content_answer
 from vidmem._report.notes import DETAIL, NOT_COMPARED, notes_on
 from vidmem._report.statement import statement_of
 from vidmem._report.summary import comparison_of, notes_of, summary_lines
@@ -63,6 +64,15 @@ def test_the_answer_comes_first_then_five_copies_then_three_notes():
         "    through a common logo or layout: review them.",
         "  and 1 more note in the report and in verdict.json",
     ]
+
+
+def test_the_answer_on_content_alone_refers_to_no_report_for_its_notes(monkeypatch):
+    model = changed(n_failed=4, training={"n_compared": 70}, shared={"n": 11, "of": 18}, content={"n_scored": 80})
+    monkeypatch.setattr(content_answer, "models_of", lambda _: {"model": model})
+    monkeypatch.setattr(content_answer, "matches_table", lambda *_: None)
+    lines, _, _ = content_answer.content_answer(None)
+    assert sum(line.startswith("  * ") for line in lines) > 3
+    assert "verdict.json" not in "".join(lines)
 
 
 @pytest.mark.parametrize("count", [1, 2, 4, 6])

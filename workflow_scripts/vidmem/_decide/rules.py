@@ -297,6 +297,7 @@ def nothing_found(evidence: Evidence) -> Grounds:
         found = _rate_in_words(evidence, comparison)
         if comparison.rate.count and comparison.baseline:
             found += f", against {comparison.baseline.count:,} of {some(comparison.baseline.n, 'real item')}"
+            found += ", so that may be chance"
     reason = f"{found}; a rate above {_rounded_up(bound)} would have shown"
     if evidence.samples["memorized"].any():
         reason = f"{found}; a rate of copies above {_rounded_up(bound)} would have shown. {_too_few_in_words(evidence)}"

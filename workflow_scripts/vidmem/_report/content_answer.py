@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from functools import cached_property, partial
 
 import pandas as pd
@@ -66,4 +67,6 @@ def content_answer(run: ContentResults) -> tuple[list[str], pd.DataFrame, dict[s
     """The answer on content in lines for a terminal, the content rows of matches_table, and each model's verdict on it."""
     models = models_of(run)
     verdicts = {name: {"content": model["content"]} for name, model in models.items()}
-    return summary_of_audit(list(models.values()), ["content"]), matches_table(run, ["content"]), verdicts
+    # There is no report yet in which further notes could be read.
+    lines = summary_of_audit(list(models.values()), ["content"], most_notes=sys.maxsize)
+    return lines, matches_table(run, ["content"]), verdicts

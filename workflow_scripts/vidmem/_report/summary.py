@@ -39,9 +39,9 @@ def summary_lines(models: Sequence[Model], level: float) -> list[str]:
     return summary_of_audit(models, [*SHOWN])
 
 
-def summary_of_audit(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
+def summary_of_audit(models: Sequence[Model], kinds: Sequence[str], most_notes: int = _MOST_NOTES) -> list[str]:
     answers = answer_sentences if len(models) <= _MOST_MODELS else _answer_table
-    return _summary(models, kinds, answers(models, kinds), _MOST_NOTES)
+    return _summary(models, kinds, answers(models, kinds), most_notes)
 
 
 def _summary(models: Sequence[Model], kinds: Sequence[str], answers: list[str], most_notes: int | None) -> list[str]:

@@ -107,7 +107,7 @@ def test_the_inventory_says_what_was_understood(tmp_path, schema):
         "  ignored: 1 hidden image of 10 bytes, such as .thumbnails/a.png (include); 1 .safetensors file of 2.0 kB",
         "  NOT READ: lost.mp4 (130 bytes), a Git LFS pointer and not the file itself: run git lfs pull; "
         "more [2J.7z (3.0 kB), a format that is not read: unpack it",
-        "Samples m: 1 video (1.0 s), 4 images, 0 prompts",
+        "Samples m: 1 video (1.0 s), 4 images",
         "  read as: 1 animated image as video; 4 tiles of 1 grid, such as a.png (grid)",
     ]
 

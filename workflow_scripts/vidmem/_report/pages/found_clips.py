@@ -129,8 +129,19 @@ def answer_lines(name: str, windows: pd.DataFrame, found: pd.DataFrame) -> list[
     for role, where in dict.fromkeys(zip(found["role"], found["where"])):
         own = found[(found["role"] == role) & (found["where"] == where)]
         for kind in KINDS:
-            lines += set_lines(ROLES[role].format(on_one_line(where, 80)), kind, own[own["kind"] == kind])
+            lines += set_lines(_set_name(role, on_one_line(where, 80)), kind, own[own["kind"] == kind])
     return lines
+
+
+def _set_name(role: str, where: str) -> str:
+    """A searched set in words. An audit of folders calls its only corpus 'training', which tells a reader nothing.
+
+    >>> _set_name("training", "films"), _set_name("training", "training")
+    ('Training data of films', 'Training data')
+    """
+    if role != "generated" and where == "training":
+        return ROLES[role].removesuffix(" of {}")
+    return ROLES[role].format(where)
 
 
 def headline(name: str, found: pd.DataFrame) -> str:
@@ -203,7 +214,7 @@ def rows_to_show(
         if row["backwards"]:
             clip = clip[::-1]
             first = len(clip) - 1 - first
-        row["words"] = ROLES[row["role"]].format(row["where"])
+        row["words"] = _set_name(row["role"], row["where"])
         row["video"] = pair_video(window, fit_frames(clip, window.shape[1:3], "stretch"), row | {"clip_frame": first}, fps)
     return chosen
 

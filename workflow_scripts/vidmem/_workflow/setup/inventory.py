@@ -71,7 +71,8 @@ def inventory(config: Config) -> list[str]:
                 side = [item for item in listed_items(as_source(name, model)) if item.problem] if is_folder(model) else []
                 samples = [one for one in list_made(name, model) if not one.item.problem]
                 made = [replace(one.item, name=one.file) for one in samples]
-                lines += folder_lines("Samples", model, made + side, "prompt")
+                counts, *details = folder_lines("Samples", model, made + side, "prompt")
+                lines += [counts.removesuffix(", 0 prompts"), *details]  # the lines on steps may count prompts by file names
                 lines += _inputs(samples)
                 lines += step_lines([item.name for item in made], names_setting(config))
             continue
