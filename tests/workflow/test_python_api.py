@@ -27,6 +27,7 @@ from vidmem._cli.command import snakemake_call
 from vidmem._datasets.own_layouts import list_folder
 from vidmem._datasets.reading import read_item
 from vidmem._extract import indexing
+from vidmem._report.phrases import THREE_WORDS
 from vidmem._workflow.estimate.dry_run import parse_job_stats
 from workflow_helpers import ROOT
 
@@ -120,6 +121,13 @@ def assert_equal(result, stored):
     pd.testing.assert_frame_equal(result.matches.drop(columns="model"), stored.matches.drop(columns="model"), check_exact=True)
     (mine,), (theirs,) = (one.verdict["models"].values() for one in (result, stored))
     assert {key for key in theirs if mine[key] != theirs[key]} <= {"label", "model", "generated_sha256"}
+
+
+@pytest.mark.parametrize("name", ["report.html", "statement.md"])
+def test_an_output_defines_the_three_words_and_claims_no_held_out_items(folder, audited, name):
+    text = (folder / "results/samples" / name).read_text(encoding="utf-8")
+    assert all(meaning in text for meaning in THREE_WORDS.values())
+    assert not re.search("Real held-out|never used in training|never saw", text)
 
 
 def test_a_scan_of_videos_equals_the_workflow_and_starts_no_process(folder, audited, monkeypatch):

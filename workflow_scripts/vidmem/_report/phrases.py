@@ -24,7 +24,9 @@ THREE_WORDS = {
     "verified": "it is a copy. Its pixels agree with a training item, in more than the place or the person.",
 }
 """What each word claims about a sample, the weakest first, as docs/explanations/memorization.md defines it."""
-THREE_WORDS_INTRODUCTION = "Each word makes a stronger claim about a sample than the one before, and includes it:"
+THREE_WORDS_INTRODUCTION = (
+    "Each of these three words makes a stronger claim about a sample than the one before, and includes it:"
+)
 BASELINE = "The baseline consists of held-out items if there are any, or else of training items compared with other sources."
 WIDTH = 80
 """Columns of the terminal."""
