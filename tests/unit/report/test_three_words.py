@@ -7,7 +7,7 @@ import pytest
 from vidmem._report.phrases import THREE_WORDS
 
 ROOT = Path(__file__).resolve().parents[3]
-PAGES = ["docs/explanations/memorization.md"]
+PAGES = ["README.md", "docs/explanations/memorization.md"]
 
 
 @pytest.mark.parametrize("page", PAGES)
