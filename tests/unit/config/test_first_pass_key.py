@@ -2,6 +2,7 @@
 
 import pytest
 
+from vidmem import VidmemError
 from vidmem._config.audit import Audit
 from vidmem._config.completion import over_preset
 from vidmem._workflow.setup.first_pass import with_chosen_first_pass
@@ -52,3 +53,8 @@ def test_a_stored_run_keeps_its_choice_until_the_user_makes_another():
 def test_images_get_a_first_pass_on_request_unless_windows_are_stated():
     assert with_chosen_first_pass({}, True) == {"first_pass": True, "coverage": "whole"}
     assert with_chosen_first_pass({"coverage": "windows"}, True)["coverage"] == "windows"
+
+
+def test_an_audit_of_windows_does_not_ignore_the_request(tmp_path):
+    with pytest.raises(VidmemError, match="coverage=whole"):
+        method_of(tmp_path, {"first_pass": True, "coverage": "windows"})

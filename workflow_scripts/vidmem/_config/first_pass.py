@@ -6,6 +6,7 @@ import math
 from collections.abc import Mapping
 from typing import Any
 
+from ..errors import VidmemError
 from .coverage import is_whole
 
 FULL_PRESET = "sscd-288"
@@ -21,7 +22,13 @@ def settle_first_pass(completed: dict[str, Any], stated: Mapping[str, Any]) -> N
     Args:
         completed: a configuration with its defaults; changed in place.
         stated: the same as the user wrote it.
+
+    Raises:
+        VidmemError: an audit of windows asks for a first pass.
     """
+    if completed.get("first_pass") is True and completed.get("coverage") != "whole":
+        hint = "add --config coverage=whole, or --no-first-pass"
+        raise VidmemError("coverage: whole with a first pass", "windows", "config key coverage", hint)
     if completed.get("first_pass") == "auto":
         completed["first_pass"] = not _states_method(stated)
     if has_first_pass(completed) and "negatives" not in stated.get("calibration", {}):
