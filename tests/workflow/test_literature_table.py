@@ -6,6 +6,7 @@ import pytest
 from PIL import Image
 
 from forked_snakemake import command
+from long_videos import seconds, write
 from slow_literature import counts_for_carlini, counts_for_f_mem, sorted_distances
 from workflow_helpers import SMOKE
 
@@ -79,6 +80,17 @@ def test_another_size_has_a_reason_until_the_corpus_states_that_of_the_samples(t
     table, told = literature(tmp_path, "corpora={training: {size: [24, 24]}}")
     assert counts(table) == expected_counts(sets)
     assert "resized to 24 x 24 pixels: 1." in told
+
+
+@pytest.mark.slow
+def test_other_models_change_no_number_of_the_images(tmp_path, sets):
+    write(tmp_path / "videos/film.mp4", seconds("one", 0, 1))
+    (tmp_path / "large").mkdir()
+    Image.fromarray(sets["samples"][0]).resize((256, 256)).save(tmp_path / "large/image.png")
+    table, _ = literature(tmp_path, "--generated", "videos", "--generated", "large", "--name", "samples")
+    is_other = table["model"].isin(["videos", "large"])
+    assert table.loc[is_other, "reason"].str.contains("film.mp4 is a video|image.png has 256 x 256").tolist() == [True, True]
+    assert counts(table[~is_other]) == expected_counts(sets)
 
 
 @pytest.mark.slow

@@ -47,6 +47,22 @@ def test_the_form_order_and_scale_of_the_images_do_not_matter():
     assert f_mem(*scaled).ratios == pytest.approx(expected)
 
 
+def test_floats_of_two_ranges_get_a_warning():
+    samples, training = images(0)
+    with pytest.warns(UserWarning, match="from -1 to 1, but the training images from 0 to 1"):
+        f_mem(samples / 127.5 - 1, training / 255)
+
+
+def test_large_float_images_equal_themselves():
+    training = np.random.default_rng(0).random((4, 512, 512, 3), np.float32)
+    assert f_mem(training, training).ratios.tolist() == [0] * 4
+
+
+def test_a_palette_image_counts_by_its_colours():
+    samples = [Image.fromarray(image).quantize() for image in images(0)[0]]
+    assert f_mem(samples, [image.convert("RGB") for image in samples]).rate == 1
+
+
 def test_a_value_on_a_limit_does_not_count():
     assert f_mem([[0]], [[1], [3]]).rate == 0
     assert carlini_rate([[0]], [[49]] + [[99]] * 49).rate == 0
@@ -89,6 +105,8 @@ def test_the_percentile_interpolates_as_the_code_of_somepalli_does():
     ("call", "words"),
     [
         (lambda samples, training: f_mem(samples[:0], training), "at least one image"),
+        (lambda samples, training: f_mem(samples[0], list(training)), "put it into a list"),
+        (lambda samples, training: f_mem(samples[0, ..., 0], training[..., 0]), "put it into a list"),
         (lambda samples, training: f_mem(samples, training[:1]), "at least 2 training images"),
         (lambda samples, training: carlini_rate(samples, training[:49]), "at least 50 training images"),
         (lambda samples, training: f_mem(samples, training.transpose(0, 2, 1, 3)), "the samples' shape"),

@@ -13,6 +13,7 @@ from ..._base.text import short_name
 from ..._decide.results import Results
 from ..exhibits.table_files import NOTHING, Exhibit, level_words, number, save_exhibit
 from ..phrases import wrapped
+from .images import ONE_SIZE
 from .scores import SAMPLES, TRAINING
 from .table import EXACT, SSCD_RATE
 
@@ -23,19 +24,19 @@ DEFINITIONS = (
     "Carlini: its distance is under half the mean of the 50 nearest (Carlini et al. 2023; not checked against the paper).",
     "SSCD: the best score of each item; its 95th percentile is the data set similarity (Somepalli et al. 2023).",
 )
-LIMIT = "These numbers do not enter vidmem's answer. The pixel rules miss shifted, cropped and mirrored copies."
+LIMIT = "These numbers do not enter vidmem's answer. The pixel rules miss shifted, mirrored and redrawn copies."
 MAX_NAME_LENGTH = 60
 
 
 def save_literature(run: Results, table: pd.DataFrame, csv: Path, text: Path) -> None:
     """Save the table as CSV, as Markdown and LaTeX beside that, and as a text for the terminal."""
     shown = table.assign(label=[_label(run, row) for row in table.itertuples()])
-    notes = [*DEFINITIONS, *dict.fromkeys(_notes(shown))]
-    intervals = f"Parentheses hold {level_words(run.interval.level)} for independent items."
+    notes = [*DEFINITIONS, *dict.fromkeys(_notes(shown)), LIMIT]
+    intervals = f"Parentheses hold {level_words(run.interval.level)} for independent items ({run.interval.method})."
     save_exhibit(str(csv), table, Exhibit(CAPTION, " ".join([*notes, intervals]), _cells(shown, with_intervals=True)))
 
     cells = _cells(shown, with_intervals=False).set_index("Items").rename_axis(None)
-    lines = [line for note in [*notes, LIMIT] for line in wrapped(note, "  * ", "    ")]
+    lines = [line for note in notes for line in wrapped(note, "  * ", "    ")]
     files = f"With intervals, for a paper: {csv.with_suffix('.tex')} and .md"
     save_text(text, "\n".join([f"{CAPTION}:", "", cells.to_string(), "", *lines, "", files]))
 
@@ -65,7 +66,7 @@ def _notes(table: pd.DataFrame) -> Iterator[str]:
     for row in table[table["step"].isna() & table["epoch"].isna()].itertuples():
         yield f"Training items: {row.n_training:,}. SSCD preset: {row.preset}; scores of other presets are not comparable."
         if row.search != EXACT:
-            yield f"SSCD did not score all pairs (search: {row.search}), so its numbers are lower bounds."
+            yield f"The SSCD scores can differ from those of a plain search of all pairs (search: {row.search})."
         if row.n_training_unread:
             yield f"Training items that could not be read, and are left out: {row.n_training_unread:,}."
         if row.n_not_compared:
@@ -74,5 +75,7 @@ def _notes(table: pd.DataFrame) -> Iterator[str]:
             yield f"Real images that were resized to {row.pixels} pixels: {row.n_resized:,}."
         if row.reason:
             yield f"{NOTHING}: {row.reason}."
+        if ONE_SIZE in row.reason:
+            yield "To resize real images to the samples' size, see docs/reference/methods/literature.md."
         if row.set == TRAINING:
             yield "A real item is compared with the training items of other sources. Its duplicates among them count."

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -16,11 +17,12 @@ from ..._datasets.listing import find_items
 from ..._datasets.reading import Wanted, wanted_of
 from ..._datasets.recording import Recording
 from ..._datasets.samples.listing import list_made
-from ..._datasets.samples.provenance import file_of
 from ..._datasets.samples.reading import wanted_of_model
 from ..._decide.results import Results
 from ..._video.frames import fit_frames
 from ...errors import ClipError, VidmemError
+
+ONE_SIZE = "the pixel rules need images of one size"
 
 Size = tuple[int, int]
 """Height and width in pixels."""
@@ -60,7 +62,7 @@ class Images:
             if image.shape[:2] != size:
                 if not may_resize:
                     found = f"{self._file(clip_id)} has {size_words(image.shape)} pixels, not {size_words(size)}"
-                    raise NotComparable(f"the pixel rules need images of one size, but {found}")
+                    raise NotComparable(f"{ONE_SIZE}, but {found}")
                 image = fit_frames(image[None], size, (self._listed or {})[clip_id][1].fit)[0]
                 self.resized.add(clip_id)
             yield image
@@ -82,7 +84,7 @@ class Images:
         raise NotComparable(f"the pixel rules are for images, but {self._file(clip_id)} is a video")
 
     def _file(self, clip_id: str) -> str:
-        return short_name(file_of(self.clips.at[clip_id, "provenance"]) or clip_id, 60)
+        return short_name(json.loads(self.clips.at[clip_id, "provenance"]).get("file") or clip_id, 60)
 
     @cached_property
     def _listed(self) -> dict[str, tuple[Item, Wanted]] | None:

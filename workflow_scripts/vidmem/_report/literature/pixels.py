@@ -57,14 +57,15 @@ class PixelSearch:
 def search_pixels(run: Results, corpus: str, sides: Mapping[Side, Sequence[str]]) -> PixelSearch:
     """Search some usable items, given by their clip ids.
 
-    Samples are never resized. Real images are only if the `size` of their corpus is that of some samples, because it then
-    says how the model saw them.
+    Samples are never resized. Real images are if the `size` of their corpus is that of some samples, because it then says
+    how the model saw them. But a model whose samples have the size of the training files comes first.
     """
     real = Images(run, f"corpus-{corpus}")
     training = list(usable(real.clips, REFERENCE_SPLITS).index)
     images = {side: Images(run, f"generated-{side.model}") if side.model else real for side in sides}
     configured = tuple(run.settings["corpora"][corpus]["size"])
-    may_resize = any(_has_size(images[side], ids, configured) for side, ids in sides.items() if side.model)
+    sizes = {_first_size(images[side], ids) for side, ids in sides.items() if side.model} - {None}
+    may_resize = configured in sizes and _first_size(real, training) not in sizes - {configured}
     sources = stated_sources(run, corpus)
     found = PixelSearch()
 
@@ -92,10 +93,10 @@ def search_pixels(run: Results, corpus: str, sides: Mapping[Side, Sequence[str]]
     return found
 
 
-def _has_size(images: Images, clip_ids: Sequence[str], size: Size) -> bool:
+def _first_size(images: Images, clip_ids: Sequence[str]) -> Size | None:
     with suppress(NotComparable):
-        return bool(clip_ids) and images.size_of(clip_ids[0]) == size
-    return False
+        return images.size_of(clip_ids[0]) if clip_ids else None
+    return None
 
 
 def _scan(queries: Sequence[_Query], training: Sequence[str], images: Iterator[np.ndarray], sources: Sources) -> np.ndarray:

@@ -38,11 +38,9 @@ def real_scores(run: Results, corpus: str) -> dict[str, pd.Series]:
         matches = run.parts(f"negatives/{corpus}/*.parquet")
     else:
         items, matches = _search_windows(run, corpus)
-    items = items.assign(
-        score=items["clip_id"].map(_best(matches)).astype(float),
-        set=(items["kind"] == LEFT_OUT).map({True: TRAINING, False: HELD_OUT}),
-    )
-    return {name: of_set.groupby("group")["score"].max() for name, of_set in items.groupby("set")}
+    clips = run.clips(f"corpus-{corpus}")
+    sets = {HELD_OUT: clips[clips["split"] == "heldout"], TRAINING: items[items["kind"] == LEFT_OUT]}
+    return {name: _best(matches).reindex(of_set["clip_id"]) for name, of_set in sets.items() if len(of_set)}
 
 
 def _search_windows(run: Results, corpus: str) -> tuple[pd.DataFrame, pd.DataFrame]:
@@ -59,8 +57,8 @@ def _search_windows(run: Results, corpus: str) -> tuple[pd.DataFrame, pd.DataFra
         ]
     )
     is_own = matches["query"].map(sources.of) == matches["reference"].map(sources.of)
-    return items.assign(group=items["clip_id"]), matches[~is_own]
+    return items, matches[~is_own]
 
 
 def _best(matches: pd.DataFrame) -> pd.Series:
-    return matches[matches["metric"] == GSSCD].groupby("query")["score"].max().astype(float)
+    return matches[matches["metric"] == GSSCD].groupby("query")["score"].max().astype(float).clip(upper=1)

@@ -21,7 +21,7 @@ from ..._metrics.literature import PIXEL_RULES, dataset_similarity
 from ...errors import VidmemError
 from .images import size_words
 from .pixels import PixelSearch, Side, search_pixels
-from .scores import SAMPLES, real_scores, sample_scores
+from .scores import SAMPLES, TRAINING, real_scores, sample_scores
 
 EXACT = "exact"
 SSCD_RATE = "sscd_above_half"
@@ -54,9 +54,10 @@ def _rows_of_corpus(run: Results, corpus: str) -> Iterator[dict[str, Any]]:
     scores |= {Side("", name): of_set for name, of_set in real_scores(run, corpus).items()}
     pixels = search_pixels(run, corpus, {side: list(of_side.dropna().index) for side, of_side in scores.items()})
     for side, of_side in scores.items():
-        yield about | side._asdict() | _numbers(run, side, of_side, pixels)
+        about_side = about | side._asdict() | {"search": _search_of(run, corpus, side)}
+        yield about_side | _numbers(run, side, of_side, pixels)
         for checkpoint, clip_ids in _checkpoints(run, side.model):
-            yield about | side._asdict() | checkpoint | _numbers(run, side, of_side[clip_ids], pixels)
+            yield about_side | checkpoint | _numbers(run, side, of_side[clip_ids], pixels)
 
 
 def _about_corpus(run: Results, corpus: str) -> dict[str, Any]:
@@ -72,19 +73,24 @@ def _about_corpus(run: Results, corpus: str) -> dict[str, Any]:
         "n_training": int(is_read.sum()),
         "n_training_unread": int((~is_read).sum()),
         "preset": audit.preset_of(name),
-        "search": _search_of(audit, name, has_videos=bool((clips["fps"] > 0).any())),
         "version": __version__,
     }
 
 
-def _search_of(audit: Audit, name: str, has_videos: bool) -> str:
-    """The shortcuts of the search, each of which can miss a best score; EXACT if it has none."""
-    shortcuts = {
+def _search_of(run: Results, corpus: str, side: Side) -> str:
+    """How the search differs from a product of all frames' descriptors; EXACT if it does not."""
+    audit = Audit(dict(run.settings))
+    name = f"corpus-{corpus}"
+    sets = [name, f"generated-{side.model}"] if side.model else [name]
+    model = run.settings["models"].get(side.model, {})
+    differences = {
         "first pass": audit.stored_preset_of(name) != audit.preset_of(name),
         "index": audit.config["search"]["method"] != EXACT,
-        "keyframes" if audit.whole else "windows": has_videos,
+        "refined": audit.whole,
+        "windows": not audit.whole and any((run.clips(one)["count"] > 1).any() for one in sets),
+        "without given frames": model.get("first_frames") or model.get("first_frame"),
     }
-    return ", ".join(shortcut for shortcut, applies in shortcuts.items() if applies) or EXACT
+    return ", ".join(difference for difference, applies in differences.items() if applies) or EXACT
 
 
 def _checkpoints(run: Results, model: str) -> Iterator[tuple[dict[str, Any], list[str]]]:
@@ -108,7 +114,8 @@ def _numbers(run: Results, side: Side, scores: pd.Series, pixels: PixelSearch) -
     compared = scores.dropna()
     row: dict[str, Any] = {"n": len(compared), "n_not_compared": len(scores) - len(compared)}
     if compared.empty:
-        return row | {"reason": "no item was compared"}
+        hint = "; a training item needs another source, so try --sources files" if side.set == TRAINING else ""
+        return row | {"reason": f"no item was compared{hint}"}
     similarity = dataset_similarity(compared)
     row |= {"sscd_p95": similarity.p95} | _rate_columns(run, SSCD_RATE, similarity.rate, len(compared))
     if side in pixels.reasons:
