@@ -66,6 +66,10 @@ def test_the_answer_comes_first_then_five_copies_then_three_notes():
     ]
 
 
+def test_no_evidence_by_content_says_what_it_does_not_cover():
+    assert "does not cover loose copies" in "".join(summary_lines([changed(content={"answer": NO_EVIDENCE})], 0.95))
+
+
 def test_the_answer_on_content_alone_refers_to_no_report_for_its_notes(monkeypatch):
     model = changed(n_failed=4, training={"n_compared": 70}, shared={"n": 11, "of": 18}, content={"n_scored": 80})
     monkeypatch.setattr(content_answer, "models_of", lambda _: {"model": model})

@@ -230,7 +230,7 @@ class RunAnswer:
         what = "a rate of other copies" if chosen.copies else "a copy rate"
         note = f"With {some(chosen.compared, 'sample')}, {what} of up to {rate} at {self.label(chosen)} could go unnoticed."
         if self.command():
-            note += f" More samples may rule it out: generate {SETTLING_SAMPLES} with it from your training captions, and run:"
+            note += f" To test that {self.unit}, generate {SETTLING_SAMPLES} samples from your training captions, and run:"
         yield note
 
     def command(self) -> str | None:

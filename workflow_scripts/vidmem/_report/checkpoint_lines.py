@@ -53,7 +53,10 @@ def rows_of_run(model: Mapping[str, Any], run: Mapping[str, Any]) -> list[Mappin
 
 
 def _weights_lines(run: Keys) -> list[str]:
-    return [f"Weights of {run['unit']} {run['chosen']}: {on_one_line(run['weights'], MAX_LETTERS)}"] if run["weights"] else []
+    if not run["weights"]:
+        return []
+    caveat = " (the last, which need not be the best)" if run.get("ruled_out_from") is None else ""
+    return [f"Weights of {run['unit']} {run['chosen']}{caveat}: {on_one_line(run['weights'], MAX_LETTERS)}"]
 
 
 def _table_lines(run: Keys, rows: Sequence[Keys]) -> list[str]:

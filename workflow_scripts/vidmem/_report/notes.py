@@ -136,11 +136,11 @@ def _first_pass(found: Mapping[str, Any]) -> Note:
     tested = {kind: found[kind] for kind in KINDS if kind in found}
     words = {"content": "flagged {found} of {n} by content", "motion": "found the source of {found} of {n} by motion"}
     counts = [words[kind].format(**own) for kind, own in tested.items()]
-    text = "A cheap first pass chose which training videos were compared closely. "
+    text = "A cheap first pass chose which training items were compared closely. "
     if counts:
         text += f"In a self-test with edited copies, the search {' and '.join(counts)}. "
     else:
-        text += "This answer has no self-test of what it lost; the report of a whole audit usually has one. "
+        text += "This answer has no self-test of what it lost; the report of a whole audit of videos usually has one. "
     if found["descriptors"] == SMALL_PRESET:
         text += "The first pass can miss a copy that fills only a part of the frame. "
     text += "Turn it off with --no-first-pass."
@@ -239,7 +239,7 @@ def _sources(model: Model) -> Iterator[Note]:
 
 
 def _memorized_from(test: Mapping[str, Any]) -> str:
-    text = f"A sample that is no copy counts as memorized from a score of {test['threshold']:.2f}"
+    text = f"An unverified sample counts as memorized from a score of {test['threshold']:.2f}"
     if test.get("margin"):
         return f"{text}, if that is {test['margin']:.2f} above its mean score with the next three training sources."
     if "margin" not in test and test["highest_threshold"] > test["threshold"]:  # a verdict of 0.4.0

@@ -49,11 +49,17 @@ def _summary(models: Sequence[Model], kinds: Sequence[str], answers: list[str], 
         run_answer_lines(models),
         answers,
         _steps_question_lines(models),
-        _pairs(models, kinds),
+        [*_loose_copy_lines(models), *_pairs(models, kinds)],
         *checkpoint_paragraphs(models),
         _note_lines(models, kinds, most_notes),
     ]
     return [line for paragraph in paragraphs if paragraph for line in ("", *paragraph)][1:]
+
+
+def _loose_copy_lines(models: Sequence[Model]) -> list[str]:
+    if any(model["content"]["answer"] == NO_EVIDENCE for model in models):
+        return ["“No evidence” does not cover loose copies, so look at the closest pairs."]
+    return []
 
 
 def _steps_question_lines(models: Sequence[Model]) -> list[str]:
@@ -126,7 +132,9 @@ def _pairs(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
     lines: list[str] = []
     listed: set[tuple[str, ...]] = set()
     by_sources = [_by_sources(model, len(models) > 1) for model in models if len(models) <= _MOST_MODELS]
-    most = _MOST_NAMED if any(by_sources) else _MOST_PAIRS
+    has_steps = any("checkpoints" in model or "possible_steps" in model for model in models)
+    # With steps the closest pairs always follow, and a copy among them belongs under its own heading.
+    most = _MOST_NAMED if any(by_sources) and not has_steps else _MOST_PAIRS
     for kind in kinds:
         in_turn = zip_longest(*([(model, match) for match in _pairs_of(model, kind, bool(by_sources))] for model in models))
         pairs = [pair for pair in chain.from_iterable(in_turn) if pair and _names_of(*pair) not in listed]
@@ -142,7 +150,7 @@ def _pairs(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
                 lines.append("  and more in the CSV file of matches")
         if kind == "content":
             lines += chain.from_iterable(by_sources)
-    if not lines or any("checkpoints" in model or "possible_steps" in model for model in models):
+    if not lines or has_steps:
         lines += _closest_lines(models, lines)
     return lines or closest_match_lines(models)
 

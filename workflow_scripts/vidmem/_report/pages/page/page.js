@@ -28,7 +28,8 @@ withData((data) => {
 
   const findingOf = (match, kind) => (match.verified || (kind === "motion" && match.verdict) ? "copy"
     : !match.dismissed && (match.scene || match.verdict) ? "same scene" : "unrelated");
-  const titleOf = (match, finding) => (match.verified ? finding : match.memorized ? "memorized" : match.rare ? "rare scene" : finding);
+  const titleOf = (match, finding) => (match.verified ? finding : match.memorized ? "memorized" : match.rare ? "rare scene"
+    : finding === "unrelated" && !match.dismissed ? "not flagged" : finding);  // it may still be a loose copy
   const trainingSide = (id, role) => {
     const clip = clipOf.get(id) || {};
     return {name: clip.file || id, role, caption: clip.caption, note: clip.copies > 1 ? `${clip.copies} times in training` : "", ...clip.file_is};
