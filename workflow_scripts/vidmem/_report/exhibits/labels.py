@@ -6,7 +6,6 @@ import pandas as pd
 
 from ..._base.statistics import IntervalRule
 from ..._calibrate.labels import label_scores, listed_labels, name_by_set, read_labels
-from ..._calibrate.thresholds import thresholds_of
 from ..._metrics.registry import KINDS, metrics_of, searched_metrics
 from .run import Run
 from .validation import VALIDATION_COLUMNS, compare
@@ -20,7 +19,7 @@ def make(run: Run) -> None:
         return
     scores = judged_pairs(run, path)
     named = {one.name for one in [*metrics_of("content"), *searched_metrics("motion", run.settings["motion"]["metric"])]}
-    thresholds = {corpus: thresholds_of(run.file("thresholds.json"), corpus, named) for corpus in set(scores["corpus"])}
+    thresholds = {corpus: run.shown_thresholds(corpus, named) for corpus in set(scores["corpus"])}
     run.save_table("label_validation", label_table(scores, thresholds, run.interval, run.settings["seed"]))
 
 

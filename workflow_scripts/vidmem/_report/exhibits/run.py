@@ -12,6 +12,7 @@ import pandas as pd
 from ..._base.logs import LOGGER
 from ..._base.machine.faults import raise_if_machine_fault
 from ..._base.machine.system import relative
+from ..._calibrate.thresholds import PAPER_THRESHOLD, thresholds_of
 from ..._decide.results import Results
 from ...errors import VidmemError
 from .figures import empty_figure, plain_text, save_figure
@@ -35,6 +36,20 @@ class Run(Results):
         if name not in self.outputs:
             raise VidmemError("a table or clip of this subject", name, "what the job makes", "add it to exhibits/catalogue.py")
         return self.outputs[name]
+
+    def shown_thresholds(self, corpus: str, metrics: Iterable[str]) -> dict[str, float]:
+        """The thresholds at which a table shows some metrics.
+
+        A metric that gives no verdict may have no negatives, as VSSCD on whole videos. It is shown at the papers' threshold.
+
+        Raises:
+            VidmemError: the calibration had too few negatives for the metric of a verdict.
+        """
+        deciding = {self.settings[kind]["metric"] for kind in self.kinds}
+        shown = {*metrics}
+        uncalibrated = {name for name in shown - deciding if self.in_force[corpus][name].value is None}
+        in_force = thresholds_of(self.file("thresholds.json"), corpus, shown - uncalibrated)
+        return in_force | dict.fromkeys(uncalibrated, PAPER_THRESHOLD)
 
     def save_table(self, name: str, table: pd.DataFrame, exhibit: Exhibit | None = None) -> None:
         """Save a table of the folder tables; see save_exhibit."""

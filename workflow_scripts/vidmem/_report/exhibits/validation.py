@@ -11,7 +11,6 @@ import pandas as pd
 from ..._base.statistics import IntervalRule, precision_recall
 from ..._calibrate.control_plan import STAGED, expected_answers
 from ..._calibrate.region_controls import REGION_CONTROLS
-from ..._calibrate.thresholds import thresholds_of
 from ..._calibrate.validation import FILTERS, unrelated_control
 from ..._decide.baseline import unseen_clips
 from ..._metrics.motion_comparison import variants_of
@@ -39,7 +38,7 @@ def make(run: Run) -> None:
     }
     for corpus in run.corpora:
         pairs = run.scores(f"validation-{corpus}").assign(corpus=corpus)
-        thresholds = thresholds_of(run.file("thresholds.json"), corpus, {*variants, *pairs["metric"]} - {*beside}) | beside
+        thresholds = run.shown_thresholds(corpus, {*variants, *pairs["metric"]} - {*beside}) | beside
         tables.append(validation_table(pairs, thresholds, run.interval, run.settings["seed"]))
         ablations += [filter_table(pairs, name, thresholds[name], own, run.interval) for name, own in variants.items()]
     whole, chance = pd.concat(tables, ignore_index=True), {corpus: matched_by_chance(run, corpus) for corpus in run.corpora}
