@@ -184,7 +184,7 @@ def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -
     found = [f"{count} of {total} by {SHOWN[kind]}" for kind, (count, total) in copies.items() if total]
     if found:
         yield f"Recall was measured on edited copies of training items. The same search found {', '.join(found)}."
-    yield "Out of scope: data outside the corpus, prompts that were not tested, loose copies, and similarity of meaning, style or sound."
+    yield "Out of scope: data outside the corpus, untested prompts, loose copies, and similarity of meaning, style or sound."
 
 
 def _safeguards(config: Mapping[str, Any]) -> Iterator[str]:
