@@ -180,6 +180,10 @@ class Recording:
             picture, is_damaged = kept[number]
             yield number, picture, is_damaged
 
+    def still(self) -> np.ndarray:
+        """The first of its `pictures`, without the cache, in which a look-up costs more than decoding a small image."""
+        return next(self._decoded([0]))[1]
+
     def _recent_or_decoded(self, numbers: Iterator[int]) -> Iterator[tuple[int, np.ndarray, bool]]:
         """What `pictures` gives without the cache. The file is opened for the first frame that is not in memory."""
         recent = RECENT.get()

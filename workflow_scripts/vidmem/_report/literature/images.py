@@ -77,7 +77,7 @@ class Images:
                 item, wanted = self._listed[clip_id]
                 recording = Recording.of_item(item, replace(wanted, size=(sys.maxsize, sys.maxsize)))
                 if not recording.fps:
-                    return next(recording.pictures([0]))[1]
+                    return recording.still()
             except ClipError as error:
                 hint = "the pixel rules read the files again"
                 raise VidmemError("an image of the audit", error.reason, self._file(clip_id), hint) from error
