@@ -1,6 +1,6 @@
 """What the command costs for a handful of files, as a ratio of CPU time to a process that calls `vidmem.scan`.
 
-    python benchmarks/small_audit.py SET WORK [--scan-with CLONE]
+    python benchmarks/small_audit.py SET WORK
 
 SET has the folders training/ and generated/. The scan and the first audit each start with an empty feature cache.
 Times include all processes. The weights must have been downloaded by an earlier run.
@@ -25,16 +25,16 @@ IDLE_S = 20
 AUDIT = ("-m", "vidmem", "audit", "--training", "training", "--generated", "generated")
 
 
-def environment(work: Path, clone: Path = CLONE) -> dict[str, str]:
-    """Variables with which Python runs the library of a clone, and keeps its feature cache in a working folder."""
-    return os.environ | {"PYTHONPATH": str(clone / "workflow_scripts"), "VIDMEM_CACHE": str(work / "cache")}
+def environment(work: Path) -> dict[str, str]:
+    """Variables with which Python runs the library of this clone, and keeps its feature cache in a working folder."""
+    return os.environ | {"PYTHONPATH": str(CLONE / "workflow_scripts"), "VIDMEM_CACHE": str(work / "cache")}
 
 
-def cpu_seconds(words: Sequence[str], work: Path, clone: Path = CLONE) -> float:
+def cpu_seconds(words: Sequence[str], work: Path) -> float:
     """Run Python with some arguments in a folder. Return the CPU time of all its processes."""
     before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
     with open(work / "log.txt", "a") as log:
-        subprocess.run([sys.executable, *words], cwd=work, env=environment(work, clone), stdout=log, stderr=log, check=True)
+        subprocess.run([sys.executable, *words], cwd=work, env=environment(work), stdout=log, stderr=log, check=True)
     return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before
 
 
@@ -83,10 +83,9 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("set", type=Path)
     parser.add_argument("work", type=Path)
-    parser.add_argument("--scan-with", type=Path, default=CLONE, help="clone of the version whose scan is the baseline")
     given = parser.parse_args()
 
-    scan = cpu_seconds(SCAN, copy_set(given.set, given.work.resolve() / "scan"), given.scan_with.resolve())
+    scan = cpu_seconds(SCAN, copy_set(given.set, given.work.resolve() / "scan"))
     print(f"scan: {scan:.1f} s", flush=True)
 
     work = copy_set(given.set, given.work.resolve() / "audit")
