@@ -26,7 +26,7 @@ from vidmem._models.generation.readings import AttentionQuantities
 from vidmem._models.generation_spec import GenerationSpec
 from vidmem._models.loading import load_pipeline
 
-CALL = {"num_frames": 8, "height": 32, "width": 32, "num_inference_steps": 10, "guidance_scale": 1.5, "output_type": "np"}
+CALL = {"num_frames": 8, "height": 32, "width": 32, "num_inference_steps": 20, "guidance_scale": 1.5, "output_type": "np"}
 
 
 class Reading:
