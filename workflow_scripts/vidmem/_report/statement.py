@@ -169,7 +169,7 @@ def _limits(model: Model) -> Iterator[str]:
 def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -> Iterator[str]:
     """How the clips were compared, what would have been found, and what was not looked for."""
     rules = {kind: next(iter(verdict["models"].values()))[kind]["definition"] for kind in KINDS}
-    limits = " and ".join(f"{rule['threshold']:.3g} for {SHOWN[kind]} ({rule['metric']})" for kind, rule in rules.items())
+    limits = " and ".join(f"{rule['threshold']} for {SHOWN[kind]} ({rule['metric']})" for kind, rule in rules.items())
     whole = any(model.get("coverage", {}).get("mode") == "whole" for model in verdict["models"].values())
     how = "Keyframes of all samples and training videos were compared, and the closest ones refined frame by frame."
     how = how if whole else "The frames read from each sample were compared with those of every training item."
