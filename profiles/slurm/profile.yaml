@@ -54,6 +54,7 @@ set-threads:
   find: 4
   collection: 4
   hidden: 4
+  show_literature: 4
   trial: 4
   calibrate: 2
   validate_metrics: 2
