@@ -13,6 +13,8 @@ Each kind is a folder beside this file. Without a kind, all are made.
     caches      the feature cache of a `vidmem.scan`, with its files and its matches
     checkpoints `vidmem audit --sources` of the samples of three training steps
     inversions  `vidmem invert` with a model of the hub, because it would store the absolute path of a local one
+    first_pass  `vidmem audit` with a first pass, of training data that has one photograph twice
+    literature  `vidmem audit` and `vidmem literature` of small square images, which are read as windows
 
 An exhibit has all that then lies in a user's folder, but for fetched weights, figures and pages, which take many bytes.
 It must hold no path of the machine that made it.
@@ -61,6 +63,8 @@ FOOTAGE_PACKED = ("footage/*", "results/footage-*/**/*", ".snakemake/metadata/**
 CHECKPOINTS = ("audit", "--sources", "^[a-z]+", *FOLDERS[1:])
 INVERT = ("invert", "items", "--model", "google/ddpm-cifar10-32", "--held-out", "unseen", "--name", "inverted",
           "--device", "cpu", "--max-steps", "1", "--steps", "2", "--plan", "batch=1", "--plan", "samples=1")  # fmt: skip
+FIRST_PASS = (*FOLDERS[:5], "--cores", "2", "--config", "first_pass=True", FOLDERS[-1])
+LITERATURE = ("literature", "--held-out", "unseen", *FOLDERS[1:], "corpora={training: {size: [32, 32]}}")
 
 
 def releases_in(kind: str) -> list[str]:
@@ -101,9 +105,9 @@ def audit_folders(checkout: Path, folder: Path) -> None:
     run_python(checkout, folder, "-m", "vidmem", *FOLDERS)
 
 
-def write_photograph(name: str, path: Path) -> None:
+def write_photograph(name: str, path: Path, size: tuple[int, int] = (160, 120)) -> None:
     """Write a small copy of one of scikit-image's photographs."""
-    Image.fromarray(getattr(skimage.data, name)()).resize((160, 120)).save(path)
+    Image.fromarray(getattr(skimage.data, name)()).resize(size).save(path)
 
 
 def write_footage(folder: Path) -> None:
@@ -261,6 +265,29 @@ def make_inversions(checkout: Path, folder: Path, exhibit: Path) -> None:
     pack(folder, ("items/*", "unseen/*", "results/inverted/**/*"), exhibit)
 
 
+def make_first_pass(checkout: Path, folder: Path, exhibit: Path) -> None:
+    """The samples copy a video, and the photograph that is in training at two sizes."""
+    write(folder / "clips/one.mp4", seconds("one", 0, 1.5)[:, :64, :96])
+    write(folder / "samples/copy.mp4", seconds("one", 0.5, 1.5)[:, :64, :96])
+    photographs = {"clips/cat": "chelsea", "clips/cup": "coffee", "samples/cat": "chelsea", "samples/coins": "coins"}
+    for path, name in photographs.items():
+        write_photograph(name, folder / f"{path}.jpg")
+    write_photograph("chelsea", folder / "clips/repost.jpg", (128, 96))
+    run_python(checkout, folder, "-m", "vidmem", *FIRST_PASS)
+    pack(folder, FOLDERS_PACKED, exhibit)
+
+
+def make_literature(checkout: Path, folder: Path, exhibit: Path) -> None:
+    sides = {"clips": ("chelsea", "coffee", "astronaut"), "unseen": ("rocket",), "samples": ("chelsea", "coins")}
+    for side, names in sides.items():
+        (folder / side).mkdir(parents=True)
+        for name in names:
+            write_photograph(name, folder / side / f"{name}.png", (32, 32))
+    for command in ("audit", "literature"):
+        run_python(checkout, folder, "-m", "vidmem", command, *LITERATURE[1:])
+    pack(folder, ("unseen/*", *FOLDERS_PACKED), exhibit)
+
+
 MAKERS = {
     "audits": make_audits,
     "folders": make_folders,
@@ -271,6 +298,8 @@ MAKERS = {
     "caches": make_caches,
     "checkpoints": make_checkpoints,
     "inversions": make_inversions,
+    "first_pass": make_first_pass,
+    "literature": make_literature,
 }
 
 if __name__ == "__main__":

@@ -149,7 +149,7 @@ def test_what_is_out_of_date_stays_so_if_it_is_not_asked_for(project, run):
     assert ("write_thresholds", "results/museum/thresholds.json") in before & planned(run, folder)
 
 
-@pytest.mark.parametrize("release", slow_except(EXHIBITS, "c2f3d33", "4ce4cb46"))
+@pytest.mark.parametrize("release", slow_except(EXHIBITS, "c2f3d33", "7ca08d91"))
 def test_another_setting_makes_again_what_depends_on_it(release, project, run):
     folder = opened(release, project())
     shutil.rmtree(folder / ".snakemake")

@@ -64,7 +64,8 @@ def test_what_the_pages_of_a_release_showed_holds(completed, release, page):
     given = whole | {"corpora": corpora} | {key: value for key, value in part.items() if key != "corpora"}
     for name, corpus in part.get("corpora", {}).items():
         given["corpora"] = given["corpora"] | {name: corpora["mine"] | corpus}
-    assert changed(given, completed(given)[0]) == []
+    settled = [("first_pass",)] if given.get("first_pass") == "auto" else []  # it becomes true or false
+    assert changed(given, completed(given)[0]) == settled
 
 
 def whole_page(release):
