@@ -272,7 +272,10 @@ properties:
         regions:
           description: Memorization of regions. Present if the configuration enables regions.
           $ref: "#/$defs/kind"
-        generated_sha256: {type: string, pattern: "^[0-9a-f]{64}$", description: "Hash of the samples, pixels included."}
+        generated_sha256: {type: string, pattern: "^[0-9a-f]{64}$", description: "Hash of the samples. It depends on the processor."}
+        samples_sha256:
+          type: string
+          description: Hash of the samples' files if they were read whole, and else of their frames. Verdicts up to 0.5.0 lack it.
         model:
           type: object
           required: [path, revision, files]
@@ -300,7 +303,19 @@ properties:
       vidmem: {type: string}
       seed: {type: integer}
       config_sha256: {type: string}
-      corpus_sha256: {type: string, description: "Hash of the training items, pixels included."}
+      corpus_sha256: {type: string, description: "Hash of the training items. It depends on the processor, so compare `corpus`."}
+      corpus:
+        description: What the gate recognizes the training and held-out data by. Verdicts up to 0.5.0 lack it.
+        type: object
+        additionalProperties: false
+        required: [items_sha256, files_sha256, has_all_files, pixels_sha256]
+        properties:
+          items_sha256: {type: string, description: "Hash of the ids, captions, splits, stated copies, frame counts and statuses."}
+          files_sha256:
+            type: [string, "null"]
+            description: Hash of the files of up to 1,000 items of each corpus, and of how they are read; null if one is gone.
+          has_all_files: {type: boolean, description: Whether that hash covers every item that was compared.}
+          pixels_sha256: {type: string, description: Hash of the decoded first windows. Another machine may give another.}
       commit: {type: [string, "null"], description: "Commit of the code. It ends in -dirty if the checkout was edited."}
       computed_by:
         type: array

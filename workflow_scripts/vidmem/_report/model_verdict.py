@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -12,7 +11,6 @@ import numpy as np
 import pandas as pd
 
 from .._base.clip_table import REFERENCE_SPLITS, is_usable, usable
-from .._base.identity import hash_text
 from .._base.statistics import Interval, IntervalRule
 from .._calibrate.sources import Sources
 from .._calibrate.thresholds import Threshold
@@ -26,6 +24,7 @@ from .._search.scores import VerdictRule, prompt_verdicts
 from . import verdict_keys as keys
 from .calibrated_thresholds import Calibrated
 from .clip_counts import clips_to_compare, count_unusable, is_clip
+from .digests import digest_of_clips, samples_identity
 from .first_frame_matches import first_frame_key
 from .phrases import lost_seconds, unread, unsplit_files
 from .rate_tables import HELD_OUT
@@ -129,6 +128,7 @@ def model_verdict(results: ModelResults, files: Mapping[str, Any] | None) -> dic
         **keys.leaks_key(results.real_findings),
         **(first_frame_key(results.findings, results.clips, results.training) if settings.get("kind") == "files" else {}),
         "generated_sha256": digest_of_clips(results.clips),
+        "samples_sha256": samples_identity(results.clips),
         "model": files or {"path": settings["path"], "revision": None, "files": {}},
     }
 
@@ -305,20 +305,3 @@ def _without_dismissed(evidence: Evidence, results: ModelResults) -> dict[str, A
         return {}
     n_prompts = rows_of_table2(results.name, results.shares)[0]["n_prompts"]
     return {"dismissed": {"n": gone, "share": keys.number(len(left) / n_prompts)}}
-
-
-def digest_of_corpora(clips: pd.DataFrame) -> str:
-    """Digest of the clip table of all corpora, as every release computed it: the gate compares it with theirs."""
-    clips = clips.reset_index(drop=True)
-    # Releases knew only the first window of a video, and stored an internal error as 'undecodable'.
-    has_other_window = clips["provenance"].str.contains('"first_window": {', regex=False)
-    for place, provenance in clips.loc[has_other_window, "provenance"].items():
-        for column, value in json.loads(provenance).get("first_window", {}).items():
-            clips.at[place, column] = value
-    return digest_of_clips(clips.replace({"status": {"failed": "undecodable"}}))
-
-
-def digest_of_clips(clips: pd.DataFrame) -> str:
-    """Digest of the columns of a clip table that affect the audit, pixels included. It does not depend on the shards."""
-    columns = ["set", "clip_id", "caption", "split", "copies", "count", "pixels", "information", "status"]
-    return hash_text(*sorted("\x1e".join(map(str, row)) for row in clips[columns].itertuples(index=False)))

@@ -26,8 +26,9 @@ from ..errors import VidmemError
 from .calibrated_thresholds import calibrated_thresholds
 from .checkpoints import add_checkpoints
 from .coverage import add_reading, coverage_of
+from .digests import corpus_identity, digest_of_corpora
 from .match_rows import names_part
-from .model_verdict import ModelResults, digest_of_corpora, model_verdict
+from .model_verdict import ModelResults, model_verdict
 from .motion_recall import recall_keys
 from .notes import notes_on
 from .rate_tables import shares
@@ -42,7 +43,9 @@ def verdict_of(run: Results) -> dict:
     scores = [run.scores(f"generated-{name}") for name in run.models]
     training = stacked([run.clips(f"corpus-{corpus}") for corpus in run.corpora])
     not_done = run.parts("detection/tables/not_done.parquet")
-    return with_provenance(models_of(run), run.settings, scores, training, not_done)
+    verdict = with_provenance(models_of(run), run.settings, scores, training, not_done)
+    verdict["provenance"]["corpus"] = corpus_identity(training, run.settings)
+    return verdict
 
 
 def models_of(run: Results) -> dict[str, dict]:

@@ -31,8 +31,11 @@ _MODEL = _object(
     n_prompts=_COUNT, n_failed=_COUNT, training=_known(_object(n_clips=_COUNT, n_compared=_COUNT)),
     **dict.fromkeys(KINDS, _KIND),
 )  # fmt: skip
+_HASH = {"type": "string"}
+_CORPUS = _object(items_sha256=_HASH, files_sha256=_known(_HASH), has_all_files={"type": "boolean"}, pixels_sha256=_HASH)
+_PROVENANCE = _object(corpus_sha256=_known(_HASH), corpus=_CORPUS) | {"required": ["corpus_sha256"]}
 READ = _object(
-    answer=_object(margin=_SHARE, missing=_SHARE), provenance=_object(corpus_sha256=_known({"type": "string"})),
+    answer=_object(margin=_SHARE, missing=_SHARE), provenance=_PROVENANCE,
     models={"type": "object", "minProperties": 1, "additionalProperties": _MODEL},
 )  # fmt: skip
 """The parts of a verdict that the gate and load_results read. Other versions of vidmem may write more."""
