@@ -112,9 +112,10 @@ def test_the_gate_names_what_a_release_read_otherwise(audited, mark, unaware, aw
     old["models"]["sample"]["training"] = {"n_clips": 12, "n_compared": 12}
     del old["models"]["sample"]["coverage"]
     old["provenance"] |= {"corpus_sha256": "0" * 64, "vidmem": unaware}
+    del old["provenance"]["corpus"], old["models"]["sample"]["content"]["memorized"]["prompts"]
     if mark == "tables":
         unread = [{"file": "train-0.parquet", "reason": "a table with files in it: read it with kind: parquet"}]
-        coverage = now["models"]["sample"]["coverage"]
+        coverage = now["models"]["sample"]["coverage"] | {"sha256": "0" * 64}
         old["models"]["sample"]["coverage"] = coverage | {"training": coverage["training"] | {"n_unread": 1, "unread": unread}}
         old["models"]["sample"]["training"] = {"n_clips": 3, "n_compared": 2}
     if mark in ("photographs", "few_numbered_images"):  # they were its only video
@@ -177,6 +178,7 @@ def test_the_gate_lets_a_document_be_excluded_that_a_release_ignored(audited):
         del verdict["models"]["sample"]["coverage"]["training"]["unread"]
     now["models"]["sample"]["coverage"]["training"]["excluded"].append("sheet.pdf")
     old["provenance"] |= {"corpus_sha256": "0" * 64, "vidmem": "0.4.0"}
+    del old["provenance"]["corpus"], old["models"]["sample"]["content"]["memorized"]["prompts"]
     section = {"margin": 0, "common": 0.9}
     assert any("excludes files that the older one ignored" in row["note"] for row in compare_verdicts(now, old, section, 0.95))
     old["models"]["sample"]["coverage"]["sha256"] = "0" * 64

@@ -25,11 +25,11 @@ from vidmem._report.gate.rows import COLUMNS, gate_text
 from vidmem._report.verdict_file import read_verdict
 
 FIRST, SECOND, THIRD, FOURTH = "c2f3d33", "653d54d", "b8fa1d5", "17c07a6"
-FIFTH, SIXTH = "22ea0ed", "4ce4cb46"
+FIFTH, SIXTH, SEVENTH = "22ea0ed", "4ce4cb46", "7ca08d91"
 MATCHES, SCORES = "matches/generated-text/0.motion.parquet", "scores/generated-text.parquet"
 
 
-@pytest.fixture(params=[FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH])
+@pytest.fixture(params=[FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH])
 def files(root, request):
     """Files that a released state wrote: all made the same audit."""
     return root / "tests/museum/files" / request.param
@@ -58,8 +58,8 @@ def test_a_verdict_of_the_first_layout_is_compared(verdicts):
     assert table["passes"].all()
     row = table.loc[("text", "content")]
     assert row[["before", "now", "n", "test", "new"]].tolist() == [0.5, 0.5, 6, "Fisher", ""]
-    assert row["note"] == "one verdict is of an earlier version, which does not name its prompts"
-    assert table.loc[("text", "motion"), "note"].endswith("measured in another way: background, filter, metric, views")
+    assert row["note"].startswith("one verdict is of an earlier version, which does not name its prompts")
+    assert "measured in another way: background, filter, metric, views;" in table.loc[("text", "motion"), "note"]
     assert "text, motion: 17 % -> 0 % of 6 prompts" in gate_text(table.reset_index())
     assert compared(verdicts[FIRST], verdicts[FIRST])["passes"].all()
 
@@ -87,7 +87,7 @@ def test_settings_that_both_versions_had_must_agree(verdicts):
 def test_detectors_are_opened(files):
     found = load_detector(files / "detection/text.json")
     first = files.name == FIRST
-    assert found.quantity == {FIRST: "content", SIXTH: "joint"}.get(files.name, "stability")
+    assert found.quantity == {FIRST: "content", SIXTH: "joint", SEVENTH: "joint"}.get(files.name, "stability")
     assert found.draws == 1
     assert found.made_for["times"][0] == 999.0
     assert len(found.made_for["times"]) == (1 if first else 2)

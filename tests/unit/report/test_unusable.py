@@ -76,12 +76,11 @@ def test_a_lost_held_out_clip_counts_too(verdicts):
 @pytest.mark.parametrize(
     "lost",
     [
-        {},
         {"training": {"n_clips": 40, "n_compared": 38, "absent": {"missing": 2}}},
         {"training": {"n_clips": 39, "n_compared": 38, "absent": {"undecodable": 1}}},
         {"training": {"n_clips": 40, "n_compared": 38, "absent": {"undecodable": 2}}, "unusable": {}},
     ],
-    ids=["other pixels", "files that were added", "a larger corpus", "files that were damaged"],
+    ids=["files that were added", "a larger corpus", "files that were damaged"],
 )
 def test_another_corpus_is_still_refused(verdicts, lost):
     now, before = verdicts

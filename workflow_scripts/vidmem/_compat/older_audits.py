@@ -16,7 +16,7 @@ MOTION_MARGINS_FROM = 100
 """Training videos from which scores by COFS differ from those of 0.4.0."""
 LISTED_MATCHES = 10
 """Matches that a released verdict lists."""
-CALIBRATED = ["threshold", "uncalibrated.n"]
+CALIBRATED = ["threshold", "uncalibrated.n", "uncalibrated.needs"]
 """Parts of a calibrated definition that follow from the clips that were read."""
 NOTED = ("frames: read as a still", "transparent parts: read with the colours")
 """Parts of the reasons that releases gave the clips which they may have misread."""
@@ -76,7 +76,9 @@ def _gained(now: Mapping[str, Any], before: Mapping[str, Any]) -> int:
 
 def _held_out(model: Mapping[str, Any], with_leaks: bool) -> dict[str, int]:
     """Numbers of held-out clips. Verification finds other leaks than releases did, so these must then be counted in."""
-    held = model["content"].get("held_out") or {"n": 0, "n_scored": 0}
+    held = model["content"].get("held_out")
+    if not held or held.get("source") == "training":  # the rule on sources decides how many training items stand in
+        held = {"n": 0, "n_scored": 0}
     return {key: held[key] + with_leaks * len(model.get("leaks", ())) for key in ("n", "n_scored")}
 
 
@@ -87,7 +89,7 @@ def _open(found: Mapping[str, Any]) -> Mapping[str, Any]:
 
 
 def _of_any_corpus(verdict: Mapping[str, Any]) -> dict[str, Any]:
-    return {**verdict, "provenance": verdict["provenance"] | {"corpus_sha256": None}}
+    return {**verdict, "of_any_corpus": True, "provenance": verdict["provenance"] | {"corpus_sha256": None}}
 
 
 def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], str]:
@@ -201,9 +203,15 @@ def _with_parts(names: list[str], parts: Mapping[str, list[str]]) -> list[str]:
     return [*dict.fromkeys([*names, *(part for name in names for part in parts.get(whole_id(name), ()))])]
 
 
+def _version(verdict: Mapping[str, Any]) -> str | None:
+    """The release that wrote a verdict. 0.5.0 called itself 0.4.0, and was the first to know margins."""
+    stated = verdict["provenance"].get("vidmem")
+    return "0.5.0" if stated == "0.4.0" and any(map(_knows_margins, verdict["models"].values())) else stated
+
+
 def _was_unknown(mark: str, side: str, verdict: Mapping[str, Any]) -> bool:
     """Whether a verdict that names its conventions lacks one because its version did not know it."""
-    version = tuple(map(int, re.findall(r"\d+", verdict["provenance"].get("vidmem") or "")[:3]))
+    version = tuple(map(int, re.findall(r"\d+", _version(verdict) or "")[:3]))
     stated = any(mark in model.get("read_as", {}).get(side, ()) for model in verdict["models"].values())
     return mark in UNKNOWN_UNTIL and version <= UNKNOWN_UNTIL[mark] and not stated
 
@@ -270,6 +278,10 @@ def _knows_margins(model: Mapping[str, Any]) -> bool:
     return "prompts" in model["content"].get("memorized", ())
 
 
+def _knows_versions(model: Mapping[str, Any]) -> bool:
+    return "n_versions" in model.get("training_sources", ())
+
+
 def has_other_motion_scale(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
     """Whether only one of two models has the lower scores by COFS that margins give, so that no threshold fits both."""
     is_large = (one["training"] or {}).get("n_compared", 0) >= MOTION_MARGINS_FROM
@@ -277,31 +289,42 @@ def has_other_motion_scale(one: Mapping[str, Any], other: Mapping[str, Any]) -> 
 
 
 def rule_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
-    """A note for the gate if one of two models was judged by the rule of 0.4.0, and the other by today's; else ''."""
-    if _knows_margins(now) == _knows_margins(before) or not all("memorized" in model["content"] for model in (now, before)):
-        return ""
-    return "the rule changed: 0.4.0 judged a match by its score, and now its margin over rival sources counts"
+    """A note for the gate on each rule by which only one of two models was judged; '' for none."""
+    changes = []
+    if _knows_margins(now) != _knows_margins(before) and all("memorized" in model["content"] for model in (now, before)):
+        changes.append("0.4.0 judged a match by its score, and now its margin over rival sources counts")
+    if _knows_versions(now) != _knows_versions(before):
+        changes.append("since 0.6.0 all versions of an image or shot are one source, and the calibration counts sources")
+    return "; ".join(f"the rule changed: {change}" for change in changes)
 
 
 def why_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
-    """A note for the gate if only one of two models was judged by today's verifier, or by today's weights; else ''."""
-    if _knows_scenes(now) == _knows_scenes(before):
-        return UNCHANGED if is_only_judged_otherwise(now, before) else ""
-    told = "only one verdict tells a copy from the same scene, so the same samples may count otherwise"
-    return f"{told}; {UNCHANGED}" if is_only_judged_otherwise(now, before) else told
+    """A note for the gate if only one of two models was judged by today's verifier, rules or weights; else ''."""
+    notes = []
+    if _knows_scenes(now) != _knows_scenes(before):
+        notes.append("only one verdict tells a copy from the same scene, so the same samples may count otherwise")
+    if is_only_judged_otherwise(now, before):
+        notes.append(UNCHANGED)
+    elif _is_judged_otherwise(now, before) and ("samples_sha256" in now) != ("samples_sha256" in before):
+        notes.append("the samples differ, or another processor read them: if they are the same, keep the new verdict")
+    return "; ".join(notes)
 
 
 def is_only_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) -> bool:
     """Whether two verdicts are on the same samples, so that vidmem alone makes them differ."""
-    # The hash has the first window of each sample. A released verdict knows no more of the rest than its length.
+    # A hash may have only the first window of each sample. A released verdict knows no more of the rest than its length.
     seconds = {round(own["generated"]["present_s"] or 0) for model in (now, before) if (own := model.get("coverage"))}
-    is_unchanged = now.get("generated_sha256", "") == before.get("generated_sha256") and len(seconds) < 2
-    has_other_baseline = ("rule" in now["content"]) != (
-        "rule" in before["content"]
-    )  # 0.3.0 knew no sources, and other duplicates
-    has_other_baseline |= "other_sources" in before or bool(rule_note(now, before))
-    has_other_baseline |= _has_first_pass(now) != _has_first_pass(before)
-    return is_unchanged and (_knows_scenes(now) != _knows_scenes(before) or has_other_baseline or "other_weights" in before)
+    has_equal_hash = any(now.get(key, "") == before.get(key) for key in ("samples_sha256", "generated_sha256"))
+    return has_equal_hash and len(seconds) < 2 and _is_judged_otherwise(now, before)
+
+
+def _is_judged_otherwise(now: Mapping[str, Any], before: Mapping[str, Any]) -> bool:
+    return (
+        ("rule" in now["content"]) != ("rule" in before["content"])  # 0.3.0 knew no sources, and other duplicates
+        or any(has(now) != has(before) for has in (_knows_scenes, _has_first_pass))
+        or any(mark in before for mark in ("other_sources", "other_weights"))
+        or bool(rule_note(now, before))
+    )
 
 
 def why_unverified(one: Mapping[str, Any], other: Mapping[str, Any]) -> str:
@@ -382,7 +405,7 @@ def _has_first_pass(model: Mapping[str, Any]) -> bool:
 
 
 def first_pass_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
-    """A note for the gate if only one of two verdicts comes from a first pass, which no release had; else ''."""
+    """A note for the gate if only one of two verdicts comes from a first pass; else ''."""
     if len({any(map(_has_first_pass, verdict["models"].values())) for verdict in (now, before)}) == 1:
         return ""
     return "only one audit had a first pass, so the scores and the baselines differ a little"
@@ -390,7 +413,7 @@ def first_pass_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
 
 def version_note(now: Mapping[str, Any], before: Mapping[str, Any]) -> str:
     """A note for the gate if the versions differ; else ''. A verdict from before verification gets notes of its own."""
-    mine, theirs = (verdict["provenance"].get("vidmem") for verdict in (now, before))
+    mine, theirs = _version(now), _version(before)
     if mine == theirs or not all(_is_verified(model) for verdict in (now, before) for model in verdict["models"].values()):
         return ""
     return f"the older verdict is of vidmem {theirs}, and CHANGELOG.md says which of its results were wrong"

@@ -270,8 +270,10 @@ def test_an_older_audit_that_saw_little_is_no_yardstick():
 def test_verdicts_that_do_not_compare_are_refused_by_name():
     now = verdict(FEW)
     other = copy.deepcopy(now)
-    other["provenance"]["corpus_sha256"] = "b" * 64
+    now["models"]["m"]["coverage"] = {"sha256": "a" * 64}
+    other["models"]["m"]["coverage"] = {"sha256": "b" * 64}
     refused(lambda: check_comparable(now, other, 0.9), "one corpus", "bbbb", "against: corpus")
+    now = verdict(FEW)
     other = copy.deepcopy(now)
     other["models"]["m"]["content"]["definition"]["threshold"] = 0.6
     refused(lambda: check_comparable(now, other, 0.9), "one definition", "0.5 and 0.6", "content.threshold")
@@ -334,7 +336,7 @@ def test_the_script_fails_and_writes_what_it_found(root, tmp_path):
     assert pd.read_csv(tmp_path / "gate.csv")["passes"].tolist() == [False, True]
     assert script.gate(tmp_path / "before.json", "", limits, 0.95, tmp_path / "gate")
     assert not script.gate(tmp_path / "before.json", "", section, 0.95, tmp_path / "gate")  # nothing to check is no pass
-    other = verdict(FEW)
+    other = lacking(compared=77)
     other["provenance"]["corpus_sha256"] = "b" * 64
     (tmp_path / "before.json").write_text(json.dumps(other))
     refused(lambda: script.gate(*arguments), "one corpus", "against")

@@ -23,6 +23,7 @@ from ...errors import VidmemError
 from ..phrases import things
 from .limits import why_incomplete
 from .rows import NAMED
+from .same_corpus import check_corpus
 
 
 def paired_models(now: Mapping[str, Any], before: Mapping[str, Any]) -> dict[str, str]:
@@ -50,14 +51,6 @@ def check_comparable(now: Mapping[str, Any], before: Mapping[str, Any], share: f
         VidmemError: another corpus, other thresholds, metrics or prompts, or an older audit that saw too little.
     """
     before = as_compared(now, before)[0]
-    hashes = [verdict["provenance"]["corpus_sha256"] for verdict in (now, before)]
-    if hashes[0] == hashes[1]:  # that hash has the first window of each video
-        hashes = [_digest_of_videos(verdict, other) for verdict, other in ((now, before), (before, now))]
-    if None not in hashes and hashes[0] != hashes[1]:
-        got = [one[:16] for one in hashes]
-        raise VidmemError(
-            "verdicts on one corpus", " and ".join(got), "against: corpus", "audit both models against one corpus"
-        )
     for mine, theirs in paired_models(now, before).items():
         one, other = now["models"][mine], before["models"][theirs]
         _check_definitions(mine, one, other)
@@ -69,22 +62,17 @@ def check_comparable(now: Mapping[str, Any], before: Mapping[str, Any], share: f
 
 
 def as_compared(now: Mapping[str, Any], before: Mapping[str, Any]) -> tuple[Mapping[str, Any], list[str]]:
-    """The older verdict with leave to differ where vidmem has changed since, and notes on that."""
+    """The older verdict with leave to differ where vidmem has changed since, and notes on that. Errors: see check_corpus."""
     before, read = with_other_reading(now, before)
     before, lost = with_lost_clips(now, before)
     before, excluded = with_excluded_side_files(now, before)
     before, covered = with_other_coverage(now, before)
     before, weights = with_other_weights(now, before)
     before, sources = with_other_sources(now, before)
-    notes = [read, lost, excluded, covered, weights, first_pass_note(now, before), version_note(now, before), sources]
+    models = [(now["models"][mine], before["models"][theirs]) for mine, theirs in paired_models(now, before).items()]
+    corpus = "" if "of_any_corpus" in before else check_corpus(now, before, models)
+    notes = [read, lost, excluded, covered, corpus, weights, first_pass_note(now, before), version_note(now, before), sources]
     return with_other_motion(now, with_other_thresholds(before)), notes
-
-
-def _digest_of_videos(verdict: Mapping[str, Any], other: Mapping[str, Any]) -> str | None:
-    """Hashes of the files of the corpora that two audits have; None if this one read windows."""
-    corpora = {model.get("corpus") for model in other["models"].values()}
-    found = {model.get("coverage", {}).get("sha256") for model in verdict["models"].values() if model.get("corpus") in corpora}
-    return None if None in found or not found else " ".join(sorted(found))
 
 
 def shared_kinds(one: Mapping[str, Any], other: Mapping[str, Any]) -> list[str]:
