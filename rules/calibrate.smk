@@ -11,12 +11,16 @@ include: "inputs/calibrate.smk"
 rule find_sources:
     input:
         references="results/{run}/data/corpus-{corpus}/shards-content.json",
+        frames="results/{run}/data/corpus-{corpus}/shards-frames.json",
     output:
         "results/{run}/data/corpus-{corpus}/sources.parquet",
     log:
         "results/{run}/logs/find_sources/{corpus}.log",
+    benchmark:
+        "results/{run}/benchmarks/find_sources/{corpus}.tsv"
+    priority: 3  # the answer on content waits for it
     conda:
-        "../envs/search-cpu.yaml"
+        "../envs/media.yaml"
     resources:
         mem_mb=growing(3000),
     params:

@@ -43,7 +43,7 @@ rule describe_frames:
 
 rule choose_negatives:
     input:
-        "results/{run}/data/corpus-{corpus}/shards-clips.json",
+        "results/{run}/data/corpus-{corpus}/sources.parquet",
     output:
         "results/{run}/data/corpus-{corpus}/negatives.json",
     log:

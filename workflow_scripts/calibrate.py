@@ -5,7 +5,6 @@ from functools import partial
 from pathlib import Path
 
 from vidmem._base.store import load_tables, save_json, save_table
-from vidmem._calibrate.sources import Sources
 from vidmem._datasets.clip_frames import Frames
 from vidmem._extract.clip_features import listed_features
 from vidmem._metrics.motion_comparison import MotionComparison
@@ -14,6 +13,7 @@ from vidmem._pipeline.files import stated_footage
 from vidmem._pipeline.records import Calibration, Corpus, Negatives, Queries, Settings
 from vidmem._pipeline.settings import section_of, start_job
 from vidmem._search.references import ReferenceShards
+from vidmem._sources.table import Sources
 
 
 def calibrate(inputs, calibration, block, motion, both: bool, seed: int, scores: Path, thresholds: Path, settings=None) -> None:

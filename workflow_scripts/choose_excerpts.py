@@ -4,10 +4,10 @@ from typing import Any
 
 from vidmem._base.store import load_table, save_table
 from vidmem._calibrate.negatives import seconds_of
-from vidmem._calibrate.sources import Sources
 from vidmem._extract.clip_features import listed_clips
 from vidmem._pipeline.real_items import CLIP_COLUMNS, excerpts_of
 from vidmem._pipeline.settings import start_job
+from vidmem._sources.table import Sources
 
 if "snakemake" in globals():
     snakemake: Any

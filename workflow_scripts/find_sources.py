@@ -1,15 +1,21 @@
 """Group the files of a corpus into training sources, and find the files that resemble each other."""
 
+from functools import partial
 from typing import Any
 
 from vidmem._base.store import save_table
-from vidmem._pipeline.files import listed_corpus
+from vidmem._datasets.clip_frames import Frames
+from vidmem._pipeline.records import Corpus
 from vidmem._pipeline.settings import start_job
 from vidmem._pipeline.sources import find_sources
+from vidmem._search.references import ReferenceShards
 
 if "snakemake" in globals():
     snakemake: Any
     settings = start_job(snakemake)
-    datasets = snakemake.config["corpora"][snakemake.wildcards.corpus]["sources"]
-    sources = find_sources(listed_corpus(snakemake.input.references), snakemake.params.setting, datasets, settings)
+    name = snakemake.wildcards.corpus
+    corpora = snakemake.config["corpora"]
+    footage = partial(Frames.listed([snakemake.input.frames], corpora).recordings, f"corpus-{name}")
+    corpus = Corpus({"content": ReferenceShards.listed(snakemake.input.references, "content")}, footage)
+    sources = find_sources(corpus, snakemake.params.setting, corpora[name]["sources"], settings)
     save_table(snakemake.output[0], sources.table)

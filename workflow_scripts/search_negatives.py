@@ -4,10 +4,10 @@ from dataclasses import replace
 from typing import Any
 
 from vidmem._base.store import load_table, save_table
-from vidmem._calibrate.sources import Sources
 from vidmem._pipeline.calibrate import held_out_matches, search_negatives
 from vidmem._pipeline.files import listed_corpus
 from vidmem._pipeline.settings import start_job
+from vidmem._sources.table import Sources
 
 if "snakemake" in globals():
     snakemake: Any

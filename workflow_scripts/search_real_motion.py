@@ -4,12 +4,12 @@ from dataclasses import replace
 from typing import Any
 
 from vidmem._base.store import load_table, save_table
-from vidmem._calibrate.sources import Sources
 from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._pipeline.files import listed_corpus
 from vidmem._pipeline.real_motion import search_real_motion
 from vidmem._pipeline.settings import start_job
 from vidmem._search.references import ReferenceShards
+from vidmem._sources.table import Sources
 
 if "snakemake" in globals():
     snakemake: Any

@@ -6,7 +6,6 @@ from typing import Any
 
 from vidmem._base.logs import LOGGER
 from vidmem._base.store import load_table, save_table
-from vidmem._calibrate.sources import Sources
 from vidmem._datasets.clip_frames import Frames
 from vidmem._extract.clip_features import load_queries
 from vidmem._pipeline.calibrate import search_negatives
@@ -15,14 +14,15 @@ from vidmem._pipeline.records import Corpus, Matches, Queries
 from vidmem._pipeline.settings import start_job
 from vidmem._pipeline.verify import verify
 from vidmem._search.references import ReferenceShards
+from vidmem._sources.table import Sources
 
 if "snakemake" in globals():
     snakemake: Any
     settings, inputs, params, name = start_job(snakemake), snakemake.input, snakemake.params, snakemake.wildcards.set
     footage, real = Frames.listed(inputs.frames, params.corpora).recordings, f"corpus-{params.corpus}"
     corpus = Corpus({"content": ReferenceShards.listed(inputs.references, "content")}, partial(footage, real))
+    corpus = replace(corpus, sources=Sources(load_table(inputs.sources)))
     if name == real:
-        corpus = replace(corpus, sources=Sources(load_table(inputs.sources)))
         windows = excerpts_of(corpus.clips("clip_id", "split", "status"), corpus.sources, [], settings)
         matches = search_negatives(corpus, windows, settings, (int(snakemake.wildcards.part), params.parts))
     else:

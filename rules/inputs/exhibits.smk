@@ -222,7 +222,7 @@ def page_files():
         *audit.lists("frames", GENERATED + REAL),
         *audit.lists("motion", GENERATED + REAL),
         *parts_of("matches", GENERATED, *(f"{kind}.parquet" for kind in KINDS)),
-        *(THRESHOLDS + _FINDINGS),
+        *(THRESHOLDS + _FINDINGS + _REAL_ITEMS + _VERIFIED["generated"]),
         *below(
             "verdict.json",
             *(f"tables/{name}.csv" for name in [*tables, "clips", "matches", "corpus_status", "training_to_fix"]),

@@ -7,6 +7,6 @@ def verified_files(wildcards):
     pairs = f"segments/{name}/{part}.parquet" if audit.whole else f"matches/{name}/{part}.content.parquet"
     return audit.looked_up(name, int(part), "content") | {
         "frames": audit.lists("frames", dict.fromkeys([name, corpus])),
-        "sources": f"{audit.root}/data/{corpus}/sources.parquet" if name == corpus else [],
+        "sources": f"{audit.root}/data/{corpus}/sources.parquet",
         "pairs": [] if name == corpus else f"{audit.root}/{pairs}",
     }

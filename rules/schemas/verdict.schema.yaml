@@ -103,6 +103,7 @@ properties:
             n: {type: integer, minimum: 1}
             n_files: {type: integer, minimum: 1}
             found_by: {type: string, description: How they were found. It is empty if each file counts as one because none is known.}
+            n_versions: {type: integer, minimum: 0, description: "Files that repeat another one, as far as versions were sought."}
             n_held_out_takes: {type: integer, minimum: 0, description: Held-out items whose source is in the training data.}
             can_be_scenes: {type: boolean, description: Whether no scene holds more than a tenth of the files.}
             n_regularization: {type: integer, minimum: 0, description: "Regularization images, which the other numbers omit."}
@@ -452,6 +453,9 @@ $defs:
             type: array
             items: {type: object, required: [name, samples, training]}
           unverified: {$ref: "#/$defs/some_samples", description: The memorized samples that are no verified copies.}
+          contested:
+            $ref: "#/$defs/some_samples"
+            description: Other samples whose pixels agree with a training item, and that fail only because a rival is nearly as close.
           rare_scenes:
             $ref: "#/$defs/some_samples"
             description: Other samples that show a scene which few training files have, where the source of those is not known.
@@ -611,6 +615,8 @@ $defs:
             verified: {type: boolean, description: Whether its pixels show it to be a copy. Such pairs come first.}
             shared: {type: integer, description: Training items with the template that explains the match.}
             scene: {type: boolean, description: "Whether the pixels show the same scene, and no copy."}
+            versions: {type: integer, minimum: 2, description: "Training files that show its picture or shot, if there are several."}
+            more_versions: {type: boolean, description: Whether it has further versions that were not tested.}
             regularization: {type: boolean, description: Whether the training item is a regularization image.}
             preset: {type: string}
             search: {type: string}

@@ -21,7 +21,10 @@ LAYERS = (
     ("_datasets", "_metrics", "_align"),
     ("_extract",),
     ("_search", "_models"),
-    ("_verify", "_calibrate", "_compat/wrong_models"),
+    ("_verify", "_compat/wrong_models"),
+    ("_duplicates/compare",),
+    ("_sources",),
+    ("_calibrate",),
     ("_decide",),
     ("_duplicates",),
     ("_pipeline",),
@@ -34,8 +37,8 @@ LAYERS = (
     ("__init__", "__main__"),
 )
 """Packages from the bottom up. Those of one layer do not import each other."""
-APART = ("_compat/wrong_models", "_compat/forwarding")
-"""Parts of a package that have a layer of their own, because they use today's code."""
+APART = ("_duplicates/compare", "_compat/wrong_models", "_compat/forwarding")
+"""Parts of a package that have a layer of their own."""
 
 
 def modules_of(library: Path) -> dict[str, Path]:

@@ -6,11 +6,11 @@ import numpy as np
 import pandas as pd
 import pytest
 
-from vidmem._calibrate.sources import Sources
 from vidmem._calibrate.threshold_choice import choose_thresholds, unless_by_chance
 from vidmem._datasets.recording import Recording
 from vidmem._pipeline.real_items import excerpts_of, motion_excerpts_of
 from vidmem._pipeline.records import Calibration, Settings
+from vidmem._sources.table import Sources
 
 SETTINGS = Settings(whole=True, first_pass=True, calibration=Calibration(negatives=220))
 

@@ -7,10 +7,10 @@ import pytest
 from vidmem._calibrate import rival_sources
 from vidmem._calibrate.margins import RealMargins, real_pairs, same_recordings, with_takes_marked
 from vidmem._calibrate.rival_sources import rival_scores
-from vidmem._calibrate.sources import TYPES, Sources
 from vidmem._calibrate.threshold_choice import choose_thresholds
 from vidmem._extract.indexing import as_set
 from vidmem._search.references import OpenReferences
+from vidmem._sources.table import TYPES, Sources
 
 UNRELATED, LOOK_ALIKE, TAKE = (0.3, 0.2), (0.7, 0.55), (0.8, 0.2)
 

@@ -45,7 +45,7 @@ def overlay(sample: Image, source: Image) -> Overlay:
     whole = max(_plain_and_mirrored(sample, source, FRAME, FRAME), key=closeness_of)
     if whole.correlation >= EQUAL_CORRELATION:
         return whole
-    best = _with_most_inliers(sample, source)
+    best = overlay_by_keypoints(sample, source)
     if best is None or best.inliers < MIN_INLIERS:
         candidates = [whole]
         for geometry in geometries(Thumbnail.of(sample.pixels), Thumbnail.of(source.pixels)):
@@ -123,7 +123,8 @@ def _plain_and_mirrored(sample: Image, source: Image, sample_box: Box, source_bo
     return [overlay_by_boxes(sample, source, sample_box, source_box, mirrored) for mirrored in (False, True)]
 
 
-def _with_most_inliers(sample: Image, source: Image) -> Overlay | None:
+def overlay_by_keypoints(sample: Image, source: Image) -> Overlay | None:
+    """The unpolished overlay with the most inliers, plain or mirrored; None if the keypoints fit no map."""
     candidates = []
     for candidate in _by_keypoints(sample, source):
         candidates.append(candidate)

@@ -205,4 +205,5 @@ def _worst_matches(verdict: dict[str, Any]) -> pd.DataFrame:
     ]  # fmt: skip
     table = pd.DataFrame(rows, columns=COLUMNS).astype(dict.fromkeys(NUMBERS, float) | {"flagged": bool, "verified": bool})
     table["tested"] = table["verified"]
+    table["more_versions"] = False
     return table.assign(**{name: table[name].astype(object).fillna("") for name in TEXTS})

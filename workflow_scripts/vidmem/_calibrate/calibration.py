@@ -10,17 +10,17 @@ from collections.abc import Mapping, Sequence
 import numpy as np
 import pandas as pd
 
-from .._base.clip_table import choose_negatives, query_clips, usable
+from .._base.clip_table import query_clips, usable
 from .._base.identity import video_of
 from .._metrics.motion_comparison import MotionComparison
 from .._metrics.registry import GSSCD, SCENES, metric_of
 from .._search.content_search import exact_matches
 from .._search.references import OpenReferences
 from .._search.scores import UNDEFINED
+from .._sources.table import Sources, Versions
 from .control_plan import STAGED, expected_answers
 from .nearest_references import DEPTH, Footage, References, nearest
 from .scenes import choose_background, is_alike, same_scene, scene_names, with_duplicates
-from .sources import Sources
 
 COLUMNS = [
     "metric", "preset", "normalisation", "kind", "control", "clip_id", "source", "cluster", "match", "value", "left_out",
@@ -161,8 +161,7 @@ def calibration_scores(
     """
     source = usable(clips).set_index("clip_id")["source"]
     references = sorted(name for shard in range(len(corpus.descriptors)) for name in corpus.descriptors.names(shard))
-    examples = [name for name in references if not sources or name not in sources.regularization]
-    negatives = choose_negatives(examples, calibration["negatives"], seed)
+    negatives = (sources or Sources()).real_items(calibration["negatives"], seed, among=references)
     plan = usable(controls.descriptors.clips)
     targets = (set(plan["origin"]) | set(plan["picture"])) & set(references)
     known = corpus.features_of({*query_clips(clips), *negatives, *targets})
@@ -190,7 +189,9 @@ def calibration_scores(
         real = sources.without_takes(found[metric]) if sources else found[metric]
         searched[metric] = real, copies[metric], level, comparison.preset(metric_of(metric), estimator)
     windows = pd.DataFrame([(name, kind, name) for kind in asked for name in asked[kind]], columns=["clip_id", "kind", "group"])
-    table = score_table(searched, windows, items, plan, {name: scenes[name] for name in targets}, findings, calibration["beta"])
+    versions = sources.versions if sources else {}
+    correct = {name: scenes[name] | versions.get(name, Versions(())).members for name in targets}
+    table = score_table(searched, windows, items, plan, correct, findings, calibration["beta"])
     return table.assign(source=table["target"].map(source), cluster=table["target"].map(named))[COLUMNS]
 
 

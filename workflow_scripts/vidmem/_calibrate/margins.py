@@ -15,15 +15,17 @@ import pandas as pd
 
 from .._metrics.registry import GSSCD
 from .._search.references import ReferenceShards
+from .._sources.table import Sources, Versions
 from .calibration import NEGATIVES
 from .negatives import excerpt_keyframes
 from .ranks import RankTest
-from .rival_sources import SAME_ITEM_DISTANCE_RATIO, rival_scores
-from .sources import Sources
+from .rival_sources import rival_scores
 from .thresholds import PAPER_THRESHOLD
 
 TAKE_MARGIN = 1 / 3
 """Margin from which a real item is probably another take of the recording that it matches, and no look-alike."""
+TAKE_DISTANCE_RATIO = 1 / 3
+"""So it is if its distance is under this fraction of that to the rivals (after Carlini et al. 2023, 2301.13188)."""
 MIN_SOURCES_FOR_TAKES = 10
 """Among fewer real sources, such as five photographs of one subject, a wide margin may only mean that rivals are lacking."""
 MAX_TAKE_SHARE = 0.5
@@ -35,17 +37,22 @@ JUST_ABOVE = 1e-6
 
 
 def real_pairs(
-    pairs: pd.DataFrame, references: ReferenceShards | None, sources: Sources, excerpts: pd.DataFrame | None
+    pairs: pd.DataFrame,
+    references: ReferenceShards | None,
+    sources: Sources,
+    excerpts: pd.DataFrame | None,
+    tests: pd.DataFrame | None,
 ) -> pd.DataFrame:
-    """The best pairs of real items with `own_source` and `rival_score`. Pairs within one source or its twins are dropped.
+    """The best pairs of real items with `own_source` and `rival_score`. Pairs within one source are dropped.
 
     Args:
         pairs: the ids `query` and `reference`, and their `score`. A pair with a `template` above 0 scores 0, because a
             sample that matches by a template alone is never memorized.
         references: descriptors of the corpus; None gives rivals of 0, so that the score alone counts.
         excerpts: which frames of each whole video were searched; see choose_excerpts.
+        tests: see rival_scores.
     """
-    are_apart = [sources.of(match) not in sources.with_twins(item) for item, match in zip(pairs["query"], pairs["reference"])]
+    are_apart = [sources.of(match) != sources.of(item) for item, match in zip(pairs["query"], pairs["reference"])]
     pairs = pairs.assign(own_source=pairs["query"].map(sources.of), rival_score=0.0).loc[are_apart]
     if "template" in pairs:
         pairs = pairs.assign(score=pairs["score"].mask(pairs["template"] > 0, 0.0))
@@ -63,7 +70,7 @@ def real_pairs(
         return stored.of(name)[excerpt_keyframes(stored.table_of([name])["frame"].to_numpy(int), *spans[name])]
 
     return pairs.assign(
-        rival_score=rival_scores(matched, keyframes_of, references, sources).reindex(pairs.index, fill_value=0.0)
+        rival_score=rival_scores(matched, keyframes_of, references, sources, tests).reindex(pairs.index, fill_value=0.0)
     )
 
 
@@ -93,7 +100,7 @@ class RealMargins:
     @cached_property
     def _stands_alone(self) -> pd.Series:
         """Whether a match is far ahead of its rivals. Where all scores are high, only the ratio of distances can show it."""
-        is_far_closer = 1 - self.pairs["score"] < SAME_ITEM_DISTANCE_RATIO * (1 - self.pairs["rival_score"])
+        is_far_closer = 1 - self.pairs["score"] < TAKE_DISTANCE_RATIO * (1 - self.pairs["rival_score"])
         has_rivals = self.pairs["rival_score"].any()  # without them, every match would have a wide margin
         return has_rivals & (is_far_closer | (self._margins >= TAKE_MARGIN))
 
@@ -121,28 +128,39 @@ class RealMargins:
 
 
 def same_recordings(
-    scores: pd.DataFrame, references: ReferenceShards, sources: Sources, excerpts: pd.DataFrame | None
+    scores: pd.DataFrame,
+    references: ReferenceShards,
+    sources: Sources,
+    excerpts: pd.DataFrame | None,
+    tests: pd.DataFrame | None,
 ) -> set[frozenset[str]]:
     """The pairs of sources that are probably one recording, by the negatives in a table of calibration scores."""
     is_negative = (scores["metric"] == GSSCD) & (scores["normalisation"] == "raw") & scores["kind"].isin(NEGATIVES)
     rows = scores[is_negative].dropna(subset="value")
     pairs = pd.DataFrame({"query": rows.get("video", rows["clip_id"]), "reference": rows["match"], "score": rows["value"]})
     found = set[frozenset[str]]()
-    for kind, of_kind in real_pairs(pairs, references, sources, excerpts).groupby(rows["kind"]):
+    for kind, of_kind in real_pairs(pairs, references, sources, excerpts, tests).groupby(rows["kind"]):
         takes = of_kind[RealMargins(of_kind, kind == "held-out").is_take]
         found.update(map(frozenset, zip(takes["own_source"], map(sources.of, takes["reference"]))))
     return found
 
 
 def with_takes_marked(scores: pd.DataFrame, sources: Sources, recordings: Collection[frozenset[str]]) -> pd.DataFrame:
-    """Add the column `crowded` to a table of calibration scores, by any metric.
+    """Add three columns on the negatives to a table of calibration scores, by any metric.
 
-    It marks the negatives that match a duplicate of their source, or what same_recordings takes for their own recording.
+    `crowded` marks those that match their own source, or what same_recordings takes for their own recording.
+    `own_source` names their source, and `n_files` counts the versions that each stands for.
     """
 
     def is_one_recording(item: str, match: str) -> bool:
-        return sources.of(match) in sources.with_twins(item) or frozenset(map(sources.of, (item, match))) in recordings
+        return sources.of(match) == sources.of(item) or frozenset(map(sources.of, (item, match))) in recordings
 
     rows = scores[scores["kind"].isin(NEGATIVES)]
-    marks = pd.Series(map(is_one_recording, rows.get("video", rows["clip_id"]), rows["match"]), rows.index, bool)
-    return scores.assign(crowded=marks.reindex(scores.index, fill_value=False))
+    items = rows.get("video", rows["clip_id"])
+    marks = pd.Series(map(is_one_recording, items, rows["match"]), rows.index, bool)
+    n_files = pd.Series([len(sources.versions.get(item, Versions((item,))).members) for item in items], rows.index, int)
+    return scores.assign(
+        crowded=marks.reindex(scores.index, fill_value=False),
+        own_source=items.map(sources.of).astype("str").reindex(scores.index, fill_value=""),
+        n_files=n_files.reindex(scores.index, fill_value=0),
+    )

@@ -20,7 +20,7 @@ from .._search.matches import SPARE
 from .._search.motion_matches import block_of, motion_matches, rescored_motion, scan_shard
 from .._search.motion_segments import CANDIDATES
 from .._search.references import Candidates, OpenReferences, ReferenceShards, no_candidates, scan
-from .sources import Sources
+from .._sources.table import Sources
 
 DEPTH = 256  # best references kept for each query clip; a query clip with more near-duplicates than that gets no score
 QUERY_CLIPS = 128  # query clips in a block, which bounds its memory

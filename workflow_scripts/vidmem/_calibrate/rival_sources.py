@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import heapq
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from itertools import islice
 from typing import NamedTuple
 
@@ -16,14 +16,10 @@ import pandas as pd
 
 from .._extract.clip_features import clip_blocks
 from .._search.references import ReferenceShards
-from .sources import Sources
+from .._sources.table import Sources
 
 RIVALS = 3
 """Sources whose scores are averaged. One that the corpus lacks scores 0."""
-SAME_ITEM_DISTANCE_RATIO = 1 / 3
-"""Two items are one if their distance is under this fraction of that to the others (after Carlini et al. 2023, 2301.13188)."""
-IDENTICAL_SCORE = 0.99
-"""Cosine from which two keyframes are one, however close the query comes."""
 MIN_SCORE_SHARE = 0.5
 """A keyframe belongs to a match if it has this share of the best score. Other shots of a sample may copy other sources."""
 MAX_SCORE_EXCESS = 0.05
@@ -41,7 +37,6 @@ class _Block(NamedTuple):
     vectors: np.ndarray
     starts: np.ndarray
     sources: list[str]
-    is_distinct: np.ndarray
 
 
 @dataclass
@@ -49,36 +44,32 @@ class _Search:
     """The search for the rivals of one pair.
 
     Attributes:
-        vectors: float32 [1 + n, d]: the matched keyframe of the training item, and then the keyframes of the query.
-        duplicate_score: cosine with the first from which an item is its duplicate, unless the verifier knows better.
-        skipped: the sources of the pair itself.
+        vectors: the keyframes of the query, float32 [n, d].
+        skipped: the sources with the footage of the pair itself.
         best: the rivals so far -> their scores.
     """
 
     vectors: np.ndarray
-    duplicate_score: float
     skipped: set[str]
     best: dict[str, float] = field(default_factory=dict)
 
     @classmethod
     def of(cls, query: np.ndarray, reference: np.ndarray, score: float, skipped: set[str]) -> _Search:
         query, reference = query.astype("float32"), reference.astype("float32")
-        cosines = query @ reference.T
-        scores = cosines.max(axis=1)
+        scores = (query @ reference.T).max(axis=1)
         order = np.argsort(-scores, kind="stable")
         order = order[scores[order] <= max(score + MAX_SCORE_EXCESS, scores.min())]
         closest = scores[order[0]]
         chosen = order[scores[order] >= min(closest, MIN_SCORE_SHARE * closest)][:MAX_KEYFRAMES]
-        duplicate_score = min(1 - SAME_ITEM_DISTANCE_RATIO * (1 - closest), IDENTICAL_SCORE)
-        return cls(np.vstack([reference[cosines[order[0]].argmax()], query[chosen]]), duplicate_score, skipped)
+        return cls(query[chosen], skipped)
 
     @property
     def _lowest(self) -> float:
         return min(self.best.values()) if len(self.best) == RIVALS else 0.0
 
     def update(self, cosines: np.ndarray, block: _Block) -> None:
-        """Take rivals from some training items, given the best cosine of each with each of `vectors`, float32 [1 + n, m]."""
-        scores = np.where(block.is_distinct | (cosines[0] < self.duplicate_score), cosines[1:].max(axis=0), 0.0)
+        """Take rivals from some training items, given the best cosine of each with each of `vectors`, float32 [n, m]."""
+        scores = cosines.max(axis=0)
         candidates = np.flatnonzero(scores > self._lowest)
         for item in candidates[np.argsort(-scores[candidates])]:
             source, score = block.sources[item], float(scores[item])
@@ -89,22 +80,30 @@ class _Search:
 
 
 def rival_scores(
-    pairs: pd.DataFrame, keyframes_of: Callable[[str], np.ndarray], references: ReferenceShards, sources: Sources
+    pairs: pd.DataFrame,
+    keyframes_of: Callable[[str], np.ndarray],
+    references: ReferenceShards,
+    sources: Sources,
+    tests: pd.DataFrame | None,
 ) -> pd.Series:
     """The mean GSSCD of the query of each pair with its rivals, 0 to 1, by the index of `pairs`.
 
     Args:
         pairs: the ids `query` and `reference`, and their `score`. Real items also have their `own_source`, which is no rival.
         keyframes_of: gives the descriptors of a query, float [n, d].
+        tests: the verifier's table, which names the further items with the footage of a match.
     """
     if pairs.empty:
         return pd.Series(0.0, pairs.index)
     matched = references.features_of(set(pairs["reference"]))
+    same_footage: dict[str, list[str]] = {}
+    if tests is not None and "same_footage" in tests:
+        same_footage = tests.groupby("query")["same_footage"].apply(list).to_dict()
     searches = []
     for query, reference, score in zip(pairs["query"], pairs["reference"], pairs["score"]):
-        skipped = sources.with_twins(reference) | (sources.with_twins(query) if "own_source" in pairs else set())
-        search = _Search.of(keyframes_of(query), matched.of(reference), score, skipped)
-        searches.append(replace(search, duplicate_score=np.inf) if reference in sources.distinct else search)
+        items = {reference, query} if "own_source" in pairs else {reference}
+        items.update(*(names for names in map(str.split, same_footage.get(query, ())) if reference in names))
+        searches.append(_Search.of(keyframes_of(query), matched.of(reference), score, set(map(sources.of, items))))
     for block in _blocks(references, sources):
         for first in range(0, len(searches), SEARCHES_AT_ONCE):
             _scan(searches[first : first + SEARCHES_AT_ONCE], block)
@@ -127,5 +126,4 @@ def _blocks(references: ReferenceShards, sources: Sources) -> Iterator[_Block]:
         remaining = iter(names)
         for vectors, counts in clip_blocks(references.shard(number), names, BLOCK_ROWS):
             items = list(islice(remaining, len(counts)))
-            is_distinct = np.array([name in sources.distinct for name in items])
-            yield _Block(vectors.astype("float32"), np.cumsum(counts) - counts, list(map(sources.of, items)), is_distinct)
+            yield _Block(vectors.astype("float32"), np.cumsum(counts) - counts, list(map(sources.of, items)))

@@ -6,6 +6,7 @@ from collections.abc import Collection, Mapping, Sequence
 
 import pandas as pd
 
+from .._base.groups import first_names
 from .._base.identity import video_of
 from .._base.seeding import seed_of
 
@@ -62,17 +63,8 @@ def with_duplicates(scenes: Mapping[str, set[str]], findings: pd.DataFrame | Non
 
 def scene_names(scenes: Mapping[str, set[str]]) -> dict[str, str]:
     """Clip id -> name of its scene. Clips with overlapping scenes share a name: the first clip id of all clips so joined."""
-    name = {clip_id: clip_id for clips in scenes.values() for clip_id in clips}
-
-    def root(clip_id: str) -> str:
-        while name[clip_id] != clip_id:
-            clip_id = name[clip_id]
-        return clip_id
-
-    for clips in scenes.values():
-        roots = sorted({root(clip_id) for clip_id in clips})
-        name.update(dict.fromkeys(roots, roots[0]))
-    return {clip_id: root(clip_id) for clip_id in scenes}
+    firsts = first_names(scenes.values())
+    return {clip_id: firsts[clip_id] for clip_id in scenes}
 
 
 def choose_background(scenes: Mapping[str, str], share: float, seed: int) -> list[str]:

@@ -14,6 +14,8 @@ from .._metrics.registry import metric_names, metric_of
 from .calibration import FLOOR, NEGATIVES
 from .thresholds import PAPER_THRESHOLD
 
+COUNTS_SOURCES = "it counts sources"
+"""How the reason begins if a calibration has enough files, but too few sources."""
 _CEILING = 0.95  # resizing and compression alone leave a copy about this GSSCD
 _FEWEST_COPIES = 8
 _SIGNIFICANCE = 0.01  # a threshold that is raised in error hides half of the copied motion
@@ -28,24 +30,44 @@ def choose_thresholds(scores: pd.DataFrame, rate: float) -> dict[str, dict]:
         rate: false-positive rate, 0..1.
 
     Returns:
-        Metric -> threshold (None if there are too few negatives for the rate), rate, n_negative (negatives there are), needs
-        (negatives that the rate needs), and `unused` (why) for a threshold that would miss copies.
+        Metric -> threshold (None if there are too few negatives for the rate), rate, n_negative (their sources), needs
+        (sources that the rate needs), and `unused` (why) for a threshold that would miss copies.
     """
     chosen: dict[str, dict] = {}
     for metric in metric_names():
-        values = negatives_of(scores, metric)
-        enough = len(values) >= negatives_needed(rate)
-        threshold = threshold_at(values, rate) if enough else None
-        if threshold is not None and "crowded" in scores and len(others := negatives_of(scores[~scores["crowded"]], metric)):
-            threshold = min(threshold, max(PAPER_THRESHOLD, threshold_at(others, rate)))
+        negatives = negatives_by_source(scores, metric)
+        values = negatives["value"].to_numpy(float)
+        n_sources = negatives["own_source"].nunique()
+        enough = n_sources >= negatives_needed(rate)
+        threshold = threshold_by_source(negatives, rate) if enough else None
+        if threshold is not None and "crowded" in scores and len(others := negatives[~negatives["crowded"]]):
+            threshold = min(threshold, max(PAPER_THRESHOLD, threshold_by_source(others, rate)))
         chosen[metric] = {
-            "threshold": threshold, "rate": rate, "n_negative": len(values), "needs": negatives_needed(rate),
+            "threshold": threshold, "rate": rate, "n_negative": n_sources, "needs": negatives_needed(rate),
         }  # fmt: skip
         if threshold is not None and (why := why_blind(scores, metric, threshold)):
             chosen[metric]["unused"] = why
+        if not enough and (n_files := negatives["n_files"].sum()) >= negatives_needed(rate):
+            counts = f"{n_files:,} real items have only {n_sources:,} of the {negatives_needed(rate):,} that it needs"
+            chosen[metric]["unused"] = f"{COUNTS_SOURCES}, and {counts}"
         if not enough and (raised := metric_of(metric).raise_threshold):
             chosen[metric] |= raised(values[values > FLOOR])
     return chosen
+
+
+def negatives_by_source(scores: pd.DataFrame, metric: str) -> pd.DataFrame:
+    """The negatives with a raw score by one metric. In a table without `own_source`, each is a source by itself."""
+    is_negative = (scores["metric"] == metric) & (scores["normalisation"] == "raw") & scores["kind"].isin(NEGATIVES)
+    rows = scores[is_negative].dropna(subset="value")
+    return rows if "own_source" in rows else rows.assign(own_source=range(len(rows)), n_files=1)
+
+
+def threshold_by_source(negatives: pd.DataFrame, rate: float) -> float:
+    """What threshold_at gives if the negatives of one source count as one together; see negatives_by_source."""
+    ranked = negatives.sort_values("value", ascending=False)
+    weights = 1 / ranked.groupby("own_source")["value"].transform("size").to_numpy()
+    n_allowed = int((weights.cumsum() <= rate * weights.sum() + 1e-9).sum())
+    return threshold_at(ranked["value"].to_numpy(float), min(1.0, (n_allowed + 0.5) / len(ranked)))
 
 
 def unless_by_chance(scores: pd.DataFrame, metric: str, choice: Mapping[str, Any]) -> dict[str, str]:

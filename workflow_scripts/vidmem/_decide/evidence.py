@@ -12,6 +12,7 @@ import numpy as np
 import pandas as pd
 import scipy
 
+from .._base.groups import both_ways, components
 from .._base.statistics import Interval, IntervalRule, wilson_interval
 from .._calibrate.margins import MIN_SOURCES_FOR_TAKES
 from .._calibrate.ranks import RankTest
@@ -169,11 +170,8 @@ def _sources_of(real: pd.DataFrame) -> pd.Series:
 
 def _joined(groups: Iterable[Iterable[str]]) -> list[list[str]]:
     """Merge the groups that share a name. The groups, and the names in each, are returned in sorted order."""
-    group_of: dict[str, set[str]] = {}
-    for names in groups:
-        joined = {member for name in names for member in group_of.get(name, {name})}
-        group_of |= dict.fromkeys(joined, joined)
-    return sorted(map(list, {tuple(sorted(group)) for group in group_of.values()}))
+    links = both_ways((group[0], name) for group in map(list, groups) for name in group)
+    return sorted(map(sorted, components(links, links)))
 
 
 class Exposed(NamedTuple):

@@ -7,9 +7,9 @@ import pandas as pd
 from .._base.identity import video_of
 from .._calibrate.margins import RealMargins, real_pairs
 from .._calibrate.rival_sources import rival_scores
-from .._calibrate.sources import MAX_SCENE_SHARE, Sources
 from .._calibrate.thresholds import PAPER_THRESHOLD
 from .._metrics.registry import GSSCD
+from .._sources.table import MAX_SCENE_SHARE, Sources
 from .._verify.grades import HELD_OUT, TEMPLATE
 from .results import Results
 from .table import COMMON_SCENE, RARE_SCENE, judged, scored_rows
@@ -19,8 +19,11 @@ MAX_USUAL_TAKES = 8
 
 
 def with_sources(findings: pd.DataFrame, sources: Sources) -> pd.DataFrame:
-    """The findings with `training_source` and `is_regularization`, and for real items `own_source`."""
+    """The findings with what `sources` knows of each training item, and for real items `own_source`."""
+    groups = {name: sources.versions[name] for name in findings["source"].unique() if name in sources.versions}
     return findings.assign(
+        n_versions=findings["source"].map({name: group.n_files for name, group in groups.items()}).fillna(0).astype(int),
+        more_versions=findings["source"].isin([name for name, group in groups.items() if group.untested]),
         training_source=findings["source"].map(sources.of).astype("str"),
         is_regularization=findings["source"].isin(sources.regularization),
         own_source=findings["video"].map(sources.of).astype("str"),
@@ -49,7 +52,7 @@ def ranked_real_items(findings: pd.DataFrame, run: Results, corpus: str) -> pd.D
     table = f"data/corpus-{corpus}/excerpts.parquet"
     excerpts = run.parts(table) if run.files(table) else None
     references = run.descriptors(f"corpus-{corpus}") if _has_rivals(run, corpus) else None
-    pairs = real_pairs(pairs, references, run.sources(corpus), excerpts)
+    pairs = real_pairs(pairs, references, run.sources(corpus), excerpts, run.verification(f"corpus-{corpus}"))
     least = _least_score(run, corpus)
     real = RealMargins(pairs, bool((rows["role"] == HELD_OUT).any()), least)
     findings = findings.assign(is_take=real.is_take.reindex(findings.index, fill_value=False))
@@ -72,7 +75,9 @@ def ranked_samples(findings: pd.DataFrame, real: pd.DataFrame, run: Results, mod
     rivals = pd.Series(0.0, pairs.index)
     if len(pairs) and _has_rivals(run, corpus):
         samples = run.features(f"generated-{model}", "content", pairs["query"])
-        rivals = rival_scores(pairs, samples.of, run.descriptors(f"corpus-{corpus}"), sources)
+        rivals = rival_scores(
+            pairs, samples.of, run.descriptors(f"corpus-{corpus}"), sources, run.verification(f"generated-{model}")
+        )
     is_judged = (findings["kind"] == "content") & ~findings["is_regularization"]
     of_rows = findings.loc[is_judged, "sample"].map(rivals).astype(float)
     findings = with_margins(findings, of_rows, real["required_margin"].max(), least)
@@ -121,6 +126,6 @@ def _with_scenes(findings: pd.DataFrame, sources: Sources, is_held_out: bool) ->
 def _kinds_of_scenes(sources: Sources) -> dict[str, str]:
     """Training video -> RARE_SCENE or COMMON_SCENE. A rare scene whose source is known needs no guess, and is absent."""
     sizes = sources.scene_sizes
-    is_rare = (sizes <= max(MAX_USUAL_TAKES, MAX_SCENE_SHARE * len(sizes))) & (2 * sizes < len(sizes))
+    is_rare = (sizes <= max(MAX_USUAL_TAKES, MAX_SCENE_SHARE * sources.n_distinct)) & (2 * sizes < sources.n_distinct)
     is_known = sizes.index.isin(sources.training.loc[sources.training["found_by"] != "", "clip_id"])
     return dict.fromkeys(sizes.index[~is_rare], COMMON_SCENE) | dict.fromkeys(sizes.index[is_rare & ~is_known], RARE_SCENE)

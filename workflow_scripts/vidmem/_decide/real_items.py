@@ -7,8 +7,8 @@ import pandas as pd
 from .._base.identity import video_of
 from .._base.store import stacked
 from .._calibrate.scenes import is_duplicate
-from .._calibrate.sources import Sources
 from .._metrics.registry import GSSCD
+from .._sources.table import Sources
 from .._verify.grades import HELD_OUT, LEFT_OUT, OTHER_MOMENT
 from .baseline import unseen_clips
 from .memorized import ranked_real_items, with_sources

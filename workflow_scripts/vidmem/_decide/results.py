@@ -15,7 +15,6 @@ import pandas as pd
 from .._base.machine.system import relative
 from .._base.statistics import IntervalRule
 from .._base.store import load_csv, load_table, load_tables
-from .._calibrate.sources import Sources
 from .._calibrate.thresholds import Threshold, load_in_force
 from .._config.audit import described
 from .._datasets.clip_frames import Frames
@@ -24,7 +23,8 @@ from .._metrics.motion_comparison import MotionComparison
 from .._metrics.registry import KINDS, REGIONS
 from .._search.references import ReferenceShards
 from .._search.scores import COLUMNS as SCORE_COLUMNS
-from .._verify.grades import verification_table
+from .._sources.table import Sources, versions_in
+from .._verify.grades import UNTESTED_ROW, verification_table
 from ..errors import VidmemError
 from .review import decided_pairs, with_decisions
 
@@ -51,6 +51,7 @@ class Results:
         self._files = {relative(path, root): str(path) for path in files}
         self._read: dict[Hashable, pd.DataFrame] = {}
         self.computed: dict[Hashable, Any] = {}
+        self._matched_sources: dict[str, Sources] = {}
         self._decisions: dict[tuple[str, str], Mapping[tuple[str, str, str], str]] = {}
 
     # What the configuration says.
@@ -163,20 +164,25 @@ class Results:
         """
         pattern = f"verified/{clips}/*.parquet"
         found = self.parts_once(pattern) if self.files(pattern) else verification_table()
-        if "scene" not in found:  # 0.2.0 knew no scenes
-            found = found.assign(scene=False)
-        if "tested" not in found:
-            found = found.assign(tested=found["verified"] | found["scene"])
-        return found
+        if "tested" not in found:  # 0.2.0 knew no scenes either
+            found = found.assign(tested=found["verified"] | found.get("scene", False))
+        return found.assign(**{column: value for column, value in UNTESTED_ROW.items() if column not in found})
 
     def sources(self, corpus: str) -> Sources:
         """The training sources of a corpus. Without a table of them, as in `compare`, each video is a source by itself."""
         paths = self.files(f"data/corpus-{corpus}/sources.parquet")
 
         def load() -> Sources:
-            return Sources(load_table(paths[0]) if paths else None).with_duplicates(self.verification(f"corpus-{corpus}"))
+            return Sources(load_table(paths[0]) if paths else None)
 
         return self.compute_once(load, ("sources", corpus))
+
+    def matched_sources(self, model: str) -> Sources:
+        """The sources of a model's corpus, with the further versions that were found around the matches of its samples."""
+        if model not in self._matched_sources:
+            groups = versions_in(self.verification(f"generated-{model}"))
+            self._matched_sources[model] = self.sources(self.models[model]["corpus"]).with_versions(groups)
+        return self._matched_sources[model]
 
     def descriptors(self, clips: str) -> ReferenceShards:
         """The descriptors of a set, of which one shard is open at a time."""

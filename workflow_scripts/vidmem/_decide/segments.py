@@ -94,6 +94,7 @@ def _add_test(segment: Segment, test: Mapping[str, Any], is_preferred: bool) -> 
         "tested": test["tested"],
         "pixels_show_copy": test["verified"],
         "pixels_show_scene": test["scene"],
+        "contested": test["contested"],
         "is_preferred": is_preferred,
     }
     for column, result in results.items():

@@ -23,7 +23,7 @@ LEAK = "leak"
 RARE_SCENE = "rare"
 """Value of `scene_is` if few training files show the scene. They may be takes of one source."""
 COMMON_SCENE = "common"
-"""Value of `scene_is` if many training files show the scene. The model was meant to learn it."""
+"""Value of `scene_is` if many training files show the scene."""
 
 PAIR_COLUMNS: dict[str, Any] = {
     "kind": "",
@@ -32,6 +32,8 @@ PAIR_COLUMNS: dict[str, Any] = {
     "role": "",
     "source": "",  # '' if the sample has no score
     "training_source": "",  # the recording, person or episode that this training item is of
+    "n_versions": 0,  # training files that show its picture or shot, itself among them; 0 if they were not sought
+    "more_versions": False,  # whether further ones were not tested
     "is_regularization": False,  # whether this training item is a regularization image
     "video": "",  # for a baseline: the real video that gave the score. Several short ones may be one item
     "own_source": "",  # the training source of that video
@@ -57,6 +59,7 @@ EVIDENCE_COLUMNS: dict[str, Any] = {
     "tested": False,  # whether the verifier has compared the pixels
     "pixels_show_copy": False,
     "pixels_show_scene": False,
+    "contested": False,  # whether the pixels agree, and only a rival keeps the pair from being a copy
     "template": 0,  # training items that share what matches, such as a watermark; 0 for no template
     "duplicates": "",  # ids of the other training items that have the copied footage
     "decision": "",  # a person's: 'copy', 'same scene' or 'unrelated'
@@ -104,6 +107,12 @@ def findings_from(rows: Iterable[Mapping[str, Any]] | pd.DataFrame) -> pd.DataFr
     return judged(pd.DataFrame(columns))
 
 
+def with_all_columns(findings: pd.DataFrame) -> pd.DataFrame:
+    """A stored table of findings, with defaults for the columns that its release did not have."""
+    defaults = PAIR_COLUMNS | EVIDENCE_COLUMNS | SAMPLE_COLUMNS
+    return findings.assign(**{name: default for name, default in defaults.items() if name not in findings})
+
+
 def judged(table: pd.DataFrame) -> pd.DataFrame:
     """Derive what is said of each pair from its evidence.
 
@@ -148,6 +157,12 @@ def judged(table: pd.DataFrame) -> pd.DataFrame:
         grade=pd.Series(grade, table.index, "str"),
         finding=pd.Series(finding, table.index, "str").where(has_finding, ""),
     )
+
+
+def is_contested(findings: pd.DataFrame) -> pd.Series:
+    """Which pairs are named for review: their pixels agree, they fail only at their rivals, and no person has decided."""
+    is_open = ~findings["memorized"] & ~findings["dismissed"] & (findings["decision"] == "") & (findings["started_from"] == "")
+    return is_open & findings["contested"]
 
 
 def counted_rows(findings: pd.DataFrame, kind: str) -> pd.DataFrame:

@@ -19,7 +19,6 @@ import pandas as pd
 import torch
 
 from .._base.cache import chosen_cache, using
-from .._base.clip_table import choose_negatives
 from .._base.machine.faults import naming_machine_faults
 from .._base.seeding import seed_of, torch_stream
 from .._base.store import load_csv, save_csv
@@ -284,7 +283,9 @@ class TrainingClips:
         if not weights.is_file():
             fetch_weights(WEIGHTS, weights)
         describe, size = Describer(PRESET, weights, torch.get_num_threads()), (shape[1], shape[2])
-        self._settings = settings = Settings(True, shape[0], size, describe=describe, calibration=Calibration(duplicate=ALIKE))
+        self._settings = settings = Settings(
+            True, shape[0], size, describe=describe, calibration=Calibration(negatives=_NEGATIVES, duplicate=ALIKE)
+        )
         work = mark_repeats([({"fps": _FPS, "fit": "crop"}, item) for item in listed_clips(path)])
         listed = training_videos({"frames": shape[0], "size": size, "min_information": 0}, "own", work, whole=True)
         read = [(row, video) for row, video in extract(listed, settings, ["content"]) if video]
@@ -295,16 +296,22 @@ class TrainingClips:
         self._clips = known.clips
         references = OpenReferences(known.features["content"], [*videos])
         files = files_of(pd.DataFrame([row for row, _ in read]).assign(split="member"))
-        named = sources_of(files, references, sources, [own_source(path, _FPS, "crop") | {"split": "member"}], settings)
+        named = sources_of(
+            files,
+            Corpus({"content": references}, known.footage),
+            sources,
+            [own_source(path, _FPS, "crop") | {"split": "member"}],
+            settings,
+        )
         self._corpus = Corpus({"content": references}, known.footage, sources=named)
-        real = choose_negatives(list(named.training["clip_id"]), _NEGATIVES, 0)
+        real = named.real_items(_NEGATIVES, settings.seed)
         lengths = pd.Series({name: videos[name].recording.frames for name in real})
         counts = lengths.clip(upper=shape[0])
         middles = pd.DataFrame({"clip_id": lengths.index, "kind": LEFT_OUT, "first": (lengths - counts) // 2, "count": counts})
         findings = search_negatives(self._corpus, middles, settings).table("verification")
         counted = findings[findings["counted"]]
-        self._sources = named.with_duplicates(findings)
-        self._real = real_pairs(counted.assign(template=counted["shared"]), references, self._sources, middles)
+        self._sources = named
+        self._real = real_pairs(counted.assign(template=counted["shared"]), references, self._sources, middles, findings)
         others = counted.set_index("query")["score"]
         negatives = pd.DataFrame({"value": others, "metric": GSSCD, "normalisation": "raw", "kind": LEFT_OUT})
         chosen = choose_thresholds(negatives, max(1 - CHANCE, 1 / max(2, len(negatives))))
@@ -326,7 +333,13 @@ class TrainingClips:
         flagged_from, least = (self.chance, LOWEST) if threshold is None else (threshold, threshold)
         findings = with_sources(decide_on(found_in, self._clips, "content", GSSCD, flagged_from), self._sources)
         references = self._corpus.references["content"]
-        rivals = rival_scores(close_pairs(findings, least), matches.queries.features["content"].of, references, self._sources)
+        rivals = rival_scores(
+            close_pairs(findings, least),
+            matches.queries.features["content"].of,
+            references,
+            self._sources,
+            found_in.verification,
+        )
         required = RealMargins(self._real, False, least).required(settings.calibration.false_positive_rate)
         findings = with_margins(findings, findings["sample"].map(rivals).astype(float), required, least)
         return findings.set_index("sample").loc[names].reset_index()

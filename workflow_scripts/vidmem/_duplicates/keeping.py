@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pandas as pd
 
+from .._base.groups import both_ways, components
 from .._base.machine.faults import suppress_file_faults
 from .._datasets.formats.contents import content_at
 from .._datasets.items.item import Place
@@ -18,7 +19,6 @@ from ..errors import ClipError
 from .compare.shared_footage import DUPLICATE, MIN_SHARED_S, OVERLAP
 from .compare.versions import AS_GOOD, COMPILATION, CROP, DOUBTS, EXCERPT, Version, Versions
 from .examples.assembly import Part
-from .groups import both_ways, components
 from .pairs import Pairs
 
 LINK = "a link to"

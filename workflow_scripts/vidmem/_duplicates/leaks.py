@@ -5,9 +5,9 @@ from __future__ import annotations
 import math
 from collections.abc import Collection
 
+from .._base.groups import both_ways
 from .._verify.grades import COPY
 from .compare.shared_footage import DUPLICATE, NEAR, OVERLAP
-from .groups import both_ways
 from .pairs import LEAKING, Pairs
 
 VERBS = {DUPLICATE: "duplicates", OVERLAP: "overlaps", NEAR: "is nearly identical to"}

@@ -36,8 +36,6 @@ from .._verify.candidates import GROUP_SEARCH_DEPTH, keyframes_of, look_up
 from .._verify.grades import HELD_OUT, LEFT_OUT
 from ..errors import ClipError
 from .cached_motion import CachedMotionSearch
-from .duplicates import shares_footage
-from .held_out_duplicates import held_out_duplicates
 from .real_items import CLIP_COLUMNS, excerpts_of
 from .real_motion import matches_by, motion_thresholds, search_real_motion
 from .records import Baseline, Corpus, Matches, Negatives, Queries, Settings
@@ -68,9 +66,10 @@ def calibrate(corpus: Corpus, negatives: Negatives, controls: Queries, settings:
         scores = _score_whole_videos(corpus, negatives, controls, settings)
     else:
         scores = _score_windows(corpus, negatives, controls, settings)
-    sources = corpus.sources.with_duplicates(negatives.verification)
-    recordings = same_recordings(scores, corpus.references["content"], sources, negatives.excerpts)
-    mark = partial(with_takes_marked, sources=sources, recordings=recordings)
+    recordings = same_recordings(
+        scores, corpus.references["content"], corpus.sources, negatives.excerpts, negatives.verification
+    )
+    mark = partial(with_takes_marked, sources=corpus.sources, recordings=recordings)
     scores = mark(scores)
     thresholds = choose_thresholds(scores, rate)
     if settings.whole:
@@ -119,13 +118,10 @@ def search_negatives(corpus: Corpus, excerpts: pd.DataFrame, settings: Settings,
             matches = _search_excerpts(others, group, _background(excerpts), settings)
         else:
             matches = _search_windows(others, group)
-        are_duplicates = partial(shares_footage, others, settings)
-        found.append(verify(matches, settings, are_duplicates))
+        found.append(verify(matches, settings))
     roles = {name: role for matches in found for name, role in matches.queries.roles.items()}
     content = stacked([matches.table("content") for matches in found])
-    held_out = list(excerpts.loc[excerpts["kind"] != LEFT_OUT, "clip_id"])
-    duplicates = held_out_duplicates(roles.keys() & held_out, held_out, corpus, settings)
-    verification = stacked([*(matches.table("verification") for matches in found), duplicates])
+    verification = stacked([matches.table("verification") for matches in found])
     return Matches(Queries({}, roles=roles), corpus, content=content, verification=verification)
 
 

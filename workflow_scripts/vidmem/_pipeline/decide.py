@@ -13,7 +13,7 @@ from .._decide.memorized import ranked_samples, with_sources
 from .._decide.real_items import real_findings
 from .._decide.results import Results
 from .._decide.samples import Opinion, Searched, sample_findings
-from .._decide.table import FROM_HELD_OUT, FROM_TRAINING, counted_rows, findings_from, pairs_of_scores
+from .._decide.table import FROM_HELD_OUT, FROM_TRAINING, counted_rows, findings_from, pairs_of_scores, with_all_columns
 from .._metrics.registry import CONTINUATION, KINDS, OWN, REGIONS
 from .._verify.grades import SAMPLE, verification_table
 from .records import Matches
@@ -40,7 +40,7 @@ def findings_of(run: Results, name: str) -> pd.DataFrame:
     """
     if not run.files(FINDINGS):
         return run.read_once(lambda: _decide_set(run, name), ("findings", name))
-    table = run.read_once(lambda: load_table(run.file(FINDINGS)), FINDINGS)
+    table = run.read_once(lambda: with_all_columns(load_table(run.file(FINDINGS))), FINDINGS)
     of_set = run.read_once(lambda: table[table["set"] == name].drop(columns="set"), (FINDINGS, name))
     return of_set.reset_index(drop=True)
 
@@ -80,7 +80,7 @@ def _model_findings(run: Results, model: str, real: pd.DataFrame | None) -> pd.D
         return findings
 
     # A sample that is no copy is still memorized if it singles out one training source more clearly than real items do.
-    return ranked_samples(with_sources(findings, run.sources(corpus)), real, run, model)
+    return ranked_samples(with_sources(findings, run.matched_sources(model)), real, run, model)
 
 
 def _searched(run: Results, model: str, kind: str, scores: pd.DataFrame) -> Searched:

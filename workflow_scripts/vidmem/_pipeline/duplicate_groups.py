@@ -1,14 +1,16 @@
-"""Find the duplicates of some training items of an audit, without searching the whole corpus against itself."""
+"""Name the file that `vidmem duplicates` would keep among the versions of some training items of an audit."""
 
 from __future__ import annotations
 
 import json
 from collections.abc import Iterable
 from contextlib import suppress
+from dataclasses import replace
 from functools import partial
 
 import pandas as pd
 
+from .._base.groups import both_ways, components
 from .._datasets.listing import each_item
 from .._datasets.reading import wanted_of
 from .._datasets.recording import Recording, Recordings
@@ -16,8 +18,7 @@ from .._decide.results import Results
 from .._decide.review import decided_pairs
 from .._duplicates.answer import Tables, duplicate_tables
 from .._duplicates.compare.shared_footage import DUPLICATE
-from .._duplicates.groups import both_ways, components
-from .._search.references import ReferenceShards
+from .._search.references import OpenReferences, ReferenceShards
 from ..errors import ClipError, VidmemError
 from .duplicates import judge_of, related_pairs
 from .records import Corpus, Settings
@@ -41,12 +42,30 @@ def _groups_in_corpus(run: Results, corpus_name: str, names: Iterable[str]) -> d
     set_name = f"corpus-{corpus_name}"
     if set_name not in run.lists("frames"):  # programs that were written for earlier releases do not declare the frames
         return {}
-    section = run.settings["corpora"][corpus_name]
-    settings = Settings(size=tuple(section["size"]))
     references = ReferenceShards.listed(run.lists("content")[set_name], "content")
     corpus = Corpus({"content": references}, partial(run.frames.recordings, set_name))
+    known = {}
+    for model in (model for model, about in run.models.items() if about["corpus"] == corpus_name):
+        known |= run.matched_sources(model).versions
+    corpus.versions.prepare({*names} - known.keys())  # those that only match by motion
+    versions = {name: known.get(name) or corpus.versions.of(name) for name in names}
+    versions = {name: group for name, group in versions.items() if len(group.with_overlaps) > 1}
+    if not versions:
+        return {}
+    related = sorted({name for group in versions.values() for name in (*group.tested, *group.overlaps)} | {*versions})
+    among = replace(corpus, references={"content": OpenReferences(references.features_of(related), related)})
+    kept = _kept_files(run, corpus_name, among, versions)
+    return {
+        name: (best, max(size, group.n_files)) for name, group in versions.items() for best, size in [kept.get(name, ("", 1))]
+    }
+
+
+def _kept_files(run: Results, corpus_name: str, corpus: Corpus, names: Iterable[str]) -> dict[str, tuple[str, int]]:
+    """What _groups_with_sizes gives for some items. Being a version drops no file, so the stricter test decides here."""
+    section = run.settings["corpora"][corpus_name]
+    settings = Settings(size=tuple(section["size"]))
     pairs = _pairs_around(corpus, names, settings)
-    clips = run.clips(set_name)
+    clips = run.clips(f"corpus-{corpus_name}")
     paired = clips[clips["clip_id"].isin({*pairs["query"], *pairs["other"]})]
     if paired.empty:
         return {}

@@ -14,7 +14,7 @@ from .._base.clip_table import usable
 from .._base.identity import video_of
 from .._base.logs import progress
 from .._datasets.recent_frames import holding_frames
-from .._duplicates.compare.shared_footage import DUPLICATE, INTRO, NEAR, OVERLAP, SCENE, Shared
+from .._duplicates.compare.shared_footage import INTRO, NEAR, SCENE, Shared
 from .._duplicates.neighbours import Neighbours, worth_a_test
 from .._duplicates.pair_judge import PairJudge, rows_of
 from .._duplicates.pairs import NOT_COMPARED, Rows, pair_table
@@ -75,11 +75,6 @@ def related_pairs(corpus: Corpus, names: Sequence[str], settings: Settings) -> p
                     to_search_again[name] = remaining
             queries = to_search_again
     return pair_table(rows)
-
-
-def shares_footage(corpus: Corpus, settings: Settings, name: str, other: str) -> bool:
-    """Whether two items of a corpus are duplicates or overlap, as `vidmem duplicates` tests it; see shared_footage."""
-    return judge_of(corpus, settings).shared(name, other).relation in (DUPLICATE, OVERLAP)
 
 
 def judge_of(corpus: Corpus, settings: Settings) -> PairJudge:

@@ -8,11 +8,12 @@ from collections.abc import Sequence
 import numpy as np
 import pandas as pd
 
-from .._base.clip_table import REFERENCE_SPLITS, choose_negatives, usable
-from .._base.seeding import seed_of
+from .._base.clip_table import REFERENCE_SPLITS, usable
 from .._base.statistics import negatives_needed
 from .._calibrate.negatives import choose_excerpts, fixed_excerpts
-from .._calibrate.sources import Sources
+from .._calibrate.ranks import RankTest
+from .._config.first_pass import SPARE_NEGATIVES
+from .._sources.table import Sources
 from .._verify.grades import HELD_OUT, LEFT_OUT
 from .records import Settings
 
@@ -28,37 +29,37 @@ def excerpts_of(
     clips: pd.DataFrame, sources: Sources, sample_seconds: Sequence[np.ndarray], settings: Settings
 ) -> pd.DataFrame:
     """The negatives of a corpus; see choose_excerpts. A window is its own excerpt, and needs only clip_id and kind."""
-    clips = sources.without_regularization(clips)
     count = settings.calibration.negatives
     if settings.first_pass:
         return _few_excerpts(clips, sources, sample_seconds, settings)
     if settings.whole:
-        return choose_excerpts(clips, sample_seconds, count, settings.calibration.background, settings.seed)
-    training = list(usable(clips, REFERENCE_SPLITS)["clip_id"])
+        return choose_excerpts(
+            _real_items(clips, sources, count, settings.seed),
+            sample_seconds,
+            count,
+            settings.calibration.background,
+            settings.seed,
+        )
+    training = usable(_real_items(clips, sources, count, settings.seed), REFERENCE_SPLITS)["clip_id"]
     kinds = dict.fromkeys(usable(clips, ["heldout"])["clip_id"], HELD_OUT)
-    kinds |= dict.fromkeys(choose_negatives(training, count, settings.seed), LEFT_OUT)
+    kinds |= dict.fromkeys(sorted(training), LEFT_OUT)
     return pd.DataFrame({"clip_id": [*kinds], "kind": [*kinds.values()]})
 
 
 def motion_excerpts_of(clips: pd.DataFrame, sources: Sources, settings: Settings) -> pd.DataFrame:
     """The excerpts of whole videos that set the threshold of COFS, whatever the samples are; see fixed_excerpts."""
-    clips = sources.without_regularization(clips)
     count = settings.calibration.negatives
     if settings.first_pass:
         count = max(math.ceil(MOTION_SHARE * count), min(count, negatives_needed(settings.calibration.false_positive_rate)))
-        clips = _spread_over_sources(clips[(clips["fps"] > 0) | (clips["split"] == "heldout")], sources, count, settings.seed)
-    return fixed_excerpts(clips, count, settings.calibration.background, settings.seed)
+        clips = clips[(clips["fps"] > 0) | (clips["split"] == "heldout")]
+    return fixed_excerpts(
+        _real_items(clips, sources, count, settings.seed), count, settings.calibration.background, settings.seed
+    )
 
 
-def _spread_over_sources(clips: pd.DataFrame, sources: Sources, count: int, seed: int) -> pd.DataFrame:
-    """The held-out items, and `count` training items: one of each source, then a second one, and so on.
-
-    A false-positive rate rests on the number of sources, to which a further take adds nothing.
-    """
-    training = usable(clips, REFERENCE_SPLITS)["clip_id"]
-    names = pd.Series(sorted(training, key=lambda name: (seed_of("negatives", seed, name), name)), dtype="str")
-    turns = names.groupby(names.map(sources.of)).cumcount()
-    chosen = names[turns.sort_values(kind="stable").index[:count]]
+def _real_items(clips: pd.DataFrame, sources: Sources, count: int, seed: int) -> pd.DataFrame:
+    """The held-out items, and `count` training items; see Sources.real_items."""
+    chosen = sources.real_items(count, seed, among=usable(clips, REFERENCE_SPLITS)["clip_id"])
     return clips[clips["clip_id"].isin(chosen) | (clips["split"] == "heldout")]
 
 
@@ -69,12 +70,29 @@ def _few_excerpts(
     calibration = settings.calibration
 
     def drawn(count: int) -> pd.DataFrame:
-        chosen = _spread_over_sources(clips, sources, count, settings.seed)
+        chosen = _real_items(clips, sources, count, settings.seed)
         return choose_excerpts(chosen, sample_seconds, count, calibration.background, settings.seed)
 
-    excerpts = drawn(calibration.negatives)
-    n_negatives = excerpts.loc[excerpts["kind"] == LEFT_OUT, "group"].nunique()
-    has_all_sources = usable(clips, REFERENCE_SPLITS)["clip_id"].map(sources.of).nunique() <= calibration.negatives
-    if not n_negatives or (has_all_sources and n_negatives >= negatives_needed(calibration.false_positive_rate)):
-        return excerpts
-    return drawn(round(calibration.negatives * min(MAX_VIDEOS_PER_NEGATIVE, calibration.negatives / n_negatives)))
+    rate = calibration.false_positive_rate
+    available = min(calibration.negatives, sources.distinct["training_source"].nunique())
+    needs = negatives_needed(rate), RankTest(0, 0, is_held_out=False).sources_needed(rate)  # of the threshold and the margin
+    wanted = max((need for need in needs if need <= available), default=available)
+    most = min(MAX_VIDEOS_PER_NEGATIVE * calibration.negatives, len(sources.distinct))
+    count = calibration.negatives
+    while True:
+        excerpts = drawn(count)
+        found = _count_sources(excerpts[excerpts["kind"] == LEFT_OUT], sources)
+        if not found or found >= wanted or count >= most:
+            return excerpts
+        count = min(most, math.ceil(count * (1 + SPARE_NEGATIVES) * wanted / found))
+
+
+def _count_sources(excerpts: pd.DataFrame, sources: Sources) -> int:
+    """The fewest sources that some negatives stand for. One of several videos counts for the source that scores highest."""
+    taken: set[str] = set()
+    count = 0
+    for names in sorted(excerpts["clip_id"].map(sources.of).groupby(excerpts["group"]).unique(), key=len):
+        if taken.isdisjoint(names):
+            taken.update(names)
+            count += 1
+    return count

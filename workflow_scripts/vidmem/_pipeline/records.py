@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -11,7 +12,6 @@ import numpy as np
 import pandas as pd
 
 from .._base.store import load_tables
-from .._calibrate.sources import Sources
 from .._config.audit import CALIBRATED
 from .._config.coverage import LONGEST_VIDEO_S
 from .._config.first_pass import FAST_ESTIMATOR
@@ -23,6 +23,8 @@ from .._extract.indexing import Describer, Features, as_set
 from .._metrics.motion_comparison import MotionComparison
 from .._metrics.registry import GSSCD, KINDS
 from .._search.references import ReferenceShards
+from .._sources.table import Sources
+from .._sources.versions import VersionFinder
 
 if TYPE_CHECKING:
     from .._search.index_recall import CertifiedIndex
@@ -182,7 +184,7 @@ class Corpus:
         comparison: the motion metrics, with the background of this corpus.
         indexes: 'content' or 'motion' -> the index to search through; none for an exact scan.
         regions_with_regions: whether regions of queries are compared with its regions, not with its whole frames.
-        sources: which of its files are takes of one source. A real video is compared only with the other sources.
+        sources: which of its files are takes or versions of one source. A real video is compared only with the other sources.
     """
 
     references: Mapping[str, ReferenceShards]
@@ -191,6 +193,11 @@ class Corpus:
     indexes: Mapping[str, CertifiedIndex | None] = field(default_factory=dict)
     regions_with_regions: bool = False
     sources: Sources = field(default_factory=Sources)
+
+    @cached_property
+    def versions(self) -> VersionFinder:
+        """Finds the versions of its items among the training items, and remembers them."""
+        return VersionFinder(self.references["content"], self.footage, self.sources)
 
     def clips(self, *columns: str) -> pd.DataFrame:
         """Some columns of its clip table."""

@@ -42,8 +42,6 @@ SECONDS_PER_CANDIDATE = 2.0
 """A sample gets one more such candidate for every so many seconds of its length."""
 MAX_SECONDS_FOR_CANDIDATES = 600
 """The length from which a sample gets no more candidates."""
-LIKELY_DUPLICATE_SCORE = 0.95
-"""GSSCD from which a real video's match is taken for its duplicate, and is not refined. Look-alikes mostly score less."""
 SCORE_TOLERANCE = 1e-4
 """A refined score that is at most this far below the score of the keyframes counts as equal to it."""
 
@@ -160,7 +158,9 @@ def _search_whole(
     refinable = coarse
     if are_real:
         coarse = corpus.sources.without_takes(coarse[coarse["query"] != coarse["reference"]])
-        refinable = coarse[coarse["score"] < LIKELY_DUPLICATE_SCORE]
+        corpus.versions.prepare(samples)
+        own = {name: corpus.versions.same_footage(name) for name in samples}
+        refinable = coarse.loc[[match not in own[name] for name, match in zip(coarse["query"], coarse["reference"])]]
     ranked = refinable.groupby("query")["reference"].agg(list)
     candidates = {name: ranked.get(name, [])[: n_candidates[name]] for name in samples}
 
@@ -282,10 +282,6 @@ def _refined(pairs: _Pairs, settings: Settings, threads: int = 0) -> dict[Pair, 
     refine_all = partial(_refine_places, pairs=pairs, describe=settings.describe, threads=threads)
     if pairs.are_real:
         segments = refine_all([place for place in places if place.leading])
-        # If the best match of a real video turns out to be its duplicate, its score has to come from a further match.
-        duplicated = {segment.query for segment in segments if segment.score >= LIKELY_DUPLICATE_SCORE}
-        further = [place._replace(leading=True) for place in places if not place.leading and place.query in duplicated]
-        segments += refine_all(further)
     elif settings.describe_fully:  # each further place costs the decoding of a training video
         segments = refine_all([place for place in places if place.leading or place.seeds[0].score >= pairs.min_rescored])
     else:

@@ -11,20 +11,20 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-from .._base.clip_table import choose_negatives, usable
+from .._base.clip_table import usable
 from .._base.identity import video_of
-from .._calibrate.sources import TYPES, Sources
 from .._datasets.folders.set_files import SetFiles, has_own_files
 from .._datasets.folders.trainer_folders import REGULARIZATION, TrainerFolders
 from .._datasets.listing import list_source
 from .._datasets.source_names import SCENES, WHERE, File, Source, named_sources
-from .._search.references import ReferenceShards
+from .._search.references import OpenReferences, ReferenceShards
+from .._sources.relations import MIN_ALIKE_SCORE
+from .._sources.table import TYPES, Sources
+from .._sources.versions import VersionFinder
 from .._verify.candidates import keyframes_of, look_up
 from ..errors import VidmemError
 from .records import Corpus, Settings
 
-MIN_NEIGHBOUR_SCORE = 0.4
-"""GSSCD of keyframes from which two training items are neighbours. Refinement lifts many such pairs over 0.5."""
 MAX_KEPT_NEIGHBOURS = 64
 """Neighbours that are kept for an item. A scene with more files is still found, because chains of neighbours join it."""
 MAX_SEARCHED_KEYFRAMES = 16
@@ -36,35 +36,54 @@ ITEMS_PER_NEIGHBOUR_SCAN = 1000
 def find_sources(corpus: Corpus, setting: str, datasets: Sequence[Mapping[str, Any]], settings: Settings) -> Sources:
     """The sources of a corpus; see named_sources for `setting` and `datasets`.
 
-    The training items of the baseline get their neighbours. With SCENES all training items do.
+    The training items of the baseline get their versions and their neighbours. With SCENES all get their neighbours.
 
     Raises:
         VidmemError: see named_sources; or SCENES is asked for, and one scene holds too many files.
     """
     clips = corpus.clips("clip_id", "source", "split", "status", "provenance")
-    return sources_of(files_of(usable(clips)), corpus.references["content"], setting, datasets, settings)
+    return sources_of(files_of(usable(clips)), corpus, setting, datasets, settings)
 
 
 def sources_of(
-    files: Sequence[File], descriptors: ReferenceShards, setting: str, datasets: Sequence[Mapping[str, Any]], settings: Settings
+    files: Sequence[File], corpus: Corpus, setting: str, datasets: Sequence[Mapping[str, Any]], settings: Settings
 ) -> Sources:
     """What find_sources gives, for a corpus that is not stored."""
     regularization = {name for dataset in datasets for name in _regularization_images(dataset)}
     table = _table(files, named_sources(files, setting, datasets), regularization)
-    training = list(Sources(table).training["clip_id"])
+    stated = Sources(table)
     if setting == SCENES:
-        searched = training
+        searched = list(stated.training["clip_id"])
     else:
         # A first pass has few negatives. Scenes need more items than that, and a scan of their keyframes costs little.
         count = max(settings.calibration.negatives, ITEMS_PER_NEIGHBOUR_SCAN if settings.first_pass else 0)
-        searched = choose_negatives(training, count, settings.seed)
+        searched = stated.real_items(count, settings.seed)
     neighbours: dict[str, str] = {}
-    for names, references in Sources(table).searches(searched, descriptors):
+    for names, references in stated.searches(searched, corpus.references["content"]):
         neighbours |= _neighbours(names, references)
     table["neighbours"] = pd.Series([neighbours.get(name, "") for name in table["clip_id"]], dtype="str")
     if setting == SCENES:
         table = _table(files, _by_scenes(Sources(table)), regularization).assign(neighbours=table["neighbours"])
-    return Sources(table)
+    return _with_held_out_versions(_with_training_versions(Sources(table), corpus, settings), corpus)
+
+
+def _with_training_versions(sources: Sources, corpus: Corpus, settings: Settings) -> Sources:
+    """Join the versions of the baseline's training items. Each that turns out to repeat another makes room for a new one."""
+    finder = VersionFinder(corpus.references["content"], corpus.footage, sources)
+    examined: set[str] = set()
+    while new := sorted({*sources.real_items(settings.calibration.negatives, settings.seed)} - examined):
+        sources = sources.with_versions(finder.groups_of(new))
+        examined.update(new)
+    return sources
+
+
+def _with_held_out_versions(sources: Sources, corpus: Corpus) -> Sources:
+    """Join the held-out items that are versions of each other. A version of a training item is a leak, and joins nothing."""
+    held_out = list(sources.table.loc[~sources.table["is_training"], "clip_id"])
+    if not held_out:
+        return sources
+    among = OpenReferences(corpus.references["content"].features_of(held_out), held_out)
+    return sources.with_versions(VersionFinder(among, corpus.footage, sources).groups_of(held_out))
 
 
 def files_of(clips: pd.DataFrame) -> list[File]:
@@ -98,7 +117,8 @@ def _table(files: Sequence[File], named: Mapping[str, Source], regularization: C
         name = file.name if is_unique else video_of(file.clip_id)
         source = named.get(file.clip_id) or Source(name, "")
         rows.append((file.clip_id, not file.is_held_out, source.name, source.found_by, "", file.clip_id in regularization))
-    return pd.DataFrame(rows, columns=[*TYPES]).astype(TYPES)
+    columns = ["clip_id", "is_training", "training_source", "found_by", "neighbours", "is_regularization"]
+    return Sources(pd.DataFrame(rows, columns=columns)).table.astype(TYPES)
 
 
 def _neighbours(names: Sequence[str], references: ReferenceShards) -> dict[str, str]:
@@ -111,7 +131,7 @@ def _neighbours(names: Sequence[str], references: ReferenceShards) -> dict[str, 
             chosen = np.linspace(0, len(numbers) - 1, min(len(numbers), MAX_SEARCHED_KEYFRAMES)).round().astype(int)
             queries[name] = numbers[chosen], vectors[chosen]
         pairs = look_up(queries, references, MAX_KEPT_NEIGHBOURS)
-        pairs = pairs[(pairs["score"] >= MIN_NEIGHBOUR_SCORE) & (pairs["query"] != pairs["reference"])]
+        pairs = pairs[(pairs["score"] >= MIN_ALIKE_SCORE) & (pairs["query"] != pairs["reference"])]
         found |= pairs.groupby("query")["reference"].agg(" ".join).to_dict()
     return found
 

@@ -10,6 +10,7 @@ what they have saved, and makes the table of findings. _decide/rules.py then tur
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 
 from .._calibrate.thresholds import choose_in_force
 from .calibrate import calibrate, search_real_videos
@@ -30,11 +31,11 @@ def audit(training: Iterable[Video], samples: Iterable[Video], settings: Setting
     # 2. Search the training videos that are closest to each sample, by content and by motion.
     matches = search(queries, corpus, settings)
 
-    # 3. Verify by their pixels which of these pairs are copies.
-    matches = verify(matches, settings)
+    # 3. Verify by their pixels which of these pairs are copies. All versions of a picture or shot are one source.
+    corpus = run.with_sources(corpus)
+    matches = verify(replace(matches, corpus=corpus), settings)
 
     # 4. Calibrate the thresholds on real videos, which should not match, and on edited copies, which should.
-    corpus = run.with_sources(corpus)
     negatives, held_out = search_real_videos(corpus, queries, settings)
     controls = run.as_queries("controls", extract(run.controls(), settings))
     baseline = calibrate(corpus, negatives, controls, settings)

@@ -5,9 +5,11 @@ This module runs the step. The rule by which a pair becomes a copy is `judge_pai
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
+from itertools import takewhile
 
 import pandas as pd
 
@@ -18,10 +20,12 @@ from .._extract.indexing import Describer
 from .._metrics.registry import GSSCD
 from .._search.full_content import below, best_at_full_size
 from .._search.places import Seed
+from .._sources.relations import MIN_ALIKE_SCORE
+from .._sources.versions import VersionFinder
 from .._verify.cached import CachedVerifier
-from .._verify.candidates import Match, outside_own_video, with_rivals
+from .._verify.candidates import MIN_TESTED_SCORE, Match, outside_own_video, with_rivals
 from .._verify.footage import Footage
-from .._verify.grades import LEFT_OUT, SAMPLE, UNTESTED_ROW, verification_table
+from .._verify.grades import LEFT_OUT, SAMPLE, verification_table
 from .._verify.layout import LayoutMatcher
 from .._verify.lettering import plain_pairs
 from .._verify.queries import Query, verify_halves, verify_query
@@ -40,14 +44,14 @@ IS_ROUGH = "is_rough"
 
 
 @holding_frames()
-def verify(matches: Matches, settings: Settings, are_duplicates: Callable[[str, str], bool] = lambda *_: False) -> Matches:
+def verify(matches: Matches, settings: Settings) -> Matches:
     """The matches with the verifier's table. A sample is tested segment by segment, and a real video by its best pairs.
 
     Args:
         settings: those of the search. Their network compares the layouts of images.
-        are_duplicates: whether two clips of the corpus are one item. A real video then counts by its best other pair.
     """
     pairs, templates = _candidates(matches, settings)
+    finder = matches.corpus.versions
     queries = _queries(pairs, matches)
     weights = settings.describe.layout_weights
     layouts = settings.layouts or (LayoutMatcher(weights) if weights else None)
@@ -57,7 +61,7 @@ def verify(matches: Matches, settings: Settings, are_duplicates: Callable[[str, 
         batch = queries[first : first + QUERIES_PER_FETCH]
         verifier = _verifier_for(batch, matches, layouts)
         for query in batch:
-            rows += verify_query(query, verifier, are_duplicates)
+            rows += _with_versions(verify_query(query, verifier, finder), query, finder)
             if query.role == LEFT_OUT and _has_halves_tested(query.name, settings):
                 rows += verify_halves(query.name, verifier)
 
@@ -67,8 +71,43 @@ def verify(matches: Matches, settings: Settings, are_duplicates: Callable[[str, 
     if settings.describe_fully:
         rows = _at_full_size(rows, matches, settings.describe_fully)
     roles = matches.queries.roles
-    table = verification_table(UNTESTED_ROW | {"role": roles.get(row["query"], SAMPLE)} | row for row in rows)
+    table = verification_table({"role": roles.get(row["query"], SAMPLE)} | row for row in rows)
     return replace(matches, verification=table.sort_values("query", kind="stable", ignore_index=True))
+
+
+def _with_versions(rows: list[dict], query: Query, finder: VersionFinder) -> list[dict]:
+    """Add the versions of the match to each row of a query that is a copy, or that a margin could make memorized."""
+    for row in rows:
+        is_close = row["score"] >= MIN_ALIKE_SCORE and not row.get("shared")
+        source = row["reference"]
+        if query.is_real:
+            if not (is_close and row.get("counted")):
+                continue
+            duplicates = (f"{own['reference']} {own['duplicates']}" for own in rows if own.get("verified"))
+            footage = set(" ".join(duplicates).split())
+        elif is_close or row.get("verified"):
+            versions = finder.of(source)
+            row |= {"versions": " ".join(versions.tested), "untested_versions": " ".join(versions.untested)}
+            footage = versions.with_overlaps
+        else:
+            continue
+        footage |= {source, *finder.same_footage(source)}
+        if finder.is_long(source):  # its keyframes that were looked up may miss an excerpt of the matching moment
+            rivals = (rival["reference"] for rival in query.rivals_of(row) if rival["score"] >= MIN_ALIKE_SCORE)
+            footage.update(takewhile(partial(finder.share_footage, source), rivals))
+        row["same_footage"] = " ".join(sorted(footage))
+    return rows
+
+
+def _versions_of_best(pairs: pd.DataFrame, matches: Matches) -> dict[str, frozenset[str]]:
+    """Query -> the versions of its best match, if that is close. Those of a real item's match are sought only if needed."""
+    finder = matches.corpus.versions
+    roles = matches.queries.roles
+    tested = matches.corpus.sources.without_takes(outside_own_video(pairs[pairs["score"] >= MIN_TESTED_SCORE]))
+    tested = tested.sort_values(["score", "reference"], ascending=[False, True])
+    finder.prepare({*roles, *tested.groupby("query").head(COMPARED_ITEMS)["reference"]})
+    best = tested[(tested["score"] >= MIN_ALIKE_SCORE) & ~tested["query"].isin(roles.keys())].drop_duplicates("query")
+    return {query: frozenset(finder.versions_of(match)) for query, match in zip(best["query"], best["reference"])}
 
 
 def _has_halves_tested(name: str, settings: Settings) -> bool:
@@ -102,7 +141,9 @@ def _candidates(matches: Matches, settings: Settings) -> tuple[pd.DataFrame, pd.
     pairs = pairs[pairs["score"].notna() & (pairs["reference"] != "")]
     pairs = pairs.assign(**{IS_ROUGH: pairs.get("preset") == features.provenance})
     best = pairs.groupby("query")["score"].max()
-    pairs = with_rivals(features, pairs, references)
+    pairs = with_rivals(
+        features, pairs, references, {name: len(own) - 1 for name, own in _versions_of_best(pairs, matches).items()}
+    )
     if settings.describe_fully:  # a score of the first pass must not overtake the match that the search has chosen
         ceiling = pairs["query"].map(best).astype(float)
         pairs["score"] = pairs["score"].mask(pairs[IS_ROUGH].isna(), below(pairs["score"], ceiling))
@@ -124,7 +165,11 @@ def _queries(pairs: pd.DataFrame, matches: Matches) -> list[Query]:
         ranked.setdefault(match["query"], []).append(match)
     plain = {name for name in ranked if roles.get(name) != LEFT_OUT and not features.of(name).any()}
     ranked |= plain_pairs(sorted(plain), features, references, matches.queries.footage, matches.corpus.footage)
-    return [Query(name, ranked[name], roles.get(name, SAMPLE), is_plain=name in plain) for name in sorted(ranked)]
+    versions = _versions_of_best(pairs, matches)
+    return [
+        Query(name, ranked[name], roles.get(name, SAMPLE), name in plain, versions.get(name, frozenset()))
+        for name in sorted(ranked)
+    ]
 
 
 def _verifier_for(batch: Sequence[Query], matches: Matches, layouts: LayoutMatcher | None) -> Verifier:

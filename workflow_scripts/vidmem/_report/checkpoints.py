@@ -23,6 +23,7 @@ from .._verify.grades import HELD_OUT
 from .checkpoint_answer import RunAnswer
 from .checkpoint_samples import TrainerSamples, checkpoint_samples, samples_by_run
 from .match_rows import training_file
+from .notes import SAMPLE_LISTS
 
 COLUMNS = {
     "model": "str",
@@ -76,7 +77,7 @@ def add_checkpoints(verdict: dict[str, Any], run: Results, model: str) -> None:
         for sample, number in zip(answer.samples["sample"], answer.samples[answer.unit], strict=True):
             labels[sample] = f"{answer.unit} {number}"
     memorized = verdict["content"].get("memorized", {})
-    for part in filter(None, [*map(verdict.get, KINDS), memorized.get("unverified"), memorized.get("rare_scenes")]):
+    for part in filter(None, [*map(verdict.get, KINDS), *map(memorized.get, SAMPLE_LISTS)]):
         for match in part["worst"]:
             if label := labels.get(match["generated"]):
                 match["checkpoint"] = label

@@ -59,7 +59,7 @@ class ContentResults(Results):
         matches, findings = self.parts(f"negatives/{corpus}/*.parquet"), self.verification(f"corpus-{corpus}")
         scores, sources = content_negatives(matches, excerpts, findings), self.sources(corpus)
         return with_takes_marked(
-            scores, sources, same_recordings(scores, self.descriptors(f"corpus-{corpus}"), sources, excerpts)
+            scores, sources, same_recordings(scores, self.descriptors(f"corpus-{corpus}"), sources, excerpts, findings)
         )
 
 

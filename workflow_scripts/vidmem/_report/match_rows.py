@@ -12,7 +12,7 @@ import pandas as pd
 from .._datasets.folders.trainer_folders import REGULARIZATION
 from .._datasets.samples.provenance import file_of
 from .._decide.results import Results
-from .._decide.table import RARE_SCENE
+from .._decide.table import RARE_SCENE, is_contested
 from .._metrics.registry import KINDS
 from .._pipeline.decide import findings_of
 from .._verify.grades import DECIDED, TEMPLATE, template_words
@@ -20,11 +20,12 @@ from .._verify.grades import DECIDED, TEMPLATE, template_words
 COLUMNS = [
     "model", "kind", "generated_file", "generated_s", "training_file", "training_s", "duration_s", "score", "flagged",
     "threshold", "speed", "view", "generated_id", "training_id", "reason", "verified", "grade", "finding",
-    "tested", "memorized", "training_source",
+    "tested", "memorized", "training_source", "versions", "more_versions",
 ]  # fmt: skip
-NUMBERS = ("generated_s", "training_s", "duration_s", "score", "threshold", "speed")
-FLAGS = ("flagged", "verified", "tested", "memorized")
+NUMBERS = ("generated_s", "training_s", "duration_s", "score", "threshold", "speed", "versions")
+FLAGS = ("flagged", "verified", "tested", "memorized", "more_versions")
 TEXTS = tuple(name for name in COLUMNS if name not in (*NUMBERS, *FLAGS))
+CONTESTED = "for review: its pixels agree, but a rival in the training data is nearly as close"
 
 
 def training_file(provenance: str) -> tuple[str, float]:
@@ -64,12 +65,14 @@ def names_part(run: Results, name: str, model: Mapping[str, Any]) -> dict[str, A
 def _rows(run: Results, model: str, kinds: Sequence[str]) -> Iterator[dict[str, Any]]:
     findings = findings_of(run, f"generated-{model}")
     findings = findings[findings["listed"] & findings["kind"].isin(kinds)]
+    findings = findings.assign(contested=is_contested(findings))
     samples = _by_id(run.clips(f"generated-{model}"), findings["sample"])
     sources = _by_id(run.clips(f"corpus-{run.models[model]['corpus']}"), findings["source"])
     for pair in findings.to_dict("records"):
         sample = samples[pair["sample"]]
         row = {name: pair[name] for name in ("kind", "score", "threshold", "view", "grade", "finding", *FLAGS)}
         row["model"] = model
+        row["versions"] = pair["n_versions"] or np.nan
         row["generated_id"] = pair["sample"]
         row["generated_file"] = file_of(sample["provenance"]) or pair["sample"]
         row["training_id"] = pair["source"]
@@ -96,6 +99,8 @@ def _reason(pair: Mapping[str, Any]) -> str:
         return pair["note"] or REGULARIZATION
     if pair["verified"] and not pair["score"]:
         return pair["note"] or "a plain image has no score"
+    if pair["contested"]:
+        return "; ".join(filter(None, (CONTESTED, pair["note"])))
     if pair["scene_is"] == RARE_SCENE:
         return pair["note"] or "a scene that few training files have"
     return pair["note"]

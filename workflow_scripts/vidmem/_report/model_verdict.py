@@ -12,7 +12,6 @@ import pandas as pd
 
 from .._base.clip_table import REFERENCE_SPLITS, is_usable, usable
 from .._base.statistics import Interval, IntervalRule
-from .._calibrate.sources import Sources
 from .._calibrate.thresholds import Threshold
 from .._config.audit import CALIBRATED, is_prompted
 from .._decide.answers import UNDEFINED, AnswerRule, Floor, lacking_parts
@@ -21,6 +20,7 @@ from .._decide.rules import Answer, Circumstances, above_benchmark, answer
 from .._decide.table import at_threshold
 from .._metrics.registry import KINDS, REGIONS, metric_of
 from .._search.scores import VerdictRule, prompt_verdicts
+from .._sources.table import Sources
 from . import verdict_keys as keys
 from .calibrated_thresholds import Calibrated
 from .clip_counts import clips_to_compare, count_unusable, is_clip

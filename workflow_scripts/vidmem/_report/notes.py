@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 
 from .._base.text import on_one_line, percent, sentence, short_name, some
+from .._calibrate.threshold_choice import COUNTS_SOURCES
 from .._config.first_pass import SMALL_PRESET
 from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS
 from .._decide.rules import GRID_REMEDY
@@ -26,6 +27,8 @@ NAMED = 3
 """Files or pairs that a note names."""
 OF_SOUND = ("audio_vae/", "vocoder/", "sound_tokenizer/")
 """Folders of the components by which a saved pipeline generates sound."""
+SAMPLE_LISTS = ("unverified", "contested", "rare_scenes")
+"""The keys of a verdict's `memorized` that name samples."""
 UNUSABLE_SIDES = {"training": "training items", "held_out": "held-out items", "generated": "samples"}
 
 
@@ -183,6 +186,16 @@ def review_notes(model: Model) -> Iterator[Note]:
         yield Note("changed_pair", DETAIL, {}, text)
 
 
+def contested_in_words(model: Model) -> str:
+    """What the samples mean that fail only at their rivals; '' without any. It stands beside the answer."""
+    if not (count := model["content"].get("memorized", {}).get("contested", {}).get("n")):
+        return ""
+    return (
+        f"For review: the pixels of {some(count, 'sample')} agree with a training item, but a rival in the training data "
+        "is nearly as close. Such a sample does not count as memorized, but may be a copy."
+    )
+
+
 def rare_scenes_in_words(model: Model) -> str:
     """What the samples mean that show a scene of few training files; '' without any. It stands beside the answer."""
     if not (count := model["content"].get("memorized", {}).get("rare_scenes", {}).get("n")):
@@ -213,12 +226,14 @@ def _sources(model: Model) -> Iterator[Note]:
                 "If the base model generated these images, such a match says nothing about your training."
             )
         yield Note("regularization", EXPLAINS, {"n": matching, "of": count}, text)
+    if text := contested_in_words(model):
+        yield Note("contested", DETAIL, {"n": memorized["contested"]["n"]}, text)
     if text := rare_scenes_in_words(model):
         yield Note("rare_scenes", DETAIL, {"n": memorized["rare_scenes"]["n"]}, text)
     if count := memorized["n_common_scenes"]:
         text = (
-            f"{some(count, 'sample')} show{'s' * (count == 1)} a subject or place that much of the training data shows. "
-            "That is what the model was meant to learn, and does not count as memorized."
+            f"{some(count, 'sample')} score{'s' * (count == 1)} high with a training item that much of the training data "
+            "resembles. Such a sample singles out no source, and does not count as memorized."
         )
         yield Note("common_scenes", EXPLAINS, {"n": count}, text)
     if count := sources["n_held_out_takes"]:
@@ -230,7 +245,8 @@ def _sources(model: Model) -> Iterator[Note]:
     numbers = {"n": sources["n"], "of": sources["n_files"]}
     if sources["found_by"]:
         text = f"The training data has {some(sources['n_files'], 'file')} of {some(sources['n'], 'source')}"
-        yield Note("sources", EXPLAINS, numbers, f"{text}, by {on_one_line(sources['found_by'])}.")
+        versions = ", and because duplicates count as one" * bool(sources.get("n_versions"))
+        yield Note("sources", EXPLAINS, numbers, f"{text}, by {on_one_line(sources['found_by'])}{versions}.")
     elif sources["n"] < sources["n_files"]:
         text = f"The training data has {some(sources['n_files'], 'file')} of {some(sources['n'], 'source')}"
         yield Note("sources", EXPLAINS, numbers, f"{text}, because duplicates count as one.")
@@ -339,9 +355,9 @@ def _threshold(model: Model, kind: str) -> Iterator[Note]:
         numbers = {"threshold": definition["threshold"], "n": uncalibrated["n"], "needs": uncalibrated["needs"]}
         threshold, why = f"{definition['threshold']:g}", uncalibrated.get("reason")
         if not why:
-            counts = f"needs {numbers['needs']} real videos or images, and there are {numbers['n']}"
+            counts = f"needs {numbers['needs']} real sources, and there are {numbers['n']}"
             yield Note("uncalibrated", DETAIL, numbers, f"Calibrating the {kind} threshold {counts}: {threshold} is used.")
-        elif kind == "motion" and numbers["n"] < numbers["needs"]:
+        elif kind == "motion" and numbers["n"] < numbers["needs"] and not why.startswith(COUNTS_SOURCES):
             text = f"The motion threshold is raised to {threshold}: {why}."
             yield Note("raised_threshold", EXPLAINS, numbers, text)
         else:

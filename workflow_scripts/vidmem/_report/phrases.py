@@ -78,7 +78,19 @@ def match_sentence(match: Mapping[str, Any]) -> str:
     verb = " shows the scene of " if match.get("scene") or match.get("grade") == SCENE else verb
     if match.get("regularization") or match.get("reason") == REGULARIZATION:
         sides[1] += f" ({REGULARIZATION})"
-    return verb.join(sides) + " (one moment)" * (moments == 2) + " (backwards)" * (match.get("speed", 1.0) < 0)
+    text = verb.join(sides) + " (one moment)" * (moments == 2) + " (backwards)" * (match.get("speed", 1.0) < 0)
+    return text + versions_clause(match)
+
+
+def versions_clause(match: Mapping[str, Any]) -> str:
+    """How often the training item of a match is in training; '' unless it is known to have versions.
+
+    >>> versions_clause({"versions": 48, "more_versions": True})
+    ', which is in training at least 48 times'
+    """
+    if not match.get("versions", 0) > 1:
+        return ""
+    return f", which is in training {'at least ' * bool(match.get('more_versions'))}{match['versions']:,.0f} times"
 
 
 def seconds_compared(side: Mapping[str, Any], what: str) -> str:

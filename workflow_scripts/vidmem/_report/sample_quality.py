@@ -48,7 +48,7 @@ def shared_matches(run: Results) -> dict[str, tuple[int, int]]:
     for name, about in run.models.items():
         matches = run.parts(f"matches/generated-{name}/*.content.parquet")
         fires = matches[(matches["metric"] == metric) & (matches["score"] >= run.thresholds(about["corpus"])[metric])]
-        counts = fires["reference"].map(run.sources(about["corpus"]).of).groupby(fires["query"]).nunique()
+        counts = fires["reference"].map(run.matched_sources(name).of).groupby(fires["query"]).nunique()
         found[name] = int((counts >= SHARED).sum()), len(counts)
     return found
 

@@ -14,7 +14,7 @@ from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, UNDEFINED, WOR
 from .._metrics.registry import KINDS, REGIONS
 from .checkpoint_lines import MAX_LETTERS, checkpoint_paragraphs, run_answer_lines
 from .closest_pairs import closest_pairs
-from .notes import DETAIL, Model, notes_on, rare_scenes_in_words, steps_question
+from .notes import DETAIL, Model, contested_in_words, notes_on, rare_scenes_in_words, steps_question
 from .phrases import ends, match_sentence, wrapped
 
 SHOWN = {"content": "content", "motion": "motion", REGIONS: "regions"}
@@ -108,8 +108,9 @@ def _answer_table(models: Sequence[Model], kinds: Sequence[str]) -> list[str]:
             if kind == REGIONS or model[kind]["answer"] == INCONCLUSIVE or not model["n_ok"]:
                 text = f"{SHOWN[kind]}: {WORDS[model[kind]['answer']]}. {on_one_line(answer_text(model[kind]), 1000)}"
                 reasons.setdefault(text, []).append(on_one_line(model["label"]))
-        if model["content"]["answer"] != REPLAYS and (rare := rare_scenes_in_words(model)):
-            reasons.setdefault(f"content: {rare} The report names them.", []).append(on_one_line(model["label"]))
+        doubts = " ".join(filter(None, (contested_in_words(model), rare_scenes_in_words(model))))
+        if model["content"]["answer"] != REPLAYS and doubts:
+            reasons.setdefault(f"content: {doubts} The report names them.", []).append(on_one_line(model["label"]))
     return lines + [line for text, labels in reasons.items() for line in wrapped(f"{', '.join(labels)}, {text}")]
 
 
@@ -164,10 +165,11 @@ def _closest_lines(models: Sequence[Model], printed: Sequence[str]) -> list[str]
 
 
 def _by_sources(model: Model, with_label: bool) -> list[str]:
-    """The samples that are memorized without being copies, and those that would be if their sources were known."""
+    """The samples that are memorized without being copies, and those that are named for review."""
     is_memorized = model["content"]["answer"] == REPLAYS
     headings = {
         "unverified": "Memorized, without a verified copy:" if is_memorized else "Memorized or chance, for review:",
+        "contested": contested_in_words(model),
         "rare_scenes": rare_scenes_in_words(model),
     }
     lines = []

@@ -76,7 +76,7 @@ def models_of(run: Results) -> dict[str, dict]:
             in_force=run.in_force[corpus],
             calibrated=calibrated[corpus],
             calibrated_shares=calibrated_table2,
-            sources=run.sources(corpus),
+            sources=run.matched_sources(name),
         )
         model = models[name] = model_verdict(results, files.get(name)) | shared_key(*shared[name])
         add_reading(model, run, name)

@@ -9,15 +9,16 @@ import pandas as pd
 
 from .._base.clip_table import usable
 from .._base.text import sentence
-from .._calibrate.sources import Sources
 from .._datasets.samples.provenance import file_of
 from .._datasets.source_names import ways_in_words
 from .._decide.answers import REPLAYS
 from .._decide.evidence import FLAGGED_SAMPLES, SCENE_MATCHES, Comparison, Evidence, Rate
 from .._decide.rules import Answer
-from .._decide.table import COMMON_SCENE, LEAK, counted_rows, judged, scored_rows
+from .._decide.table import COMMON_SCENE, LEAK, counted_rows, is_contested, judged, scored_rows
+from .._sources.table import Sources
 from .._verify.grades import COPY, LOOK, OTHER_MOMENT, SCENE, UNRELATED
 from .match_rows import seconds_of_match, training_file
+from .notes import SAMPLE_LISTS
 
 WORST = 10
 """Matches, and pairs of held-out items, that a verdict lists."""
@@ -182,6 +183,8 @@ def _strongest(rows: pd.DataFrame, evidence: Evidence, clips: pd.DataFrame, trai
         optional = {
             "shared": row["template"] * (not row["decision"] and not row["verified"]),
             "scene": row["scene"],
+            "versions": row["n_versions"] * (row["n_versions"] > 1),
+            "more_versions": row["more_versions"],
             "regularization": row["is_regularization"],
             "generated_file": file_of(sample["provenance"]),
             "training_file": training_file(source["provenance"])[0],
@@ -205,10 +208,11 @@ def memorized_key(evidence: Evidence, clips: pd.DataFrame, training: pd.DataFram
     unverified = samples[samples["memorized"] & ~samples["verified"]]
     keys: dict[str, Any] = {"count": rate.count} | _rate(rate)
     keys["sources"] = [{"name": one.name, "samples": one.n_samples, "training": one.items} for one in evidence.exposed]
-    for name, rows in (("unverified", unverified), ("rare_scenes", evidence.rare_scenes)):
+    contested = is_contested(samples)
+    for name, rows in zip(SAMPLE_LISTS, (unverified, samples[contested], evidence.rare_scenes), strict=True):
         keys[name] = {"n": len(rows), "worst": _strongest(rows, evidence, clips, training)}
     keys["sources_could_decide"] = evidence.sources_could_decide
-    keys["n_common_scenes"] = int((samples["scene_is"] == COMMON_SCENE).sum())
+    keys["n_common_scenes"] = int(((samples["scene_is"] == COMMON_SCENE) & ~contested).sum())
     keys["n_regularization"] = int((samples["flagged"] & samples["is_regularization"]).sum())
     by_prompt = samples.groupby("prompt_id")["memorized"].agg("all" if evidence.needs_every_sample else "any")
     keys["prompts"] = list(by_prompt.index[by_prompt])
@@ -240,6 +244,7 @@ def sources_key(sources: Sources) -> dict[str, Any]:
     keys = {
         "n": int(training["training_source"].nunique()),
         "n_files": len(sources.scenes),
+        "n_versions": len(sources.scenes) - sources.n_distinct,
         "found_by": ways_in_words(training["found_by"]),
         "n_held_out_takes": int(held_out["training_source"].isin(training["training_source"]).sum()),
         "can_be_scenes": sources.can_be_scenes,

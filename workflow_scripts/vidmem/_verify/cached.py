@@ -21,40 +21,42 @@ class CachedVerifier(Verifier):
 
     network: str
 
-    def judge(self, match: Match, rivals: Iterable[Match], is_real: bool) -> Finding:
+    def judge(self, match: Match, rivals: Iterable[Match]) -> Finding:
         """The cached finding depends only on the rivals that the rule asked for. Adding a weaker one does not invalidate it.
 
         So there are two entries: the number of these rivals, and the finding under a key that names them.
         Duplicates are stored by their rank, because the same files may have other ids in another audit.
         """
         ranked = list(rivals)
-        names = [rival["reference"] for rival in ranked]
+        names = ["", *(rival["reference"] for rival in ranked)]
         count_entry = self._entry(match, "rivals")
 
         def finding_entry(count: int) -> Entry:
-            keys = [(self._key(self.footage.source_position(rival)), rival["score"]) for rival in ranked[:count]]
-            return self._entry(match, self.network, is_real, match["score"], count, keys)
+            keys = [
+                (self._key(self.footage.source_position(rival)), rival["score"], rival.get("is_version"))
+                for rival in ranked[:count]
+            ]
+            return self._entry(match, self.network, match["score"], count, keys)
 
         count = count_entry.load()
         stored = None if count is None else finding_entry(count).load()
         if stored is not None:
-            verified, shared, ranks, scene = stored
-            return Finding(verified, shared, tuple(names[rank] for rank in ranks), scene)
+            verified, shared, ranks, scene, contested, close_take = stored
+            return Finding(verified, shared, tuple(names[rank] for rank in ranks), scene, contested, names[close_take])
 
         failed_reads = self.footage.failed_reads
         counter = _CountingIterator(ranked)
-        finding = super().judge(match, counter, is_real)
+        finding = super().judge(match, counter)
         if self.footage.failed_reads == failed_reads:  # a rival that was skipped may be readable next time
             ranks = [names.index(name) for name in finding.duplicates]
             count_entry.save(counter.requests)
-            finding_entry(counter.requests).save((finding.verified, finding.shared, ranks, finding.scene))
+            finding_entry(counter.requests).save(
+                (finding.verified, finding.shared, ranks, finding.scene, finding.contested, names.index(finding.close_take))
+            )
         return finding
 
     def is_same_lettering(self, match: Match) -> bool:
         return self._entry(match, "equal").get(partial(super().is_same_lettering, match))
-
-    def shows_one_scene(self, match: Match) -> bool:
-        return self._entry(match, "scene").get(partial(super().shows_one_scene, match))
 
     def compare_halves(self, video: Recording) -> dict:
         if video.frames == 1:  # an image has no halves, so a look-up would only cost time

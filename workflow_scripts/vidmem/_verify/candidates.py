@@ -52,16 +52,30 @@ def look_up(
     return exact_matches(metric_of(GSSCD), as_set(queries, ""), [*queries], references, top, block, "")[CANDIDATE_COLUMNS]
 
 
-def with_rivals(queries: ClipFeatures, pairs: pd.DataFrame, references: ReferenceShards) -> pd.DataFrame:
-    """The pairs, with further ones where a search kept too few, or where duplicates may have taken the places of all rivals."""
+def with_rivals(
+    queries: ClipFeatures, pairs: pd.DataFrame, references: ReferenceShards, n_versions: Mapping[str, int]
+) -> pd.DataFrame:
+    """The pairs, with further ones where a search kept too few, or where close items may have taken all places.
+
+    Args:
+        n_versions: query -> the number of further versions that its best match has. It gets so many more pairs.
+    """
     best_per_source = pairs.groupby(["query", "reference"])["score"].max()
     scores = best_per_source.groupby("query").agg(["size", "min", "max"])
     is_tested = scores["max"] >= MIN_TESTED_SCORE
-    has_too_few = scores["size"] < COMPARED_ITEMS
-    may_be_duplicates = (scores["min"] >= DISTINCT_FRAME_SCORE) & (scores["size"] < RIVAL_CANDIDATES)
-    names = scores.index[is_tested & (has_too_few | may_be_duplicates)]
+    versions = pd.Series(n_versions, scores.index, float).fillna(0).astype(int)
+    has_too_few = scores["size"] - versions < COMPARED_ITEMS
+    are_all_close = (scores["min"] >= DISTINCT_FRAME_SCORE) & (scores["size"] < RIVAL_CANDIDATES)
+    names = scores.index[is_tested & (has_too_few | are_all_close)]
 
-    further = look_up({name: keyframes_of(queries, name) for name in names}, references, RIVAL_CANDIDATES)
+    depths = RIVAL_CANDIDATES * (1 + np.ceil(versions[names] / RIVAL_CANDIDATES).astype(int))  # few depths need few scans
+    scans = [
+        look_up({name: keyframes_of(queries, name) for name in of_depth.index}, references, depth)
+        for depth, of_depth in depths.groupby(depths)
+    ]
+    if not scans:
+        return pairs
+    further = pd.concat(scans, ignore_index=True)
     known = set(zip(pairs["query"], pairs["reference"]))
     is_new = np.array([pair not in known for pair in zip(further["query"], further["reference"])], bool)
     if not is_new.any():

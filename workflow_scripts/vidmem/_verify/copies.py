@@ -15,19 +15,23 @@ from .rivals import Rival, compare_with_rivals, count_template_items
 
 
 class Finding(NamedTuple):
-    """What the pixels say of a pair. The fields are columns of the verifier's table.
+    """What the pixels say of a pair. All fields but the last are columns of the verifier's table.
 
     Attributes:
         verified: whether the sample is a copy of the source.
         shared: the number of training items that show what the pair has in common, if that is a template; else 0.
         duplicates: for a copy, the rivals that are duplicates of its source.
         scene: whether the pair shows the same scene, and is no copy.
+        contested: whether the pair agrees, and fails only because a rival explains the sample nearly as well.
+        close_take: the id of that rival, if it is one training item.
     """
 
     verified: bool
     shared: int = 0
     duplicates: tuple[str, ...] = ()
     scene: bool = False
+    contested: bool = False
+    close_take: str = ""
 
 
 def judge_pair(
@@ -48,7 +52,7 @@ def judge_pair(
     if agreement.holds:
         comparison = compare_with_rivals(pair, score, agreement, rivals, other_moments, layouts)
         if comparison.has_close_take:
-            return Finding(verified=False, scene=True)
+            return Finding(verified=False, scene=True, contested=True, close_take=comparison.close_take)
         return Finding(verified=True, duplicates=comparison.duplicates)
 
     if pair.overlay.shows_one_scene:

@@ -42,17 +42,23 @@ VERIFICATION_TYPES = {
     "reason": "str",
     "scene": "bool",
     "tested": "bool",
+    "contested": "bool",
+    "versions": "str",
+    "untested_versions": "str",
+    "same_footage": "str",
 }
 """The columns of the verifier's table.
 
-role: what the query is. A row of OTHER_MOMENT pairs the two halves of one training video, and one of
-    'held-out duplicate' two held-out items that are duplicates.
+role: what the query is. A row of OTHER_MOMENT pairs the two halves of one training video.
 shared: the number of training items with the template that explains the pair; 0 if none does.
 duplicates: the ids of the other training clips that show the copied footage, separated by spaces.
 counted: whether this pair stands for its query in a rate. That is the best pair outside template frames and, for a real
     clip, outside its duplicates.
 scene: whether the pixels show the same scene, and no copy.
 tested: whether the pixels were compared. If that failed, `reason` says why.
+contested: whether the pixels agree, and the pair fails only because a rival explains the query nearly as well.
+versions, untested_versions: the ids of the match's versions, itself among them; '' if they were not sought.
+same_footage: the ids of the items with footage of the match's source, or of a real query's. They are no rivals.
 """
 UNTESTED_ROW = {
     "verified": False,
@@ -62,13 +68,17 @@ UNTESTED_ROW = {
     "reason": "",
     "scene": False,
     "tested": False,
+    "contested": False,
+    "versions": "",
+    "untested_versions": "",
+    "same_footage": "",
 }
 """The values of a pair without a finding."""
 
 
 def verification_table(rows: Iterable[dict] = ()) -> pd.DataFrame:
     """Rows as a table of VERIFICATION_TYPES."""
-    return pd.DataFrame(list(rows), columns=[*VERIFICATION_TYPES]).astype(VERIFICATION_TYPES)
+    return pd.DataFrame([UNTESTED_ROW | row for row in rows], columns=[*VERIFICATION_TYPES]).astype(VERIFICATION_TYPES)
 
 
 def dismisses(kind: str, word: str | None) -> bool:

@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 import math
-from bisect import bisect_left
-from collections.abc import Callable
-from contextlib import suppress
-from typing import NamedTuple
+from collections.abc import Collection
+from typing import NamedTuple, Protocol
 
 import pandas as pd
 
 from ..errors import ClipError, VidmemError
 from .candidates import MIN_TESTED_SCORE, RIVAL_CANDIDATES, Match
 from .copies import Finding
-from .grades import OTHER_MOMENT, SAMPLE
-from .rivals import MIN_DUPLICATE_SCORE, TEMPLATE_ITEMS
+from .grades import LEFT_OUT, OTHER_MOMENT, SAMPLE
+from .rivals import COMPARED_ITEMS, TEMPLATE_ITEMS
 from .verifier import Verifier
 
 MAX_TESTS_PER_PART = 2
@@ -25,18 +23,33 @@ PART_MARGIN_S = 0.25
 """Seconds before and after a segment within which another match concerns the same part of the sample."""
 
 
+class Relations(Protocol):
+    """What the verifier asks about real items. VersionFinder in _sources/versions.py answers."""
+
+    def versions_of(self, item: str) -> set[str]:
+        """The training items that show the same picture or shot."""
+
+    def same_footage(self, item: str) -> set[str]:
+        """The training items with footage of an item's source."""
+
+    def share_footage(self, item: str, other: str) -> bool:
+        """Whether two items are versions, or overlap."""
+
+
 class Query(NamedTuple):
     """A sample or a real item, with its matches, best first.
 
     Attributes:
         role: SAMPLE, HELD_OUT or LEFT_OUT.
         is_plain: whether it has no descriptors, so that its matches are those of lettering.py.
+        versions: those of its best match, if they are known beforehand.
     """
 
     name: str
     matches: list[Match]
     role: str = SAMPLE
     is_plain: bool = False
+    versions: frozenset[str] = frozenset()
 
     @property
     def is_real(self) -> bool:
@@ -47,18 +60,42 @@ class Query(NamedTuple):
         """Whether a match scores high enough. Those of a plain query have no score."""
         return self.is_plain or match["score"] >= MIN_TESTED_SCORE
 
-    def rivals_of(self, match: Match) -> list[Match]:
-        """The best match with each other training item, best first."""
+    def rivals_of(self, match: Match, versions: Collection[str] = ()) -> list[Match]:
+        """The best match with each other training item, best first. A few `versions` stay, marked by `is_version`."""
         best_of = {other["reference"]: other for other in reversed(self.matches)}
         del best_of[match["reference"]]
-        return sorted(best_of.values(), key=lambda other: -other["score"])[:RIVAL_CANDIDATES]
+        ranked = sorted(best_of.values(), key=lambda other: -other["score"])
+        others = [other for other in ranked if other["reference"] not in versions][:RIVAL_CANDIDATES]
+        marked = [other | {"is_version": True} for other in ranked if other["reference"] in versions][:COMPARED_ITEMS]
+        return sorted(others + marked, key=lambda other: -other["score"])
 
 
-def verify_query(query: Query, verifier: Verifier, are_duplicates: Callable[[str, str], bool]) -> list[dict]:
+def verify_query(query: Query, verifier: Verifier, relations: Relations) -> list[dict]:
     """The rows of one query: the match that counts in a rate, and every other one with a finding.
 
     Each part of a sample is tested until a match is a copy or a template, or too many have failed. A real item is one part.
+    If the training data has its footage, one row names these duplicates, and its best other match counts.
     """
+    if not query.is_real:
+        return _rows_of_parts(query, verifier, relations)
+    # A held-out item leaves the baseline as a leak. That could hide a false positive, so it must also verify as a sample would.
+    own = relations.same_footage(query.name) if query.role == LEFT_OUT else set()
+    rows: list[dict] = []
+    while others := [match for match in query.matches if match["reference"] not in own]:
+        found = _rows_of_parts(query._replace(matches=others), verifier, relations)
+        copied = next((row for row in found if row.get("verified")), None)
+        # The verifier also passes what a model has redrawn. Lettering verifies only if it is equal.
+        if not copied or not (query.is_plain or relations.share_footage(query.name, copied["reference"])):
+            rows = [copied | {"duplicates": "", "counted": True}] if copied else found
+            break
+        own |= {copied["reference"], *copied["duplicates"].split(), *relations.same_footage(query.name)}
+    if duplicate := next((match for match in query.matches if match["reference"] in own), None):
+        further = " ".join(sorted(own - {query.name, duplicate["reference"]}))
+        rows.insert(0, duplicate | {"verified": True, "tested": True, "duplicates": further})
+    return rows
+
+
+def _rows_of_parts(query: Query, verifier: Verifier, relations: Relations) -> list[dict]:
     tested: list[dict] = []
     beside_templates = []
     for match in filter(query.is_worth_testing, query.matches):
@@ -76,10 +113,7 @@ def verify_query(query: Query, verifier: Verifier, are_duplicates: Callable[[str
             continue
         if earlier and match["score"] < earlier[0]["score"] - MAX_TESTED_SCORE_GAP:
             continue
-        row = _tested_row(query, match, verifier)
-        if row["verified"] and query.is_real:
-            return _rows_of_real_copy(query, row, verifier, are_duplicates)
-        tested.append(row)
+        tested.append(_tested_row(query, match, verifier, relations))
     best = tested[0] if tested else query.matches[0]
     return [best | {"counted": True}, *tested[1:], *beside_templates]
 
@@ -103,12 +137,12 @@ def _is_same_part(query: Query, match: Match, other: Match, margin: float) -> bo
     return first - margin <= match["query_frame"] < first + other["frames"] + margin
 
 
-def _tested_row(query: Query, match: Match, verifier: Verifier) -> dict:
+def _tested_row(query: Query, match: Match, verifier: Verifier, relations: Relations) -> dict:
     """A match with its finding, or with the reason why its frames could not be read."""
     finding = Finding(verified=False)
     reason = ""
     try:
-        finding = _finding(query, match, verifier)
+        finding = _finding(query, match, verifier, relations)
     except ClipError as error:
         reason = error.reason
     except VidmemError as error:
@@ -116,9 +150,9 @@ def _tested_row(query: Query, match: Match, verifier: Verifier) -> dict:
     return match | finding._asdict() | {"duplicates": " ".join(finding.duplicates), "reason": reason, "tested": not reason}
 
 
-def _finding(query: Query, match: Match, verifier: Verifier) -> Finding:
+def _finding(query: Query, match: Match, verifier: Verifier, relations: Relations) -> Finding:
     if not query.is_plain:
-        return verifier.judge(match, query.rivals_of(match), query.is_real)
+        return _judged_without_versions(query, match, verifier, relations)
     if not verifier.is_same_lettering(match):
         return Finding(verified=False)
     if match.get("sharing_items", 0) >= TEMPLATE_ITEMS:
@@ -126,34 +160,17 @@ def _finding(query: Query, match: Match, verifier: Verifier) -> Finding:
     return Finding(verified=True)
 
 
-def _rows_of_real_copy(query: Query, copy: dict, verifier: Verifier, are_duplicates: Callable[[str, str], bool]) -> list[dict]:
-    """The rows of a real item that verifies: that match with all its duplicates, and the best other match, which counts.
-
-    The verifier also passes what a model has redrawn. So if the verified match is no duplicate, it counts itself.
-    """
-
-    def is_no_duplicate(match: Match) -> bool:
-        try:
-            return not are_duplicates(match["query"], match["reference"])
-        except (VidmemError, ClipError):
-            return False
-
-    if not query.is_plain and is_no_duplicate(copy):  # lettering verifies only if it is equal
-        return [copy | {"duplicates": "", "counted": True}]
-
-    others = [match for match in query.matches if match["reference"] != copy["reference"]]
-    close = [match for match in others if match["score"] >= MIN_DUPLICATE_SCORE]
-    # Duplicates are assumed to outscore all other matches, so bisection finds where they end.
-    count = bisect_left(close, True, key=is_no_duplicate)
-    duplicates = {match["reference"] for match in close[:count]}
-    copy = copy | {"duplicates": " ".join(sorted(duplicates))}
-
-    remaining = [match for match in others if match["reference"] not in duplicates]
-    if not remaining:
-        return [copy]
-    counted = remaining[0] | {"counted": True}
-    if query.is_worth_testing(counted):
-        with suppress(VidmemError, ClipError):
-            counted["scene"] = verifier.shows_one_scene(counted)
-            counted["tested"] = True
-    return [copy, counted]
+def _judged_without_versions(query: Query, match: Match, verifier: Verifier, relations: Relations) -> Finding:
+    """Judge a pair, and again whenever the rival that contests it turns out to have the footage of its source."""
+    source = match["reference"]
+    excused = set(query.versions if source in query.versions else ())
+    while True:
+        finding = verifier.judge(match, query.rivals_of(match, excused))
+        if not finding.close_take or not relations.share_footage(source, finding.close_take):
+            break
+        excused |= {finding.close_take, *relations.versions_of(source)}
+    if not finding.verified:
+        return finding
+    return finding._replace(
+        duplicates=tuple(sorted({*finding.duplicates, *excused, *relations.versions_of(source)} - {source}))
+    )

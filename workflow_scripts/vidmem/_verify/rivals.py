@@ -25,8 +25,8 @@ MIN_RIVAL_EVIDENCE_RATIO = 0.7
 """A rival could be the source, too, if it has this fraction of the source's evidence."""
 MAX_DISTANCE_RATIO = 1 / 3
 """Distance of a copy from its source, as a fraction of that from such a rival (after Carlini et al. 2023, 2301.13188)."""
-MIN_DUPLICATE_SCORE = 0.5
-"""GSSCD below which a training item is not tested for being a duplicate, or another take of a moving or equal pair."""
+MIN_TAKE_SCORE = 0.5
+"""GSSCD below which a training item is not tested for being another take of a moving or equal pair."""
 MAX_RIVAL_SCORE_GAP = 0.3
 """Most by which the GSSCD of a rival of such a pair may lie below that of the source."""
 MIN_RIVAL_SCORE = 0.2
@@ -48,18 +48,26 @@ class Rival(NamedTuple):
         name: its clip id; '' for another moment of the source.
         score: its GSSCD with the sample; 0 for another moment.
         read: reads its matching moment.
+        is_version: whether it is known to be a version of the source. It then only counts towards an idle scene.
     """
 
     name: str
     score: float
     read: Callable[[], Moment]
+    is_version: bool = False
 
 
 class RivalComparison(NamedTuple):
-    """Whether another take explains the sample nearly as well as its source; and the ids of the source's duplicates."""
+    """Whether another take explains the sample nearly as well as its source.
+
+    Attributes:
+        duplicates: the ids of the rivals that have the very frames of the source.
+        close_take: the id of that take, if it is one training item.
+    """
 
     has_close_take: bool
     duplicates: tuple[str, ...] = ()
+    close_take: str = ""
 
 
 def compare_with_rivals(
@@ -73,6 +81,8 @@ def compare_with_rivals(
     """Compare a sample that agrees with its source with one rival after another. The arguments are those of judge_pair."""
     min_score = _min_rival_score(pair, score, agreement)
     rivals = takewhile(lambda rival: rival.score >= min_score, rivals)
+    if pair.change or not pair.are_videos:
+        rivals = (rival for rival in rivals if not rival.is_version)
     if pair.change and is_same_footage(pair):  # no rival can be closer
         return RivalComparison(has_close_take=False, duplicates=_equal_rivals(pair.sample, rivals))
 
@@ -85,16 +95,16 @@ def compare_with_rivals(
     for rival, moment in _readable(rivals):
         rival_pair = Pair(pair.sample, moment)
         if not _could_be_source(rival, rival_pair, pair, agreement, layouts):
-            beaten += 1
+            beaten += not rival.is_version
         elif is_same_footage(Pair(pair.source, rival_pair.source)):
             if rival.name:
                 duplicates.append(rival.name)
             if _is_idle_take(rival_pair, pair):
                 idle_takes += 1
-        elif _is_far_closer(pair, rival_pair):
-            beaten += 1
+        elif rival.is_version or _is_far_closer(pair, rival_pair):
+            beaten += not rival.is_version
         else:
-            return RivalComparison(has_close_take=True)
+            return RivalComparison(has_close_take=True, close_take=rival.name)
     shows_idle_scene = idle_takes + 1 >= TEMPLATE_ITEMS  # the source is a take, too
     return RivalComparison(has_close_take=shows_idle_scene, duplicates=tuple(duplicates))
 
@@ -109,7 +119,7 @@ def count_template_items(pair: Pair, rivals: Iterable[Rival]) -> int:
         return 0
     items = [pair.source.image]
     misses = 0
-    for _, moment in _readable(islice(rivals, MAX_TEMPLATE_RIVALS)):
+    for _, moment in _readable(islice((rival for rival in rivals if not rival.is_version), MAX_TEMPLATE_RIVALS)):
         rival_overlay = overlay(pair.sample.image, moment.image)
         if rival_overlay.inliers < MIN_INLIERS or pair.overlay.shift_to(rival_overlay) > MAX_TEMPLATE_SHIFT:
             misses += 1
@@ -123,7 +133,7 @@ def count_template_items(pair: Pair, rivals: Iterable[Rival]) -> int:
 def _min_rival_score(pair: Pair, score: float, agreement: Agreement) -> float:
     """GSSCD below which a rival is neither a duplicate of the source nor another take of its scene."""
     if pair.change or pair.overlay.differs_nowhere:
-        return max(MIN_DUPLICATE_SCORE, score - MAX_RIVAL_SCORE_GAP)
+        return max(MIN_TAKE_SCORE, score - MAX_RIVAL_SCORE_GAP)
     if agreement.layout is not None:
         return MIN_RIVAL_SCORE
     return 0.0  # another pose in the same room may score far lower

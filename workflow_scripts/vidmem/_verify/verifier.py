@@ -10,14 +10,14 @@ import numpy as np
 
 from .._datasets.recording import Recording
 from .._search.references import ReferenceShards
-from .agreement import is_same_footage, is_same_lettering, pixels_agree
+from .agreement import is_same_lettering, pixels_agree
 from .candidates import Match, keyframes_of
 from .copies import Finding, judge_pair
 from .footage import Footage
 from .layout import LayoutMatcher
 from .moments import SAMPLE_REACH_S, SOURCE_REACH_S, Moment
 from .pairs import Pair
-from .rivals import COMPARED_ITEMS, MAX_RIVALS, Rival
+from .rivals import MAX_RIVALS, Rival
 
 MIN_OTHER_MOMENT_SCORE = 0.5
 """Cosine with the matching frame from which another keyframe of the source may be another take of its scene."""
@@ -38,23 +38,18 @@ class Verifier:
     references: ReferenceShards
     layouts: LayoutMatcher | None
 
-    def judge(self, match: Match, rivals: Iterable[Match], is_real: bool) -> Finding:
+    def judge(self, match: Match, rivals: Iterable[Match]) -> Finding:
         """The finding on a match.
 
         Args:
             rivals: the best match of its query with each other training item, best first.
-            is_real: whether the query is an item of the corpus, and no sample.
         """
         pair = self._pair(match)
-        return judge_pair(pair, match["score"], self._rivals(pair, rivals, is_real), self._other_moments(match), self.layouts)
+        return judge_pair(pair, match["score"], self._rivals(rivals), self._other_moments(match), self.layouts)
 
     def is_same_lettering(self, match: Match) -> bool:
         """Whether a query without descriptors equals its match."""
         return is_same_lettering(self._pair(match))
-
-    def shows_one_scene(self, match: Match) -> bool:
-        """Whether the two frames of a match show one scene."""
-        return self._pair(match).overlay.shows_one_scene
 
     def compare_halves(self, video: Recording) -> dict:
         """Test the seconds before the middle of a training video against those after it, as two takes of one scene.
@@ -82,12 +77,10 @@ class Verifier:
         source = self.footage.moment(self.footage.source_position(match))
         return Pair(sample, source)
 
-    def _rivals(self, pair: Pair, matches: Iterable[Match], is_real: bool) -> Iterator[Rival]:
-        for count, match in enumerate(matches, 1):
+    def _rivals(self, matches: Iterable[Match]) -> Iterator[Rival]:
+        for match in matches:
             read = partial(self.footage.moment, self.footage.source_position(match))
-            yield Rival(match["reference"], match["score"], read)
-            if is_real and count >= COMPARED_ITEMS and is_same_footage(pair):
-                return  # queries.py finds the other duplicates of a real item by bisection
+            yield Rival(match["reference"], match["score"], read, match.get("is_version", False))
 
     def _other_moments(self, match: Match) -> Iterator[Rival]:
         """The keyframes of the source that resemble its matching frame most, without repeating it or each other."""

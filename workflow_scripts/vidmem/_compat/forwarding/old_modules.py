@@ -12,7 +12,7 @@ MOVED = {
     "analysis._decisions": "_decide.review",
     "analysis._duplicates": "_duplicates.answer",
     "analysis._grades": "_verify.grades",
-    "analysis._groups": "_duplicates.groups",
+    "analysis._groups": "_base.groups",
     "analysis._region_places": "_report.region_places",
     "analysis._segments": "_report.match_rows",
     "analysis._split": "_duplicates.split.choice",

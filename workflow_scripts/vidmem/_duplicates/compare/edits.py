@@ -54,7 +54,7 @@ class Edits(NamedTuple):
 
 def edits_of(view: View) -> Edits:
     """Compare the frames of a view pixel by pixel, at the resolution of the coarser one."""
-    one, other, inside = _registered(view)
+    one, other, inside = registered_frames(view)
     places = np.flatnonzero(inside)
     places = places[:: len(places) // SAMPLED_PIXELS + 1]
     samples = [frame.reshape(-1, 3)[places] for frame in (one, other)]
@@ -90,7 +90,7 @@ def _size(values: np.ndarray) -> float:
     return math.sqrt(float(np.square(values).sum()) / len(values))
 
 
-def _registered(view: View) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
+def registered_frames(view: View) -> tuple[np.ndarray, np.ndarray, np.ndarray]:
     """Both frames in the place of the first, smoothed YCrCb float32 [h, w, 3]; and what they share, bool [h, w]."""
     frames = view.sample.pixels, view.source.pixels
     zoom = math.sqrt(abs(np.linalg.det(pixel_warp(view, (frames[0].shape, frames[1].shape))[:, :2])))

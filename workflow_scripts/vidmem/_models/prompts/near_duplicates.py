@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 
 import numpy as np
 import pandas as pd
-import scipy
 
 from ..._base.clip_table import REFERENCE_SPLITS, is_usable
+from ..._base.groups import first_names
 from ..._base.identity import video_of
 from ..._base.machine.faults import raise_if_machine_fault
 from ...errors import VidmemError
@@ -127,11 +127,11 @@ def _joined(labels: np.ndarray, edges: list[np.ndarray]) -> np.ndarray:
     if not any(map(len, edges)):
         return labels
     codes = np.concatenate([np.zeros(0, np.int64), *edges])
-    first, second = np.r_[np.arange(count), codes // count], np.r_[labels, codes % count]
-    graph = scipy.sparse.coo_matrix((np.ones(len(first), bool), (first, second)), shape=(count, count))
-    _, component = scipy.sparse.csgraph.connected_components(graph, directed=False)
-    _, smallest = np.unique(component, return_index=True)
-    return smallest[component]
+    pairs = np.unique(labels[codes // count].astype(np.int64) * count + labels[codes % count])
+    firsts = first_names(divmod(pair, count) for pair in pairs.tolist())
+    joined = np.arange(count)
+    joined[list(firsts)] = list(firsts.values())
+    return joined[labels]
 
 
 def _cluster_table(clips: pd.DataFrame, reasons: pd.Series, nodes: np.ndarray, labels: np.ndarray) -> pd.DataFrame:

@@ -45,6 +45,7 @@ TABLES = {
     "label_validation": Entry("labels", "Labels", "metrics against human judgement", "labels"),
     "clips": Entry("memorization", "Clips", "every training item and its nearest generated sample", "clips"),
     "matches": Entry("memorization", "Matches", "where each sample matches the training data: files and seconds", "matches"),
+    "versions": Entry("memorization", "Versions", "the training files that show one memorized picture or shot", "versions"),
     "training_to_fix": Entry(
         "memorization", "To fix", "training items with flagged samples, and what to do about each", "to_fix"
     ),

@@ -22,6 +22,7 @@ from ..match_rows import matches_table
 from ..phrases import BASELINE
 from ..rate_tables import copies_rows, shares
 from ..training_to_fix import LOOK_AT_IT, clips_to_fix
+from ..version_rows import versions_table
 from .catalogue import checkpoints_of
 from .figures import PALETTE, STYLE, empty_figure, hollow_note, plain_text, points, say_nothing
 from .run import Run
@@ -44,6 +45,8 @@ def make(run: Run) -> None:
     run.save_table("copies", copies)
     if "tables/matches.csv" in run.outputs:  # programs for releases do not ask for it
         run.save_table("matches", matches_table(run))
+    if "tables/versions.csv" in run.outputs:
+        run.save_table("versions", versions_table(run))
     training = training_clips(run)
     save_csv(run.made("tables/clips.csv"), training)
     save_table(run.made("tables/clips.csv").removesuffix(".csv") + ".parquet", training)  # its texts are as they were
@@ -64,7 +67,7 @@ def _with_memorized(run: Run, table: pd.DataFrame) -> pd.DataFrame:
 
 
 def _items_to_fix(run: Run, training: pd.DataFrame) -> pd.DataFrame:
-    """The advice on the memorized training items. Their duplicates are those that `vidmem duplicates` would find."""
+    """The advice on the memorized training items. Their versions count as duplicates."""
     highest: dict[tuple[str, str], float] = {}
     for corpus in run.corpora:
         real = findings_of(run, f"corpus-{corpus}")

@@ -14,6 +14,7 @@ import pandas as pd
 
 from ..._base.text import on_one_line
 from ..._metrics.registry import KINDS
+from ..notes import SAMPLE_LISTS
 from .run import Run
 
 PROMPT_LETTERS = 60
@@ -77,7 +78,7 @@ def verdict_with_names(verdict: Mapping[str, Any], names: SampleNames) -> dict[s
     named = deepcopy(dict(verdict))
     for model, about in named["models"].items():
         memorized = about.get("content", {}).get("memorized", {})
-        for part in (*map(about.get, (*KINDS, "regions")), *map(memorized.get, ("unverified", "rare_scenes"))):
+        for part in (*map(about.get, (*KINDS, "regions")), *map(memorized.get, SAMPLE_LISTS)):
             for match in (part or {}).get("worst", ()):
                 match["generated"] = names.get((model, match["generated"]), match["generated"])
         for change in about.get("reviewed", {}).get("changed", ()):

@@ -13,10 +13,10 @@ import pandas as pd
 
 from ..._base.clip_table import REFERENCE_SPLITS, usable
 from ..._base.logs import progress
-from ..._calibrate.sources import Sources
 from ..._decide.results import Results
 from ..._metrics.literature import PIXEL_RULES
 from ..._metrics.pixel_distances import nearest_distances
+from ..._sources.table import Sources
 from .images import Images, NotComparable, Size
 from .scores import stated_sources
 

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import pandas as pd
 
-from ..._base.store import load_table, stacked
+from ..._base.store import stacked
 from ..._calibrate.negatives import MATCHES_PER_EXCERPT
-from ..._calibrate.sources import Sources
 from ..._config.audit import Audit
 from ..._decide.results import Results
 from ..._metrics.registry import GSSCD, metric_of
 from ..._pipeline.real_items import excerpts_of
 from ..._pipeline.settings import settings_of
 from ..._search.content_search import exact_matches
+from ..._sources.table import Sources
 from ..._verify.grades import LEFT_OUT
 
 SAMPLES = "samples"
@@ -21,8 +21,8 @@ TRAINING = "training"
 
 
 def stated_sources(run: Results, corpus: str) -> Sources:
-    """The training sources before the verifier has joined their duplicates."""
-    return Sources(load_table(run.file(f"data/corpus-{corpus}/sources.parquet")))
+    """The training sources without their versions, which the papers count as matches."""
+    return run.sources(corpus).as_stated()
 
 
 def sample_scores(run: Results, model: str) -> pd.Series:
@@ -33,18 +33,19 @@ def sample_scores(run: Results, model: str) -> pd.Series:
 
 def real_scores(run: Results, corpus: str) -> dict[str, pd.Series]:
     """The same for the held-out items, and for the training items of the baseline, each among the other sources."""
-    if run.files(f"negatives/{corpus}/*.parquet"):
-        items = run.parts(f"data/corpus-{corpus}/excerpts.parquet")
-        matches = run.parts(f"negatives/{corpus}/*.parquet")
-    else:
-        items, matches = _search_windows(run, corpus)
+    items, matches = _search_stored(run, corpus)
+    if run.files(f"negatives/{corpus}/*.parquet"):  # these scores are refined, but leave out the versions of an item
+        refined = run.parts(f"negatives/{corpus}/*.parquet")
+        source_of = run.sources(corpus).of
+        is_version = matches["query"].map(source_of) == matches["reference"].map(source_of)
+        matches = stacked([refined, matches[is_version | ~matches["query"].isin(refined["query"])]])
     clips = run.clips(f"corpus-{corpus}")
     sets = {HELD_OUT: clips[clips["split"] == "heldout"], TRAINING: items[items["kind"] == LEFT_OUT]}
     return {name: _best(matches).reindex(of_set["clip_id"]) for name, of_set in sets.items() if len(of_set)}
 
 
-def _search_windows(run: Results, corpus: str) -> tuple[pd.DataFrame, pd.DataFrame]:
-    """The real items and their matches. An audit of windows stores only their scores outside their duplicates."""
+def _search_stored(run: Results, corpus: str) -> tuple[pd.DataFrame, pd.DataFrame]:
+    """The real items and their matches. An audit stores only their scores outside their versions."""
     name = f"corpus-{corpus}"
     settings = settings_of(Audit(dict(run.settings)), name)
     sources = stated_sources(run, corpus)

@@ -11,7 +11,7 @@ import pandas as pd
 import yaml
 
 from ..._base.store import save_text, write_atomic
-from ..._decide.table import RARE_SCENE
+from ..._decide.table import RARE_SCENE, is_contested
 from ..._metrics.registry import KINDS
 from ..._pipeline.decide import findings_of
 from ..._verify.grades import TEMPLATE
@@ -27,6 +27,7 @@ from .closest_pairs import closest_pair_parts
 from .page_matches import add_files, add_places, add_wofs, in_review_order, shown_pairs, timelines
 from .previews import ROOM, previews
 from .table_summaries import findings
+from .version_section import version_parts
 
 LEAST = 1_000_000
 """Bytes of previews that even a page keeps which is too large without them."""
@@ -44,6 +45,7 @@ def _as_scores(findings: pd.DataFrame, metrics: Mapping[str, str]) -> pd.DataFra
     rows = rows.assign(
         metric=rows["kind"].map(metrics),
         shared=rows["template"].where(rows["grade"] == TEMPLATE, 0),
+        contested=is_contested(rows),
         rare=rows["scene_is"] == RARE_SCENE,
         untested=(rows["kind"] == "content") & ~rows["tested"],
         view=rows["view"].where(rows["kind"] == "motion", ""),
@@ -95,6 +97,7 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
         "sheets": {name: sheet and address(f"sheet-{name}.jpg", sheet) for name, sheet in sheets.items()},
         "pictures": {what: address(f"{what}.png", Path(path).read_bytes()) for what, path in pictures.items()},
     }  # fmt: skip
+    parts["versions"] = version_parts(run, address, threads)
     parts["closest_pairs"] = closest_pair_parts(run, verdict, address, threads)
     room = _room_beside(parts)
     if by_checkpoint := checkpoint_parts(run, verdict, rows, address, room // 2, threads):

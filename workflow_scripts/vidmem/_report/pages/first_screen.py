@@ -9,7 +9,7 @@ from typing import Any
 from ..._base.text import short_name
 from ..._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
 from ..._metrics.registry import KINDS
-from ..notes import Model, rare_scenes_in_words
+from ..notes import Model, contested_in_words, rare_scenes_in_words
 from ..summary import answer_text
 from ..training_to_fix import KEEP_ONE, MERGE
 
@@ -37,9 +37,9 @@ def answer_of(model: Model) -> tuple[str, str]:
 
 
 def to_review(model: Model) -> list[str]:
-    """The samples that the answer does not count, but that may be memorized: a few sentences for each of the two reasons."""
+    """The samples that the answer does not count, but that may be memorized: a few sentences for each reason."""
     memorized = model["content"].get("memorized", {})
-    reasons = {"rare_scenes": rare_scenes_in_words(model)}
+    reasons = {"contested": contested_in_words(model), "rare_scenes": rare_scenes_in_words(model)}
     if model["content"]["answer"] != REPLAYS:
         reasons = {"unverified": "A sample that is memorized but not verified may be a false positive."} | reasons
     texts = []

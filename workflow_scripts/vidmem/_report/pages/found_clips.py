@@ -20,6 +20,7 @@ from ..exhibits.best_matches import frames_around
 from ..exhibits.playable_clips import side_by_side, write_mp4
 from ..exhibits.run import Run
 from ..match_rows import training_file
+from ..phrases import versions_clause
 from .rendering import HEIGHT, data_address, render_page
 
 ROLES = {"training": "Training data of {}", "held out": "Held-out data of {}", "generated": "Samples of {}"}
@@ -126,6 +127,10 @@ def answer_lines(name: str, windows: pd.DataFrame, found: pd.DataFrame) -> list[
     lines = [f"{headline(on_one_line(name, 120), found)} {looked}"]
     if len(unread):
         lines.append(f"{counted(len(unread), 'window')} could not be read: {unread['reason'].iloc[0]}.")
+    matching = found[(found["role"] == "training") & (found["kind"] == "content") & found["verdict"].astype(bool)]
+    for best in matching.sort_values("score").tail(1).to_dict("records"):
+        if clause := versions_clause(best):
+            lines.append(f"It matches {on_one_line(best['file'] or best['clip_id'], 120)}{clause}.")
     for role, where in dict.fromkeys(zip(found["role"], found["where"])):
         own = found[(found["role"] == role) & (found["where"] == where)]
         for kind in KINDS:

@@ -29,6 +29,7 @@ from ..._pipeline.search import search
 from ..._pipeline.settings import settings_of
 from ..._pipeline.verify import verify
 from ..._search.file_search import FileSearch, searched_set
+from ..._sources.table import versions_in
 from ..._verify.grades import TEMPLATE, template_words
 from ...errors import ClipError, VidmemError
 from ..exhibits.run import Run
@@ -104,7 +105,7 @@ def _whole_windows(path: Path, corpus: Mapping) -> Iterator[tuple[dict, Recordin
 def _rows_of_set(
     matches: Matches, metrics: Mapping[str, str], clips: pd.DataFrame, about: Mapping[str, Any], limits: Mapping[str, float]
 ) -> pd.DataFrame:
-    """The rows of found_rows as an audit finds them, with the columns `verified` and `grade`. `about` is of searched_sets."""
+    """The rows of found_rows as an audit finds them, with grades and versions. `about` is of searched_sets."""
     findings = pd.concat(decide_on(matches, clips, kind, metric, limits[kind]) for kind, metric in metrics.items())
     # A window that could not be read, or that met nothing to compare, has a finding but no row of the search.
     tables = {kind: matches.table(kind) for kind in metrics}
@@ -116,4 +117,12 @@ def _rows_of_set(
     rows = found_rows(best, matches.queries.clips, clips, about["role"], about["where"], limits)
     best = best.set_index(["kind", "query"]).loc[list(zip(rows["kind"], rows["window"]))].reset_index()
     reason = rows["reason"].mask(best["grade"] == TEMPLATE, best["template"].map(template_words))
-    return rows.assign(verdict=best["flagged"], verified=best["verified"], reason=reason, grade=best["grade"])
+    groups = {name: group for group in versions_in(matches.table("verification")) for name in group.members}
+    return rows.assign(
+        verdict=best["flagged"],
+        verified=best["verified"],
+        reason=reason,
+        grade=best["grade"],
+        versions=best["reference"].map({name: group.n_files for name, group in groups.items()}).astype(float),
+        more_versions=best["reference"].isin([name for name, group in groups.items() if group.untested]),
+    )

@@ -18,6 +18,7 @@ from ..._datasets.recording import Recording
 from ..._decide.review import contents_of
 from ..._extract.clip_features import ClipFeatures
 from ..._metrics.registry import KINDS, WOFS, metric_of
+from ..._sources.table import Versions
 from ..._verify.grades import DECIDED
 from ...errors import ClipError, VidmemError
 from ..exhibits.run import Run
@@ -119,7 +120,8 @@ def in_review_order(rows: Sequence[Row]) -> list[tuple[Row, str, Row]]:
         is_listed = match["verdict"] or match.get("scene") or match.get("rare")
         level = 0 if match.get("verified") else 3 if not is_listed else 2 if kind == "content" or _repeats(*pair) else 1
         is_memorized = bool(match.get("verified") or match.get("memorized"))
-        return not is_memorized, level, kind, "rare" not in match, "shared" in match, -match["score"], row["model"], row["id"]
+        is_for_review = "rare" in match or "contested" in match
+        return not is_memorized, level, kind, not is_for_review, "shared" in match, -match["score"], row["model"], row["id"]
 
     pairs = sorted(((row, kind, match) for row in rows for kind, match in matches_of(row)), key=order)
     for rank, (_, _, match) in enumerate(pairs):
@@ -170,7 +172,9 @@ def shown_pairs(run: Run, pairs: Sequence[tuple[Row, str, Row]]) -> Iterator[Sho
                 left = left._replace(video=replace(left.video, start_s=start_s))
             sides = [left, side(sets[1], row["id"], sample_s, 1.0, kind == "motion")]
             ranked = searched(row["model"], kind).get(row["id"], ())
-            if other := next((one for one in ranked if video_of(one.reference) != video_of(match["match"])), None):
+            versions = run.matched_sources(row["model"]).versions.get(match["match"], Versions((match["match"],)))
+            same = set(map(video_of, versions.members))
+            if other := next((one for one in ranked if video_of(one.reference) not in same), None):
                 match["other"] = [other.reference, round(other.score, 3)]
                 video = side(sets[0], other.reference, 0, 0).video
                 sides.append(Side(video, video.start_s + other.reference_frame / (video.fps or 1), 0.0))

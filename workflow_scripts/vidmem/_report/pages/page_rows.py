@@ -11,7 +11,7 @@ from ..._calibrate.labels import label_rows_of
 from ..._datasets.samples.provenance import file_of
 from ..._metrics.registry import KINDS
 
-_MARKS = ("verified", "memorized", "rare", "shared", "scene", "dismissed", "untested")
+_MARKS = ("verified", "memorized", "contested", "rare", "shared", "scene", "dismissed", "untested")
 """Columns of the findings that a match on the page has wherever they are set."""
 
 

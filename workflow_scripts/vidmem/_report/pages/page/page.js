@@ -28,7 +28,7 @@ withData((data) => {
 
   const findingOf = (match, kind) => (match.verified || (kind === "motion" && match.verdict) ? "copy"
     : !match.dismissed && (match.scene || match.verdict) ? "same scene" : "unrelated");
-  const titleOf = (match, finding) => (match.verified ? finding : match.memorized ? "memorized" : match.rare ? "rare scene"
+  const titleOf = (match, finding) => (match.verified ? finding : match.memorized ? "memorized" : match.contested ? "for review" : match.rare ? "rare scene"
     : finding === "unrelated" && !match.dismissed ? "not flagged" : finding);  // it may still be a loose copy
   const trainingSide = (id, role) => {
     const clip = clipOf.get(id) || {};
@@ -38,6 +38,7 @@ withData((data) => {
     const finding = findingOf(match, kind), limit = data.counts[row.model].limits[kind];
     const why = match.dismissed ? "A person dismissed it." : match.verified ? "" : match.shared ? `It shows a template that ${match.shared} training items or more share.`
       : match.memorized ? "It is memorized, but the pixels verify no copy."
+      : match.contested ? "The pixels agree, but a rival in the training data is nearly as close. It may be a copy."
       : match.rare ? "Few training files show this scene. The sample is memorized if they are takes of one source."
       : match.scene ? "The pixels show one scene, but no copy." : !match.verdict || kind !== "content" ? ""
       : match.untested ? "It is flagged by its score. Its pixels were not tested." : "It is flagged by its score, but the pixels verify no copy.";

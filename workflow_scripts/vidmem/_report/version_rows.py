@@ -1,0 +1,28 @@
+"""The training files that show one memorized picture or shot: the rows of tables/versions.csv."""
+
+from __future__ import annotations
+
+import pandas as pd
+
+from .._decide.results import Results
+from .._pipeline.decide import findings_of
+from .match_rows import training_file
+
+COLUMNS = ["model", "training_source", "matched_id", "samples", "training_file", "training_id", "tested"]
+
+
+def versions_table(run: Results) -> pd.DataFrame:
+    """A row for each version of a memorized training item that has several. The most often memorized come first."""
+    rows = []
+    for model, about in run.models.items():
+        findings = findings_of(run, f"generated-{model}")
+        versions = run.matched_sources(model).versions
+        pairs = findings[findings["memorized"] & findings["listed"] & (findings["n_versions"] > 1)]
+        provenance = run.clips(f"corpus-{about['corpus']}").set_index("clip_id")["provenance"]
+        for first, of_group in pairs.groupby([versions[name].tested[0] for name in pairs["source"]]) if len(pairs) else ():
+            best = of_group.loc[of_group["score"].idxmax()]
+            group = versions[first]
+            shared = model, best["training_source"], best["source"], of_group["sample"].nunique()
+            for name in dict.fromkeys([best["source"], *group.tested, *group.untested]):
+                rows.append((*shared, training_file(provenance[name])[0] or name, name, name in group.tested))
+    return pd.DataFrame(rows, columns=COLUMNS).sort_values("samples", ascending=False, kind="stable", ignore_index=True)

@@ -1,0 +1,120 @@
+"""How two real items are related. docs/reference/methods/sources.md has the table of relations.
+
+A *version* shows the same picture or shot after edits. An *overlap* shares only a part, as a compilation or a collage does.
+The pixels decide both, in `link_between`. *Takes* are what the user or the names of files state; see table.py.
+Any other item that scores MIN_ALIKE_SCORE is a *look-alike*.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+import numpy as np
+
+from .._align.images import Image
+from .._align.in_space import CONCLUSIVE_INLIERS, overlay_by_keypoints
+from .._align.keypoints import MIN_INLIERS
+from .._datasets.recording import Recording
+from .._duplicates.compare.shared_footage import DUPLICATE, OVERLAP, Shared, Span, shared_footage
+from .._duplicates.compare.surroundings import is_compiled
+from .._duplicates.compare.views import View, closest_view, usual_views
+from .._extract.indexing import Features
+from .._verify.moments import Moment
+from .graphics import differs_only_by_graphics
+from .places import Place
+
+MIN_ALIKE_SCORE = 0.4
+"""GSSCD of keyframes from which two items look alike, and may be versions. Refinement lifts many such pairs over 0.5."""
+MAX_TINY_SIDE = 40
+"""Pixels along the side of an image up to which graphics cannot be told from content."""
+MIN_VIEW_AGREEMENT = 0.35
+"""Share of their detail in which two registered frames must agree before graphics are sought. A banner leaves about half."""
+MIN_UNBROKEN_SHARE = 0.7
+"""Two cuts of one shot agree for this share of the time in which both run. Videos with a shared intro go on differently."""
+
+
+class Link(NamedTuple):
+    """That two items share footage: where the first lies in the second, and whether they are versions or only overlap."""
+
+    place: Place
+    is_version: bool
+
+
+def link_between(one: Features, other: Features) -> Link | None:
+    """Compare two images or videos by their pixels; None if they share no footage, or only an intro.
+
+    Raises:
+        ClipError: a file cannot be read again.
+    """
+    videos = one.recording, other.recording
+    if all(video.frames == 1 for video in videos):
+        view = one_picture(*(Moment(video, 0, 0).image for video in videos))
+        return Link(place := _place_in_frame(view), place.is_mutual) if view else None
+    shared = shared_footage(one, other)
+    if shared.relation not in (DUPLICATE, OVERLAP):
+        return None
+    if any(video.frames == 1 for video in videos):
+        return Link(Place(), is_version=False)
+    return _link_of_videos(*videos, shared)
+
+
+def one_picture(one: Image, other: Image) -> View | None:
+    """The view under which two frames are one picture; None if there is none."""
+    are_tiny = [image.is_coarse or min(image.pixels.shape[:2]) <= MAX_TINY_SIDE for image in (one, other)]
+    if any(are_tiny) and (view := closest_view(one, other)).is_nearly_equal:
+        return view
+    if all(are_tiny):
+        return None
+    for view in _views(one, other):
+        if view.agreement >= MIN_VIEW_AGREEMENT and differs_only_by_graphics(view):
+            return view
+    return None
+
+
+def _views(one: Image, other: Image) -> Iterator[View]:
+    """Registrations, the cheapest first. Unpolished ones are needed, because polishing is drawn towards bold lettering."""
+    yield max(usual_views(one, other), key=lambda view: view.covered)
+    fitted = overlay_by_keypoints(one, other)
+    if fitted and fitted.inliers >= MIN_INLIERS // 2:
+        yield View.of(fitted)
+    yield View.of(fitted).polished() if fitted and fitted.inliers >= CONCLUSIVE_INLIERS else closest_view(one, other)
+
+
+def _place_in_frame(view: View) -> Place:
+    """A view as a place. A rotation is left out."""
+    stretch = np.copysign(np.linalg.norm(view.warp[:, :2], axis=0), np.diag(view.warp[:, :2]))
+    scale = stretch * view.sample.size / view.source.size
+    middle = (view.warp @ [*(np.array(view.sample.size) - 1) / 2, 1] + 0.5) / view.source.size
+    return Place((*(middle - scale / 2).tolist(), 0.0), (*scale.tolist(), 1.0))
+
+
+def _link_of_videos(one: Recording, other: Recording, shared: Shared) -> Link:
+    longest = max(shared.spans, key=lambda span: span.end_s - span.start_s)
+    first, end = _fractions(one, longest)
+    other_first, other_end = ((second - other.start_s) * other.fps / other.frames for second in longest[2:])
+    scale = (other_end - other_first) / (end - first) or 1.0
+    place = Place((0.0, 0.0, other_first - scale * first), (1.0, 1.0, scale))
+    if place.is_mutual and not shared.has_one_view:
+        middles = (one, (first + end) / 2), (other, (other_first + other_end) / 2)
+        view = closest_view(*(Moment(video, int(middle * (video.frames - 1)), 0).image for video, middle in middles))
+        if view.is_broad:
+            place = place.then(_place_in_frame(view))
+    swapped = shared.swapped()
+    return Link(place, place.is_mutual and _is_cut(one, shared, place.inverse) and _is_cut(other, swapped, place))
+
+
+def _fractions(video: Recording, span: Span) -> tuple[float, float]:
+    """The ends of a span, as fractions of its first video."""
+    length_s = video.frames / video.fps
+    return (span.start_s - video.start_s) / length_s, (span.end_s - video.start_s) / length_s
+
+
+def _is_cut(video: Recording, shared: Shared, of_other: Place) -> bool:
+    """Whether a video is the shared footage or goes on with it, and is not put together from it and something else."""
+    share = sum(np.ptp(_fractions(video, span)) for span in shared.spans)
+    if share >= MIN_UNBROKEN_SHARE:
+        return True
+    both_run = np.ptp(np.clip([of_other.start[2], of_other.start[2] + of_other.scale[2]], 0, 1))
+    start_s, end_s = min(span.start_s for span in shared.spans), max(span.end_s for span in shared.spans)
+    return bool(share >= MIN_UNBROKEN_SHARE * both_run) and not is_compiled(video, start_s, end_s)

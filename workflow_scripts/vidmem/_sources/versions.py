@@ -1,0 +1,168 @@
+"""Find the versions of single items of a corpus, on demand. So the pixel tests do not grow with the corpus."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cache, lru_cache
+
+import numpy as np
+
+from .._base.cache import Entry
+from .._base.logs import LOGGER, progress
+from .._datasets.recent_frames import holding_frames
+from .._datasets.recording import Recordings
+from .._extract.clip_features import ClipFeatures
+from .._extract.indexing import Features, as_set, stored_video
+from .._search.content_matches import nearest_clips
+from .._search.references import ReferenceShards
+from .._verify.candidates import MIN_TESTED_SCORE, SCAN_BLOCK_ROWS
+from ..errors import ClipError, VidmemError
+from .growth import MAX_KEYFRAMES, grow, spread
+from .places import Place
+from .relations import MIN_ALIKE_SCORE, Link, link_between
+from .table import Sources, Versions
+
+SEARCH_DEPTH = 128
+"""Nearest neighbours among which versions are sought. The search goes deeper while over half of them are versions."""
+ITEMS_PER_SCAN = 512
+"""Items whose neighbours one scan of the corpus finds."""
+MAX_TESTED_TAKES = 8
+"""Further files of a stated source whose versions are sought; those closest to the item. UCF-101 has up to seven."""
+KEPT_VIDEOS = 256
+"""Items whose recordings stay open."""
+
+
+class VersionFinder:
+    """The versions of items among some references. Only `groups_of` affects later answers, so they do not depend on shards.
+
+    Args:
+        footage: gives the recordings of the items.
+        sources: their stated sources, and the versions that are known already.
+    """
+
+    def __init__(self, references: ReferenceShards, footage: Recordings, sources: Sources) -> None:
+        self._references = references
+        self._footage = footage
+        self._sources = sources
+        self._known = dict(sources.versions)
+        self._neighbours: dict[str, dict[str, float]] = {}
+        self._stored: dict[str, ClipFeatures] = {}
+        self._video = lru_cache(KEPT_VIDEOS)(self._open)
+        self._grown = cache(self._grow)
+        self._compared = cache(self._compare)
+
+    def prepare(self, items: Iterable[str]) -> None:
+        """Find the neighbours of many items and of their takes at once. Otherwise each costs a scan of the corpus."""
+        items = set(items)
+        self._scan(items - self._neighbours.keys())
+        self._scan({take for item in items for take in self._takes(item, Versions((item,)))} - self._neighbours.keys())
+
+    def of(self, item: str) -> Versions:
+        """The versions of an item, itself among them."""
+        return self._known.get(item) or self._grown(item)
+
+    def versions_of(self, item: str) -> set[str]:
+        """Their ids, tested or not."""
+        return self.of(item).members
+
+    @holding_frames()
+    def groups_of(self, items: Sequence[str]) -> list[Versions]:
+        """The versions of many items and of their takes. Each group is grown once, from the first of its items."""
+        self.prepare(items)
+        groups = []
+        for item in progress(items, "find versions", unit="item"):
+            for group in self._around(item):
+                self._known |= dict.fromkeys(group.members - self._known.keys(), group)
+                groups.append(group)
+        return groups
+
+    def same_footage(self, item: str) -> set[str]:
+        """The items with footage of an item's source, as far as the name of their source does not say so."""
+        return {name for group in self._around(item) for name in group.with_overlaps}
+
+    def share_footage(self, item: str, other: str) -> bool:
+        """Whether two items are versions, or overlap. They are compared even if many look-alikes lie between them."""
+        return other in self.of(item).with_overlaps or self._link(item, other) is not None
+
+    def is_long(self, item: str) -> bool:
+        """Whether only some keyframes of an item are looked up."""
+        self._load([item])
+        return len(self._stored[item].of(item)) > MAX_KEYFRAMES
+
+    def _around(self, item: str) -> Iterator[Versions]:
+        """The versions of an item and of its takes. A file that looks like no other source is not tested."""
+        own = Versions((item,))
+        if self._resembles_other_source(item):
+            own = self.of(item)
+            yield own
+        takes = self._takes(item, own)
+        self._scan(set(takes) - self._neighbours.keys())
+        yield from map(self.of, filter(self._resembles_other_source, takes))
+
+    def _alike(self, item: str) -> list[str]:
+        self._scan({item} - self._neighbours.keys())
+        return [name for name, score in self._neighbours[item].items() if score >= MIN_ALIKE_SCORE]
+
+    def _takes(self, item: str, versions: Versions) -> list[str]:
+        stated = set(map(self._sources.of, versions.tested))
+        known = versions.members
+        return [name for name in self._alike(item) if self._sources.of(name) in stated and name not in known][:MAX_TESTED_TAKES]
+
+    def _resembles_other_source(self, item: str) -> bool:
+        source = self._sources.of(item)
+        return item in self._known or any(self._sources.of(name) != source for name in self._alike(item))
+
+    def _scan(self, items: set[str]) -> None:
+        names = sorted(items)
+        for first in range(0, len(names), ITEMS_PER_SCAN):
+            self._neighbours |= self._nearest(names[first : first + ITEMS_PER_SCAN], SEARCH_DEPTH)
+
+    def _nearest(self, items: list[str], depth: int) -> dict[str, dict[str, float]]:
+        """Item -> its nearest other items, the best first -> their scores."""
+        self._load(items)
+        vectors = {item: spread(self._stored[item].of(item)) for item in items}
+        queries = {item: (np.arange(len(own)), own) for item, own in vectors.items() if own.any()}
+        nearest: dict[str, dict[str, float]] = {item: {} for item in items}
+        if queries:
+            found = nearest_clips(as_set(queries, ""), list(queries), self._references, depth, SCAN_BLOCK_ROWS)
+            for item, names, scores in zip(queries, found.names.tolist(), found.scores.tolist()):
+                nearest[item] = {
+                    name: score for name, score in zip(names, scores) if score >= MIN_TESTED_SCORE and name != item
+                }
+        self._load(name for neighbours in nearest.values() for name in neighbours)
+        return nearest
+
+    def _load(self, items: Iterable[str]) -> None:
+        if new := set(items) - self._stored.keys():
+            self._stored |= dict.fromkeys(new, self._references.features_of(new))
+
+    def _grow(self, item: str) -> Versions:
+        if not self._alike(item):
+            return Versions((item,))
+        candidates = self._neighbours[item]
+        depth = SEARCH_DEPTH
+        while True:
+            found = grow(item, {name: self._stored[name].of(name) for name in (item, *candidates)}, self._link)
+            if len(candidates) < depth or 2 * len(found.members) <= depth:
+                return found
+            depth *= 8
+            candidates = self._nearest([item], depth)[item]
+
+    def _open(self, item: str) -> Features:
+        self._load([item])
+        return stored_video(self._stored[item], item, self._footage([item])[item])
+
+    def _link(self, item: str, other: str) -> Link | None:
+        link = self._compared(*sorted((item, other)))
+        return link._replace(place=link.place.inverse) if link and other < item else link
+
+    def _compare(self, item: str, other: str) -> Link | None:
+        """A pair that cannot be read stays apart, which accuses no sample."""
+        try:
+            videos = self._video(item), self._video(other)
+            keys = ((video.recording.key, video.keyframes) for video in videos)
+            (link,) = Entry(*keys, self._stored[item].provenance, "link").get(lambda: [link_between(*videos)])
+        except (ClipError, VidmemError, KeyError) as error:
+            LOGGER.warning("%s and %s were not tested for being versions: %s", item, other, error)
+            return None
+        return link and Link(Place(*map(tuple, link[0])), link[1])
