@@ -51,17 +51,15 @@ def findings(weights):
         return {name: index_video(one, describe, sample) for name, one in held.items()}
 
     def of(samples, training, role=None, lost=""):
-        def are_duplicates(sample, source):
-            """The real items of these tests are new, or copies of the training items that are named as twins."""
-            return source.startswith("twin")
-
         settings = Settings(whole=True, size=(128, 128), describe=describe, search=Search(64 if role else 5, 1024))
         queries = Queries.of(indexed(samples, True), settings, dict.fromkeys(samples, role) if role == LEFT_OUT else None)
-        found = search(queries, corpus := corpus_of(indexed(training, False), settings), settings)
+        corpus = corpus_of((indexed(samples, True) if role else {}) | indexed(training, False), settings)
+        corpus = replace(corpus, references={"content": corpus.references["content"].without({*samples} - {*training})})
+        found = search(queries, corpus, settings)
         queries = replace(queries, roles=dict.fromkeys(samples, role) if role else {})
         queries = replace(queries, footage=gone) if lost == "sample" else queries
         kept = replace(corpus, footage=lambda names: (gone if lost in names else corpus.footage)(names))
-        return verify(replace(found, queries=queries, corpus=kept), settings, are_duplicates).verification
+        return verify(replace(found, queries=queries, corpus=kept), settings).verification
 
     return of
 

@@ -30,8 +30,8 @@ MIN_SOURCES_FOR_TAKES = 10
 """Among fewer real sources, such as five photographs of one subject, a wide margin may only mean that rivals are lacking."""
 MAX_TAKE_SHARE = 0.5
 """If this share of the training sources has such a margin, it is usual for the data, and none is taken for a take."""
-MAX_HELD_OUT_TAKE_SHARE = 0.15
-"""The same for held-out sources. It is lower, because the user vouches that these are unseen."""
+MAX_DOUBTFUL_TAKE_SHARE = 0.15
+"""The same for held-out sources, which the user vouches for, and for those that only the ratio marks, as before one camera."""
 JUST_ABOVE = 1e-6
 """By so much the required margin exceeds that of the real item which sets it, so that rounding cannot let that item pass."""
 
@@ -98,19 +98,20 @@ class RealMargins:
         return 1 / self.pairs.groupby("own_source")["score"].transform("size")
 
     @cached_property
-    def _stands_alone(self) -> pd.Series:
-        """Whether a match is far ahead of its rivals. Where all scores are high, only the ratio of distances can show it."""
-        is_far_closer = 1 - self.pairs["score"] < TAKE_DISTANCE_RATIO * (1 - self.pairs["rival_score"])
-        has_rivals = self.pairs["rival_score"].any()  # without them, every match would have a wide margin
-        return has_rivals & (is_far_closer | (self._margins >= TAKE_MARGIN))
-
-    @cached_property
     def is_take(self) -> pd.Series:
-        """Whether each real item is probably another take of the recording that it matches."""
-        likely = self._stands_alone & (self.pairs["score"] >= self.least)
+        """Whether each real item is probably another take of the recording that it matches, being far ahead of its rivals."""
         n_sources = self.pairs["own_source"].nunique()
-        max_share = MAX_HELD_OUT_TAKE_SHARE if self.is_held_out else MAX_TAKE_SHARE
-        return likely & (n_sources >= MIN_SOURCES_FOR_TAKES and self._weights[likely].sum() < max_share * n_sources)
+        has_rivals = self.pairs["rival_score"].any()  # without them, every match would have a wide margin
+        is_close = (self.pairs["score"] >= self.least) & (has_rivals and n_sources >= MIN_SOURCES_FOR_TAKES)
+
+        def unless_usual(marks: pd.Series, max_share: float) -> pd.Series:
+            return marks & (self._weights[marks].sum() < max_share * n_sources)
+
+        is_wide = is_close & (self._margins >= TAKE_MARGIN)
+        # Where all scores are high, only the ratio of distances can show a take.
+        is_far_closer = 1 - self.pairs["score"] < TAKE_DISTANCE_RATIO * (1 - self.pairs["rival_score"])
+        likely = is_wide | unless_usual(is_close & is_far_closer & ~is_wide, MAX_DOUBTFUL_TAKE_SHARE)
+        return unless_usual(likely, MAX_DOUBTFUL_TAKE_SHARE if self.is_held_out else MAX_TAKE_SHARE)
 
     def required(self, rate: float) -> float:
         """The margin that keeps a false-positive rate, or comes closest to it; NaN without a real item.

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import cached_property
 from typing import NamedTuple
@@ -12,7 +11,7 @@ import numpy as np
 import pandas as pd
 import scipy
 
-from .._base.groups import both_ways, components
+from .._base.groups import first_names
 from .._base.statistics import Interval, IntervalRule, wilson_interval
 from .._calibrate.margins import MIN_SOURCES_FOR_TAKES
 from .._calibrate.ranks import RankTest
@@ -166,12 +165,6 @@ def _flags_of(rows: pd.DataFrame, counts: str) -> pd.Series:
 def _sources_of(real: pd.DataFrame) -> pd.Series:
     """The source of each real item. The takes of one source are not independent."""
     return real["own_source"].where(real["own_source"] != "", real["sample"])
-
-
-def _joined(groups: Iterable[Iterable[str]]) -> list[list[str]]:
-    """Merge the groups that share a name. The groups, and the names in each, are returned in sorted order."""
-    links = both_ways((group[0], name) for group in map(list, groups) for name in group)
-    return sorted(map(sorted, components(links, links)))
 
 
 class Exposed(NamedTuple):
@@ -346,7 +339,18 @@ class Evidence:
     def copied_items(self) -> list[list[str]]:
         """The training items that copies show, each as the sorted ids of all files that have the copied footage."""
         copies = self.findings[(self.findings["kind"] == self.kind) & self.findings["verified"]]
-        return _joined((source, *duplicates.split()) for source, duplicates in zip(copies["source"], copies["duplicates"]))
+        files: dict[str, set[str]] = {}
+        for source, duplicates in zip(copies["source"], copies["duplicates"]):
+            files.setdefault(source, {source}).update(duplicates.split())
+        # Each file stays with its first item. A compilation has most duplicates and comes last, so it joins none of its clips.
+        item_of: dict[str, str] = {}
+        items: dict[str, list[str]] = {}
+        for source in sorted(files, key=lambda source: (len(files[source]), source)):
+            item = item_of.get(source) or min(files[source] & items.keys(), default=source)
+            new = [name for name in files[source] if name not in item_of]
+            item_of |= dict.fromkeys(new, item)
+            items.setdefault(item, []).extend(new)
+        return sorted(map(sorted, items.values()))
 
     @property
     def goes_by_memorized(self) -> bool:
@@ -415,10 +419,10 @@ class Evidence:
         rows = self.findings[(self.findings["kind"] == self.kind) & self.findings["memorized"]]
         rows = rows[rows["listed"] | rows["counted"] | rows["verified"]]
         names = rows["training_source"].where(rows["training_source"] != "", rows["source"])
-        groups = _joined([*self.copied_items, *rows["source"].groupby(names).unique()])
-        number_of = {item: number for number, group in enumerate(groups) for item in group}
+        firsts = pd.Series(first_names([*self.copied_items, *rows["source"].groupby(names).unique()]), dtype="str")
+        items = firsts.groupby(firsts).groups
         found = [
-            Exposed(names[of_source.index].min(), of_source["sample"].nunique(), groups[number])
-            for number, of_source in rows.groupby(rows["source"].map(number_of))
+            Exposed(names[of_source.index].min(), of_source["sample"].nunique(), sorted(items[first]))
+            for first, of_source in rows.groupby(rows["source"].map(firsts))
         ]
         return sorted(found, key=lambda source: (-source.n_samples, source.name))

@@ -84,7 +84,7 @@ def _few_excerpts(
         found = _count_sources(excerpts[excerpts["kind"] == LEFT_OUT], sources)
         if not found or found >= wanted or count >= most:
             return excerpts
-        count = min(most, math.ceil(count * (1 + SPARE_NEGATIVES) * wanted / found))
+        count = min(most, math.ceil(count * max(1 + SPARE_NEGATIVES, available / found)))
 
 
 def _count_sources(excerpts: pd.DataFrame, sources: Sources) -> int:

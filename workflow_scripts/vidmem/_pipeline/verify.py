@@ -16,6 +16,7 @@ import pandas as pd
 from .._base.logs import progress
 from .._base.seeding import seed_of
 from .._datasets.recent_frames import holding_frames
+from .._duplicates.compare.fast_motion import has_frames_of_source
 from .._extract.indexing import Describer
 from .._metrics.registry import GSSCD
 from .._search.full_content import below, best_at_full_size
@@ -180,4 +181,4 @@ def _verifier_for(batch: Sequence[Query], matches: Matches, layouts: LayoutMatch
     footage = Footage(matches.queries.footage, matches.corpus.footage, segments)
     footage.prefetch([match for query in batch for match in query.matches[:COMPARED_ITEMS] if query.is_worth_testing(match)])
     network = matches.queries.features["content"].provenance
-    return CachedVerifier(footage, matches.corpus.references["content"], layouts, network)
+    return CachedVerifier(footage, matches.corpus.references["content"], layouts, network, second_look=has_frames_of_source)

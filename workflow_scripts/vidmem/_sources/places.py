@@ -8,9 +8,9 @@ import numpy as np
 
 CORE = (0.45, 0.55)
 """The middle of an item's width, height and length. Two items that share nothing cannot both show it."""
-MIN_SHARED_AREA = 0.2
+MIN_VERSION_AREA = 0.2
 """Fraction of its frame that an item shares with a version. A print in a mock-up fills more, and a tile of a sheet less."""
-MIN_SHARED_LENGTH = 0.45
+MIN_VERSION_LENGTH = 0.45
 """The same for its length."""
 
 
@@ -47,4 +47,4 @@ class Place(NamedTuple):
         low, high = np.sort([self.start, np.add(self.start, self.scale)], axis=0).clip(0, 1)
         width, height, length = high - low
         has_core = low.max() <= CORE[0] and high.min() >= CORE[1]
-        return bool(has_core and width * height >= MIN_SHARED_AREA and length >= MIN_SHARED_LENGTH)
+        return bool(has_core and width * height >= MIN_VERSION_AREA and length >= MIN_VERSION_LENGTH)

@@ -5,13 +5,16 @@ docs/reference/methods/verification.md has its equations, its constants, and the
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import NamedTuple
 
-from .agreement import agreement_of
+from .agreement import MIN_REDRAWN_SCORE, agreement_of
 from .layout import LayoutMatcher
 from .pairs import Pair
 from .rivals import Rival, compare_with_rivals, count_template_items
+
+SecondLook = Callable[[Pair, float], bool]
+"""Whether two videos with some GSSCD have the very same frames in their files, although their sampled frames disagree."""
 
 
 class Finding(NamedTuple):
@@ -35,7 +38,12 @@ class Finding(NamedTuple):
 
 
 def judge_pair(
-    pair: Pair, score: float, rivals: Iterable[Rival], other_moments: Iterable[Rival], layouts: LayoutMatcher | None
+    pair: Pair,
+    score: float,
+    rivals: Iterable[Rival],
+    other_moments: Iterable[Rival],
+    layouts: LayoutMatcher | None,
+    second_look: SecondLook | None = None,
 ) -> Finding:
     """A sample is a copy if it agrees with its source, and no other take of the scene explains it nearly as well.
 
@@ -55,6 +63,8 @@ def judge_pair(
             return Finding(verified=False, scene=True, contested=True, close_take=comparison.close_take)
         return Finding(verified=True, duplicates=comparison.duplicates)
 
+    if second_look and pair.are_videos and score >= MIN_REDRAWN_SCORE and second_look(pair, score):
+        return Finding(verified=True)
     if pair.overlay.shows_one_scene:
         return Finding(verified=False, scene=True)
     template_items = count_template_items(pair, rivals)

@@ -13,6 +13,7 @@ from .._align.in_space import overlay
 from .._align.keypoints import MIN_INLIERS
 from ..errors import ClipError, VidmemError
 from .agreement import Agreement, is_same_footage
+from .changes import CONCLUSIVE_CHANGE_SCORE
 from .layout import LayoutMatcher
 from .moments import Moment
 from .pairs import Pair
@@ -101,7 +102,7 @@ def compare_with_rivals(
                 duplicates.append(rival.name)
             if _is_idle_take(rival_pair, pair):
                 idle_takes += 1
-        elif rival.is_version or _is_far_closer(pair, rival_pair):
+        elif rival.is_version or _is_closer(pair, rival_pair, MAX_DISTANCE_RATIO):
             beaten += not rival.is_version
         else:
             return RivalComparison(has_close_take=True, close_take=rival.name)
@@ -143,6 +144,9 @@ def _could_be_source(rival: Rival, rival_pair: Pair, pair: Pair, agreement: Agre
     """Whether the sample agrees with a rival nearly as well as with its source. For a still pair, the scene is enough."""
     if not pair.change and rival_pair.overlay.is_broad:
         return True
+    is_open = pair.evidence < CONCLUSIVE_CHANGE_SCORE  # two gestures of one person may change alike
+    if is_open and rival_pair.overlay.shows_one_scene and not _is_closer(pair, rival_pair, ratio=1):
+        return True
     if agreement.by_pixels or agreement.layout is None or layouts is None:
         return rival_pair.evidence >= MIN_RIVAL_EVIDENCE_RATIO * pair.evidence
     # The pixels of a redrawn image correlate too little to rank its rivals, so the cells out of place do.
@@ -154,10 +158,10 @@ def _could_be_source(rival: Rival, rival_pair: Pair, pair: Pair, agreement: Agre
     return agreement.layout.out_of_place >= MAX_DISTANCE_RATIO * rival_layout.out_of_place
 
 
-def _is_far_closer(pair: Pair, rival_pair: Pair) -> bool:
-    """Whether the sample is much closer to its source than to a rival, over the pixels that all three have."""
+def _is_closer(pair: Pair, rival_pair: Pair, ratio: float) -> bool:
+    """Whether the sample's distance from its source is under a ratio of that from a rival, where all three have pixels."""
     inside = pair.inside & rival_pair.inside
-    return bool(pair.distance_within(inside) < MAX_DISTANCE_RATIO * rival_pair.distance_within(inside))
+    return bool(pair.distance_within(inside) < ratio * rival_pair.distance_within(inside))
 
 
 def _is_idle_take(rival_pair: Pair, pair: Pair) -> bool:
@@ -165,7 +169,7 @@ def _is_idle_take(rival_pair: Pair, pair: Pair) -> bool:
     if pair.change or not rival_pair.are_videos:
         return False
     has_identical_pixels = rival_pair.evidence == pair.evidence
-    return not has_identical_pixels and not _is_far_closer(pair, rival_pair)
+    return not has_identical_pixels and not _is_closer(pair, rival_pair, MAX_DISTANCE_RATIO)
 
 
 def _equal_rivals(sample: Moment, rivals: Iterable[Rival]) -> tuple[str, ...]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 
 import numpy as np
@@ -12,7 +12,7 @@ from .._datasets.recording import Recording
 from .._search.references import ReferenceShards
 from .agreement import is_same_lettering, pixels_agree
 from .candidates import Match, keyframes_of
-from .copies import Finding, judge_pair
+from .copies import Finding, SecondLook, judge_pair
 from .footage import Footage
 from .layout import LayoutMatcher
 from .moments import SAMPLE_REACH_S, SOURCE_REACH_S, Moment
@@ -31,12 +31,13 @@ class Verifier:
 
     Attributes:
         references: descriptors of the training items.
-        layouts: see judge_pair.
+        layouts, second_look: see judge_pair.
     """
 
     footage: Footage
     references: ReferenceShards
     layouts: LayoutMatcher | None
+    second_look: SecondLook | None = field(default=None, kw_only=True)
 
     def judge(self, match: Match, rivals: Iterable[Match]) -> Finding:
         """The finding on a match.
@@ -45,7 +46,9 @@ class Verifier:
             rivals: the best match of its query with each other training item, best first.
         """
         pair = self._pair(match)
-        return judge_pair(pair, match["score"], self._rivals(rivals), self._other_moments(match), self.layouts)
+        return judge_pair(
+            pair, match["score"], self._rivals(rivals), self._other_moments(match), self.layouts, self.second_look
+        )
 
     def is_same_lettering(self, match: Match) -> bool:
         """Whether a query without descriptors equals its match."""

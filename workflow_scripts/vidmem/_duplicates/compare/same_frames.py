@@ -140,7 +140,7 @@ def _closest(pairs: Sequence[tuple[Frame, Frame]], known: View | None) -> tuple[
         return View(*images(place), view.warp, view.matched)
 
     def best_under(*views: View) -> tuple[int, View]:
-        which, place = divmod(int(np.argmax([_likeness(view, pairs) for view in views])), len(pairs))
+        which, place = divmod(int(np.argmax([likeness_under(view, pairs) for view in views])), len(pairs))
         return place, moved(views[which], place)
 
     middle = len(pairs) // 2
@@ -164,7 +164,7 @@ def _closest(pairs: Sequence[tuple[Frame, Frame]], known: View | None) -> tuple[
     return place, best
 
 
-def _likeness(view: View, pairs: Sequence[tuple[Frame, Frame]]) -> list[float]:
+def likeness_under(view: View, pairs: Sequence[tuple[Frame, Frame]]) -> list[float]:
     """Correlation of the detail of each pair under one view. Their thumbnails cost a tenth of what their views would."""
     size = pairs[0][0].detail.shape[::-1]
     warp = pixel_warp(view, (pairs[0][0].detail.shape, pairs[0][1].detail.shape))

@@ -11,6 +11,7 @@ from ..._align.images import correlation
 from ..._align.in_time import MIN_FIT
 from ..._align.overlays import EQUAL_CORRELATION
 from ..._align.thumbnails import Geometry, Thumbnail, correlate
+from ..._datasets.recording import Recording
 from ..._extract.indexing import Features
 from ..._search.segments import Segment
 from ..._verify.changes import LAG_S
@@ -37,13 +38,18 @@ def keyframe_scores(one: Features, other: Features) -> np.ndarray:
     return one.descriptors.astype(np.float32) @ other.descriptors.astype(np.float32).T
 
 
+def moves_fast(video: Recording, frame: int, reach_s: float) -> bool:
+    """Whether consecutive sampled frames near one are too different to be aligned."""
+    around = [Thumbnail(grey, grey.shape, FRAME) for grey in Moment(video, frame, reach_s).greys]
+    return len(around) > 1 and bool(np.median(correlate(around, around, [Geometry("", FRAME, FRAME)])[1].diagonal(1)) < MIN_FIT)
+
+
 def through_one_frame(sample: Features, source: Features) -> list[Segment]:
     """Where motion is too fast for sampled frames to align: the segment at equal speed through a frame that both have."""
     mine, theirs = sample.recording, source.recording
     similar = keyframe_scores(sample, source)
     row, column = divmod(int(similar.argmax()), similar.shape[1])
-    around = [Thumbnail(grey, grey.shape, FRAME) for grey in Moment(mine, int(sample.keyframes[row]), LAG_S).greys]
-    if len(around) < 2 or np.median(correlate(around, around, [Geometry("", FRAME, FRAME)])[1].diagonal(1)) >= MIN_FIT:
+    if not moves_fast(mine, int(sample.keyframes[row]), LAG_S):
         return []
     (frame,) = _at_keyframes(sample, source, [(row, column)])
     if not frame.view.is_equal:

@@ -1,0 +1,51 @@
+"""Edits leave one picture. Another take, another print and a collage are no versions."""
+
+import numpy as np
+import pytest
+
+from photographs import photograph
+from reposted import EDITS, lettered
+from vidmem._datasets.recording import Recording
+from vidmem._extract.indexing import Features
+from vidmem._sources.relations import link_between
+
+
+def link(*pictures):
+    videos = (Recording.of_frames(np.ascontiguousarray(one)[None], 0.0, (256, 256)) for one in pictures)
+    return link_between(*(Features(video, np.zeros(1, int), np.ones((1, 4))) for video in videos))
+
+
+def with_patch(number, top, left, rows, columns):
+    picture = photograph(1, 192).copy()
+    picture[top : top + rows, left : left + columns] = photograph(number, 96)[:rows, :columns]
+    return picture
+
+
+@pytest.mark.parametrize("edit", EDITS)
+@pytest.mark.parametrize("number", [0, 2])
+def test_an_edit_is_a_version_in_both_directions(number, edit):
+    original = photograph(number, 192)
+    assert link(original, EDITS[edit](original)).is_version
+    assert link(EDITS[edit](original), original).is_version
+
+
+def test_two_captions_of_one_picture_are_versions():
+    assert link(lettered(photograph(0, 192), 0.2), lettered(photograph(0, 192), 0.6, "Top ten of the year")).is_version
+
+
+def test_one_caption_on_two_pictures_joins_nothing():
+    assert link(lettered(photograph(0, 192)), lettered(photograph(1, 192))) is None
+
+
+@pytest.mark.parametrize("other", [(0, 120, 140, 60, 24), (0, 120, 12, 60, 24), (0, 0, 0, 0, 0)], ids=["far", "near", "gone"])
+def test_a_figure_that_has_moved_makes_another_take_even_at_the_rim(other):
+    assert link(with_patch(0, 120, 6, 60, 24), with_patch(*other)) is None
+
+
+def test_two_prints_in_one_mock_up_are_no_versions():
+    assert link(with_patch(0, 55, 55, 80, 80), with_patch(2, 55, 55, 80, 80)) is None
+
+
+def test_a_collage_only_overlaps_with_its_pictures():
+    pictures = photograph(0, 192), photograph(1, 192)
+    assert [link(picture, np.hstack(pictures)).is_version for picture in pictures] == [False, False]
