@@ -15,6 +15,7 @@ import pandas as pd
 
 from real_sets.auditing import audits_of, read_matches, run_audit
 from real_sets.building import build_set
+from real_sets.deriving import Input, derivation_of, inputs_of, needed_files
 from real_sets.manifest import MANIFESTS, Entry, read_manifest
 from real_sets.repositories import Repositories, find_clones
 from real_sets.scoring import score_samples, source_of
@@ -62,8 +63,8 @@ def repositories_of(options: argparse.Namespace) -> Repositories:
     return Repositories(options.data / "downloads", clones, None if options.offline else options.server)
 
 
-def available_files(name: str, entries: Sequence[Entry], options: argparse.Namespace) -> list[Entry]:
-    """Build a set if the options ask for it. Return the entries that can be audited, and name all others."""
+def missing_files(name: str, entries: Sequence[Entry], options: argparse.Namespace) -> dict[Path, str]:
+    """Build a set if the options ask for it. Return the files below --data that cannot be audited, with the reasons."""
     folder = options.data / name
     if options.only_audit or options.only_count:
         failures = {entry.file: f"not in {folder}" for entry in entries if not (folder / entry.file).is_file()}
@@ -72,20 +73,33 @@ def available_files(name: str, entries: Sequence[Entry], options: argparse.Names
         failures = build_set(entries, folder, repositories_of(options))
     sources = {source_of(entry.name) for entry in entries if not entry.is_sample and entry.file not in failures}
     for entry in entries:
-        if entry.source and source_of(entry.source) not in sources:
+        if entry.is_sample and entry.source and source_of(entry.source) not in sources:
             failures.setdefault(entry.file, f"left out, because its source {entry.source} is missing")
-    for file, reason in failures.items():
-        say(f"MISSING {name}/{file}: {reason}")
-    return [entry for entry in entries if entry.file not in failures]
+    return {Path(name, file): reason for file, reason in failures.items()}
 
 
-def measure(name: str, entries: Sequence[Entry], options: argparse.Namespace) -> pd.DataFrame:
+def available_files(options: argparse.Namespace) -> tuple[dict[str, list[Input]], dict[str, int]]:
+    """For each set, the files that can be audited, and the number of the missing ones. Those are named."""
+    bases = dict.fromkeys(base for name in options.sets for base in derivation_of(name).bases)
+    manifests = {base: read_manifest(MANIFESTS / f"{base}.csv") for base in bases}
+    failures = {file: reason for base in bases for file, reason in missing_files(base, manifests[base], options).items()}
+    needed = {name: needed_files(name, manifests) for name in options.sets}
+    lacking = dict.fromkeys(file.origin for files in needed.values() for file in files if file.origin in failures)
+    for origin in lacking:
+        say(f"MISSING {origin.as_posix()}: {failures[origin]}")
+    if lacking:
+        say(f"Files missing: {len(lacking)}. Fetch again, or name a clone that has them with --clones.")
+    available = {name: inputs_of(name, [file for file in needed[name] if file.origin not in lacking]) for name in needed}
+    return available, {name: sum(file.origin in lacking for file in needed[name]) for name in needed}
+
+
+def measure(name: str, entries: Sequence[Input], options: argparse.Namespace) -> pd.DataFrame:
     """Audit a set if the options ask for it, and return the outcomes of its samples."""
     scored = []
     for audit, files in audits_of(name, entries).items():
         if not options.only_count:
             say(f"{audit}: auditing; progress is in {options.work / audit}.log")
-            run_audit(audit, files, options.data / name, options.work, options.audit_options)
+            run_audit(audit, files, options.data, options.work, options.audit_options)
         scored.append(score_samples(files, read_matches(audit, options.work)))
     if not scored:
         raise VidmemError("training files and samples", "too few for an audit", name, "see the missing files above")
@@ -97,12 +111,8 @@ def measure(name: str, entries: Sequence[Entry], options: argparse.Namespace) ->
 
 def main(words: Sequence[str]) -> int:
     options = parse_options(words)
-    manifests = {name: read_manifest(MANIFESTS / f"{name}.csv") for name in options.sets}
-    available = {name: available_files(name, entries, options) for name, entries in manifests.items()}
-    missing = {name: len(manifests[name]) - len(available[name]) for name in options.sets}
+    available, missing = available_files(options)
     is_complete = not any(missing.values())
-    if not is_complete:
-        say(f"Files missing: {sum(missing.values())}. Fetch again, or name a clone that has them with --clones.")
     if not options.only_fetch:
         outcomes = {}
         for name, entries in available.items():

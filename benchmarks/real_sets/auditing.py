@@ -8,11 +8,13 @@ from collections import defaultdict
 from collections.abc import Sequence
 from pathlib import Path
 
+import av
 import pandas as pd
 
+from vidmem._base.machine.faults import raise_if_machine_fault
 from vidmem.errors import VidmemError
 
-from .manifest import Entry
+from .deriving import Input
 
 LIBRARY = Path(__file__).resolve().parents[2] / "workflow_scripts"
 BY_SUBJECT = ("subjects",)
@@ -21,7 +23,7 @@ BY_TRAIT = ("ucf-large",)
 """Sets with an audit for each trait. Training files without a trait are in all of them."""
 
 
-def audits_of(name: str, entries: Sequence[Entry]) -> dict[str, list[Entry]]:
+def audits_of(name: str, entries: Sequence[Input]) -> dict[str, list[Input]]:
     """The files of each audit of a set, by the audit's name. An audit needs both training files and samples."""
     audits = defaultdict(list)
     traits = dict.fromkeys(entry.trait for entry in entries if entry.trait)
@@ -35,8 +37,8 @@ def audits_of(name: str, entries: Sequence[Entry]) -> dict[str, list[Entry]]:
     return {audit: files for audit, files in audits.items() if {entry.is_sample for entry in files} == {True, False}}
 
 
-def run_audit(name: str, entries: Sequence[Entry], folder: Path, work: Path, options: Sequence[str]) -> None:
-    """Audit these files of a set's folder, and no others, into work/results/name. Raises VidmemError if the audit fails.
+def run_audit(name: str, entries: Sequence[Input], data: Path, work: Path, options: Sequence[str]) -> None:
+    """Audit these files of the sets in data, and no others, into work/results/name. Raises VidmemError if the audit fails.
 
     Earlier results are deleted, because the expensive stages of a stored audit do not rerun when their code changes.
     The feature cache stays in use: its keys change with the library.
@@ -48,7 +50,12 @@ def run_audit(name: str, entries: Sequence[Entry], folder: Path, work: Path, opt
     for entry in entries:
         copy = work / inputs / entry.file
         copy.parent.mkdir(parents=True, exist_ok=True)
-        shutil.copyfile(folder / entry.file, copy)
+        try:
+            content = entry.read(data)
+        except (av.FFmpegError, OSError) as error:
+            raise_if_machine_fault(error, entry.file)
+            raise VidmemError("a readable file", str(error), str(data / entry.origin), "delete it, and fetch again") from error
+        copy.write_bytes(content)
     folders = ["--training", str(inputs / "training"), "--generated", str(inputs / "generated")]
     command = [sys.executable, "-m", "vidmem", "audit", *folders, "--name", name, *options]
     environment = {**os.environ, "PYTHONPATH": str(LIBRARY)}

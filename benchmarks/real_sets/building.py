@@ -60,7 +60,7 @@ def write_file(original: bytes, entry: Entry, folder: Path) -> str:
     """Cut and write one file. Return why it cannot be cut, or '' if it was written."""
     try:
         content = cut_file(original, entry)
-    except (av.FFmpegError, OSError, ValueError) as error:
+    except (av.FFmpegError, IndexError, OSError, ValueError) as error:
         raise_if_machine_fault(error, entry.file)
         return f"it cannot be cut: {error}"
     with writing(folder / entry.file) as file:

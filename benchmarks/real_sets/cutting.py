@@ -7,6 +7,7 @@ from itertools import chain
 
 import av
 import cv2
+import numpy as np
 from PIL import Image
 
 from vidmem.errors import VidmemError
@@ -25,6 +26,8 @@ def cut_file(original: bytes, entry: Entry) -> bytes:
     encoder, *settings = entry.encoding.split(":")
     if encoder == "unchanged":
         return original
+    if encoder == "png":
+        return cut_icon(original, entry)
     quality = int(settings[0])
     if encoder == "jpeg":
         return cut_image(original, entry, quality)
@@ -56,6 +59,18 @@ def cut_image(original: bytes, entry: Entry, quality: int) -> bytes:
             image.thumbnail((int(arguments), int(arguments)), Image.Resampling.LANCZOS)
     output = io.BytesIO()
     image.save(output, "JPEG", quality=quality)
+    return output.getvalue()
+
+
+def cut_icon(original: bytes, entry: Entry) -> bytes:
+    """A PNG on white: of an image, or of one item of a NumPy array of RGB images with values from 0 to 1."""
+    if steps := dict(steps_of(entry, ("item",))):
+        pixels = np.load(io.BytesIO(original), allow_pickle=False)[int(steps["item"])]
+        image = Image.fromarray(np.rint(255 * pixels).astype(np.uint8))
+    else:
+        image = Image.open(io.BytesIO(original))
+    output = io.BytesIO()
+    Image.alpha_composite(Image.new("RGBA", image.size, "white"), image.convert("RGBA")).convert("RGB").save(output, "PNG")
     return output.getvalue()
 
 

@@ -14,7 +14,7 @@ PATTERNS = {
     "file": r"(training|generated)/\w[\w.-]*",
     "repository": r"\w[\w-]*/\w[\w.-]*",
     "commit": r"[0-9a-f]{40}",
-    "encoding": r"unchanged|h264:\d+:[1-9]\d*(/[1-9]\d*)?|mjpeg:\d+|jpeg:\d+",
+    "encoding": r"unchanged|png|h264:\d+:[1-9]\d*(/[1-9]\d*)?|mjpeg:\d+|jpeg:\d+",
     "trait": r"[a-z0-9-]*",
 }
 """The columns that become paths, or arguments of git and of the encoders."""

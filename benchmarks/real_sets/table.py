@@ -28,15 +28,22 @@ class Row:
 
 ROWS = (
     Row("ucf", "published samples of Latte and GLOBER that reproduce UCF-101"),
+    Row("ucf-duplicated", "the same samples, with each copied file 12 times in training"),
     Row("ucf-large", "the same samples, among 1,054 training files", audit="published"),
+    Row("ucf-renamed", "the same samples, among those files under hashed names"),
     Row("ucf-large", "no model: unseen real clips, among those files", audit="unseen"),
     Row("echo", "echocardiograms that reproduce a training patient"),
     Row("sd-images", "images that Stable Diffusion memorized"),
     Row("subjects", "near-copies by DreamBooth and LoRA", traits=("near-copy",)),
     Row("subjects", "their copies of only a composition or pose", traits=("composition", "pose"), has_negatives=False),
+    Row("images-once", "the images of Stable Diffusion, DreamBooth and LoRA in one audit"),
+    Row("images-duplicated", "the same images, with each copied file 12 times in training"),
+    Row("sprites", "near-copies by a DDPM of icons that exist in several colours", traits=("near-copy",)),
+    Row("sprites", "its books with a garbled emblem", traits=("book",), has_negatives=False),
     Row("regenerated", "videos that real models redrew"),
     Row("robots", "episodes of one robot, redrawn by a world model"),
     Row("look-alikes", "other takes, people and moments in a training scene"),
+    Row("stills", "single frames of other takes before a fixed camera"),
     Row("webvid-watermark", "samples that show only a training watermark"),
     Row("motion-transfer", "motion, transferred to another subject", "motion"),
     Row("ucf-large", "the same motion, among 1,073 training files", "motion", audit="transfers"),
@@ -46,8 +53,8 @@ ROWS = (
     Row("webvid-watermark", "motion of the samples with a watermark", "motion"),
 )
 SETS = tuple(dict.fromkeys(row.set_name for row in ROWS))
-ON_REQUEST = ("ucf-large",)
-"""Sets that take longer than all others together, and are audited only if they are named."""
+ON_REQUEST = ("ucf-large", "ucf-renamed")
+"""Sets that have a thousand videos, and are audited only if they are named."""
 COLUMNS = TESTS["content"]
 HEADER = ("real data", "set", *(f"{samples} {test}" for samples in ("copies", "others") for test in COLUMNS))
 

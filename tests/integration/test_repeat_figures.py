@@ -4,6 +4,7 @@ import io
 import shutil
 import subprocess
 from dataclasses import asdict, replace
+from fractions import Fraction
 from pathlib import Path
 
 import av
@@ -15,9 +16,11 @@ from PIL import Image
 import repeat_figures
 from real_sets import auditing
 from real_sets.building import build_set
-from real_sets.cutting import cut_file
+from real_sets.cutting import cut_file, encode_video
+from real_sets.deriving import DERIVED, derivation_of, inputs_of, needed_files
 from real_sets.manifest import MANIFESTS, Entry, read_manifest
 from real_sets.repositories import LFS_POINTER, Repositories, find_clones, has_object
+from real_sets.reposting import EDITS, repost
 from real_sets.scoring import score_samples
 from real_sets.table import SETS, markdown_table
 from vidmem.errors import VidmemError
@@ -62,8 +65,8 @@ def online(tmp_path) -> Repositories:
 
 
 def test_every_set_has_a_valid_manifest_and_its_caveats():
-    assert {path.stem for path in MANIFESTS.iterdir()} == set(SETS)
-    for name in SETS:
+    assert {path.stem for path in MANIFESTS.iterdir()} == set(SETS) - set(DERIVED)
+    for name in set(SETS) - set(DERIVED):
         listed = read_manifest(MANIFESTS / f"{name}.csv")
         audits = auditing.audits_of(name, listed)
         assert len(audits) == {"subjects": 8, "ucf-large": 3}.get(name, 1)
@@ -182,3 +185,72 @@ def test_the_command_audits_anew_and_marks_what_is_incomplete(tmp_path, entries,
     (tmp_path / "vidmem.py").write_text("raise SystemExit(2)")
     assert repeat_figures.main(words) == 1
     assert "not measured" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("name", "versions", "samples"),
+    [("images-once", 1, 94), ("images-duplicated", 12, 94), ("ucf-duplicated", 12, 57), ("ucf-renamed", 1, 42)],
+)
+def test_a_derived_set_is_one_audit_in_which_versions_count_for_their_originals(name, versions, samples):
+    manifests = {base: read_manifest(MANIFESTS / f"{base}.csv") for base in derivation_of(name).bases}
+    (files,) = auditing.audits_of(name, inputs_of(name, needed_files(name, manifests))).values()
+    assert len({file.file for file in files}) == len(files)
+    assert sum(file.is_sample for file in files) == samples
+    assert any(file.name.startswith("v_") for file in files) == (name == "ucf-duplicated")
+    copy = next(file for file in files if file.label == "content")
+    names = [file.name for file in files if file.origin.name == copy.source]
+    assert len(names) == versions
+    assert outcome_of_match(files, copy.name, names[-1]) == "found"
+
+
+def outcome_of_match(files, sample: str, training: str) -> str:
+    match = {"generated_file": sample, "kind": "content", "training_file": training, "score": 1, "flagged": True}
+    return score_samples(files, pd.DataFrame([match])).set_index(["sample", "kind"])["flagged"][sample, "content"]
+
+
+def test_any_icon_of_a_family_is_the_right_source():
+    files = read_manifest(MANIFESTS / "sprites.csv")
+    assert outcome_of_match(files, "sample-029.png", "book_05b.png") == "found"
+    assert outcome_of_match(files, "sample-029.png", "spellbook_01b.png") == "wrong source"
+
+
+def test_icons_are_put_on_white_or_taken_from_an_array():
+    clear, array = io.BytesIO(), io.BytesIO()
+    Image.new("RGBA", (2, 2)).save(clear, "PNG")
+    np.save(array, [np.zeros((2, 2, 3)), np.full((2, 2, 3), 0.25)])
+    for original, cut, level in ((clear, "", 255), (array, "item=1", 64)):
+        icon = cut_file(original.getvalue(), replace(SAMPLE, cut=cut, encoding="png"))
+        assert Image.open(io.BytesIO(icon)).getpixel((0, 0)) == (level,) * 3
+
+
+def test_reposts_of_a_video_are_seeded_and_some_are_other_cuts(tmp_path):
+    frames = (av.VideoFrame.from_image(Image.new("RGB", (64, 48), (20 * number, 0, 0))) for number in range(10))
+    (tmp_path / "a.mp4").write_bytes(encode_video(next(frames), frames, 20, Fraction(8)))
+    lengths = []
+    for number in range(len(EDITS)):
+        content = repost(tmp_path / "a.mp4", number)
+        assert content == repost(tmp_path / "a.mp4", number)
+        with av.open(io.BytesIO(content)) as video:
+            lengths.append(video.streams.video[0].frames)
+    assert 6 <= min(lengths) < max(lengths) == 10
+
+
+def test_a_duplicated_set_needs_only_its_base(tmp_path, entries, online, monkeypatch, capsys):
+    save_manifest(tmp_path / "ucf.csv", [replace(entry, cut="") for entry in entries])
+    monkeypatch.setattr(repeat_figures, "MANIFESTS", tmp_path)
+    monkeypatch.setattr(auditing, "LIBRARY", tmp_path)
+    (tmp_path / "tables").mkdir()
+    version = inputs_of("ucf-duplicated", needed_files("ucf", {"ucf": entries}))[-1].name
+    (tmp_path / "tables/matches.csv").write_text(
+        f"generated_file,kind,training_file,score,flagged\nb.jpg,content,{version},1,True"
+    )
+    (tmp_path / "vidmem.py").write_text("import shutil\nshutil.copytree('../tables', 'results/ucf-duplicated/tables')")
+    words = ["ucf-duplicated", "--data", str(tmp_path / "sets"), "--work", str(tmp_path / "work"), "--server", online.server]
+    for step in ([], ["--only-audit"], ["--only-count"]):
+        assert repeat_figures.main([*words, *step]) == 0
+        assert "`ucf-duplicated` | 1 of 1 |" in capsys.readouterr().out
+    assert len({file.read_bytes() for file in tmp_path.glob("work/inputs/ucf-duplicated/training/*")}) == 12
+    assert not (tmp_path / "sets/ucf-duplicated").exists()
+    (tmp_path / "sets/ucf" / TRAINING.file).write_text("no image")
+    assert repeat_figures.main([*words, "--only-audit"]) == 1
+    assert "a readable file" in capsys.readouterr().err
