@@ -1,5 +1,6 @@
 """Audits of training data that has its sources several times."""
 
+import cv2
 import numpy as np
 import pytest
 from PIL import Image
@@ -85,11 +86,14 @@ def test_cuts_are_versions_but_a_compilation_and_an_intro_join_nothing(scan, tmp
 
 
 def test_a_copy_verifies_whose_frames_fall_between_the_sampled_ones(scan, tmp_path, stream):
-    whole = photograph(0, 256)
-    shaky = np.stack([whole[top : top + 128, left : left + 128] for top, left in stream.integers(40, 70, (128, 2))])
-    write(tmp_path / "training/shaky.mp4", shaky[:64])
-    write(tmp_path / "samples/copy.mp4", shaky[9:41])
-    write(
-        tmp_path / "samples/other take.mp4", np.stack([whole[80 + n % 7 * 6 :][:128, n % 5 * 7 :][:, :128] for n in range(32)])
-    )
+    def flutter(count):
+        """A flag in a storm: each frame bends the photograph anew."""
+        pixels = np.dstack(np.meshgrid(range(128), range(128)))
+        bends = (cv2.resize(stream.normal(0, 2.5, (5, 5, 2)), (128, 128)) for _ in range(count))
+        return np.stack([cv2.remap(photograph(0), np.float32(pixels + bend), None, cv2.INTER_LINEAR) for bend in bends])
+
+    source = flutter(64)
+    write(tmp_path / "training/flag.mp4", source)
+    write(tmp_path / "samples/copy.mp4", source[9:41])
+    write(tmp_path / "samples/other take.mp4", flutter(32))
     assert by_sample(scan(tmp_path))["verified"].to_dict() == {"copy.mp4": True, "other take.mp4": False}

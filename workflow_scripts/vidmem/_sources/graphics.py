@@ -44,6 +44,8 @@ MAX_STAMP_ASPECT = 1.4
 """Its height as a multiple of its width, which excludes a passer-by."""
 MIN_STAMP_FILL = 0.85
 """Share of its convex hull that it fills."""
+MAX_GROUND_LEVELS = 6.0
+"""Grey levels by which its ground varies, which is two fifths of it or more."""
 MIN_STAMP_DETAIL_RATIO = 2.0
 """Otherwise it has so many times the detail of what it covers."""
 MIN_KEPT_CORRELATION = 0.95
@@ -68,7 +70,7 @@ def differs_only_by_graphics(view: View) -> bool:
     inside = cv2.erode(inside.astype(np.uint8), np.ones((7, 7), np.uint8), borderValue=0) > 0
     contrast = np.minimum(*(cv2.morphologyEx(levels, cv2.MORPH_GRADIENT, np.ones((5, 5))) for levels in (one, other)))
     changed = inside & (np.abs(one - other) > MIN_CHANGE_LEVELS + EDGE_TOLERANCE * contrast)
-    kept = inside & ~_graphics(np.sign(one - other) * changed, details)
+    kept = inside & ~_graphics(changed, (one, other), details)
     shares = [np.abs(detail[kept]).sum() / max(np.abs(detail[inside]).sum(), 1e-6) for detail in details]
     if (changed & kept).sum() > MAX_UNEXPLAINED * inside.sum() or max(shares) < MIN_KEPT_SHARE:
         return False
@@ -91,11 +93,12 @@ def _recoloured(frame: np.ndarray, other: np.ndarray, inside: np.ndarray) -> _Le
     return _Levels(float(np.quantile(errors, FITTED_SHARE) / (wanted.std() + 1)), levels, terms @ factors.astype(np.float32))
 
 
-def _graphics(signs: np.ndarray, details: list[np.ndarray]) -> np.ndarray:
-    """The changed regions that are graphics, with a margin; bool [h, w]. `signs` is 1 or -1 at a changed pixel, else 0."""
+def _graphics(changed: np.ndarray, levels: tuple[np.ndarray, np.ndarray], details: list[np.ndarray]) -> np.ndarray:
+    """The changed regions that are graphics, with a margin; bool [h, w]."""
+    signs = np.sign(levels[0] - levels[1]) * changed
     side = math.sqrt(signs.size)
     gap = round(WORD_GAP * side) | 1
-    padded = np.pad((signs != 0).astype(np.uint8), gap)  # else closing would extend a region to the rim
+    padded = np.pad(changed.astype(np.uint8), gap)  # else closing would extend a region to the rim
     closed = cv2.morphologyEx(padded, cv2.MORPH_CLOSE, np.ones((3, gap), np.uint8))[gap:-gap, gap:-gap]
     lettering = np.zeros(signs.shape, np.uint8)
     stamps = np.zeros((2, *signs.shape), np.uint8)
@@ -105,7 +108,7 @@ def _graphics(signs: np.ndarray, details: list[np.ndarray]) -> np.ndarray:
         amounts = [float(np.abs(detail[box]).mean()) for detail in details]
         if _is_line(outline, side) or _are_strokes(signs[box], side):
             cv2.fillConvexPoly(lettering, cv2.convexHull(outline), 1)
-        elif _is_stamp(outline, side, amounts):
+        elif _is_stamp(outline, side, amounts, [own[box][changed[box]] for own in levels]):
             cv2.fillConvexPoly(stamps[np.argmax(amounts)], cv2.convexHull(outline), 1)
     # An object that has moved looks like a stamp on each frame, so those of only one frame count.
     return cv2.dilate(lettering | max(stamps, key=np.count_nonzero), np.ones((9, gap), np.uint8)) > 0
@@ -128,10 +131,12 @@ def _are_strokes(signs: np.ndarray, side: float) -> bool:
     return len(signs) <= MAX_STAMP_ASPECT * max(width, signs.shape[1]) and in_one_ink >= MIN_STROKE_SHARE * changed.sum()
 
 
-def _is_stamp(outline: np.ndarray, side: float, amounts: list[float]) -> bool:
-    """Whether a region is a logo or a sticker. `amounts` is the mean detail that each frame has there."""
+def _is_stamp(outline: np.ndarray, side: float, amounts: list[float], levels: list[np.ndarray]) -> bool:
+    """Whether a region is a logo or a sticker. It takes the mean detail and the changed pixels of each frame there."""
     _, _, columns, rows = cv2.boundingRect(outline)
     hull = cv2.contourArea(cv2.convexHull(outline))
     if rows > MAX_STAMP_ASPECT * columns or hull > MAX_STAMP_AREA * side**2:
         return False
-    return cv2.contourArea(outline) >= MIN_STAMP_FILL * hull or max(amounts) >= MIN_STAMP_DETAIL_RATIO * min(amounts)
+    has_plain_ground = any(np.quantile(np.abs(own - np.median(own)), 0.4) <= MAX_GROUND_LEVELS for own in levels)
+    is_solid = has_plain_ground and cv2.contourArea(outline) >= MIN_STAMP_FILL * hull
+    return is_solid or max(amounts) >= MIN_STAMP_DETAIL_RATIO * min(amounts)

@@ -16,6 +16,7 @@ from .._align.images import Image
 from .._align.in_space import CONCLUSIVE_INLIERS, overlay_by_keypoints
 from .._align.keypoints import MIN_INLIERS
 from .._datasets.recording import Recording
+from .._duplicates.compare.same_frames import same_frames
 from .._duplicates.compare.shared_footage import DUPLICATE, OVERLAP, Shared, Span, shared_footage
 from .._duplicates.compare.surroundings import is_compiled
 from .._duplicates.compare.views import View, closest_view, usual_views
@@ -89,19 +90,31 @@ def _place_in_frame(view: View) -> Place:
     return Place((*(middle - scale / 2).tolist(), 0.0), (*scale.tolist(), 1.0))
 
 
-def _link_of_videos(one: Recording, other: Recording, shared: Shared) -> Link:
+def _link_of_videos(one: Recording, other: Recording, shared: Shared) -> Link | None:
     longest = max(shared.spans, key=lambda span: span.end_s - span.start_s)
+    view = next(filter(None, (one_picture(*frames) for frames in _aligned_frames(one, other, longest))), None)
+    if view is None:  # they change alike, as two subjects before one moving backdrop do
+        return None
     first, end = _fractions(one, longest)
     other_first, other_end = ((second - other.start_s) * other.fps / other.frames for second in longest[2:])
     scale = (other_end - other_first) / (end - first) or 1.0
-    place = Place((0.0, 0.0, other_first - scale * first), (1.0, 1.0, scale))
-    if place.is_mutual and not shared.has_one_view:
-        middles = (one, (first + end) / 2), (other, (other_first + other_end) / 2)
-        view = closest_view(*(Moment(video, int(middle * (video.frames - 1)), 0).image for video, middle in middles))
-        if view.is_broad:
-            place = place.then(_place_in_frame(view))
+    place = Place((0.0, 0.0, other_first - scale * first), (1.0, 1.0, scale)).then(_place_in_frame(view))
     swapped = shared.swapped()
     return Link(place, place.is_mutual and _is_cut(one, shared, place.inverse) and _is_cut(other, swapped, place))
+
+
+def _aligned_frames(one: Recording, other: Recording, span: Span) -> Iterator[tuple[Image, Image]]:
+    """Frames of two videos that should be equal: sampled ones, which cost little, and then the closest ones in their files."""
+    starts = np.array([span.start_s - one.start_s, span.other_start_s - other.start_s])
+    lengths = np.array([span.end_s - span.start_s, span.other_end_s - span.other_start_s])
+    moments = [tuple(starts + share * lengths) for share in (1 / 2, 1 / 4, 3 / 4)]
+    own, theirs = (
+        Moment(video, min(round(second * video.fps), video.frames - 1), 0).image
+        for video, second in zip((one, other), moments[0])
+    )
+    yield own, theirs
+    for frame in same_frames(one, other, moments, abs(lengths[1] / lengths[0]) or 1.0):
+        yield frame.view.sample, frame.view.source
 
 
 def _fractions(video: Recording, span: Span) -> tuple[float, float]:

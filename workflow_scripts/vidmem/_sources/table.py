@@ -246,4 +246,4 @@ def _joined_names(table: pd.DataFrame) -> pd.Series:
         is_duplicated = count > MIN_DUPLICATED_SHARE * max(sizes[first], sizes[other])
         if is_duplicated and first < other and first not in renamed:
             renamed.setdefault(other, first)
-    return names.map({name: renamed.get(new, new) for name, new in renamed.items()}).fillna(names).astype("str")
+    return names.map({name: renamed.get(new, new) for name, new in renamed.items()}).astype(object).fillna(names).astype("str")

@@ -12,7 +12,7 @@ from ..._align.overlays import EQUAL_CORRELATION
 from ..._verify.changes import SEGMENT_S
 from ..._verify.pairs import Pair
 from .same_frames import SIDE, Frame, frames_around, likeness_under, same_frames
-from .second_look import moves_fast
+from .second_look import MAX_NEAR_DIFFERING, moves_fast
 from .views import View, pixel_warp
 
 MIN_UNREGISTERED_SCORE = 0.8
@@ -44,7 +44,11 @@ def has_frames_of_source(pair: Pair, score: float) -> bool:
     shown = [Frame(number / sample.fps, pixels) for number, pixels, _ in sample.pictures(sorted(numbers))]
     (stored,) = frames_around(source, [closest.seconds[1]], 2 * SEGMENT_S, SIDE)
     views = (_with_closest(frame, stored, closest.view) for frame in shown)
-    found = [view.sample.detail for view in views if view.correlation >= MIN_FOUND_CORRELATION]
+    found = [
+        view.sample.detail
+        for view in views
+        if view.correlation >= MIN_FOUND_CORRELATION and view.differing <= MAX_NEAR_DIFFERING
+    ]
     states: list[np.ndarray] = []
     for detail in found:
         if all(correlation(detail, state) < MAX_STATE_CORRELATION for state in states):
@@ -56,4 +60,4 @@ def _with_closest(frame: Frame, stored: list[Frame], known: View) -> View:
     """A frame of the sample with the closest one of the source, under the registration of another moment."""
     closest = stored[np.argmax(likeness_under(known, [(frame, other) for other in stored]))]
     images = Image(frame.pixels), Image(closest.pixels)
-    return View(*images, pixel_warp(known, (images[0].grey.shape, images[1].grey.shape))).polished()
+    return View(*images, pixel_warp(known, (images[0].grey.shape, images[1].grey.shape)))
