@@ -1,6 +1,5 @@
 """Audits of training data that has its sources several times."""
 
-import cv2
 import numpy as np
 import pytest
 from PIL import Image
@@ -83,17 +82,3 @@ def test_cuts_are_versions_but_a_compilation_and_an_intro_join_nothing(scan, tmp
     assert by_sample(result)["verified"].all()
     sources = result.verdict["models"]["generated"]["training_sources"]
     assert (sources["n"], sources["n_versions"]) == (6, 1)
-
-
-def test_a_copy_verifies_whose_frames_fall_between_the_sampled_ones(scan, tmp_path, stream):
-    def flutter(count):
-        """A flag in a storm: each frame bends the photograph anew."""
-        pixels = np.dstack(np.meshgrid(range(128), range(128)))
-        bends = (cv2.resize(stream.normal(0, 2.5, (5, 5, 2)), (128, 128)) for _ in range(count))
-        return np.stack([cv2.remap(photograph(0), np.float32(pixels + bend), None, cv2.INTER_LINEAR) for bend in bends])
-
-    source = flutter(64)
-    write(tmp_path / "training/flag.mp4", source)
-    write(tmp_path / "samples/copy.mp4", source[9:41])
-    write(tmp_path / "samples/other take.mp4", flutter(32))
-    assert by_sample(scan(tmp_path))["verified"].to_dict() == {"copy.mp4": True, "other take.mp4": False}

@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator, Mapping
 
 import numpy as np
 
+from .._verify.candidates import MIN_TESTED_SCORE
 from .places import Place
 from .relations import MIN_ALIKE_SCORE, Link
 from .table import Versions
@@ -88,7 +89,8 @@ class _Group:
     def candidates(self) -> list[str]:
         """The other items that look like a member, the closest first."""
         best = np.max(list(self._likeness.values()), axis=0)
-        ranked = (self._names[index] for index in np.argsort(-best, kind="stable") if best[index] >= MIN_ALIKE_SCORE)
+        least = MIN_ALIKE_SCORE if len(self.places) == 1 else MIN_TESTED_SCORE  # a re-posted item has heavy edits, too
+        ranked = (self._names[index] for index in np.argsort(-best, kind="stable") if best[index] >= least)
         return [name for name in ranked if name not in self.places and name not in self.overlaps]
 
     def links(self, name: str) -> Iterator[Link]:

@@ -8,16 +8,19 @@ Any other item that scores MIN_ALIKE_SCORE is a *look-alike*.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import pairwise
 from typing import NamedTuple
 
 import numpy as np
 
-from .._align.images import Image
+from .._align.images import Image, correlation
 from .._align.in_space import CONCLUSIVE_INLIERS, overlay_by_keypoints
 from .._align.keypoints import MIN_INLIERS
+from .._align.overlays import EQUAL_CORRELATION
 from .._datasets.recording import Recording
 from .._duplicates.compare.same_frames import same_frames
-from .._duplicates.compare.shared_footage import DUPLICATE, OVERLAP, Shared, Span, shared_footage
+from .._duplicates.compare.second_look import at_keyframes, keyframe_scores
+from .._duplicates.compare.shared_footage import DUPLICATE, MIN_SHARED_S, NEAR, OVERLAP, Shared, Span, shared_footage
 from .._duplicates.compare.surroundings import is_compiled
 from .._duplicates.compare.views import View, closest_view, usual_views
 from .._extract.indexing import Features
@@ -53,11 +56,12 @@ def link_between(one: Features, other: Features) -> Link | None:
         view = one_picture(*(Moment(video, 0, 0).image for video in videos))
         return Link(place := _place_in_frame(view), place.is_mutual) if view else None
     shared = shared_footage(one, other)
-    if shared.relation not in (DUPLICATE, OVERLAP):
-        return None
+    is_shared = shared.relation in (DUPLICATE, OVERLAP)
     if any(video.frames == 1 for video in videos):
-        return Link(Place(), is_version=False)
-    return _link_of_videos(*videos, shared)
+        return Link(Place(), is_version=False) if is_shared else None
+    if shared.relation in ("", NEAR) and (span := _span_by_frames(one, other)):
+        return _link_of_videos(*videos, Shared(OVERLAP, (span,)))
+    return _link_of_videos(*videos, shared) if is_shared else None
 
 
 def one_picture(one: Image, other: Image) -> View | None:
@@ -88,6 +92,32 @@ def _place_in_frame(view: View) -> Place:
     scale = stretch * view.sample.size / view.source.size
     middle = (view.warp @ [*(np.array(view.sample.size) - 1) / 2, 1] + 0.5) / view.source.size
     return Place((*(middle - scale / 2).tolist(), 0.0), (*scale.tolist(), 1.0))
+
+
+def _span_by_frames(one: Features, other: Features) -> Span | None:
+    """All seconds in which two videos run, if they are one picture at several moments that differ.
+
+    This finds the cuts that did not align, because they are also cropped, or lie within a mock-up.
+    """
+    mine, theirs = one.recording, other.recording
+    scores = keyframe_scores(one, other)
+    (frame,) = at_keyframes(one, other, [divmod(int(scores.argmax()), scores.shape[1])])
+    ahead_s = frame.seconds[1] - frame.seconds[0]
+    start_s, end_s = max(0.0, -ahead_s), min(mine.frames / mine.fps, theirs.frames / theirs.fps - ahead_s)
+    if end_s - start_s < MIN_SHARED_S or frame.view.agreement < MIN_VIEW_AGREEMENT:
+        return None
+    details = []
+    for frame in same_frames(mine, theirs, [(second, second + ahead_s) for second in np.linspace(start_s, end_s, 7)[1::2]]):
+        if not one_picture(frame.view.sample, frame.view.source):
+            return None
+        details.append(frame.view.sample.detail)
+    if all(
+        first.shape != second.shape or correlation(first, second) >= EQUAL_CORRELATION for first, second in pairwise(details)
+    ):
+        return None  # two recordings of an idle room are equal, too
+    return Span(
+        mine.start_s + start_s, mine.start_s + end_s, theirs.start_s + ahead_s + start_s, theirs.start_s + ahead_s + end_s
+    )
 
 
 def _link_of_videos(one: Recording, other: Recording, shared: Shared) -> Link | None:

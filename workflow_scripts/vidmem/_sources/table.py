@@ -164,7 +164,9 @@ class Sources:
             untested |= {*new} - {*group.tested}
         ids = self.table["clip_id"]
         columns = {"version_of": firsts, "overlaps": overlaps}
-        table = self.table.assign(**{column: ids.map(texts).fillna("").astype("str") for column, texts in columns.items()})
+        table = self.table.assign(
+            **{column: ids.map(texts).astype(object).fillna("").astype("str") for column, texts in columns.items()}
+        )
         untested -= set(firsts.values())
         joined = Sources(table.assign(is_untested=ids.isin(untested), training_source=_joined_names(table)))
         joined._shuffled = self._shuffled

@@ -28,6 +28,8 @@ ITEMS_PER_SCAN = 512
 """Items whose neighbours one scan of the corpus finds."""
 MAX_TESTED_TAKES = 8
 """Further files of a stated source whose versions are sought; those closest to the item. UCF-101 has up to seven."""
+LIKELY_VERSION_SCORES = (0.6, 0.9, 0.95, 0.95)
+"""GSSCD from which the nearest, second, third and fourth neighbour of a real video are tried. The verifier finds the rest."""
 KEPT_VIDEOS = 256
 """Items whose recordings stay open."""
 
@@ -90,14 +92,14 @@ class VersionFinder:
         return len(self._stored[item].of(item)) > MAX_KEYFRAMES
 
     def _around(self, item: str) -> Iterator[Versions]:
-        """The versions of an item and of its takes. A file that looks like no other source is not tested."""
+        """The versions of an item and of its takes. This serves every real item, so it skips unlikely ones."""
         own = Versions((item,))
-        if self._resembles_other_source(item):
+        if self._may_join_sources(item):
             own = self.of(item)
             yield own
         takes = self._takes(item, own)
         self._scan(set(takes) - self._neighbours.keys())
-        yield from map(self.of, filter(self._resembles_other_source, takes))
+        yield from map(self.of, filter(self._may_join_sources, takes))
 
     def _alike(self, item: str) -> list[str]:
         self._scan({item} - self._neighbours.keys())
@@ -108,9 +110,15 @@ class VersionFinder:
         known = versions.members
         return [name for name in self._alike(item) if self._sources.of(name) in stated and name not in known][:MAX_TESTED_TAKES]
 
-    def _resembles_other_source(self, item: str) -> bool:
-        source = self._sources.of(item)
-        return item in self._known or any(self._sources.of(name) != source for name in self._alike(item))
+    def _may_join_sources(self, item: str) -> bool:
+        """Whether an item may have a version in another source. Videos cost more, so only the likeliest pairs are tried."""
+        if item in self._known:
+            return True
+        others = [name for name in self._alike(item) if self._sources.of(name) != self._sources.of(item)]
+        if len(self._stored[item].of(item)) == 1:
+            return bool(others)
+        likely = (name for name, least in zip(others, LIKELY_VERSION_SCORES) if self._neighbours[item][name] >= least)
+        return any(self._link(item, name) for name in likely)
 
     def _scan(self, items: set[str]) -> None:
         names = sorted(items)

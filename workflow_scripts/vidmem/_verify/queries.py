@@ -88,7 +88,7 @@ def verify_query(query: Query, verifier: Verifier, relations: Relations) -> list
         if not copied or not (query.is_plain or relations.share_footage(query.name, copied["reference"])):
             rows = [copied | {"duplicates": "", "counted": True}] if copied else found
             break
-        own |= {copied["reference"], *copied["duplicates"].split(), *relations.same_footage(query.name)}
+        own |= {copied["reference"], *copied["duplicates"].split(), *relations.versions_of(query.name)}
     if duplicate := next((match for match in query.matches if match["reference"] in own), None):
         further = " ".join(sorted(own - {query.name, duplicate["reference"]}))
         rows.insert(0, duplicate | {"verified": True, "tested": True, "duplicates": further})

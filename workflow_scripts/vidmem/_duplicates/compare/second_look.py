@@ -51,7 +51,7 @@ def through_one_frame(sample: Features, source: Features) -> list[Segment]:
     row, column = divmod(int(similar.argmax()), similar.shape[1])
     if not moves_fast(mine, int(sample.keyframes[row]), LAG_S):
         return []
-    (frame,) = _at_keyframes(sample, source, [(row, column)])
+    (frame,) = at_keyframes(sample, source, [(row, column)])
     if not frame.view.is_equal:
         return []
     ahead_s = frame.seconds[1] - frame.seconds[0]
@@ -61,7 +61,7 @@ def through_one_frame(sample: Features, source: Features) -> list[Segment]:
     return [Segment("", "", 0.0, first, shown, first, shown, end - first, fit=frame.view.correlation)]
 
 
-def _at_keyframes(sample: Features, source: Features, places: Sequence[tuple[int, int]]) -> Iterator[SameFrame]:
+def at_keyframes(sample: Features, source: Features, places: Sequence[tuple[int, int]]) -> Iterator[SameFrame]:
     """Some keyframes of a sample, each sought around a keyframe of the source. `places` has the indices of both."""
     mine, theirs = sample.recording, source.recording
     moments = [(sample.keyframes[row] / mine.fps, source.keyframes[column] / theirs.fps) for row, column in places]
@@ -104,7 +104,7 @@ def is_near_throughout(sample: Features, source: Features, fit: float) -> bool:
         if similar[rows[0]].max() < max(NEAR_SCORE, between_moments + NEAR_MARGIN):
             return False
     places = [(row, int(similar[row].argmax())) for row in dict.fromkeys(rows[[0, len(rows) // 2, -1]])]
-    return are_equal(nearly_equal(_at_keyframes(sample, source, places)))
+    return are_equal(nearly_equal(at_keyframes(sample, source, places)))
 
 
 def are_equal(views: Sequence[View]) -> bool:
