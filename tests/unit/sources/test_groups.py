@@ -85,3 +85,16 @@ def test_versions_take_the_name_of_a_stated_source_and_one_place_in_the_baseline
 def test_two_episodes_are_one_only_if_most_of_their_clips_are_versions(shared, name):
     sources = sources_of(f"{episode}-{clip}" for episode in "ab" for clip in range(10))
     assert sources.with_versions(Versions((f"a-{clip}", f"b-{clip}")) for clip in range(shared)).of("b-9") == name
+
+
+@pytest.mark.parametrize("earlier", ["a", "abc"])
+def test_a_group_with_a_collage_takes_in_the_groups_that_it_contains(earlier):
+    sources = sources_of("abcdyz").with_versions([Versions(tuple(earlier), overlaps=("y",))])
+    joined = sources.with_versions([Versions(tuple("abcd"), overlaps=("z",))])
+    assert set(joined.versions.values()) == {Versions(tuple("abcd"), overlaps=("y", "z"))}
+
+
+def test_untested_overlaps_are_no_rivals_and_no_versions():
+    descriptors = {f"c{number}": np.eye(1, 4) for number in range(70)}
+    group = grow("c0", descriptors, lambda *_: Link(Place(), is_version=False))
+    assert (group.members, group.with_overlaps) == ({"c0"}, set(descriptors))

@@ -80,11 +80,12 @@ def _in_force(stated: float | str, chosen: Mapping, otherwise: float | None) -> 
     if not isinstance(stated, str):
         return Threshold(stated)
     calibration = Threshold(None, chosen["rate"], chosen["n_negative"], chosen["needs"])
+    if otherwise is None and chosen.get("unused"):
+        otherwise = PAPER_THRESHOLD
     if otherwise is not None and chosen.get("least", otherwise) > otherwise:  # real items score too high for the fallback
         return replace(calibration, value=chosen["least"], raised=chosen["raised"])
-    if chosen.get("unused"):  # the calibrated threshold would miss copies
-        fallback = PAPER_THRESHOLD if otherwise is None else otherwise
-        return replace(calibration, value=fallback, unused=chosen["unused"])
+    if chosen.get("unused"):  # the calibrated threshold would miss copies, or rest on too few sources
+        return replace(calibration, value=otherwise, unused=chosen["unused"])
     if chosen["threshold"] is None:  # there were too few negatives
         return replace(calibration, value=otherwise)
     return replace(calibration, value=float(chosen["threshold"]))

@@ -32,6 +32,7 @@ from .._search.content_search import exact_matches
 from .._search.full_content import best_at_full_size
 from .._search.places import Seed
 from .._search.references import OpenReferences
+from .._sources.table import Sources, Versions
 from .._verify.candidates import GROUP_SEARCH_DEPTH, keyframes_of, look_up
 from .._verify.grades import HELD_OUT, LEFT_OUT
 from ..errors import ClipError
@@ -219,7 +220,7 @@ def _score_whole_videos(corpus: Corpus, negatives: Negatives, controls: Queries,
         excerpts=excerpts,
         scenes=items_of(excerpts, negatives.verification),
         plan=plan,
-        targets=_correct_matches(copied, plan, control_matches, settings.calibration.duplicate),
+        targets=_correct_matches(copied, corpus.sources, plan, control_matches, settings.calibration.duplicate),
         findings=negatives.verification,
         beta=settings.calibration.beta,
     )
@@ -271,14 +272,14 @@ def _search_controls(copies: ClipFeatures, controls: Queries, corpus: Corpus, se
 
 
 def _correct_matches(
-    origins: Sequence[str], plan: pd.DataFrame, control_matches: pd.DataFrame, duplicate_score: float
+    origins: Sequence[str], sources: Sources, plan: pd.DataFrame, control_matches: pd.DataFrame, duplicate_score: float
 ) -> dict[str, set[str]]:
     """Training video -> the videos that count as a correct match for the controls that were made from it.
 
-    The video itself always counts. If a control reaches `duplicate_score` with it, so do all others that reach this score.
+    The video and its known versions count. If a control reaches `duplicate_score` with it, so do all that reach this score.
     """
     close = control_matches[control_matches["score"] >= duplicate_score].groupby("query")["reference"].agg(set)
-    correct = {origin: {origin} for origin in origins}
+    correct = {origin: sources.versions.get(origin, Versions((origin,))).members for origin in origins}
     for control, origin in zip(plan["clip_id"], plan["picture"]):
         if origin in correct and origin in close.get(control, ()):
             correct[origin] |= close[control]

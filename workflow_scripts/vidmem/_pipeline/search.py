@@ -31,6 +31,7 @@ from .._search.places import MIN_EMBEDDED_SCORE, Place, Seed, places_of
 from .._search.references import ScanState
 from .._search.refining import coarse_segment, refine
 from .._search.segments import Segment, joined_segments
+from .._verify.grades import LEFT_OUT
 from .extract import full_flow
 from .records import Corpus, Matches, Queries, Settings
 
@@ -158,9 +159,10 @@ def _search_whole(
     refinable = coarse
     if are_real:
         coarse = corpus.sources.without_takes(coarse[coarse["query"] != coarse["reference"]])
-        corpus.versions.prepare(samples)
-        own = {name: corpus.versions.same_footage(name) for name in samples}
-        refinable = coarse.loc[[match not in own[name] for name, match in zip(coarse["query"], coarse["reference"])]]
+        training = [name for name in samples if queries.roles[name] == LEFT_OUT]  # a leak must be refined to verify
+        corpus.versions.prepare(training)
+        own = {name: corpus.versions.same_footage(name) for name in training}
+        refinable = coarse.loc[[match not in own.get(name, ()) for name, match in zip(coarse["query"], coarse["reference"])]]
     ranked = refinable.groupby("query")["reference"].agg(list)
     candidates = {name: ranked.get(name, [])[: n_candidates[name]] for name in samples}
 

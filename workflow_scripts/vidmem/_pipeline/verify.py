@@ -29,7 +29,7 @@ from .._verify.footage import Footage
 from .._verify.grades import LEFT_OUT, SAMPLE, verification_table
 from .._verify.layout import LayoutMatcher
 from .._verify.lettering import plain_pairs
-from .._verify.queries import Query, verify_halves, verify_query
+from .._verify.queries import MAX_TESTS_PER_PART, Query, verify_halves, verify_query
 from .._verify.rivals import COMPARED_ITEMS
 from .._verify.templates import without_templates
 from .._verify.verifier import Verifier
@@ -106,7 +106,8 @@ def _versions_of_best(pairs: pd.DataFrame, matches: Matches) -> dict[str, frozen
     roles = matches.queries.roles
     tested = matches.corpus.sources.without_takes(outside_own_video(pairs[pairs["score"] >= MIN_TESTED_SCORE]))
     tested = tested.sort_values(["score", "reference"], ascending=[False, True])
-    finder.prepare({*roles, *tested.groupby("query").head(COMPARED_ITEMS)["reference"]})
+    may_be_copy = (tested.groupby("query").cumcount() < MAX_TESTS_PER_PART) | (tested.get("fit", 0) > 0)
+    finder.prepare({*roles, *tested.loc[may_be_copy, "reference"]})
     best = tested[(tested["score"] >= MIN_ALIKE_SCORE) & ~tested["query"].isin(roles.keys())].drop_duplicates("query")
     return {query: frozenset(finder.versions_of(match)) for query, match in zip(best["query"], best["reference"])}
 

@@ -19,7 +19,7 @@ def versions_table(run: Results) -> pd.DataFrame:
         versions = run.matched_sources(model).versions
         pairs = findings[findings["memorized"] & findings["listed"] & (findings["n_versions"] > 1)]
         provenance = run.clips(f"corpus-{about['corpus']}").set_index("clip_id")["provenance"]
-        for first, of_group in pairs.groupby([versions[name].tested[0] for name in pairs["source"]]) if len(pairs) else ():
+        for first, of_group in pairs.groupby(pairs["source"].map({name: versions[name].tested[0] for name in pairs["source"]})):
             best = of_group.loc[of_group["score"].idxmax()]
             group = versions[first]
             shared = model, best["training_source"], best["source"], of_group["sample"].nunique()

@@ -49,15 +49,26 @@ def grow(item: str, descriptors: Mapping[str, np.ndarray], link_of: LinkOf) -> V
             return group.versions()
         if not group.admit(waiting[0]):
             failed.append(waiting[0])
+    return _with_untested(group, [name for name in group.candidates() if name not in failed])
 
-    waiting = [name for name in group.candidates() if name not in failed]
 
-    def is_past_versions(rank: int) -> bool:
-        probes = waiting[rank : rank + MAX_FAILED_CANDIDATES]
-        return not any(link.is_version and link.place.is_mutual for name in probes for link in group.links(name))
+def _with_untested(group: _Group, waiting: list[str]) -> Versions:
+    """A full group, with the further candidates up to where shared footage ends. They count as what most members are."""
+    failed: set[str] = set()
 
-    end = bisect_left(range(len(waiting)), True, key=is_past_versions)
-    return group.versions()._replace(untested=tuple(sorted(waiting[:end])))
+    def is_past_end(rank: int) -> bool:
+        for name in waiting[rank : rank + MAX_FAILED_CANDIDATES]:
+            if any(group.links(name)):
+                return False
+            failed.add(name)
+        return True
+
+    end = bisect_left(range(len(waiting)), True, key=is_past_end)
+    further = {*waiting[:end]} - failed
+    found = group.versions()
+    if len(found.tested) > len(found.overlaps):
+        return found._replace(untested=tuple(sorted(further)))
+    return found._replace(overlaps=tuple(sorted(further.union(found.overlaps))))
 
 
 class _Group:

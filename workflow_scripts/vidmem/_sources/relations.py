@@ -1,4 +1,4 @@
-"""How two real items are related. docs/reference/methods/sources.md has the table of relations.
+"""How two real items are related. docs/reference/methods/versions.md has the table of relations.
 
 A *version* shows the same picture or shot after edits. An *overlap* shares only a part, as a compilation or a collage does.
 The pixels decide both, in `link_between`. *Takes* are what the user or the names of files state; see table.py.

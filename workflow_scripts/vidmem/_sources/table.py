@@ -114,13 +114,7 @@ class Sources:
     @cached_property
     def versions(self) -> dict[str, Versions]:
         """Training item -> its group, if its versions were sought."""
-        rows = self.table[self.table["is_training"] & (self.table["version_of"] != "")].sort_values("clip_id")
-        overlaps = dict(zip(rows["clip_id"], rows["overlaps"]))
-        members: dict[str, tuple[list[str], list[str]]] = {first: ([], []) for first in rows["version_of"]}
-        for name, first, is_untested in zip(rows["clip_id"], rows["version_of"], rows["is_untested"]):
-            members[first][is_untested].append(name)
-        groups = {first: Versions(*map(tuple, (*own, overlaps[first].split()))) for first, own in members.items()}
-        return dict(zip(rows["clip_id"], map(groups.__getitem__, rows["version_of"])))
+        return _groups_in(self.table[self.table["is_training"]])
 
     @cached_property
     def distinct(self) -> pd.DataFrame:
@@ -145,29 +139,27 @@ class Sources:
     def with_versions(self, groups: Iterable[Versions]) -> Sources:
         """The sources once some groups of versions are known. An item stays in its first group, and the largest comes first.
 
-        Groups that share an item are one, unless the later one has overlaps. It may then be a link in a chain of cuts.
+        Groups that share an item are one. But a group with overlaps may be a link in a chain of cuts, so it only takes in
+        the groups that it contains.
         """
-        known = self.table[self.table["version_of"] != ""]
-        firsts = dict(zip(known["clip_id"], known["version_of"]))
-        overlaps = dict(zip(known["clip_id"], known["overlaps"]))
-        untested = set(known.loc[known["is_untested"], "clip_id"])
+        known = _groups_in(self.table)
         for group in sorted(set(groups), key=lambda group: (-len(group.members), group)):
-            new = [name for name in (*group.tested, *group.untested) if name not in firsts]
-            earlier = {firsts[name] for name in group.members if name in firsts}
-            if earlier and not group.overlaps:
-                if len(earlier) > 1:
-                    firsts |= {name: min(earlier) for name, first in firsts.items() if first in earlier}
-                firsts |= dict.fromkeys(new, min(earlier))
-            elif new:
-                firsts |= dict.fromkeys(new, new[0])
-                overlaps[new[0]] = " ".join(sorted(group.with_overlaps - {*new}))
-            untested |= {*new} - {*group.tested}
+            earlier = {known[name].tested[0]: known[name] for name in group.members if name in known}.values()
+            joining = [other for other in earlier if not group.overlaps or other.members <= group.members]
+            members = (group.members - known.keys()).union(*(other.members for other in joining))
+            if members:
+                tested = members & {name for one in (group, *joining) for name in one.tested} or {min(members)}
+                footage = group.with_overlaps.union(*(other.overlaps for other in joining))
+                merged = Versions(*(tuple(sorted(names)) for names in (tested, members - tested, footage - members)))
+                known |= dict.fromkeys(members, merged)
+        firsts = {name: group.tested[0] for name, group in known.items()}
+        overlaps = {first: " ".join(known[first].overlaps) for first in set(firsts.values())}
+        untested = {name for first in overlaps for name in known[first].untested}
         ids = self.table["clip_id"]
         columns = {"version_of": firsts, "overlaps": overlaps}
         table = self.table.assign(
             **{column: ids.map(texts).astype(object).fillna("").astype("str") for column, texts in columns.items()}
         )
-        untested -= set(firsts.values())
         joined = Sources(table.assign(is_untested=ids.isin(untested), training_source=_joined_names(table)))
         joined._shuffled = self._shuffled
         return joined
@@ -218,6 +210,17 @@ class Sources:
     def can_be_scenes(self) -> bool:
         """Whether every scene is small enough to be taken for one source."""
         return bool((self.scene_sizes <= max(1, MAX_SCENE_SHARE * self.n_distinct)).all())
+
+
+def _groups_in(table: pd.DataFrame) -> dict[str, Versions]:
+    """Item -> its group, for the rows of a table of TYPES whose versions were sought."""
+    rows = table[table["version_of"] != ""].sort_values("clip_id")
+    overlaps = dict(zip(rows["clip_id"], rows["overlaps"]))
+    members: dict[str, tuple[list[str], list[str]]] = {first: ([], []) for first in rows["version_of"]}
+    for name, first, is_untested in zip(rows["clip_id"], rows["version_of"], rows["is_untested"]):
+        members[first][is_untested].append(name)
+    groups = {first: Versions(*map(tuple, (*own, overlaps[first].split()))) for first, own in members.items()}
+    return dict(zip(rows["clip_id"], map(groups.__getitem__, rows["version_of"])))
 
 
 def _one_of_each_group(rows: pd.DataFrame) -> pd.DataFrame:

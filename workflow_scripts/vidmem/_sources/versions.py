@@ -151,7 +151,7 @@ class VersionFinder:
         depth = SEARCH_DEPTH
         while True:
             found = grow(item, {name: self._stored[name].of(name) for name in (item, *candidates)}, self._link)
-            if len(candidates) < depth or 2 * len(found.members) <= depth:
+            if len(candidates) < depth or 2 * len(found.with_overlaps) <= depth:
                 return found
             depth *= 8
             candidates = self._nearest([item], depth)[item]

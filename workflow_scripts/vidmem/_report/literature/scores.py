@@ -33,12 +33,16 @@ def sample_scores(run: Results, model: str) -> pd.Series:
 
 def real_scores(run: Results, corpus: str) -> dict[str, pd.Series]:
     """The same for the held-out items, and for the training items of the baseline, each among the other sources."""
-    items, matches = _search_stored(run, corpus)
-    if run.files(f"negatives/{corpus}/*.parquet"):  # these scores are refined, but leave out the versions of an item
-        refined = run.parts(f"negatives/{corpus}/*.parquet")
-        source_of = run.sources(corpus).of
-        is_version = matches["query"].map(source_of) == matches["reference"].map(source_of)
-        matches = stacked([refined, matches[is_version | ~matches["query"].isin(refined["query"])]])
+    sources = run.sources(corpus)
+    if not run.files(f"negatives/{corpus}/*.parquet"):
+        items, matches = _search_stored(run, corpus)
+    else:
+        items = run.parts(f"data/corpus-{corpus}/excerpts.parquet")
+        matches = run.parts(f"negatives/{corpus}/*.parquet")
+        if len(sources.distinct) < len(sources.training):  # the audit has left versions out of both tables
+            items, rough = _search_stored(run, corpus)
+            is_version = rough["query"].map(sources.of) == rough["reference"].map(sources.of)
+            matches = stacked([matches, rough[is_version | ~rough["query"].isin(matches["query"])]])
     clips = run.clips(f"corpus-{corpus}")
     sets = {HELD_OUT: clips[clips["split"] == "heldout"], TRAINING: items[items["kind"] == LEFT_OUT]}
     return {name: _best(matches).reindex(of_set["clip_id"]) for name, of_set in sets.items() if len(of_set)}
