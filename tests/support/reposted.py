@@ -1,5 +1,7 @@
 """Edits of an image, as the web has them."""
 
+from functools import partial, reduce
+
 import cv2
 import numpy as np
 from PIL import Image, ImageDraw, ImageFont
@@ -27,5 +29,7 @@ EDITS = {
     "caption": lambda picture: lettered(picture, 0.88),
     "words across the centre": lettered,
     "watermark": lambda picture: lettered(picture, opacity=130, angle=30),
+    "painted border": lambda picture: cv2.rectangle(picture.copy(), (4, 4), (187, 187), (255, 255, 0), 18),
+    "tiled watermark": lambda picture: reduce(partial(lettered, opacity=120), (0.1, 0.3, 0.5, 0.7, 0.9), picture),
     "sticker": lambda picture: cv2.circle(picture.copy(), (90, 100), 18, (255, 240, 0), -1),
 }

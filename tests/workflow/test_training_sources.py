@@ -6,8 +6,8 @@ import skimage.data
 from PIL import Image, ImageOps
 
 import vidmem
-from vidmem._calibrate import sources
 from vidmem._extract.indexing import Describer
+from vidmem._sources import table as sources
 
 N_SOURCES, N_MEMORIZED = 24, 6
 

@@ -38,10 +38,10 @@ def test_reposts_hide_no_copy_and_are_counted(scan, tmp_path, stream):
     result = scan(tmp_path)
     rows = by_sample(result)
     assert rows["verified"].all()
-    assert rows["versions"].to_dict() == {"redrawn.jpg": 10, "cup.jpg": 1}
-    assert "which is in training 10 times" in " ".join(str(result).split())
+    assert rows["versions"].to_dict() == {"redrawn.jpg": 12, "cup.jpg": 1}
+    assert "which is in training 12 times" in " ".join(str(result).split())
     model = result.verdict["models"]["generated"]
-    assert (model["training_sources"]["n"], model["training_sources"]["n_versions"]) == (5, 9)
+    assert (model["training_sources"]["n"], model["training_sources"]["n_versions"]) == (5, 11)
     assert len(model["content"]["memorized"]["sources"]) == 2
     assert {match["copies"] for match in model["content"]["worst"]} == {1}
 

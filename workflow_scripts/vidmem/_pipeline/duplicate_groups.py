@@ -10,7 +10,8 @@ from functools import partial
 
 import pandas as pd
 
-from .._base.groups import both_ways, components
+from .._base.groups import both_ways
+from .._base.identity import video_of
 from .._datasets.listing import each_item
 from .._datasets.reading import wanted_of
 from .._datasets.recording import Recording, Recordings
@@ -56,7 +57,9 @@ def _groups_in_corpus(run: Results, corpus_name: str, names: Iterable[str]) -> d
     among = replace(corpus, references={"content": OpenReferences(references.features_of(related), related)})
     kept = _kept_files(run, corpus_name, among, versions)
     return {
-        name: (best, max(size, group.n_files)) for name, group in versions.items() for best, size in [kept.get(name, ("", 1))]
+        name: (best, max(size, len({*map(video_of, group.members)})))
+        for name, group in versions.items()
+        for best, size in [kept.get(name, ("", 1))]
     }
 
 
@@ -79,11 +82,12 @@ def _groups_with_sizes(tables: Tables) -> dict[str, tuple[str, int]]:
     """Clip id -> its group, and the number of its duplicates, itself included.
 
     Duplicates that `vidmem duplicates` keeps because it is in doubt are counted, too: the model was trained on them.
+    Those of its duplicates are not, because a compilation duplicates all its clips.
     """
     duplicates = tables.pairs[tables.pairs["relation"] == DUPLICATE]
     links = both_ways(zip(duplicates["id"], duplicates["other_id"]))
     groups = dict(zip(tables.items["id"], tables.items["group"]))
-    return {name: (groups[name], len(linked)) for linked in components(links, links) for name in linked}
+    return {name: (groups[name], 1 + len(linked)) for name, linked in links.items()}
 
 
 def _with_image_files(clips: pd.DataFrame, section: dict, footage: Recordings) -> tuple[pd.DataFrame, Recordings]:

@@ -22,6 +22,7 @@ from .._metrics.registry import GSSCD
 from .._search.full_content import below, best_at_full_size
 from .._search.places import Seed
 from .._sources.relations import MIN_ALIKE_SCORE
+from .._sources.table import VERSION_COLUMNS
 from .._sources.versions import VersionFinder
 from .._verify.cached import CachedVerifier
 from .._verify.candidates import MIN_TESTED_SCORE, Match, outside_own_video, with_rivals
@@ -88,7 +89,7 @@ def _with_versions(rows: list[dict], query: Query, finder: VersionFinder) -> lis
             footage = set(" ".join(duplicates).split())
         elif is_close or row.get("verified"):
             versions = finder.of(source)
-            row |= {"versions": " ".join(versions.tested), "untested_versions": " ".join(versions.untested)}
+            row |= dict(zip(VERSION_COLUMNS, map(" ".join, versions)))
             footage = versions.with_overlaps
         else:
             continue

@@ -66,5 +66,5 @@ def advice(row: Mapping[str, Any]) -> tuple[str, str]:
     if row["copies"] > 1:
         return KEEP_ONE, f"it was duplicated {row['copies']} times in training"
     if count := row["near_duplicates"]:
-        return MERGE, f"it has {count} duplicate{'s' * (count > 1)}; vidmem duplicates says which file to keep"
+        return MERGE, f"it has {count} duplicate{'s' * (count > 1)}; keep one of the files that versions.csv lists for it"
     return TRAIN_LESS, "it has no duplicate: take an earlier checkpoint, or train with fewer repeats or more data"

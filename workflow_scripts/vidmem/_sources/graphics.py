@@ -38,7 +38,7 @@ MAX_STROKE_WIDTH = 0.05
 """Width of the strokes of letters, as such a fraction."""
 MIN_STROKE_SHARE = 0.9
 """Share of the changed pixels of other lettering that lie in strokes, and that are all brighter or all darker."""
-MAX_STAMP_AREA = 0.08
+MAX_STAMP_AREA = 0.1
 """Fraction of the frame that a logo or a sticker covers. A larger patch is content, such as the print on a product."""
 MAX_STAMP_ASPECT = 1.4
 """Its height as a multiple of its width, which excludes a passer-by."""
@@ -52,6 +52,14 @@ MIN_KEPT_CORRELATION = 0.95
 """Correlation of the detail outside the graphics. Most edits leave 0.99, and nine of ten other takes stay below 0.82."""
 MIN_KEPT_SHARE = 0.4
 """Share of the plainer image's detail that must lie there. Two slides share a background, and differ in all their words."""
+MIN_SHARE_BESIDE_WATERMARK = 0.08
+"""The same if all changes are strokes of one ink. A tiled watermark leaves only the gaps between its lines."""
+MAX_BORDER_WIDTH = 0.2
+"""Fraction of a side that a border, or the frame of a mock-up, may hide."""
+MIN_BORDER_EDGE = 0.45
+"""Fraction of a side along which the changes end in a straight line at such a border."""
+BORDER_BLUR = 4
+"""Pixels over which that edge is blurred."""
 
 
 class _Levels(NamedTuple):
@@ -70,9 +78,13 @@ def differs_only_by_graphics(view: View) -> bool:
     inside = cv2.erode(inside.astype(np.uint8), np.ones((7, 7), np.uint8), borderValue=0) > 0
     contrast = np.minimum(*(cv2.morphologyEx(levels, cv2.MORPH_GRADIENT, np.ones((5, 5))) for levels in (one, other)))
     changed = inside & (np.abs(one - other) > MIN_CHANGE_LEVELS + EDGE_TOLERANCE * contrast)
+    inside = _within_border(inside, changed)
+    changed &= inside
     kept = inside & ~_graphics(changed, (one, other), details)
     shares = [np.abs(detail[kept]).sum() / max(np.abs(detail[inside]).sum(), 1e-6) for detail in details]
-    if (changed & kept).sum() > MAX_UNEXPLAINED * inside.sum() or max(shares) < MIN_KEPT_SHARE:
+    is_watermark = _are_strokes(np.sign(one - other) * changed, math.sqrt(changed.size))
+    least_share = MIN_SHARE_BESIDE_WATERMARK if is_watermark else MIN_KEPT_SHARE
+    if (changed & kept).sum() > MAX_UNEXPLAINED * inside.sum() or max(shares) < least_share:
         return False
     return correlation(details[0][kept], details[1][kept]) >= MIN_KEPT_CORRELATION
 
@@ -93,6 +105,19 @@ def _recoloured(frame: np.ndarray, other: np.ndarray, inside: np.ndarray) -> _Le
     return _Levels(float(np.quantile(errors, FITTED_SHARE) / (wanted.std() + 1)), levels, terms @ factors.astype(np.float32))
 
 
+def _within_border(inside: np.ndarray, changed: np.ndarray) -> np.ndarray:
+    """The shared part, without what a border hides in one of the frames. All three are bool [h, w]."""
+    within = inside.copy()
+    for turns in range(4):
+        lengths = np.rot90(inside, turns).sum(axis=1)
+        shares = np.rot90(changed, turns).sum(axis=1) / max(1, lengths.max())
+        depth = np.argmax(lengths > 0) + int(MAX_BORDER_WIDTH * np.count_nonzero(lengths))
+        edges = np.flatnonzero((shares[:-BORDER_BLUR] - shares[BORDER_BLUR:])[:depth] >= MIN_BORDER_EDGE)
+        if len(edges):
+            np.rot90(within, turns)[: edges[-1] + BORDER_BLUR + 1] = False
+    return within
+
+
 def _graphics(changed: np.ndarray, levels: tuple[np.ndarray, np.ndarray], details: list[np.ndarray]) -> np.ndarray:
     """The changed regions that are graphics, with a margin; bool [h, w]."""
     signs = np.sign(levels[0] - levels[1]) * changed
@@ -106,7 +131,8 @@ def _graphics(changed: np.ndarray, levels: tuple[np.ndarray, np.ndarray], detail
         left, top, columns, rows = cv2.boundingRect(outline)
         box = np.s_[top : top + rows, left : left + columns]
         amounts = [float(np.abs(detail[box]).mean()) for detail in details]
-        if _is_line(outline, side) or _are_strokes(signs[box], side):
+        is_upright = rows > MAX_STAMP_ASPECT * max(columns, MAX_STROKE_WIDTH * side)
+        if _is_line(outline, side) or (not is_upright and _are_strokes(signs[box], side)):
             cv2.fillConvexPoly(lettering, cv2.convexHull(outline), 1)
         elif _is_stamp(outline, side, amounts, [own[box][changed[box]] for own in levels]):
             cv2.fillConvexPoly(stamps[np.argmax(amounts)], cv2.convexHull(outline), 1)
@@ -128,7 +154,7 @@ def _are_strokes(signs: np.ndarray, side: float) -> bool:
     width = max(3, round(MAX_STROKE_WIDTH * side))
     is_thin = cv2.morphologyEx(changed, cv2.MORPH_TOPHAT, np.ones((width, width), np.uint8)) > 0
     in_one_ink = max((is_thin & (signs == sign)).sum() for sign in (-1, 1))
-    return len(signs) <= MAX_STAMP_ASPECT * max(width, signs.shape[1]) and in_one_ink >= MIN_STROKE_SHARE * changed.sum()
+    return bool(in_one_ink >= MIN_STROKE_SHARE * changed.sum())
 
 
 def _is_stamp(outline: np.ndarray, side: float, amounts: list[float], levels: list[np.ndarray]) -> bool:
@@ -138,5 +164,6 @@ def _is_stamp(outline: np.ndarray, side: float, amounts: list[float], levels: li
     if rows > MAX_STAMP_ASPECT * columns or hull > MAX_STAMP_AREA * side**2:
         return False
     has_plain_ground = any(np.quantile(np.abs(own - np.median(own)), 0.4) <= MAX_GROUND_LEVELS for own in levels)
-    is_solid = has_plain_ground and cv2.contourArea(outline) >= MIN_STAMP_FILL * hull
+    stands_out = abs(np.sign(levels[0] - levels[1]).mean()) >= MIN_STROKE_SHARE
+    is_solid = (has_plain_ground or stands_out) and cv2.contourArea(outline) >= MIN_STAMP_FILL * hull
     return is_solid or max(amounts) >= MIN_STAMP_DETAIL_RATIO * min(amounts)

@@ -8,7 +8,7 @@ import numpy as np
 
 CORE = (0.45, 0.55)
 """The middle of an item's width, height and length. Two items that share nothing cannot both show it."""
-MIN_VERSION_AREA = 0.2
+MIN_VERSION_AREA = 0.15
 """Fraction of its frame that an item shares with a version. A print in a mock-up fills more, and a tile of a sheet less."""
 MIN_VERSION_LENGTH = 0.45
 """The same for its length."""

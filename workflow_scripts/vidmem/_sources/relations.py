@@ -20,7 +20,7 @@ from .._align.overlays import EQUAL_CORRELATION
 from .._datasets.recording import Recording
 from .._duplicates.compare.same_frames import same_frames
 from .._duplicates.compare.second_look import at_keyframes, keyframe_scores
-from .._duplicates.compare.shared_footage import DUPLICATE, MIN_SHARED_S, NEAR, OVERLAP, Shared, Span, shared_footage
+from .._duplicates.compare.shared_footage import DUPLICATE, MIN_SHARED_S, NEAR, OVERLAP, SCENE, Shared, Span, shared_footage
 from .._duplicates.compare.surroundings import is_compiled
 from .._duplicates.compare.views import View, closest_view, usual_views
 from .._extract.indexing import Features
@@ -59,7 +59,7 @@ def link_between(one: Features, other: Features) -> Link | None:
     is_shared = shared.relation in (DUPLICATE, OVERLAP)
     if any(video.frames == 1 for video in videos):
         return Link(Place(), is_version=False) if is_shared else None
-    if shared.relation in ("", NEAR) and (span := _span_by_frames(one, other)):
+    if shared.relation in ("", NEAR, SCENE) and (span := _span_by_frames(one, other)):
         return _link_of_videos(*videos, Shared(OVERLAP, (span,)))
     return _link_of_videos(*videos, shared) if is_shared else None
 
@@ -97,14 +97,14 @@ def _place_in_frame(view: View) -> Place:
 def _span_by_frames(one: Features, other: Features) -> Span | None:
     """All seconds in which two videos run, if they are one picture at several moments that differ.
 
-    This finds the cuts that did not align, because they are also cropped, or lie within a mock-up.
+    This finds the cuts that did not align, because they are also cropped, have bold lettering, or lie within a mock-up.
     """
     mine, theirs = one.recording, other.recording
     scores = keyframe_scores(one, other)
     (frame,) = at_keyframes(one, other, [divmod(int(scores.argmax()), scores.shape[1])])
     ahead_s = frame.seconds[1] - frame.seconds[0]
     start_s, end_s = max(0.0, -ahead_s), min(mine.frames / mine.fps, theirs.frames / theirs.fps - ahead_s)
-    if end_s - start_s < MIN_SHARED_S or frame.view.agreement < MIN_VIEW_AGREEMENT:
+    if end_s - start_s < MIN_SHARED_S or not one_picture(frame.view.sample, frame.view.source):
         return None
     details = []
     for frame in same_frames(mine, theirs, [(second, second + ahead_s) for second in np.linspace(start_s, end_s, 7)[1::2]]):

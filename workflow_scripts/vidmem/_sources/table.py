@@ -35,6 +35,8 @@ TYPES = {
 """Columns of the table of sources, which has a row for each usable item of a corpus."""
 DEFAULTS = {"neighbours": "", "is_regularization": False, "version_of": "", "is_untested": False, "overlaps": ""}
 """The values of the columns that a table may lack, as those of releases do."""
+VERSION_COLUMNS = ["versions", "untested_versions", "overlaps"]
+"""The columns of the verifier's table that hold the fields of Versions."""
 MAX_SCENE_SHARE = 0.1
 """A scene with a larger share of the training files is a domain, such as one robot's table, and not one source."""
 MIN_DUPLICATED_SHARE = 1 / 2
@@ -76,10 +78,8 @@ class Versions(NamedTuple):
 
 def versions_in(tests: pd.DataFrame) -> Iterator[Versions]:
     """The groups that the verifier's table names."""
-    rows = tests.loc[tests["versions"] != "", ["versions", "untested_versions", "same_footage"]].drop_duplicates()
-    for row in rows.itertuples(index=False):
-        tested, untested, footage = map(str.split, row)
-        yield Versions(tuple(tested), tuple(untested), tuple(sorted({*footage} - {*tested, *untested})))
+    for row in tests.loc[tests["versions"] != "", VERSION_COLUMNS].drop_duplicates().itertuples(index=False):
+        yield Versions(*(tuple(names.split()) for names in row))
 
 
 class Sources:

@@ -45,6 +45,7 @@ VERIFICATION_TYPES = {
     "contested": "bool",
     "versions": "str",
     "untested_versions": "str",
+    "overlaps": "str",
     "same_footage": "str",
 }
 """The columns of the verifier's table.
@@ -57,7 +58,7 @@ counted: whether this pair stands for its query in a rate. That is the best pair
 scene: whether the pixels show the same scene, and no copy.
 tested: whether the pixels were compared. If that failed, `reason` says why.
 contested: whether the pixels agree, and the pair fails only because a rival explains the query nearly as well.
-versions, untested_versions: the ids of the match's versions, itself among them; '' if they were not sought.
+versions, untested_versions, overlaps: the ids in the match's Versions; '' if they were not sought.
 same_footage: the ids of the items with footage of the match's source, or of a real query's. They are no rivals.
 """
 UNTESTED_ROW = {
@@ -71,6 +72,7 @@ UNTESTED_ROW = {
     "contested": False,
     "versions": "",
     "untested_versions": "",
+    "overlaps": "",
     "same_footage": "",
 }
 """The values of a pair without a finding."""

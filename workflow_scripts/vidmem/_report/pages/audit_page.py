@@ -54,6 +54,12 @@ def _as_scores(findings: pd.DataFrame, metrics: Mapping[str, str]) -> pd.DataFra
     return rows.rename(columns=names | {"sample_frame": "query_frame", "source_frame": "reference_frame"})
 
 
+def _one_version_each(run: Run, to_fix: pd.DataFrame) -> pd.DataFrame:
+    """The advice with one row for each picture or shot."""
+    firsts = {name: group.tested[0] for model in run.models for name, group in run.matched_sources(model).versions.items()}
+    return to_fix[~to_fix.assign(first=[firsts.get(name, name) for name in to_fix["clip_id"]]).duplicated(["corpus", "first"])]
+
+
 def _room_beside(parts: Mapping[str, object]) -> int:
     """Bytes that a page of these parts has left for thumbnails and previews."""
     return max(LEAST, ROOM - len(rendering.render_page({**parts, "videos": {}}).encode()))
@@ -73,6 +79,7 @@ def write_report(run: Run, page: str, folder: str, threads: int) -> None:
     training = training_with_names(run.table("clips", na_values={f"{kind}_score": "" for kind in KINDS}), names)
     verdict = verdict_with_names(json.loads(Path(run.file("verdict.json")).read_text(encoding="utf-8")), names)
     to_fix = with_names(run.table("training_to_fix"), names, "model", "generated", "generated_file")
+    to_fix = _one_version_each(run, to_fix)
     known = {what: name for what, name in PAGE_TABLES.items() if run.files(f"tables/{name}.csv")}
     tables = {what: run.table(name, keep_default_na=True) for what, name in known.items()}
     pictures = {what: path for what, name in PAGE_FIGURES.items() for path in run.files(f"figures/{name}.png")}

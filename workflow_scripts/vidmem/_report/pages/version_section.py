@@ -6,7 +6,7 @@ from itertools import islice
 from typing import Any
 
 from ..._decide.results import Results
-from ..version_rows import versions_table
+from ..version_rows import OVERLAP, UNTESTED, versions_table
 from .previews import Address
 from .thumbnails import FrameId, thumbnails_of
 
@@ -19,9 +19,14 @@ MAX_IMAGES = 12
 
 def version_parts(run: Results, address: Address, threads: int) -> list[dict[str, Any]]:
     """Groups of versions_table. Each has `files`, with a name and an image, which is None if the file is lost."""
-    groups = versions_table(run).groupby(["model", "matched_id"], sort=False)
+    table = versions_table(run)
+    groups = (
+        (model, rows[rows["relation"] != OVERLAP])
+        for (model, name), rows in table.groupby(["model", "matched_id"], sort=False)
+        if run.matched_sources(model).versions[name].n_files > 1
+    )
     parts = []
-    for number, ((model, _), rows) in enumerate(islice(groups, MAX_GROUPS)):
+    for number, (model, rows) in enumerate(islice(groups, MAX_GROUPS)):
         corpus = f"corpus-{run.models[model]['corpus']}"
         videos = {name: run.frames.recording(corpus, name) for name in rows["training_id"][:MAX_IMAGES]}
         frames = [FrameId(corpus, name, video.frames // 2 if video else 0) for name, video in videos.items()]
@@ -34,7 +39,8 @@ def version_parts(run: Results, address: Address, threads: int) -> list[dict[str
                 "label": run.models[model]["label"],
                 "samples": int(rows["samples"].iloc[0]),
                 "count": run.matched_sources(model).versions[frames[0].clip_id].n_files,
-                "has_more": not rows["tested"].all(),
+                "source": rows["training_source"].iloc[0],
+                "n_untested": int((rows["relation"] == UNTESTED).sum()),
                 "files": list(zip(rows["training_file"], map(images.get, frames))),
                 "n_hidden": len(rows) - len(frames),
             }
