@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import TypeVar
 
-Name = TypeVar("Name", str, int)
+Name = TypeVar("Name", bound=str | int)
 """A clip id, or the number of a clip."""
 
 
@@ -29,9 +29,12 @@ def components(names: Iterable[Name], links: Mapping[Name, Collection[Name]]) ->
     for name in names:
         if name not in seen:
             seen.add(name)
-            for member in (group := [name]):
-                group += (new := sorted({*links.get(member, ())} - seen))
-                seen.update(new)
+            group = [name]
+            for member in group:
+                for other in sorted(links.get(member, ())):
+                    if other not in seen:
+                        seen.add(other)
+                        group.append(other)
             yield group
 
 

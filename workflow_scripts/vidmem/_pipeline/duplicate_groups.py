@@ -20,6 +20,7 @@ from .._decide.review import decided_pairs
 from .._duplicates.answer import Tables, duplicate_tables
 from .._duplicates.compare.shared_footage import DUPLICATE
 from .._search.references import OpenReferences, ReferenceShards
+from .._sources.table import Versions
 from ..errors import ClipError, VidmemError
 from .duplicates import judge_of, related_pairs
 from .records import Corpus, Settings
@@ -45,7 +46,7 @@ def _groups_in_corpus(run: Results, corpus_name: str, names: Iterable[str]) -> d
         return {}
     references = ReferenceShards.listed(run.lists("content")[set_name], "content")
     corpus = Corpus({"content": references}, partial(run.frames.recordings, set_name))
-    known = {}
+    known: dict[str, Versions] = {}
     for model in (model for model, about in run.models.items() if about["corpus"] == corpus_name):
         known |= run.matched_sources(model).versions
     corpus.versions.prepare({*names} - known.keys())  # those that only match by motion

@@ -27,6 +27,8 @@ MIN_CHANGE_FRAMES = 4
 """Frames that both videos need before their changes are compared. Shorter ones are compared as still frames."""
 MAX_DIFFERING = 0.01
 """Fraction of their detail in which two frames may differ, and still be the same frame."""
+MAX_NEAR_DIFFERING = 0.03
+"""Share of their detail in which nearly identical videos differ where they agree least. Another gesture makes more."""
 NEARLY_EQUAL_CORRELATION = EQUAL_CORRELATION - 0.01
 """Correlation from which the matching frames stand for all others. In fast motion, most fall between two of the source."""
 EXACT_CORRELATION = 0.999

@@ -16,7 +16,7 @@ from .agreement import Agreement, is_same_footage
 from .changes import CONCLUSIVE_CHANGE_SCORE
 from .layout import LayoutMatcher
 from .moments import Moment
-from .pairs import Pair
+from .pairs import MAX_NEAR_DIFFERING, Pair
 
 MAX_RIVALS = 4
 """Rivals that a copy must beat. Duplicates of the source do not count, because they could fill all places."""
@@ -144,7 +144,8 @@ def _could_be_source(rival: Rival, rival_pair: Pair, pair: Pair, agreement: Agre
     """Whether the sample agrees with a rival nearly as well as with its source. For a still pair, the scene is enough."""
     if not pair.change and rival_pair.overlay.is_broad:
         return True
-    is_open = pair.evidence < CONCLUSIVE_CHANGE_SCORE  # two gestures of one person may change alike
+    # Two gestures of one person may change alike. A closer take speaks against a copy, unless the sample nearly equals it.
+    is_open = pair.evidence < CONCLUSIVE_CHANGE_SCORE and rival_pair.differing > MAX_NEAR_DIFFERING
     if is_open and rival_pair.overlay.shows_one_scene and not _is_closer(pair, rival_pair, ratio=1):
         return True
     if agreement.by_pixels or agreement.layout is None or layouts is None:

@@ -10,9 +10,9 @@ import numpy as np
 from ..._align.images import Image, correlation
 from ..._align.overlays import EQUAL_CORRELATION
 from ..._verify.changes import SEGMENT_S
-from ..._verify.pairs import Pair
+from ..._verify.pairs import MAX_NEAR_DIFFERING, Pair
 from .same_frames import SIDE, Frame, frames_around, likeness_under, same_frames
-from .second_look import MAX_NEAR_DIFFERING, moves_fast
+from .second_look import moves_fast
 from .views import View, pixel_warp
 
 MIN_UNREGISTERED_SCORE = 0.8

@@ -16,6 +16,7 @@ from ..._extract.indexing import Features
 from ..._search.segments import Segment
 from ..._verify.changes import LAG_S
 from ..._verify.moments import Moment
+from ..._verify.pairs import MAX_NEAR_DIFFERING
 from ..._video.regions import FRAME
 from .every_frame import OTHER_STATE
 from .same_frames import FRAME_REACH_S, SameFrame, same_frames
@@ -27,8 +28,6 @@ NEAR_MARGIN = 0.1
 """They must score so much higher there than with each other. Before a fixed camera all takes score high."""
 KEYFRAME_REACH_S = 0.6
 """Seconds from a keyframe within which the frame lies that it stands for."""
-MAX_NEAR_DIFFERING = 0.03
-"""Share of their detail in which nearly identical videos differ where they agree least. Another gesture makes more."""
 MAX_DISTANCE_SHARE = 0.15
 """Distance of two frames of one footage, as a share of that between its moments. A distance is 1 - correlation."""
 
