@@ -42,3 +42,14 @@ def test_a_threshold_rises_only_if_the_usual_one_has_surely_too_many_false_posit
         {"metric": "cofs", "normalisation": "raw", "kind": "leave-one-out", "value": values, "crowded": False}
     )
     assert ("unused" in unless_by_chance(scores, "cofs", choose_thresholds(scores, 0.01)["cofs"])) == is_unused
+
+
+def test_single_frames_use_up_no_source_that_is_a_negative_by_itself():
+    """189 recordings of five videos, and 67 frames. A rate of 1 % needs 199 of these 256 sources."""
+    rows = [(f"v{source}-{take}", f"v{source}", 8, 32) for source in range(189) for take in range(5)]
+    rows += [(f"f{source}", f"f{source}", 0, 1) for source in range(67)]
+    clips = pd.DataFrame(rows, columns=["clip_id", "training_source", "fps", "frames"])
+    videos = [Recording("file", "", "folder", fps, (96, 96), frames=frames) for *_, fps, frames in rows]
+    clips = clips.assign(split="member", status="ok", provenance=[json.dumps({"recording": one.stated()}) for one in videos])
+    sources = Sources(clips.assign(is_training=True))
+    assert excerpts_of(clips, sources, [np.array([2.0])], SETTINGS)["group"].map(sources.of).nunique() >= 199

@@ -1,5 +1,6 @@
 """Edits leave one picture. Another take, another print and a collage are no versions."""
 
+import cv2
 import numpy as np
 import pytest
 
@@ -27,6 +28,11 @@ def test_an_edit_is_a_version_in_both_directions(number, edit):
     original = photograph(number, 192)
     assert link(original, EDITS[edit](original)).is_version
     assert link(EDITS[edit](original), original).is_version
+
+
+def test_a_logo_is_seen_by_its_colour_where_it_is_as_bright_as_the_picture():
+    marked = cv2.circle(photograph(2, 192).copy(), (75, 70), 20, (0, 130, 255), -1)
+    assert link(photograph(2, 192), cv2.putText(marked, "TV", (64, 76), 0, 0.5, (255, 255, 255))).is_version
 
 
 def test_two_captions_of_one_picture_are_versions():

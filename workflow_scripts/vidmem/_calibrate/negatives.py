@@ -5,7 +5,7 @@ The best score of a longer clip is higher by chance. Where a video is too short,
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 import numpy as np
 import pandas as pd
@@ -37,7 +37,14 @@ def seconds_of(clips: pd.DataFrame) -> np.ndarray:
     return np.array([(whole.frames if whole else count) / fps if fps else 0.0 for whole, count, fps in found])
 
 
-def choose_excerpts(clips: pd.DataFrame, lengths: Sequence[np.ndarray], count: int, share: float, seed: int) -> pd.DataFrame:
+def choose_excerpts(
+    clips: pd.DataFrame,
+    lengths: Sequence[np.ndarray],
+    count: int,
+    share: float,
+    seed: int,
+    source_of: Callable[[str], str] | None = None,
+) -> pd.DataFrame:
     """Choose an excerpt of every held-out video, and of a sample of the training videos; a table of TYPES.
 
     Args:
@@ -45,6 +52,8 @@ def choose_excerpts(clips: pd.DataFrame, lengths: Sequence[np.ndarray], count: i
         lengths: seconds of the samples of each model. The model with the longest samples on average counts.
         count: most training videos.
         share: of the held-out videos that become the background.
+        source_of: gives the source of a video. A negative counts for one source, so with this, short training videos fill up
+            each other, source by source, and use up no video that is a negative by itself.
     """
     clips, longest = usable(clips), max((own for own in lengths if len(own)), key=np.mean, default=np.zeros(1))
     training = choose_negatives(list(usable(clips, REFERENCE_SPLITS)["clip_id"]), count, seed)
@@ -52,10 +61,16 @@ def choose_excerpts(clips: pd.DataFrame, lengths: Sequence[np.ndarray], count: i
     background = choose_background({name: name for name in held}, share, seed)
     kinds = {"held-out": held - {*background}, "background": background, "leave-one-out": training}
     provenance, rows = clips.set_index("clip_id")["provenance"], list[tuple]()
+    short = {}
+    if source_of:
+        chosen = clips[clips["clip_id"].isin(training)]
+        for name, video in zip(chosen["clip_id"], map(Recording.of_provenance, chosen["provenance"])):
+            if video and (video.frames / video.fps if video.fps else 0) < MIN_LENGTH_SHARE * np.median(longest):
+                short[name] = source_of(name)
     for kind, names in kinds.items():
         group: list[tuple] = []
         closed = False
-        for name in sorted(names, key=lambda name: (seed_of("excerpts", seed, name), name)):
+        for name in sorted(names, key=lambda name: (name in short, seed_of("excerpts", seed, short.get(name, name)), name)):
             stream, video = random_stream("excerpt", seed, name), Recording.of_provenance(provenance[name])
             if video is None:
                 continue

@@ -11,8 +11,6 @@ import pandas as pd
 from .._base.clip_table import REFERENCE_SPLITS, usable
 from .._base.statistics import negatives_needed
 from .._calibrate.negatives import choose_excerpts, fixed_excerpts
-from .._calibrate.ranks import RankTest
-from .._config.first_pass import SPARE_NEGATIVES
 from .._sources.table import Sources
 from .._verify.grades import HELD_OUT, LEFT_OUT
 from .records import Settings
@@ -71,28 +69,11 @@ def _few_excerpts(
 
     def drawn(count: int) -> pd.DataFrame:
         chosen = _real_items(clips, sources, count, settings.seed)
-        return choose_excerpts(chosen, sample_seconds, count, calibration.background, settings.seed)
+        return choose_excerpts(chosen, sample_seconds, count, calibration.background, settings.seed, sources.of)
 
-    rate = calibration.false_positive_rate
-    available = min(calibration.negatives, sources.distinct["training_source"].nunique())
-    needs = negatives_needed(rate), RankTest(0, 0, is_held_out=False).sources_needed(rate)  # of the threshold and the margin
-    wanted = max((need for need in needs if need <= available), default=available)
-    most = min(MAX_VIDEOS_PER_NEGATIVE * calibration.negatives, len(sources.distinct))
-    count = calibration.negatives
-    while True:
-        excerpts = drawn(count)
-        found = _count_sources(excerpts[excerpts["kind"] == LEFT_OUT], sources)
-        if not found or found >= wanted or count >= most:
-            return excerpts
-        count = min(most, math.ceil(count * max(1 + SPARE_NEGATIVES, available / found)))
-
-
-def _count_sources(excerpts: pd.DataFrame, sources: Sources) -> int:
-    """The fewest sources that some negatives stand for. One of several videos counts for the source that scores highest."""
-    taken: set[str] = set()
-    count = 0
-    for names in sorted(excerpts["clip_id"].map(sources.of).groupby(excerpts["group"]).unique(), key=len):
-        if taken.isdisjoint(names):
-            taken.update(names)
-            count += 1
-    return count
+    excerpts = drawn(calibration.negatives)
+    n_negatives = excerpts.loc[excerpts["kind"] == LEFT_OUT, "group"].nunique()
+    has_all_sources = sources.training["training_source"].nunique() <= calibration.negatives
+    if not n_negatives or (has_all_sources and n_negatives >= negatives_needed(calibration.false_positive_rate)):
+        return excerpts
+    return drawn(round(calibration.negatives * min(MAX_VIDEOS_PER_NEGATIVE, calibration.negatives / n_negatives)))

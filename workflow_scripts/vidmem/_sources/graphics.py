@@ -42,8 +42,10 @@ MAX_STAMP_AREA = 0.1
 """Fraction of the frame that a logo or a sticker covers. A larger patch is content, such as the print on a product."""
 MAX_STAMP_ASPECT = 1.4
 """Its height as a multiple of its width, which excludes a passer-by."""
+MIN_STAMP_TINT = 15.0
+"""Change of the mean chroma, in levels, from which it brings a colour of its own. Movement on the spot keeps that mean."""
 MIN_STAMP_FILL = 0.85
-"""Share of its convex hull that it fills."""
+"""Without one, the share of its convex hull that it fills."""
 MAX_GROUND_LEVELS = 6.0
 """Grey levels by which its ground varies, which is two fifths of it or more."""
 MIN_STAMP_DETAIL_RATIO = 2.0
@@ -80,7 +82,8 @@ def differs_only_by_graphics(view: View) -> bool:
     changed = inside & (np.abs(one - other) > MIN_CHANGE_LEVELS + EDGE_TOLERANCE * contrast)
     inside = _within_border(inside, changed)
     changed &= inside
-    kept = inside & ~_graphics(changed, (one, other), details)
+    tints = (first - second)[..., 1:]
+    kept = inside & ~_graphics(changed, (one, other), details, tints - np.median(tints[::4, ::4], axis=(0, 1)))
     shares = [np.abs(detail[kept]).sum() / max(np.abs(detail[inside]).sum(), 1e-6) for detail in details]
     is_watermark = _are_strokes(np.sign(one - other) * changed, math.sqrt(changed.size))
     least_share = MIN_SHARE_BESIDE_WATERMARK if is_watermark else MIN_KEPT_SHARE
@@ -118,8 +121,10 @@ def _within_border(inside: np.ndarray, changed: np.ndarray) -> np.ndarray:
     return within
 
 
-def _graphics(changed: np.ndarray, levels: tuple[np.ndarray, np.ndarray], details: list[np.ndarray]) -> np.ndarray:
-    """The changed regions that are graphics, with a margin; bool [h, w]."""
+def _graphics(
+    changed: np.ndarray, levels: tuple[np.ndarray, np.ndarray], details: list[np.ndarray], tints: np.ndarray
+) -> np.ndarray:
+    """The changed regions that are graphics, with a margin; bool [h, w]. `tints` is the local change of chroma [h, w, 2]."""
     signs = np.sign(levels[0] - levels[1]) * changed
     side = math.sqrt(signs.size)
     gap = round(WORD_GAP * side) | 1
@@ -134,7 +139,7 @@ def _graphics(changed: np.ndarray, levels: tuple[np.ndarray, np.ndarray], detail
         is_upright = rows > MAX_STAMP_ASPECT * max(columns, MAX_STROKE_WIDTH * side)
         if _is_line(outline, side) or (not is_upright and _are_strokes(signs[box], side)):
             cv2.fillConvexPoly(lettering, cv2.convexHull(outline), 1)
-        elif _is_stamp(outline, side, amounts, [own[box][changed[box]] for own in levels]):
+        elif _is_stamp(outline, side, amounts, [own[box][changed[box]] for own in levels], tints[box]):
             cv2.fillConvexPoly(stamps[np.argmax(amounts)], cv2.convexHull(outline), 1)
     # An object that has moved looks like a stamp on each frame, so those of only one frame count.
     return cv2.dilate(lettering | max(stamps, key=np.count_nonzero), np.ones((9, gap), np.uint8)) > 0
@@ -157,12 +162,14 @@ def _are_strokes(signs: np.ndarray, side: float) -> bool:
     return bool(in_one_ink >= MIN_STROKE_SHARE * changed.sum())
 
 
-def _is_stamp(outline: np.ndarray, side: float, amounts: list[float], levels: list[np.ndarray]) -> bool:
+def _is_stamp(outline: np.ndarray, side: float, amounts: list[float], levels: list[np.ndarray], tints: np.ndarray) -> bool:
     """Whether a region is a logo or a sticker. It takes the mean detail and the changed pixels of each frame there."""
     _, _, columns, rows = cv2.boundingRect(outline)
     hull = cv2.contourArea(cv2.convexHull(outline))
     if rows > MAX_STAMP_ASPECT * columns or hull > MAX_STAMP_AREA * side**2:
         return False
+    if np.linalg.norm(tints.mean(axis=(0, 1))) >= MIN_STAMP_TINT:
+        return True
     has_plain_ground = any(np.quantile(np.abs(own - np.median(own)), 0.4) <= MAX_GROUND_LEVELS for own in levels)
     stands_out = abs(np.sign(levels[0] - levels[1]).mean()) >= MIN_STROKE_SHARE
     is_solid = (has_plain_ground or stands_out) and cv2.contourArea(outline) >= MIN_STAMP_FILL * hull
