@@ -139,7 +139,7 @@ def _graphics(
         is_upright = rows > MAX_STAMP_ASPECT * max(columns, MAX_STROKE_WIDTH * side)
         if _is_line(outline, side) or (not is_upright and _are_strokes(signs[box], side)):
             cv2.fillConvexPoly(lettering, cv2.convexHull(outline), 1)
-        elif _is_stamp(outline, side, amounts, [own[box][changed[box]] for own in levels], tints[box]):
+        elif _is_stamp(outline, side, amounts, [own[box][changed[box]] for own in levels], _has_own_colour(outline, tints)):
             cv2.fillConvexPoly(stamps[np.argmax(amounts)], cv2.convexHull(outline), 1)
     # An object that has moved looks like a stamp on each frame, so those of only one frame count.
     return cv2.dilate(lettering | max(stamps, key=np.count_nonzero), np.ones((9, gap), np.uint8)) > 0
@@ -162,15 +162,21 @@ def _are_strokes(signs: np.ndarray, side: float) -> bool:
     return bool(in_one_ink >= MIN_STROKE_SHARE * changed.sum())
 
 
-def _is_stamp(outline: np.ndarray, side: float, amounts: list[float], levels: list[np.ndarray], tints: np.ndarray) -> bool:
+def _has_own_colour(outline: np.ndarray, tints: np.ndarray) -> bool:
+    """Whether the mean colour of a region has changed, and far more than that around it."""
+    region = cv2.fillConvexPoly(np.zeros(tints.shape[:2], np.uint8), cv2.convexHull(outline), 1)
+    around = cv2.dilate(region, np.ones((15, 15), np.uint8)) - region
+    own, surrounding = (float(np.linalg.norm(cv2.mean(tints, mask))) for mask in (region, around))
+    return own >= max(MIN_STAMP_TINT, 2 * surrounding)
+
+
+def _is_stamp(outline: np.ndarray, side: float, amounts: list[float], levels: list[np.ndarray], has_own_colour: bool) -> bool:
     """Whether a region is a logo or a sticker. It takes the mean detail and the changed pixels of each frame there."""
     _, _, columns, rows = cv2.boundingRect(outline)
     hull = cv2.contourArea(cv2.convexHull(outline))
     if rows > MAX_STAMP_ASPECT * columns or hull > MAX_STAMP_AREA * side**2:
         return False
-    if np.linalg.norm(tints.mean(axis=(0, 1))) >= MIN_STAMP_TINT:
-        return True
     has_plain_ground = any(np.quantile(np.abs(own - np.median(own)), 0.4) <= MAX_GROUND_LEVELS for own in levels)
     stands_out = abs(np.sign(levels[0] - levels[1]).mean()) >= MIN_STROKE_SHARE
     is_solid = (has_plain_ground or stands_out) and cv2.contourArea(outline) >= MIN_STAMP_FILL * hull
-    return is_solid or max(amounts) >= MIN_STAMP_DETAIL_RATIO * min(amounts)
+    return has_own_colour or is_solid or max(amounts) >= MIN_STAMP_DETAIL_RATIO * min(amounts)
