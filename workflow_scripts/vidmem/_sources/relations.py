@@ -8,15 +8,13 @@ Any other item that scores MIN_ALIKE_SCORE is a *look-alike*.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import pairwise
 from typing import NamedTuple
 
 import numpy as np
 
-from .._align.images import Image, correlation
+from .._align.images import Image
 from .._align.in_space import CONCLUSIVE_INLIERS, overlay_by_keypoints
 from .._align.keypoints import MIN_INLIERS
-from .._align.overlays import EQUAL_CORRELATION
 from .._datasets.recording import Recording
 from .._duplicates.compare.same_frames import same_frames
 from .._duplicates.compare.second_look import at_keyframes, keyframe_scores
@@ -24,7 +22,9 @@ from .._duplicates.compare.shared_footage import DUPLICATE, MIN_SHARED_S, NEAR, 
 from .._duplicates.compare.surroundings import is_compiled
 from .._duplicates.compare.views import View, closest_view, usual_views
 from .._extract.indexing import Features
-from .._verify.moments import Moment
+from .._verify.agreement import MIN_CHANGE_EVIDENCE
+from .._verify.moments import SAMPLE_REACH_S, SOURCE_REACH_S, Moment
+from .._verify.pairs import Pair
 from .graphics import differs_only_by_graphics
 from .places import Place
 
@@ -95,26 +95,26 @@ def _place_in_frame(view: View) -> Place:
 
 
 def _span_by_frames(one: Features, other: Features) -> Span | None:
-    """All seconds in which two videos run, if they are one picture at several moments that differ.
+    """All seconds in which two videos run, if they change alike, and are one picture at several moments.
 
     This finds the cuts that did not align, because they are also cropped, have bold lettering, or lie within a mock-up.
     """
     mine, theirs = one.recording, other.recording
     scores = keyframe_scores(one, other)
-    (frame,) = at_keyframes(one, other, [divmod(int(scores.argmax()), scores.shape[1])])
+    row, column = divmod(int(scores.argmax()), scores.shape[1])
+    pair = Pair(
+        Moment(mine, int(one.keyframes[row]), SAMPLE_REACH_S), Moment(theirs, int(other.keyframes[column]), SOURCE_REACH_S)
+    )
+    if not (pair.overlay.is_broad and pair.change and pair.change.score >= MIN_CHANGE_EVIDENCE):
+        return None  # this spares most other takes the decoding of all their frames
+    (frame,) = at_keyframes(one, other, [(row, column)])
     ahead_s = frame.seconds[1] - frame.seconds[0]
     start_s, end_s = max(0.0, -ahead_s), min(mine.frames / mine.fps, theirs.frames / theirs.fps - ahead_s)
     if end_s - start_s < MIN_SHARED_S or not one_picture(frame.view.sample, frame.view.source):
         return None
-    details = []
     for frame in same_frames(mine, theirs, [(second, second + ahead_s) for second in np.linspace(start_s, end_s, 7)[1::2]]):
         if not one_picture(frame.view.sample, frame.view.source):
             return None
-        details.append(frame.view.sample.detail)
-    if all(
-        first.shape != second.shape or correlation(first, second) >= EQUAL_CORRELATION for first, second in pairwise(details)
-    ):
-        return None  # two recordings of an idle room are equal, too
     return Span(
         mine.start_s + start_s, mine.start_s + end_s, theirs.start_s + ahead_s + start_s, theirs.start_s + ahead_s + end_s
     )

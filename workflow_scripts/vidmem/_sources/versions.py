@@ -30,6 +30,8 @@ MAX_TESTED_TAKES = 8
 """Further files of a stated source whose versions are sought; those closest to the item. UCF-101 has up to seven."""
 LIKELY_VERSION_SCORES = (0.6, 0.9, 0.95, 0.95)
 """GSSCD from which the nearest, second, third and fourth neighbour of a real video are tried. The verifier finds the rest."""
+MIN_TESTED_TAKE_SCORE = 0.95
+"""GSSCD from which a video is tested although it has a member's stated source. It is no rival anyway, and costs much."""
 KEPT_VIDEOS = 256
 """Items whose recordings stay open."""
 
@@ -46,6 +48,7 @@ class VersionFinder:
         self._references = references
         self._footage = footage
         self._sources = sources
+        self._stated = sources.as_stated()
         self._known = dict(sources.versions)
         self._neighbours: dict[str, dict[str, float]] = {}
         self._stored: dict[str, ClipFeatures] = {}
@@ -149,12 +152,28 @@ class VersionFinder:
             return Versions((item,))
         candidates = self._neighbours[item]
         depth = SEARCH_DEPTH
+        stated = {self._stated.of(item)}
+
+        def link_of(member: str, name: str) -> Link | None:
+            is_video_take = self._stated.of(name) in stated and len(self._stored[name].of(name)) > 1
+            if is_video_take and self._score(member, name) < MIN_TESTED_TAKE_SCORE:
+                return None
+            link = self._link(member, name)
+            if link and link.is_version:
+                stated.add(self._stated.of(name))
+            return link
+
         while True:
-            found = grow(item, {name: self._stored[name].of(name) for name in (item, *candidates)}, self._link)
+            found = grow(item, {name: self._stored[name].of(name) for name in (item, *candidates)}, link_of)
             if len(candidates) < depth or 2 * len(found.with_overlaps) <= depth:
                 return found
             depth *= 8
+            stated = {self._stated.of(item)}
             candidates = self._nearest([item], depth)[item]
+
+    def _score(self, item: str, other: str) -> float:
+        own, others = (spread(self._stored[name].of(name)) for name in (item, other))
+        return float((own @ others.T).max())
 
     def _open(self, item: str) -> Features:
         self._load([item])
