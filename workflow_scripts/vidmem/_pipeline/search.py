@@ -43,6 +43,8 @@ SECONDS_PER_CANDIDATE = 2.0
 """A sample gets one more such candidate for every so many seconds of its length."""
 MAX_SECONDS_FOR_CANDIDATES = 600
 """The length from which a sample gets no more candidates."""
+REFINE_FURTHER_SCORE = 0.95
+"""Refined GSSCD of a real video from which its further matches are refined, too. They count if the best proves a version."""
 SCORE_TOLERANCE = 1e-4
 """A refined score that is at most this far below the score of the keyframes counts as equal to it."""
 
@@ -284,6 +286,10 @@ def _refined(pairs: _Pairs, settings: Settings, threads: int = 0) -> dict[Pair, 
     refine_all = partial(_refine_places, pairs=pairs, describe=settings.describe, threads=threads)
     if pairs.are_real:
         segments = refine_all([place for place in places if place.leading])
+        very_close = {segment.query for segment in segments if segment.score >= REFINE_FURTHER_SCORE}
+        segments += refine_all(
+            [place._replace(leading=True) for place in places if not place.leading and place.query in very_close]
+        )
     elif settings.describe_fully:  # each further place costs the decoding of a training video
         segments = refine_all([place for place in places if place.leading or place.seeds[0].score >= pairs.min_rescored])
     else:
