@@ -1,5 +1,5 @@
 expert: true
-description: Inputs that vidmem estimate cannot count or measure. Nothing else reads them.
+description: Sizes and rates that cannot be counted or measured before a run. They change no result.
 type: object
 additionalProperties: false
 default: {}
@@ -9,7 +9,7 @@ properties:
     enum: [auto, cpu, cuda]
     default: auto
   clips:
-    description: Clips per corpus whose sources are not on this machine.
+    description: Clips per corpus whose sources are not on this machine, including the held-out ones.
     type: object
     default: {}
     propertyNames: {$ref: "#/$defs/slug"}
@@ -32,3 +32,21 @@ properties:
     description: Mean video duration in seconds, by corpus or model, for whole videos that are not there yet.
     type: object
     additionalProperties: {type: number, minimum: 0}
+  heldout:
+    description: Held-out clips per corpus whose sources are not on this machine.
+    type: object
+    propertyNames: {$ref: "#/$defs/slug"}
+    additionalProperties: {type: integer, minimum: 0}
+  video_size:
+    description: Height and width of the video files in pixels, by corpus or model, for whole videos that are not there yet.
+    type: object
+    propertyNames: {$ref: "#/$defs/slug"}
+    additionalProperties: {type: array, minItems: 2, maxItems: 2, items: {type: integer, minimum: 1}}
+  gpu:
+    description: Throughput of one GPU, in place of the assumed one that the estimate prints.
+    type: object
+    additionalProperties: false
+    properties:
+      descriptors_per_s: {type: number, exclusiveMinimum: 0, description: Frames that SSCD describes in a second.}
+      flows_per_s: {type: number, exclusiveMinimum: 0, description: Frame pairs whose flow RAFT computes in a second.}
+      tflops: {type: number, exclusiveMinimum: 0, description: TFLOP/s in the matrix products of a search.}
