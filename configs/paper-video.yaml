@@ -132,8 +132,8 @@ motion:
   views: []
   filter: {static_area: null, static_magnitude: 0.0005, affine: null, entropy: 1.0}
 detection: {negatives: {file: ../data/laion/unmemorized_laion_prompts.csv, count: 500}}
-# 171 million frames: docs/how-to/large-corpus.md. The run measures the index's recall, and stops below 0.95.
-search: {method: index, index: "IVF16384,PQ128x4", parameters: nprobe=4096, train: 1000000, gpu: true}
+# An exact scan of about 200 million keyframes: docs/how-to/large-corpus.md.
+search: {method: exact, gpu: true}
 controls: {clips: 500, twins: 500, camera: 500}
 curation:
   lists:
