@@ -5,8 +5,6 @@
 run: paper-video
 seed: 0
 device: cuda
-shards: 1000
-sample_shards: 16
 
 coverage: whole
 corpora:

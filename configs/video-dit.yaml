@@ -5,7 +5,6 @@
 run: video-dit
 seed: 0
 device: cuda
-shards: 200
 sample_shards: 16
 
 coverage: whole

@@ -26,6 +26,7 @@ from vidmem._compat.conversions import find_conversions, read_object
 from vidmem._compat.settings import translate
 from vidmem._workflow import gpus as gpu_layout
 from vidmem._workflow.setup import sides as _sides
+from vidmem._workflow.sizing.sharding import keep_sharding, shard_audit
 from vidmem._models.prompts.sample_prompts import n_changed
 
 keep_freed_memory(os.environ)
@@ -93,6 +94,7 @@ try:
     _sides.add_keys(completed, folder_keys)
     print(*(f"{notice}\n" for notice in _left_out), sep="", end="", file=sys.stderr)
     find_conversions(completed, [origin.content for origin in given], conversion_of)
+    shard_audit(completed, config, _GPUS, is_job=not invocation.is_main_process)
     config.clear()
     config.update(completed)
     RECIPES = recipes_with_plugins(config)
@@ -151,6 +153,7 @@ wildcard_constraints:
     set="(corpus|controls|generated|mitigated)-[a-z0-9-]+",
     shard=r"\d+",
     part=r"\d+",
+    slice=r"\d+",
     kind="[a-z-]+",
 
 
@@ -192,12 +195,11 @@ def _weights_mb(name, fetched):
 
 
 def keep_layout():
-    """Keep the number of GPUs that a new audit was laid out for, once it makes data."""
-    made = (path for job in plan.due() for path in job.output)
-    if _GPUS and not gpu_layout.layout_file(config).exists() and any(path.startswith(f"{audit.root}/data/") for path in made):
-        from vidmem._base.store import save_json
-
-        save_json(gpu_layout.layout_file(config), {"gpus": _GPUS})
+    """Record the sharding of a run that makes results, and once it makes data, the number of GPUs that it was sharded for."""
+    made = [path for job in plan.due() for path in job.output if path.startswith(f"{audit.root}/")]
+    if made:
+        makes_data = any(path.startswith(f"{audit.root}/data/") for path in made)
+        keep_sharding(config, _GPUS if makes_data else 0)
 
 
 def here(paths):

@@ -29,7 +29,7 @@ rule read_corpus:
     resources:
         mem_mb=growing(2000),
     params:
-        shards=config["shards"],
+        shards=shard_count,
         corpus=corpus_footage,
         listed=digest_shard,
         code=RECIPES["read_corpus"],

@@ -166,7 +166,7 @@ rule read_features:
         gpu=max(audit.descriptor_gpus, len(audit.flow_weights)),
         mem_mb=growing(3000),
     params:
-        shards=config["shards"],
+        shards=shard_count,
         corpus=corpus_footage,
         listed=digest_shard,
         preset=lambda wildcards: audit.stored_preset_of(f"corpus-{wildcards.corpus}"),

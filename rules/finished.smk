@@ -51,7 +51,7 @@ def former_shards(corpus):
     """Digests of the shards of a corpus, without the further endings that a listed file may have."""
     from vidmem._datasets.listing import digest_shards
 
-    return digest_shards(config["corpora"][corpus]["sources"], config["shards"], endings=False)
+    return digest_shards(config["corpora"][corpus]["sources"], audit.shard_count(corpus), endings=False)
 
 
 def made_files(job):

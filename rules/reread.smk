@@ -42,7 +42,7 @@ def _sample_files(model):
 def _listing_of(corpus):
     from vidmem._datasets.kept_listing import KeptListing
 
-    return KeptListing(f"{audit.root}/lists/{corpus}", config["corpora"][corpus]["sources"], config["shards"])
+    return KeptListing(f"{audit.root}/lists/{corpus}", config["corpora"][corpus]["sources"], audit.shard_count(corpus))
 
 
 def _files_of(job):

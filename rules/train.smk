@@ -6,7 +6,8 @@ Makes: an autoencoder; models in the format of diffusers, each with a card and a
 
 # A corpus that is searched whole stores no frames. A training then gets a copy of its own: the first window of every video.
 _TRAINING_FOLDER = "train" if config["train"]["corpus"] in audit.streamed else "data"
-_TRAINING_SHARDS = [f"{audit.root}/{_TRAINING_FOLDER}/corpus-{config['train']['corpus']}/{shard}" for shard in audit.shards]
+_TRAINING_SET = f"corpus-{config['train']['corpus']}"
+_TRAINING_SHARDS = [f"{audit.root}/{_TRAINING_FOLDER}/{_TRAINING_SET}/{shard}" for shard in audit.shards_of(_TRAINING_SET)]
 
 
 use rule read_corpus as read_training_frames with:

@@ -33,7 +33,7 @@ rule read_videos:
         gpu=audit.descriptor_gpus,
         mem_mb=growing(2000),
     params:
-        shards=config["shards"],
+        shards=shard_count,
         corpus=corpus_footage,
         listed=digest_shard,
         preset=corpus_preset,

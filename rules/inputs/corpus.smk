@@ -12,10 +12,10 @@ def digests_of(corpus):
     from vidmem._datasets.kept_listing import KeptListing
 
     try:
-        listing = KeptListing(f"{audit.root}/lists/{corpus}", config["corpora"][corpus]["sources"], config["shards"])
+        listing = KeptListing(f"{audit.root}/lists/{corpus}", config["corpora"][corpus]["sources"], audit.shard_count(corpus))
         return listing.digests(), None
     except VidmemError as error:  # check_needs stops a run that would read them
-        return [str(error)] * config["shards"], error
+        return [str(error)] * audit.shard_count(corpus), error
 
 
 def digest_shard(wildcards):
@@ -30,6 +30,11 @@ def digest_shard(wildcards):
             return digests_of(wildcards.corpus)[0][int(wildcards.shard)]
 
     return LaterText(find) if invocation.is_main_process else PLANNED
+
+
+def shard_count(wildcards):
+    """Number of the shards of a corpus."""
+    return audit.shard_count(wildcards.corpus)
 
 
 def corpus_footage(wildcards):

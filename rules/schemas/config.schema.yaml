@@ -53,18 +53,27 @@ properties:
     type: number
     exclusiveMinimum: 0
   shards:
-    description: Shards per corpus, assigned by a hash of the clip id. A change recomputes everything.
+    description: >-
+      Shards of every corpus, assigned by a hash of the clip id. A change recomputes everything. Without this key, a large corpus
+      gets more than the default, and a stored run keeps its own (docs/reference/cluster.md).
     type: integer
     minimum: 1
     maximum: 4096
     default: 2
   sample_shards:
     expert: true
-    description: Shards of samples, controls, inversions, searches and the index. null means shards, capped at 16.
+    description: Shards of samples, controls, inversions, searches and the index. null means the most of a corpus, up to 16.
     type: [integer, "null"]
     minimum: 1
     maximum: 4096
     default: null
+  slices:
+    expert: true
+    description: >-
+      Jobs that share the motion scan of a corpus of whole videos, at most its shards. Without this key, it follows from the size.
+    type: integer
+    minimum: 1
+    maximum: 4096
   weights:
     expert: true
     description: >-

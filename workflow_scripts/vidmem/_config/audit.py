@@ -13,6 +13,7 @@ from .._compat.formats import measured
 from .coverage import is_whole, searched_corpora
 from .first_pass import stored_estimator, stored_preset
 from .schema import Config
+from .sharding import SHARDING, CorpusSize, sharding_of
 
 FEATURES = {"content": "descriptors", "motion": "flows", "regions": "regions"}
 """Kind of memorization -> name of the feature files that measure it."""
@@ -113,8 +114,8 @@ class Audit:
         read: names of all corpora that are audited or inverted.
         kinds: what the audit gives a verdict on; each is a section of the configuration.
         streamed: names of the corpora whose frames are not stored.
-        shards: numbers of the shards of a corpus, as text.
-        sample_shards: numbers of the shards of every other set, as text.
+        shards: numbers of the shards of the corpus that has the most, as text; see shards_of.
+        sample_shards: numbers of the shards of every set that is no corpus, as text.
         region_shards: the same where regions are looked up; else none.
     """
 
@@ -270,11 +271,34 @@ class Audit:
         """What exhibits say about a model; see described."""
         return described(name, self.config["models"][name])
 
-    # Files.
+    # Sizes.
+
+    def size_of(self, corpus: str) -> CorpusSize:
+        """The approximate size of a corpus, as the start of the run has measured it."""
+        return sharding_of(self.config, corpus).size
+
+    def shard_count(self, corpus: str) -> int:
+        """Number of the shards of a corpus."""
+        return sharding_of(self.config, corpus).shards
 
     def shards_of(self, clips: str) -> list[str]:
-        """Shards of a set of clips."""
-        return self.shards if clips.startswith("corpus-") else self.sample_shards
+        """Numbers of the shards of a set of clips, as text."""
+        role, _, name = clips.partition("-")
+        return [str(shard) for shard in range(self.shard_count(name))] if role == "corpus" else self.sample_shards
+
+    def slices_of(self, corpus: str) -> list[str]:
+        """Numbers of the slices in which the motion of a corpus is scanned, as text. A slice is a group of shards."""
+        return [str(number) for number in range(sharding_of(self.config, corpus).slices)]
+
+    def blocks_of(self, corpus: str) -> int:
+        """Number of the blocks in which a corpus is curated; 0 if one job curates it."""
+        return self.config["curation"].get("blocks", sharding_of(self.config, corpus).blocks)
+
+    def is_large(self, corpus: str) -> bool:
+        """Whether one job cannot scan the motion of a corpus, so that it has several slices."""
+        return sharding_of(self.config, corpus).slices > 1
+
+    # Files.
 
     def stems(self, sets: Iterable[str]) -> list[str]:
         """Paths of the shards of sets without the endings of their files, set by set, shard by shard."""
@@ -393,7 +417,8 @@ def audited_keys(config: Config) -> Config:
     Hints, the cache, and what find and gate are asked for, are left out. So is the place of the file that --weights names,
     because results state the hash of their weights.
     """
-    audited = {key: value for key, value in config.items() if key not in ("estimate", "obtain", "clip", "against", "cache")}
+    left_out = ("estimate", "obtain", "clip", "against", "cache", SHARDING)
+    audited = {key: value for key, value in config.items() if key not in left_out}
     return audited | {"weights": {name: given for name, given in config["weights"].items() if name != "descriptors"}}
 
 

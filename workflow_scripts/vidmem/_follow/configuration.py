@@ -14,7 +14,6 @@ from pathlib import Path
 from typing import Any
 
 from .._base.code_location import workflow_folder
-from .._base.store import save_json
 from .._config.completion import complete_config
 from .._config.paths import Origin, resolve_paths
 from .._config.schema import Config, load_schema
@@ -23,13 +22,13 @@ from .._datasets.items.places import files_of
 from .._datasets.layouts import is_still
 from .._datasets.samples.inputs import Inputs
 from .._datasets.samples.listing import Made, as_source, list_made
-from .._workflow.gpus import layout_file
 from .._workflow.setup.aspects import aspect_ratios
 from .._workflow.setup.folder_audit import configuration_of, footage_of, save_configuration, stored_configuration
 from .._workflow.setup.inventory import inventory
 from .._workflow.setup.sides import add_keys, settle
 from .._workflow.setup.training_sources import source_lines
 from .._workflow.setup.training_steps import check_sample_names
+from .._workflow.sizing.stored import read_record, update_record
 from ..errors import VidmemError
 from .arrivals import Snapshot, may_become_sample
 
@@ -96,8 +95,8 @@ class Configuration:
 
     def _save(self, settings: dict[str, Any]) -> None:
         save_configuration(self.file, settings)
-        if not layout_file(self.config).exists():  # a later plain audit then takes the same network, and the cached features
-            save_json(layout_file(self.config), {"gpus": 0})
+        if "gpus" not in read_record(self.config):  # a later plain audit then takes the same network, and the cached features
+            update_record(self.config, {"gpus": 0})
 
     def _listed(self, snapshot: Snapshot) -> Samples:
         if not snapshot.complete:

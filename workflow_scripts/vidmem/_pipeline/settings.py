@@ -53,7 +53,7 @@ def settings_of(
         seed=config["seed"],
         device=device,
         threads=threads,
-        shards=config["shards"] if name.startswith("corpus-") else config["sample_shards"],
+        shards=len(audit.shards_of(name)),
     )
 
 

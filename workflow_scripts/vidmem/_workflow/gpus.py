@@ -6,28 +6,21 @@ This module uses the standard library only, because every job reads the configur
 from __future__ import annotations
 
 import importlib.metadata
-import json
 import re
 from collections.abc import Callable, Mapping, MutableMapping
-from pathlib import Path
 from typing import Any
 
-from .._config.completion import MOST_SAMPLE_SHARDS
 from .._models.saved_files import find_model, hub_cache, least_memory, parameter_counts
 from ..errors import VidmemError
 from .preflight.published_sizes import PUBLISHED
+from .sizing.stored import read_record, record_file
 
 MOST, CODE_BYTES = 2048, 96
 """Limits of FAISS on a GPU: neighbours and lists of a query, and bytes of a code."""
 
 
-def layout_file(config: Mapping[str, Any]) -> Path:
-    """File that keeps the number of GPUs with which an audit began."""
-    return Path("results", str(config.get("run")), "gpus.json")
-
-
 def spread(config: MutableMapping[str, Any], given: Callable[[], int]) -> int:
-    """Give an audit with `gpus: all` a shard for each GPU, and descriptors on them. Return the number of these GPUs.
+    """Give an audit with `gpus: all` descriptors on its GPUs. Return their number, for each should get a shard.
 
     An audit that has begun keeps its layout, for another one would make everything again.
 
@@ -37,14 +30,10 @@ def spread(config: MutableMapping[str, Any], given: Callable[[], int]) -> int:
     """
     if config.get("gpus") != "all":
         return 0
-    if (file := layout_file(config)).is_file():
-        count = json.loads(file.read_text(encoding="utf-8"))["gpus"]
-    else:
-        count = 0 if (file.parent / "data").exists() or config.get("device") == "cpu" else given()
-    if count and isinstance(shards := config.get("shards", 2), int):
-        config["shards"] = max(shards, count)
-        if config.get("sample_shards") is None:
-            config["sample_shards"] = max(min(shards, MOST_SAMPLE_SHARDS), count)
+    count = read_record(config).get("gpus")
+    if count is None:
+        has_begun = record_file(config).with_name("data").exists()
+        count = 0 if has_begun or config.get("device") == "cpu" else given()
     if count and config.get("preset", "standard") == "standard" and isinstance(own := config.get("descriptors", {}), dict):
         config["descriptors"] = {"preset": "sscd-288-gpu"} | own
     return count

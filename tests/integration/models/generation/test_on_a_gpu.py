@@ -108,15 +108,14 @@ def test_a_new_audit_takes_its_gpus_and_keeps_its_layout(tmp_path, monkeypatch):
 
     def laid_out(gpus, **keys):
         config = {"run": "r", "gpus": "all", **keys}
-        gpus_module.spread(config, lambda: gpus)
-        return config.get("shards"), config.get("sample_shards"), config.get("descriptors", {}).get("preset")
+        return gpus_module.spread(config, lambda: gpus), config.get("descriptors", {}).get("preset")
 
-    assert [laid_out(gpus) for gpus in (0, 1, 4)] == [(None,) * 3, (2, 2, "sscd-288-gpu"), (4, 4, "sscd-288-gpu")]
-    assert laid_out(4, shards=100, descriptors={"preset": "sscd-160"}) == (100, 16, "sscd-160")
+    assert [laid_out(gpus) for gpus in (0, 1, 4)] == [(0, None), (1, "sscd-288-gpu"), (4, "sscd-288-gpu")]
+    assert laid_out(4, descriptors={"preset": "sscd-160"}) == (4, "sscd-160")
     (tmp_path / "results/r/data").mkdir(parents=True)
-    assert laid_out(4) == (None,) * 3
-    (tmp_path / "results/r/gpus.json").write_text('{"gpus": 4}')
-    assert laid_out(0) == laid_out(8) == (4, 4, "sscd-288-gpu")
+    assert laid_out(4) == (0, None)
+    (tmp_path / "results/r/gpus.json").write_text('{"gpus": 4}')  # as releases kept it
+    assert laid_out(0) == laid_out(8) == (4, "sscd-288-gpu")
 
 
 @pytest.mark.parametrize(("keys", "told"), [

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from ..._config.first_look import BRIEF
 from ..._config.schema import Config
+from ..._config.sharding import without_sharding
 from ...errors import VidmemError
 
 
@@ -28,7 +29,7 @@ def count_jobs(python: str, snakefile: str, config: Config, *arguments: str) -> 
     """
     # In the working folder, because paths of a configuration are relative to its file.
     file = Path(f".dry-run-{uuid.uuid4().hex}.json")
-    file.write_text(json.dumps(config), encoding="utf-8")
+    file.write_text(json.dumps(without_sharding(config)), encoding="utf-8")
     try:
         command = [python, "-m", "snakemake", "--dry-run", "--nolock", "--snakefile", snakefile, "--cores", "1"]
         command += ["--configfile", file.name, *arguments]

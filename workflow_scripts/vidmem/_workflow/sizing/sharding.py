@@ -1,0 +1,155 @@
+"""Choose the shards, slices and blocks of each corpus. A stated number wins, then that of the stored run, then the size."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from ..._config.audit import Audit
+from ..._config.completion import MOST_SAMPLE_SHARDS
+from ..._config.first_pass import has_first_pass
+from ..._config.schema import Config
+from ..._config.sharding import SHARDING, CorpusSize, Sharding
+from .stored import MAX_SHARDS, read_record, shards_of_files, update_record
+
+SHARD_VIDEOS = 12_500
+SHARD_IMAGES = 50_000
+SHARD_PAIRS = 1_500_000
+SHARD_MEGAPIXELS = 2_000_000
+"""A shard has at most so many videos, images, frame pairs and decoded megapixels. That is about 10,000 videos of WebVid."""
+UNSLICED_PAIRS = 4_500_000
+"""Frame pairs of a corpus up to which the jobs that search its motion scan it themselves: 30,000 videos of WebVid."""
+BLOCK_DESCRIPTORS = 300_000
+"""Descriptors in a block of the curation. One job curates a corpus with no more keyframes than that."""
+POOLED_KEYFRAMES = 32
+"""Keyframes that one of these descriptors stands for, at most."""
+REGROWTH = 2
+"""A corpus gets new slices and blocks when it has grown by this factor. Their jobs must then run again anyway."""
+
+
+def shard_audit(config: Config, stated: Mapping[str, Any], gpus: int = 0, is_job: bool = False) -> None:
+    """Set the keys `sharding`, `shards` (the most of any corpus) and `sample_shards`.
+
+    Args:
+        config: a completed configuration; changed in place.
+        stated: the same before its defaults were filled in.
+        gpus: number of GPUs that should each get a shard.
+        is_job: whether this is the process of a job. It takes what the start of its run has recorded.
+    """
+    record = read_record(config)
+    recorded = {name: Sharding.from_keys(keys) for name, keys in record.get("corpora", {}).items()}
+    if is_job and recorded.keys() == config["corpora"].keys():
+        _set_keys(config, recorded, record["sample_shards"])
+        return
+    audit = Audit(config)
+    fewest = max(config["shards"], gpus)
+    corpora = {name: _shard_corpus(audit, name, fewest, "shards" in stated, recorded.get(name)) for name in config["corpora"]}
+    sample_shards = stated.get("sample_shards")
+    if not sample_shards and "shards" not in stated:
+        sample_shards = _stored_sample_shards(audit, record, corpora, fewest)
+    most = max(corpus.shards for corpus in corpora.values())
+    sample_shards = sample_shards or max(min(most, MOST_SAMPLE_SHARDS), gpus)
+    _set_keys(config, corpora, sample_shards)
+    audit = Audit(config)
+    corpora |= {name: _cut_scans(audit, name, corpora[name], recorded.get(name)) for name in audit.audited}
+    _set_keys(config, corpora, sample_shards)
+
+
+def keep_sharding(config: Config, gpus: int = 0) -> None:
+    """Record the sharding for the jobs of this run, and for later runs. `gpus` is recorded unless it is 0."""
+    keys = {"corpora": config[SHARDING], "sample_shards": config["sample_shards"]}
+    update_record(config, keys | ({"gpus": gpus} if gpus else {}))
+
+
+def shards_by_size(audit: Audit, corpus: str, size: CorpusSize) -> int:
+    """The number of shards that a corpus of some size needs; 0 if it is empty."""
+    loads = [size.videos / SHARD_VIDEOS + size.images / SHARD_IMAGES]
+    if corpus in audit.whole:
+        loads.append(_pairs(audit, corpus, size) / SHARD_PAIRS)
+        loads.append(size.seconds * size.pixels_per_s / 1e6 / SHARD_MEGAPIXELS)
+    return min(math.ceil(max(loads)), size.items, MAX_SHARDS)
+
+
+def _pairs(audit: Audit, corpus: str, size: CorpusSize) -> float:
+    return size.seconds * max(source["fps"] for source in audit.config["corpora"][corpus]["sources"])
+
+
+def _set_keys(config: Config, corpora: Mapping[str, Sharding], sample_shards: int) -> None:
+    config[SHARDING] = {name: corpus.as_keys() for name, corpus in corpora.items()}
+    config["shards"] = max(corpus.shards for corpus in corpora.values())
+    config["sample_shards"] = sample_shards
+
+
+def _shard_corpus(audit: Audit, name: str, fewest: int, is_stated: bool, recorded: Sharding | None) -> Sharding:
+    from .counting import measure_corpus  # a job does without the readers of lists
+
+    size = measure_corpus(audit.config, name)
+    if size.origin == "unknown" and recorded:  # its features outlive its files
+        size = recorded.size
+    fractions = [source["fraction"] for source in audit.config["corpora"][name]["sources"] if "fraction" in source]
+    corpus = Sharding(fewest, size=size, fractions=fractions)
+    if is_stated:
+        return corpus
+    needed = max(fewest, shards_by_size(audit, name, size))
+    folder = Path(audit.root, "data", f"corpus-{name}")
+    stored = any(folder.glob("*")) and (recorded.shards if recorded else shards_of_files([folder], "clip_id", fewest))
+    if not stored:
+        return corpus._replace(shards=needed, origin="size")
+    if recorded and recorded.fractions != fractions:
+        # Another part reuses the features of the last. With a multiple of its shards, each job finds them in one file.
+        stored *= min(math.ceil(needed / stored), MAX_SHARDS // stored)
+    return corpus._replace(shards=stored, origin="stored")
+
+
+def _stored_sample_shards(audit: Audit, record: Config, corpora: Mapping[str, Sharding], fewest: int) -> int | None:
+    """The sample shards of the stored run; None if it has stored nothing that depends on them."""
+    root = Path(audit.root)
+    has_inversions = any(root.glob("inversion/*/*"))
+    if not has_inversions and not any(root.glob("data/*/*")):
+        return None
+    if "sample_shards" in record:
+        return record["sample_shards"]
+    stored = [min(corpus.shards, MOST_SAMPLE_SHARDS) for corpus in corpora.values() if corpus.origin == "stored"]
+    usual = max(*stored, record.get("gpus", 0)) if stored else fewest
+    generated = [root / "data" / f"generated-{model}" for model in audit.prompted]
+    return shards_of_files(generated, "prompt_id", usual) or usual
+
+
+def _cut_scans(audit: Audit, name: str, corpus: Sharding, recorded: Sharding | None) -> Sharding:
+    """The sharding of an audited corpus, with its slices and blocks."""
+    root = Path(audit.root)
+    if recorded and _still_fits(recorded, corpus) and any(root.glob(f"data/corpus-{name}/*")):
+        corpus = corpus._replace(slices=recorded.slices, blocks=recorded.blocks, planned_items=recorded.planned_items)
+    else:
+        # Releases kept no record, and had neither slices nor blocks.
+        is_scanned = not recorded and any(root.glob(f"negatives-motion/{name}/*.parquet"))
+        is_curated = not recorded and (root / f"prompts/signals-{name}.parquet").exists()
+        corpus = corpus._replace(
+            slices=1 if is_scanned else _slices_by_size(audit, name),
+            blocks=0 if is_curated else _blocks_by_size(audit, name),
+            planned_items=corpus.size.items,
+        )
+    slices = audit.config.get("slices", corpus.slices) if name in audit.whole else 1
+    return corpus._replace(slices=min(slices, corpus.shards))
+
+
+def _still_fits(recorded: Sharding, corpus: Sharding) -> bool:
+    is_same = (recorded.shards, recorded.fractions) == (corpus.shards, corpus.fractions)
+    return is_same and corpus.size.items <= REGROWTH * recorded.planned_items
+
+
+def _blocks_by_size(audit: Audit, name: str) -> int:
+    size = audit.size_of(name)
+    each = max(1, size.video_s) if name in audit.whole else audit.config["corpora"][name]["frames"]
+    if size.videos * each + size.images <= BLOCK_DESCRIPTORS:
+        return 0
+    return math.ceil((size.videos * math.ceil(each / POOLED_KEYFRAMES) + size.images) / BLOCK_DESCRIPTORS)
+
+
+def _slices_by_size(audit: Audit, name: str) -> int:
+    pairs = _pairs(audit, name, audit.size_of(name))
+    if pairs <= UNSLICED_PAIRS * (10 if has_first_pass(audit.config) else 1):
+        return 1
+    return math.ceil(pairs / SHARD_PAIRS)
