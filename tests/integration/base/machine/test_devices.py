@@ -10,7 +10,7 @@ import pytest
 
 from vidmem._base.machine import gpu_driver
 from vidmem._base.machine.cuda import CHECKED
-from vidmem._base.machine.devices import claim_device
+from vidmem._base.machine.devices import claim_device, try_lock
 from vidmem._base.machine.gpu_driver import gpu_memory, visible_gpus
 from vidmem.errors import VidmemError
 
@@ -82,7 +82,7 @@ def test_a_job_without_a_grant_stays_on_the_cpu(pretend, monkeypatch):
 
 
 @pytest.mark.parametrize("pretended", ["", "4"])
-def test_under_slurm_a_job_takes_what_it_was_given(monkeypatch, pretended):
+def test_under_slurm_a_job_takes_what_it_was_given(pretend, monkeypatch, pretended):
     monkeypatch.setenv("VIDMEM_PRETEND_GPUS", pretended)
     monkeypatch.setenv("SLURM_JOB_ID", "7")
     monkeypatch.setenv("CUDA_VISIBLE_DEVICES", "2")
@@ -95,6 +95,42 @@ def test_jobs_in_one_allocation_of_slurm_hold_different_gpus_of_it(root, pretend
     monkeypatch.setenv("CUDA_VISIBLE_DEVICES", "1,3")
     pretend += [start(root) for _ in range(2)]
     assert sorted(job.stdout.readline().strip() for job in pretend) == ["1", "3"]
+
+
+@pytest.mark.parametrize("gpu", ["0", "3", "GPU-5c89852c-d268", "MIG-GPU-5c89852c/1/0"])
+def test_jobs_take_turns_on_the_only_gpu_of_an_allocation(pretend, monkeypatch, gpu):
+    monkeypatch.setenv("SLURM_JOB_ID", "7")
+    monkeypatch.setenv("CUDA_VISIBLE_DEVICES", gpu)
+    with try_lock(gpu), pytest.raises(VidmemError, match="a free GPU"):
+        claim_device("cuda", 1, wait_s=0)
+    assert claim_device("cuda", 1, wait_s=0).gpu == gpu
+    assert try_lock(gpu) is None
+    assert claim_device("cuda", 1, wait_s=0).gpu == gpu  # a job does not wait for itself
+
+
+def test_a_job_of_two_gpus_takes_both_or_none(pretend, monkeypatch):
+    monkeypatch.setenv("SLURM_JOB_ID", "7")
+    monkeypatch.setenv("CUDA_VISIBLE_DEVICES", "0,1,2")
+    with try_lock("1"):
+        with try_lock("2"), pytest.raises(VidmemError, match="2 free GPUs"):
+            claim_device("cuda", 2, wait_s=0)
+        assert claim_device("cuda", 2, wait_s=0).gpu == os.environ["CUDA_VISIBLE_DEVICES"] == "0,2"
+
+
+@pytest.mark.parametrize(("allocation", "node", "granted", "is_same"), [
+    ("7", "n1", "2", True), ("8", "n1", "2", False), ("7", "n2", "2", False), ("7", "n1", "3", False),
+])  # fmt: skip
+def test_gpu_0_is_another_in_another_allocation_node_or_step(pretend, monkeypatch, allocation, node, granted, is_same):
+    """Even if all keep their locks in one folder."""
+    monkeypatch.setenv("SLURM_JOB_ID", "7")
+    monkeypatch.setenv("SLURM_JOB_GPUS", "2")
+    monkeypatch.setattr("socket.gethostname", lambda: "n1")
+    with try_lock("0") as first:
+        monkeypatch.setenv("SLURM_JOB_ID", allocation)
+        monkeypatch.setenv("SLURM_STEP_GPUS", granted)
+        monkeypatch.setattr("socket.gethostname", lambda: node)
+        with try_lock("0") or first as second:
+            assert (second is first) == is_same
 
 
 def test_allocations_of_slurm_do_not_lock_each_other_out(root, pretend, monkeypatch, tmp_path):

@@ -1,8 +1,8 @@
 """Choose the device of a job, and claim its GPU.
 
 On one machine nothing divides the GPUs among jobs. So a job locks the lock file of a GPU before torch is imported. The kernel
-drops the lock when the process dies, however it dies. A job of Slurm takes the GPUs that Slurm gave it. Jobs that share one
-allocation of several GPUs claim them by locks, as on one machine.
+drops the lock when the process dies, however it dies. The same holds among the GPUs of a Slurm allocation, in which a whole run
+may take place. A job that was submitted on its own finds its GPU free.
 """
 
 from __future__ import annotations
@@ -10,6 +10,7 @@ from __future__ import annotations
 import logging
 import math
 import os
+import socket
 import tempfile
 import time
 from dataclasses import dataclass
@@ -20,7 +21,7 @@ from ...errors import VidmemError
 from .file_locks import lock_file
 from .gpu_driver import visible_gpus
 
-_HELD: list[BinaryIO] = []  # open lock files; kept open for the life of the process
+_HELD: dict[Path, BinaryIO] = {}  # open lock files; kept open for the life of the process
 
 
 @dataclass(frozen=True)
@@ -59,9 +60,8 @@ def claim_device(wanted: str, gpus_given: int, wait_s: float = math.inf) -> Devi
     if wanted in ("cpu", "mps") or not gpus_given or not present:
         os.environ["CUDA_VISIBLE_DEVICES"] = ""
         return Device("cpu")
-    if "SLURM_JOB_ID" in os.environ and len(present) <= gpus_given:
-        return Device("cuda", ",".join(present))
-    gpu = _lock_free_gpu(present, wait_s)
+    has_claimed = all(_lock_path(gpu) in _HELD for gpu in present)  # a second claim would wait for the first
+    gpu = ",".join(present if has_claimed else _lock_free_gpus(present, min(gpus_given, len(present)), wait_s))
     os.environ["CUDA_VISIBLE_DEVICES"] = gpu
     return Device("cuda", gpu)
 
@@ -102,28 +102,46 @@ def hide_unusable_or_full() -> str:
 
 
 def _lock_folder() -> Path:
-    # Two allocations of Slurm on one node may both call their first GPU 0.
-    owner = "-".join([str(getattr(os, "getuid", str)()), *filter(None, [os.environ.get("SLURM_JOB_ID")])])
-    return Path(os.environ.get("VIDMEM_LOCKS", Path(tempfile.gettempdir()) / f"vidmem-gpus-{owner}"))
+    user = getattr(os, "getuid", str)()
+    return Path(os.environ.get("VIDMEM_LOCKS", Path(tempfile.gettempdir()) / f"vidmem-gpus-{user}"))
+
+
+def _lock_path(gpu: str) -> Path:
+    """The lock file of a GPU.
+
+    Slurm may number the GPUs from 0 in each allocation, on each of its nodes and in each of its steps. So the name has
+    these, too. A step is known by the node's own numbers of its GPUs, because two steps may share them.
+    """
+    parts = [gpu.replace("/", "_")]  # of a part of a GPU: MIG-GPU-.../1/0
+    if allocation := os.environ.get("SLURM_JOB_ID"):
+        granted = os.environ.get("SLURM_STEP_GPUS") or os.environ.get("SLURM_JOB_GPUS", "")
+        parts += [allocation, socket.gethostname(), granted]
+    return _lock_folder() / f"gpu{'-'.join(parts)}.lock"
 
 
 def try_lock(gpu: str) -> BinaryIO | None:
     """The open and locked file of a GPU; None if another job has it."""
     _lock_folder().mkdir(mode=0o700, parents=True, exist_ok=True)
-    name = gpu.replace("/", "_")  # of a part of a GPU: MIG-GPU-.../1/0
     try:
-        return lock_file(_lock_folder() / f"gpu{name}.lock")[0]
+        return lock_file(_lock_path(gpu))[0]
     except BlockingIOError:
         return None
 
 
-def _lock_free_gpu(present: list[str], wait_s: float) -> str:
+def _lock_free_gpus(present: list[str], count: int, wait_s: float) -> list[str]:
+    """Wait until so many GPUs are free at once, and lock them. A job that held some meanwhile could cause a deadlock."""
     deadline = time.monotonic() + wait_s
     while True:
+        locked: dict[str, BinaryIO] = {}
         for gpu in present:
-            if (handle := try_lock(gpu)) is not None:
-                _HELD.append(handle)
-                return gpu
+            if len(locked) < count and (handle := try_lock(gpu)) is not None:
+                locked[gpu] = handle
+        if len(locked) == count:
+            _HELD.update({_lock_path(gpu): handle for gpu, handle in locked.items()})
+            return list(locked)
+        for handle in locked.values():
+            handle.close()
         if time.monotonic() > deadline:
-            raise VidmemError("a free GPU", f"all of {present} locked for {wait_s:g} s", str(_lock_folder()))
+            expected = "a free GPU" if count == 1 else f"{count} free GPUs"
+            raise VidmemError(expected, f"{len(locked)} of {present} free after {wait_s:g} s", str(_lock_folder()))
         time.sleep(0.2)
