@@ -18,6 +18,7 @@ from vidmem._workflow.snakemake_internals.patches.progress_display import show_p
 
 displays = []  # the display of this run, if it has one
 _estimates = []  # the thread that estimates its time, if it needs one
+_interrupted = threading.Event()  # a run on a cluster has no display that would know it
 FEW = 20  # so many jobs are done before an estimate of them would help anybody
 
 
@@ -38,6 +39,7 @@ def interrupt_once():
     def handle(number, frame):
         for further in ending_signals():
             signal.signal(further, lambda *_: None)  # new processes would inherit SIG_IGN
+        _interrupted.set()
         interrupt(number, frame)
 
     for number in ending_signals():
@@ -87,7 +89,7 @@ def end_display():
         display.close()
         if display.held and display.failed - invocation.targets:  # a job that the page waits for
             print("\n".join(display.held))
-    if not any(display.interrupted for display in displays):
+    if not _interrupted.is_set() and not any(display.interrupted for display in displays):
         return ""
     again = "." if BRIEF in os.environ else ": " + as_typed(["snakemake", *sys.argv[1:]])
     return f"\nStopped. What was finished is kept, and long jobs go on where they were. Go on with the same command{again}"

@@ -16,6 +16,7 @@ from vidmem._workflow.snakemake_internals.patches.plan_hooks import add_plan_hoo
 from vidmem._workflow.snakemake_internals.patches.rerun_triggers import set_rerun_triggers
 from vidmem._workflow.snakemake_internals.patches.scheduler_timer import pace_scheduler
 from vidmem._workflow.snakemake_internals.patches.slurm_arrays import submit_job_arrays, submit_single_jobs
+from vidmem._workflow.snakemake_internals.patches.slurm_cancel import cancel_at_once
 from vidmem._workflow.snakemake_internals.patches.slurm_gpu_models import allow_gpu_models
 
 
@@ -25,6 +26,7 @@ def _patch_settings():
     patches.apply(rename_targets)
     if invocation.executor == "slurm":
         patches.apply(allow_gpu_models)
+        patches.apply(cancel_at_once)
         if not patches.apply(submit_job_arrays):
             patches.apply(submit_single_jobs)
 

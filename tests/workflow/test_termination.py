@@ -11,6 +11,7 @@ import psutil
 import pytest
 
 from long_videos import seconds, write
+from vidmem._cli import termination
 from workflow_helpers import ROOT
 
 COMMAND = [sys.executable, "-m", "vidmem", "content", "--training", "clips", "--generated", "samples", "--cores", "1"]
@@ -84,3 +85,18 @@ def test_it_ends_without_the_patches_and_is_resumed(folder, monkeypatch):
         assert stopped_while_reading(folder, signal.SIGTERM) == 143
     assert list(folder.glob(".snakemake/locks/*")) == []
     assert subprocess.run([*COMMAND, "--fail-on-copies"], cwd=folder).returncode == 3
+
+
+@pytest.mark.parametrize(("cleanup", "limit_s", "status"), [
+    ("time.sleep(0.3)", LIMIT_S, 0),
+    ("time.sleep(600)", 0.1, -signal.SIGKILL),
+    ("while True: time.sleep(0.5); os.kill(os.getppid(), signal.SIGINT)", 600, -signal.SIGKILL),
+])  # fmt: skip
+def test_a_slow_cleanup_is_awaited_until_its_limit_or_another_interrupt(monkeypatch, cleanup, limit_s, status):
+    """As that of a cluster's executor, which sleeps between its status checks."""
+    for name, value in {"NOTICE_S": 0, "GRACE_S": 0, "CLEANUP_S": limit_s}.items():
+        monkeypatch.setattr(termination, name, value)
+    with termination.handled_by(signal.SIG_IGN, termination.ending_signals()):
+        process = subprocess.Popen([sys.executable, "-c", f"import os, signal, time\n{cleanup}"])
+        termination._end_run(process)
+    assert process.returncode == status

@@ -18,11 +18,15 @@ import psutil
 
 from .._base.machine.signals import ending_signals, handled_by
 from .._base.machine.system import WINDOWS
+from .._workflow.slurm import CANCEL
 
 NOTICE_S = 4.0
 """Seconds in which Snakemake may end or cancel its jobs itself. Without the patches it leaves the local ones running."""
 GRACE_S = 12.0
-"""Further seconds in which it may clean up and release its locks, before it is killed."""
+"""Further seconds in which its local jobs may clean up, before they are killed."""
+CLEANUP_S = 300.0
+"""Further seconds before Snakemake is killed. An executor may need 60 to cancel jobs, and 180 until its next status check."""
+WAITING = "Waiting for Snakemake to cancel its jobs and release its lock. Ctrl-C kills it, which may leave both behind."
 _PR_SET_PDEATHSIG = 1
 
 
@@ -70,15 +74,31 @@ def _end_run(snakemake: subprocess.Popen) -> None:
         snakemake.send_signal(signal.SIGINT)  # after SIGTERM it would wait for its jobs, which may take hours
     with suppress(subprocess.TimeoutExpired):
         snakemake.wait(NOTICE_S)
-    for process in started:
-        with suppress(psutil.Error):
-            process.terminate()
+    _end_each(started, psutil.Process.terminate)
     with suppress(subprocess.TimeoutExpired):
         snakemake.wait(GRACE_S)
-    for process in [*started, *_family_of(snakemake)]:
-        with suppress(psutil.Error):
-            process.kill()
+    jobs = [process for process in [*started, *_family_of(snakemake)] if process.pid != snakemake.pid]
+    _end_each(jobs, psutil.Process.kill)
+    if snakemake.poll() is None:
+        _wait_for_cleanup(snakemake)
+    _end_each(_family_of(snakemake), psutil.Process.kill)
     snakemake.wait()
+
+
+def _wait_for_cleanup(snakemake: subprocess.Popen) -> None:
+    """Wait until Snakemake has ended, its time is over, or the user insists."""
+    with suppress(subprocess.TimeoutExpired, Terminated), ending_on_signals():
+        with suppress(OSError):  # the terminal may be closed
+            print(WAITING, file=sys.stderr, flush=True)
+        snakemake.wait(CLEANUP_S)
+
+
+def _end_each(processes: Sequence[psutil.Process], end: Callable[[psutil.Process], None]) -> None:
+    """End those of the processes that are still there, except one that is cancelling the jobs on a cluster."""
+    for process in processes:
+        with suppress(psutil.Error):
+            if process.name() != CANCEL:
+                end(process)
 
 
 def _family_of(child: subprocess.Popen) -> list[psutil.Process]:

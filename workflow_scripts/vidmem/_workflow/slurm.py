@@ -1,4 +1,4 @@
-"""Whether the Slurm controller still answers, and which jobs it holds.
+"""Requests to the Slurm controller: whether it still answers, which jobs it holds, and to cancel those of a run.
 
 The executor waits for ever for a controller that does not answer, and for a job that Slurm holds. A watching
 thread ends the run in the first case and names the job in the second.
@@ -12,6 +12,7 @@ from collections.abc import Callable
 
 from ..errors import VidmemError
 
+CANCEL = "scancel"
 PING = ("scontrol", "ping")
 HELD = ("squeue", "--me", "--noheader", "--states=PENDING", "--format=%i|%r|%k")
 
@@ -45,6 +46,23 @@ def held_jobs(timeout_s: float = 60) -> dict[str, str]:
         for number, reason, what in jobs
         if "held" in reason.lower() and what.startswith("rule_")
     }
+
+
+def cancel_jobs_named(name: str, all_clusters: bool = False, timeout_s: float = 60) -> None:
+    """Cancel the waiting and running jobs that have a name.
+
+    Raises:
+        VidmemError: Slurm refuses, or does not answer in time.
+    """
+    command = [CANCEL, f"--name={name}"]
+    if all_clusters:
+        command.append("--clusters=all")
+    try:
+        subprocess.run(command, capture_output=True, text=True, errors="replace", timeout=timeout_s, check=True)
+    except (subprocess.SubprocessError, OSError) as error:
+        heard = error.stderr.strip() if isinstance(error, subprocess.CalledProcessError) else ""
+        hint = f"before you start again, run {' '.join(command)}"
+        raise VidmemError("that Slurm cancels the jobs of this run", heard or str(error), CANCEL, hint) from None
 
 
 def watch_controller(
