@@ -97,6 +97,16 @@ def starts_from_image(pipeline: str) -> bool:
     return "image" in (call_of(pipeline) or {}) and bool(re.search("Image(To|2)Video|I2V|VideoToWorld", pipeline))
 
 
+def is_unconditional(pipeline: str) -> bool:
+    """Whether a pipeline is known to take no prompt, class or image.
+
+    >>> is_unconditional("DDPMPipeline"), is_unconditional("DiTPipeline"), is_unconditional("NoSuchPipeline")
+    (True, False, False)
+    """
+    call = call_of(pipeline) or {"prompt": None}
+    return not call.keys() & {"prompt", "class_labels", "image"}
+
+
 def preconditions(pipeline: str) -> bool:
     """Whether a pipeline itself scales what its denoiser takes and returns, by the coefficients of EDM (Karras et al., 2022).
 

@@ -336,3 +336,16 @@ def test_a_scheduler_of_another_noising_is_missing_before_the_first_job(audit, t
     assert found.found.startswith("a scheduler of diffusion, as the model's DDIMScheduler expected")
     file.write_text(json.dumps({"_class_name": "CogVideoXDDIMScheduler", "snr_shift_scale": 3.0}))
     assert "snr_shift_scale" in missing("DPMSolverMultistepScheduler")[0].found
+
+
+def test_a_model_that_takes_no_prompt_is_advised_to_be_unconditional(audit, tmp_path):
+    def advice(section, **keys):
+        rows = audit(section, net={"pipeline": "DDPMPipeline"} | keys)
+        assert not any("prompts.file" in row.remedy for row in rows)
+        return [row.state for row in rows if row.remedy.startswith("unconditional: ")]
+
+    assert advice("Models") == ["unknown"]  # it runs, with samples for each caption
+    assert advice("Training data") == []
+    (tmp_path / "clips.csv").write_text("path,caption\na.mp4,\nb.mp4,\n")
+    assert advice("Training data") == ["missing"]
+    assert advice("Models", unconditional=4) == advice("Training data", unconditional=4) == []

@@ -23,6 +23,7 @@ from ..._datasets.samples.listing import list_made
 from ..._extract.descriptors import DIMENSION
 from ..._metrics.registry import metric_of
 from ..._models.prompts.prompt_lists import load_prompt_list
+from ..._models.signatures import is_unconditional
 from ...errors import VidmemError
 from ..estimate.workload import SPLITS
 from .needs import Need, correction, in_words
@@ -153,7 +154,12 @@ def _split_wants(config: Config, corpus: str) -> Iterator[Want]:
         if not _captions_prompt(model):
             continue
         splits, where = model["prompts"]["splits"], f"models.{name}.prompts"
-        yield Want(f"{where}.splits", captioned.format(splits), 1, _counted(splits, told), f"other splits, or {where}.file")
+        key = f"{where}.splits"
+        remedy = f"other splits, or {where}.file"
+        if is_unconditional(model["pipeline"]):
+            key = f"models.{name}.unconditional"
+            remedy = f"unconditional: <number of samples>, because {model['pipeline']} takes no prompt"
+        yield Want(key, captioned.format(splits), 1, _counted(splits, told), remedy)
         for own, mitigation in config["mitigations"].items():
             if mitigation["model"] == name:
                 what = f"items with a caption in {mitigation['splits']}, and in the splits {splits} of the prompts"

@@ -35,7 +35,7 @@ from ..._models.saved_files import (
     pipeline_weights,
     weight_files,
 )
-from ..._models.signatures import call_of, check_arguments, own_scale, starts_from_image
+from ..._models.signatures import call_of, check_arguments, is_unconditional, own_scale, starts_from_image
 from ..._models.trainer_outputs import NEEDS_BASE, is_part, loose_notice
 from ..._weights.fetch import cached_weights
 from ..._weights.of_run import RunWeights, weights_of_run
@@ -279,7 +279,10 @@ def setting_needs(config: Config, models: Mapping[str, Config], cache: Path) -> 
 
 
 def input_needs(name: str, model: Config, call: Mapping[str, object]) -> list[Need]:
-    """What a model that starts from an image or a class lacks. Else it shows only after the samples are generated."""
+    """What a model that starts from an image, a class or noise alone lacks. Else it shows only after the generation."""
+    if is_unconditional(model["pipeline"]) and not model["unconditional"]:
+        found = f"{model['pipeline']} takes no prompt, so prompts only decide the number of its samples"
+        return [Need("Models", f"models.{name}.unconditional", "unknown", found, "unconditional: <number of samples>")]
     if "class_labels" in call and "prompt" not in call:
         found = "each prompt must be the number of a class, or a label under id2label in model_index.json"
         return [Need("Models", f"models.{name}.prompts", "unknown", found)]

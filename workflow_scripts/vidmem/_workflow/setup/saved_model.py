@@ -17,7 +17,7 @@ from ..._models.modular.defaults import modular_defaults
 from ..._models.saved_configs import component_config, per_latent
 from ..._models.saved_files import check_components_here
 from ..._models.saved_index import CLASSIC, MODULAR, index_file
-from ..._models.signatures import FRAMES, RATES, call_of, configured_scale, defaults_of, starts_from_image
+from ..._models.signatures import FRAMES, RATES, call_of, configured_scale, defaults_of, is_unconditional, starts_from_image
 from ...errors import VidmemError
 
 PROMPTS, SAMPLES, UNPROMPTED = 200, 2, 100
@@ -57,7 +57,7 @@ def model_entry(given: argparse.Namespace, results: Path) -> dict[str, Any]:
     if not found["size"]:
         raise VidmemError("a model that states the size of its samples", pipeline, given.model, "add --size HEIGHTxWIDTH")
     found["first_frame"] = first_frame_of(pipeline, call)
-    if call.keys() & {"prompt", "class_labels", "image"}:
+    if not is_unconditional(pipeline):
         found["prompts"] = {"file": relative(given.prompts, results)} if given.prompts else {"limit": PROMPTS}
         found["samples"] = given.samples or SAMPLES
     elif given.prompts:
