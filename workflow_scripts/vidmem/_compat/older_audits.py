@@ -14,6 +14,8 @@ from .part_ids import whole_id
 
 MOTION_MARGINS_FROM = 100
 """Training videos from which scores by COFS differ from those of 0.4.0."""
+NOISE_OF_FEW = "its samples are grainy"
+"""Beginning of the doubt on fewer than eight prompts or training items, which releases did not test for noise."""
 LISTED_MATCHES = 10
 """Matches that a released verdict lists."""
 CALIBRATED = ["threshold", "uncalibrated.n", "uncalibrated.needs"]
@@ -131,7 +133,9 @@ def with_other_reading(now: Mapping[str, Any], before: Mapping[str, Any]) -> tup
 
 
 def without_new_doubts(model: Mapping[str, Any], before: Mapping[str, Any]) -> Mapping[str, Any]:
-    """A model of the new verdict without the unread containers and unsplit sheets that an older audit would have ignored."""
+    """A model of the new verdict without what an older audit ignored: noise in few samples, containers and unsplit sheets."""
+    if model.get("doubt", "").startswith(NOISE_OF_FEW) and not any(map(_knows_versions, before["models"].values())):
+        model = {**model, "doubt": ""}  # both came after 0.5.0
     if "coverage" not in model or any(map(_knows_margins, before["models"].values())):  # both came after 0.4.0
         return model
     sides = {side: dict(model["coverage"][side]) for side in ("training", "generated")}

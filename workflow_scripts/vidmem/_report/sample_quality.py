@@ -16,11 +16,12 @@ from .._decide.results import Results
 from .._extract.clip_features import ClipFeatures
 from .._extract.descriptors import preset_named
 from .._video.frames import fit_frames
+from .grain import is_grainy
 
 CLIPS = 200
 """Clips of a set that are looked at; of more a seeded sample is drawn."""
 FEWEST = 8
-"""With fewer clips, resemblance may be chance."""
+"""With fewer clips, resemblance may be chance, and so may roughness."""
 ROUGH = 8
 """Mean difference of neighbouring pixels below which no eye sees noise, grey levels."""
 SHARED = 3
@@ -121,23 +122,29 @@ def sampled(clips: pd.DataFrame, seed: int) -> list[str]:
 def why_rough(run: Results, made: str, real: str) -> str:
     """A doubt if most clips are rougher than 99 of 100 training clips, as noise is. No doubt if a set stores no frames.
 
+    Among fewer than FEWEST clips on either side, that also happens to a detailed photograph. Then they must be grainy, too.
+
     Args:
         made, real: names of the two sets.
     """
     if not {made, real} <= run.lists("frames").keys():
         return ""
     chosen = {name: sampled(run.clips(name), run.settings["seed"]) for name in (made, real)}
-    if min(map(len, chosen.values())) < FEWEST:
+    if not all(chosen.values()):
         return ""
     shapes = [run.frames.middle_frames(name, clips[:1])[0].shape for name, clips in chosen.items()]
     size = min(shape[0] for shape in shapes), min(shape[1] for shape in shapes)
     ours = _roughness_of_clips(run, made, chosen[made], size)
     theirs = _roughness_of_clips(run, real, chosen[real], size)
-    if run.frames.lost:
+    limit = float(np.quantile(theirs, 0.99))
+    typical = float(np.median(ours))
+    if run.frames.lost or typical <= max(limit, ROUGH):
         return ""
-    limit, most = float(np.quantile(theirs, 0.99)), float(np.median(ours))
-    told = f"its samples look like noise (adjacent pixels differ by {most:.0f} grey levels, in 99 % of the training data by"
-    return f"{told} at most {limit:.0f}): {REMEDY}" if most > max(limit, ROUGH) else ""
+    told = f"adjacent pixels differ by {typical:.0f} grey levels, in 99 % of the training data by at most {limit:.0f}"
+    if min(len(ours), len(theirs)) >= FEWEST:
+        return f"its samples look like noise ({told}): {REMEDY}"
+    n_grainy = sum(map(is_grainy, run.frames.middle_frames(made, chosen[made])))
+    return f"its samples are grainy and look like noise ({told}): {REMEDY}" if 2 * n_grainy >= len(ours) else ""
 
 
 def _roughness_of_clips(run: Results, name: str, clip_ids: list[str], size: tuple[int, int]) -> list[float]:
