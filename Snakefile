@@ -43,6 +43,7 @@ include: "rules/calibrate.smk"
 include: "rules/score.smk"
 include: "rules/verify.smk"
 include: "rules/videos.smk"
+include: "rules/slices.smk"
 include: "rules/detect.smk"
 include: "rules/mitigate.smk"
 include: "rules/exhibits.smk"
@@ -64,7 +65,7 @@ rule all:
         collect("results/{run}/figures/{figure}.png", run=audit.run, figure=FIGURES),
         collect("results/{run}/clips/{model}.csv", run=audit.run, model=audit.models),
         collect("results/{run}/clips/{model}-{rank}.mp4", run=audit.run, model=audit.models, rank=CLIP_RANKS),
-        collect("results/{run}/index/{corpus}/{kind}.faiss", run=audit.run, corpus=audit.audited, kind=INDEXED),
+        audit.indexes,
         [f"{audit.root}/content.txt"] if audit.whole else [],
         f"{audit.root}/verdict.json",
         CHECKPOINT_TABLE,

@@ -49,6 +49,7 @@ rule calibrate:
         excerpts=of_whole("data/corpus-{corpus}/excerpts.parquet"),
         negatives=of_whole(*(f"negatives/{{corpus}}/{part}.parquet" for part in audit.sample_shards)),
         real_motion=of_whole(*(f"negatives-motion/{{corpus}}/{part}.parquet" for part in audit.sample_shards)),
+        of_controls=searched_controls,
         weights=WHOLE_WEIGHTS,
     output:
         scores="results/{run}/scores/calibration-{corpus}.parquet",

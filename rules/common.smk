@@ -131,8 +131,6 @@ INVERSION_FIGURES, FIGURES = (
 )
 LEFT_OUT = {"inversion", *([] if audit.mitigations else ["mitigation"]), *([] if audit.region_shards else ["regions"])}
 TABLES = [name for name, entry in exhibits.TABLES.items() if entry.subject not in LEFT_OUT]
-# An index of the motion of whole videos is larger than all else that they store, so it is made only for a search that uses it.
-INDEXED = ["content"] if audit.whole and config["search"]["method"] == "exact" else ["content", "motion"]
 
 
 def one_of(names):

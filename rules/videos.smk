@@ -124,6 +124,7 @@ rule search_real_motion:
         content="results/{run}/data/corpus-{corpus}/shards-content.json",
         motion="results/{run}/data/corpus-{corpus}/shards-motion.json",
         background="results/{run}/background/{corpus}.parquet",
+        scanned=lambda wildcards: scanned_motion(f"corpus-{wildcards.corpus}"),
     output:
         "results/{run}/negatives-motion/{corpus}/{part}.parquet",
     log:

@@ -11,6 +11,7 @@ from vidmem._metrics.motion_comparison import MotionComparison
 from vidmem._pipeline import calibrate as step
 from vidmem._pipeline.files import stated_footage
 from vidmem._pipeline.records import Calibration, Corpus, Negatives, Queries, Settings
+from vidmem._pipeline.scans import scans_of
 from vidmem._pipeline.settings import section_of, start_job
 from vidmem._search.references import ReferenceShards
 from vidmem._sources.table import Sources
@@ -33,7 +34,8 @@ def calibrate(inputs, calibration, block, motion, both: bool, seed: int, scores:
         controls = replace(controls, footage=partial(frames.recordings, Path(inputs.frames[0]).parent.name))
     given = (getattr(inputs, name, []) for name in ("excerpts", "negatives", "findings", "real_motion"))
     negatives = Negatives(*(load_tables(paths) if paths else None for paths in given))
-    baseline = step.calibrate(corpus, negatives, controls, settings)
+    of_controls = load_tables(paths) if (paths := getattr(inputs, "of_controls", [])) else None
+    baseline = step.calibrate(corpus, negatives, controls, settings, of_controls)
     save_table(scores, baseline.scores)
     save_json(thresholds, baseline.thresholds)
 
@@ -41,4 +43,5 @@ def calibrate(inputs, calibration, block, motion, both: bool, seed: int, scores:
 if "snakemake" in globals():
     params, outputs = snakemake.params, [Path(path) for path in (snakemake.output.scores, snakemake.output.thresholds)]
     sections = params.calibration, params.search["block"], params.motion, params.regions == "both", params.seed
-    calibrate(snakemake.input, *sections, *outputs, start_job(snakemake))
+    with scans_of(snakemake):
+        calibrate(snakemake.input, *sections, *outputs, start_job(snakemake))

@@ -8,6 +8,7 @@ from vidmem._base.shards import load_shards
 from vidmem._base.store import save_json
 from vidmem._calibrate.thresholds import thresholds_of
 from vidmem._metrics.motion_comparison import MotionComparison
+from vidmem._pipeline.scans import scans_of
 from vidmem._search.certificate import best_scores, known_queries
 from vidmem._search.faiss_index import open_for_search
 from vidmem._search.index_recall import check_recall, measured_recall, recall_of_motion, sampled_queries
@@ -40,4 +41,5 @@ if "snakemake" in globals():
     metric = params.metrics[kind]
     threshold = thresholds_of(snakemake.input.thresholds, corpus, [metric])[metric]
     settings = params.search, params.motion, threshold, params.level, params.seed
-    save_json(snakemake.output[0], certify(snakemake.input, kind, corpus, *settings))
+    with scans_of(snakemake):
+        save_json(snakemake.output[0], certify(snakemake.input, kind, corpus, *settings))

@@ -7,9 +7,11 @@ from vidmem._base.logs import start_logging
 from vidmem._base.store import save_table
 from vidmem._decide.results import Results
 from vidmem._pipeline.decide import decide
+from vidmem._pipeline.scans import scans_of
 
 if "snakemake" in globals():
     snakemake: Any
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     run = Results(Path(snakemake.output[0]).parent, snakemake.input, snakemake.params.settings)
-    save_table(snakemake.output[0], decide(run))
+    with scans_of(snakemake):
+        save_table(snakemake.output[0], decide(run))

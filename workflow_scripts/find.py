@@ -8,6 +8,7 @@ from vidmem._base.hashes import hash_file
 from vidmem._base.logs import start_logging
 from vidmem._base.store import save_csv, save_text
 from vidmem._metrics.registry import KINDS
+from vidmem._pipeline.scans import scans_of
 from vidmem._report.exhibits.run import Run
 from vidmem._report.exhibits.sample_names import found_with_names, sample_names
 from vidmem._report.pages.found_clips import LIMITS, answer_lines, found_page
@@ -38,4 +39,5 @@ if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     inputs, config = snakemake.input, snakemake.config
     run = Run(f"results/{config['run']}", inputs.run, [], config)
-    find(Path(config["clip"]), run, (inputs.weights, inputs.flow_weights), snakemake.threads)
+    with scans_of(snakemake):
+        find(Path(config["clip"]), run, (inputs.weights, inputs.flow_weights), snakemake.threads)

@@ -6,6 +6,7 @@ from typing import Any
 from vidmem._base.store import save_table
 from vidmem._datasets.clip_frames import Frames
 from vidmem._pipeline.records import Corpus
+from vidmem._pipeline.scans import scans_of
 from vidmem._pipeline.settings import start_job
 from vidmem._pipeline.sources import find_sources
 from vidmem._search.references import ReferenceShards
@@ -17,5 +18,6 @@ if "snakemake" in globals():
     corpora = snakemake.config["corpora"]
     footage = partial(Frames.listed([snakemake.input.frames], corpora).recordings, f"corpus-{name}")
     corpus = Corpus({"content": ReferenceShards.listed(snakemake.input.references, "content")}, footage)
-    sources = find_sources(corpus, snakemake.params.setting, corpora[name]["sources"], settings)
+    with scans_of(snakemake):
+        sources = find_sources(corpus, snakemake.params.setting, corpora[name]["sources"], settings)
     save_table(snakemake.output[0], sources.table)

@@ -3,10 +3,12 @@
 from importlib import import_module
 
 from vidmem._base.logs import start_logging
+from vidmem._pipeline.scans import scans_of
 from vidmem._report.exhibits.run import Run
 
 if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     params = snakemake.params
     run = Run(f"results/{snakemake.config['run']}", snakemake.input, snakemake.output, params.settings)
-    import_module(f"vidmem._report.exhibits.{params.subject}").make(run)
+    with scans_of(snakemake):
+        import_module(f"vidmem._report.exhibits.{params.subject}").make(run)

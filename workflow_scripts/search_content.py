@@ -4,7 +4,6 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
-from vidmem._base.identity import hash_text
 from vidmem._base.logs import LOGGER
 from vidmem._base.store import save_table
 from vidmem._datasets.clip_frames import Frames
@@ -12,9 +11,10 @@ from vidmem._extract.clip_features import load_queries
 from vidmem._pipeline import search as step
 from vidmem._pipeline.files import stated_footage
 from vidmem._pipeline.records import Corpus, GivenFrames, Queries, Search, Settings
+from vidmem._pipeline.scans import scans_of
 from vidmem._pipeline.settings import section_of, start_job
 from vidmem._search.index_recall import CertifiedIndex
-from vidmem._search.references import ReferenceShards, ScanState
+from vidmem._search.references import ReferenceShards
 
 
 def search_content(inputs, search, metric, code, threads, device, destination: Path, given=None, settings=None, segments=None):
@@ -24,19 +24,17 @@ def search_content(inputs, search, metric, code, threads, device, destination: P
     references = ReferenceShards.listed(inputs.references, "content")
     if settings.whole:
         queries = replace(queries, footage=partial(Frames(asked[0], inputs.frames).recordings, Path(asked[0][0]).parent.name))
-    stamps = ReferenceShards(*asked).stamp(), references.stamp()
-    state = ScanState(destination.with_suffix(".scan"), hash_text(code, search, *stamps))
     indexes = {"content": CertifiedIndex.open(inputs.index, inputs.certificate, search, threads)}
     corpus = Corpus({"content": references}, stated_footage(references), indexes=indexes)
-    found = step.search(queries, corpus, settings, lambda _: state)
+    found = step.search(queries, corpus, settings)
     save_table(destination, found.content)
     if segments:
         save_table(segments, found.segments)
     LOGGER.info("%d matches in %d shards", len(found.content), len(references))
-    state.drop()
 
 
 if "snakemake" in globals():
     settings, params, output = start_job(snakemake), snakemake.params, snakemake.output
     how = params.search, params.metric, params.code, snakemake.threads, settings.device
-    search_content(snakemake.input, *how, Path(output[0]), params.get("given"), settings, output.get("segments"))
+    with scans_of(snakemake):
+        search_content(snakemake.input, *how, Path(output[0]), params.get("given"), settings, output.get("segments"))

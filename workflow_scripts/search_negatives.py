@@ -4,16 +4,22 @@ from dataclasses import replace
 from typing import Any
 
 from vidmem._base.store import load_table, save_table
+from vidmem._calibrate.margins import searched_keyframes
 from vidmem._pipeline.calibrate import held_out_matches, search_negatives
 from vidmem._pipeline.files import listed_corpus
+from vidmem._pipeline.scans import scans_of
 from vidmem._pipeline.settings import start_job
+from vidmem._pipeline.verify import with_rivals_ahead
 from vidmem._sources.table import Sources
 
 if "snakemake" in globals():
     snakemake: Any
     settings, part = start_job(snakemake), (int(snakemake.wildcards.part), snakemake.params.parts)
     corpus = replace(listed_corpus(snakemake.input.references), sources=Sources(load_table(snakemake.input.sources)))
-    negatives = search_negatives(corpus, load_table(snakemake.input.excerpts), settings, part)
-    save_table(snakemake.output.findings, negatives.verification)
+    excerpts = load_table(snakemake.input.excerpts)
+    with scans_of(snakemake):
+        negatives = search_negatives(corpus, excerpts, settings, part)
+        keyframes_of = searched_keyframes(negatives.queries.roles.keys(), corpus.references["content"], excerpts)
+        save_table(snakemake.output.findings, with_rivals_ahead(negatives, keyframes_of))
     save_table(snakemake.output.negatives, negatives.content)
     save_table(snakemake.output.held_out, held_out_matches(negatives, settings))

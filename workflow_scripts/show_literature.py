@@ -5,6 +5,7 @@ from typing import Any
 
 from vidmem._base.logs import start_logging
 from vidmem._decide.results import Results
+from vidmem._pipeline.scans import scans_of
 from vidmem._report.literature.display import save_literature
 from vidmem._report.literature.table import literature_table
 
@@ -13,4 +14,5 @@ if "snakemake" in globals():
     start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
     csv = Path(snakemake.output.table)
     run = Results(csv.parent, snakemake.input, snakemake.config)
-    save_literature(run, literature_table(run), csv, Path(snakemake.output.text))
+    with scans_of(snakemake):
+        save_literature(run, literature_table(run), csv, Path(snakemake.output.text))

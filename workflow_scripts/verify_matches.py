@@ -11,8 +11,9 @@ from vidmem._extract.clip_features import load_queries
 from vidmem._pipeline.calibrate import search_negatives
 from vidmem._pipeline.real_items import excerpts_of
 from vidmem._pipeline.records import Corpus, Matches, Queries
+from vidmem._pipeline.scans import scans_of
 from vidmem._pipeline.settings import start_job
-from vidmem._pipeline.verify import verify
+from vidmem._pipeline.verify import verify, with_rivals_ahead
 from vidmem._search.references import ReferenceShards
 from vidmem._sources.table import Sources
 
@@ -22,13 +23,16 @@ if "snakemake" in globals():
     footage, real = Frames.listed(inputs.frames, params.corpora).recordings, f"corpus-{params.corpus}"
     corpus = Corpus({"content": ReferenceShards.listed(inputs.references, "content")}, partial(footage, real))
     corpus = replace(corpus, sources=Sources(load_table(inputs.sources)))
-    if name == real:
-        windows = excerpts_of(corpus.clips("clip_id", "split", "status"), corpus.sources, [], settings)
-        matches = search_negatives(corpus, windows, settings, (int(snakemake.wildcards.part), params.parts))
-    else:
-        samples = load_queries(inputs.query_clips, inputs.query_arrays, inputs.query_rows)
-        pairs = {"segments" if settings.whole else "content": load_table(inputs.pairs)}
-        matches = verify(Matches(Queries({"content": samples}, partial(footage, name)), corpus, **pairs), settings)
-    tests = matches.table("verification")
+    with scans_of(snakemake):
+        if name == real:
+            windows = excerpts_of(corpus.clips("clip_id", "split", "status"), corpus.sources, [], settings)
+            tests = search_negatives(corpus, windows, settings, (int(snakemake.wildcards.part), params.parts)).table(
+                "verification"
+            )
+        else:
+            samples = load_queries(inputs.query_clips, inputs.query_arrays, inputs.query_rows)
+            pairs = {"segments" if settings.whole else "content": load_table(inputs.pairs)}
+            matches = verify(Matches(Queries({"content": samples}, partial(footage, name)), corpus, **pairs), settings)
+            tests = with_rivals_ahead(matches, samples.of)
     LOGGER.info("%d verified pairs of %d clips", tests["verified"].sum(), tests["query"].nunique())
     save_table(snakemake.output[0], tests)

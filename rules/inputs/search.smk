@@ -45,7 +45,7 @@ def certified_lists(wildcards):
 def searched_files(wildcards, kind):
     """Features of a part of a set and of its corpus; also the index, its lists and its certificate if the search uses it."""
     folder = f"{audit.root}/index/{audit.corpus_of(wildcards.set)}"
-    exact, index = config["search"]["method"] == "exact", audit.compared_with(kind)
+    exact, index = not audit.uses_index(corpus_of_set(wildcards), kind), audit.compared_with(kind)
     return audit.looked_up(wildcards.set, int(wildcards.part), kind) | {
         "index": [] if exact else [f"{folder}/{index}.faiss", f"{folder}/{index}.lists"],
         "certificate": [] if exact else [f"{folder}/{kind}.certificate.json"],
@@ -68,7 +68,47 @@ def searched_motion(wildcards):
     excerpts = [f"{audit.root}/data/{wildcards.set}/excerpts.parquet"] if cut else []
     frames = frames_of_shard(wildcards) if has_first_pass(config) and not cut else []
     others = {"background": background_of_set(wildcards), "excerpts": excerpts, "frames": frames}
-    return searched_files(wildcards, "motion") | others
+    return searched_files(wildcards, "motion") | others | {"scanned": scanned_motion(wildcards.set)}
+
+
+def scanned_motion(name):
+    """Path of the candidates that the slices of a large corpus have for a set; [] for a small corpus."""
+    return [f"{audit.root}/slices/{name}/candidates.parquet"] if audit.is_large(audit.corpus_of(name)) else []
+
+
+def scanned_slices(wildcards):
+    """Paths of what each of these slices has found."""
+    return [f"{audit.root}/slices/{wildcards.set}/{number}.parquet" for number in audit.slices_of(corpus_of_set(wildcards))]
+
+
+def flows_of_corpus(wildcards):
+    """Path of the list of the flows that a set is compared with."""
+    return audit.corpus_list("motion", corpus_of_set(wildcards))
+
+
+def gathered_motion(wildcards):
+    """Input files of the motion searches of all parts of a set."""
+    name = wildcards.set
+    own = audit.listed_shards(name, "motion")
+    is_real = name.startswith("corpus-")
+    by_content = [f"{audit.root}/matches/{name}/{part}.content.parquet" for part in audit.sample_shards]
+    return {
+        "query_clips": own["clips"],
+        "query_arrays": own["flows"],
+        "query_rows": own["pairs"],
+        "references": flows_of_corpus(wildcards),
+        "descriptors": audit.corpus_list("content", corpus_of_set(wildcards)),
+        "background": background_of_set(wildcards),
+        "excerpts": [f"{audit.root}/data/{name}/excerpts.parquet"] if is_real else [],
+        "sources": f"{audit.root}/data/{name}/sources.parquet" if is_real else [],
+        "content": by_content if given_frame_lists(wildcards) else [],
+    }
+
+
+def searched_controls(wildcards):
+    """Paths of the matches of the controls of a large corpus; [] where the calibration searches them itself."""
+    parts = audit.sample_shards if audit.is_large(wildcards.corpus) else []
+    return [f"{audit.root}/matches/controls-{wildcards.corpus}/{part}.calibration.parquet" for part in parts]
 
 
 @cache

@@ -6,7 +6,7 @@ the next, while a look-alike is close to many. docs/reference/methods/sources.md
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from dataclasses import dataclass
 from functools import cached_property
 
@@ -59,7 +59,15 @@ def real_pairs(
     matched = pairs[pairs["reference"] != ""]
     if references is None or matched.empty:
         return pairs
-    stored = references.features_of(set(matched["query"]))
+    rivals = rival_scores(matched, searched_keyframes(set(matched["query"]), references, excerpts), references, sources, tests)
+    return pairs.assign(rival_score=rivals.reindex(pairs.index, fill_value=0.0))
+
+
+def searched_keyframes(
+    items: Collection[str], references: ReferenceShards, excerpts: pd.DataFrame | None
+) -> Callable[[str], np.ndarray]:
+    """A function that gives the descriptors by which one of some real items was searched, float [n, d]."""
+    stored = references.features_of(items)
     spans = {}
     if excerpts is not None and "first" in excerpts:
         spans = dict(zip(excerpts["clip_id"], zip(excerpts["first"].astype(int), excerpts["count"])))
@@ -69,9 +77,7 @@ def real_pairs(
             return stored.of(name)
         return stored.of(name)[excerpt_keyframes(stored.table_of([name])["frame"].to_numpy(int), *spans[name])]
 
-    return pairs.assign(
-        rival_score=rival_scores(matched, keyframes_of, references, sources, tests).reindex(pairs.index, fill_value=0.0)
-    )
+    return keyframes_of
 
 
 @dataclass(frozen=True)

@@ -17,9 +17,9 @@ from .._search.exact_motion import MotionBlock
 from .._search.full_motion import FullMotion
 from .._search.matches import COLUMNS as MATCH_COLUMNS
 from .._search.matches import SPARE
-from .._search.motion_matches import block_of, motion_matches, rescored_motion, scan_shard
+from .._search.motion_matches import MotionRequest, block_of, in_blocks, motion_matches, rescored_motion, scan_motion
 from .._search.motion_segments import CANDIDATES
-from .._search.references import Candidates, OpenReferences, ReferenceShards, no_candidates, scan
+from .._search.references import Candidates, OpenReferences, ReferenceShards
 from .._sources.table import Sources
 
 DEPTH = 256  # best references kept for each query clip; a query clip with more near-duplicates than that gets no score
@@ -122,12 +122,6 @@ def _candidates(
     queries: ClipFeatures, names: Sequence[str], references: ReferenceShards, rule: MotionRule, most: int
 ) -> list[tuple[MotionBlock, Candidates]]:
     """Query clips in blocks, and their candidates. Each shard is opened once for all blocks."""
-    starts = range(0, len(names), QUERY_CLIPS)
-    blocks = [block_of(queries, names[first : first + QUERY_CLIPS], rule, query=True) for first in starts]
-
-    def look(number: int) -> list[Candidates]:
-        theirs = references.shard(number), references.names(number)
-        return [scan_shard(block, *theirs, rule, [rule.filter.sides], most)[0] for block in blocks]
-
-    by_block = scan(references, [no_candidates(len(block.clip_ids), most) for block in blocks], look)
-    return list(zip(blocks, by_block, strict=True))
+    blocks = [block_of(queries, some, rule, query=True) for some in in_blocks(names, QUERY_CLIPS)]
+    requests = [MotionRequest(block, rule, [rule.filter.sides], most) for block in blocks]
+    return list(zip(blocks, scan_motion(requests, references), strict=True))

@@ -346,6 +346,24 @@ class Audit:
             "references": self.corpus_list(self.compared_with(kind), self.corpus_of(clips)),
         }
 
+    def uses_index(self, corpus: str, kind: str) -> bool:
+        """Whether a kind of queries goes through an index of a corpus.
+
+        Motion never does in a large corpus: its index would not fit, and the unfiltered scan makes the same products anyway.
+        """
+        return self.config["search"]["method"] == "index" and not (kind == "motion" and self.is_large(corpus))
+
+    @cached_property
+    def indexes(self) -> list[str]:
+        """Paths of the indexes that an audit leaves. One that no search uses is made only where it is small."""
+        small = ["content"] if self.whole else ["content", "motion"]
+        return [
+            f"{self.root}/index/{corpus}/{kind}.faiss"
+            for corpus in self.audited
+            for kind in ("content", "motion")
+            if self.uses_index(corpus, kind) or (kind in small and not self.is_large(corpus) and not self.blocks_of(corpus))
+        ]
+
     def compared_with(self, kind: str) -> str:
         """Kind of the features of the references that a kind of queries is compared with: regions often with whole frames."""
         return "content" if kind == "regions" and self.config["regions"]["use"] == "queries" else kind

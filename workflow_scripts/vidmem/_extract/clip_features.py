@@ -5,19 +5,25 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, fields, replace
 from functools import cached_property
+from itertools import accumulate
 from pathlib import Path
 
 import numpy as np
 import pandas as pd
 
+from .._base.array_rows import ArrayRows
 from .._base.clip_table import REFERENCE_SPLITS, query_clips, usable
 from .._base.shards import LISTED, load_shards
-from .._base.store import load_array, load_table, load_tables, stacked
+from .._base.store import CheckedArray, load_array, load_table, load_tables, stacked
+from .._datasets.items.item import shard_of_clip
 from .._metrics.flow_measures import FlowFeatures
 from ..errors import VidmemError
 
 ShardFiles = Sequence[str | Path]
 """Files of the shards of a set, in shard order."""
+MAX_MAPPED_BYTES = 250_000_000
+MAX_MAPPED_SHARDS = 64
+"""The arrays of a set up to this size are checked whole, and may all stay mapped. Those of a larger one are read by the row."""
 
 
 @dataclass
@@ -35,7 +41,7 @@ class ClipFeatures:
 
     clips: pd.DataFrame
     spans: dict[str, tuple[int, int, int]]
-    arrays: list[np.ndarray]
+    arrays: list[np.ndarray | CheckedArray | ArrayRows]
     rows: pd.DataFrame
     provenance: str
     places: dict[str, int] | None = None
@@ -167,6 +173,12 @@ def mean_magnitudes(path: Path | str) -> pd.Series:
     return pd.concat([mean for mean in means if len(mean)] or means[:1])
 
 
+def can_stay_mapped(arrays: ShardFiles) -> bool:
+    """Whether the arrays of a set are within MAX_MAPPED_BYTES and MAX_MAPPED_SHARDS."""
+    sizes = accumulate(Path(array).stat().st_size for array in arrays)
+    return len(arrays) <= MAX_MAPPED_SHARDS and all(size <= MAX_MAPPED_BYTES for size in sizes)
+
+
 def open_features(clips: Path | str, array: Path | str, rows: Path | str, verify: bool = True) -> ClipFeatures:
     """Open one shard; see load_features.
 
@@ -176,7 +188,7 @@ def open_features(clips: Path | str, array: Path | str, rows: Path | str, verify
     table, mapped = load_table(rows), load_array(array, verify=verify)
     if len(table) != len(mapped):
         raise VidmemError(f"{len(table)} rows as in its table", len(mapped), str(array), "delete both, run again")
-    spans = {clip_id: (0, first, last) for clip_id, first, last in _runs(table["clip_id"].to_numpy())}
+    spans = {clip_id: (0, first, last) for clip_id, first, last in _runs(table["clip_id"])}
     return ClipFeatures(load_table(clips), spans, [mapped], table, same_provenance(table["computed_by"].unique(), str(array)))
 
 
@@ -207,7 +219,7 @@ def load_queries(
     def names_of(table: pd.DataFrame) -> list[str]:
         return [name for name in query_clips(table) if chosen is None or name in chosen]
 
-    return _load_some(clips, arrays, rows, names_of)
+    return _load_some(clips, arrays, rows, names_of, range(len(clips)))
 
 
 def load_chosen(clips: ShardFiles, arrays: ShardFiles, rows: ShardFiles, chosen: Collection[str]) -> ClipFeatures:
@@ -215,17 +227,29 @@ def load_chosen(clips: ShardFiles, arrays: ShardFiles, rows: ShardFiles, chosen:
 
     A shard without a chosen clip is not opened: its features may come from another preset.
     """
-    return _load_some(clips, arrays, rows, lambda table: [name for name in table["clip_id"] if name in chosen])
+    if not can_stay_mapped(arrays) and Path(clips[0]).parent.name.startswith("corpus-"):  # samples are sharded by their prompts
+        numbers = sorted({shard_of_clip(name, len(clips)) for name in chosen}) or [0]
+    else:
+        numbers = list(range(len(clips)))
+    return _load_some(
+        clips, arrays, rows, lambda table: [name for name in table["clip_id"].tolist() if name in chosen], numbers
+    )
 
 
 def _load_some(
-    clips: ShardFiles, arrays: ShardFiles, rows: ShardFiles, names_of: Callable[[pd.DataFrame], list[str]]
+    clips: ShardFiles,
+    arrays: ShardFiles,
+    rows: ShardFiles,
+    names_of: Callable[[pd.DataFrame], list[str]],
+    numbers: Iterable[int],
 ) -> ClipFeatures:
-    """Load the clips that `names_of` chooses from the clip table of each shard."""
+    """Load the clips that `names_of` chooses from the clip table of each of some shards."""
+    stays_mapped = can_stay_mapped(arrays)
     shards = []
-    for files in zip(clips, arrays, rows, strict=True):
-        if names := names_of(load_table(files[0])):
-            shards.append(open_features(*files).only(names))
+    for number in numbers:
+        if names := names_of(load_table(clips[number], ["clip_id", "set", "split", "status"])):
+            shard = open_features(clips[number], arrays[number], rows[number], verify=stays_mapped).only(names)
+            shards.append(shard if stays_mapped else replace(shard, arrays=[ArrayRows(arrays[number])]))
     return joined(shards or [_no_features(clips[0], arrays[0], rows[0])])
 
 
@@ -234,13 +258,12 @@ def _no_features(clips: Path | str, array: Path | str, rows: Path | str) -> Clip
     return ClipFeatures(load_table(clips)[:0], {}, [load_array(array, verify=False)[:0]], load_table(rows)[:0], "", {})
 
 
-def _runs(names: np.ndarray) -> Iterator[tuple[str, int, int]]:
+def _runs(names: pd.Series) -> Iterator[tuple[str, int, int]]:
     """Runs of equal names: the name, the place of its first row, and the place after its last row."""
     if not len(names):
         return
-    edges = np.flatnonzero(names[1:] != names[:-1]) + 1
-    for first, last in zip(np.r_[0, edges], np.r_[edges, len(names)]):
-        yield str(names[first]), int(first), int(last)
+    firsts = [0, *(np.flatnonzero(names.array[1:] != names.array[:-1]) + 1).tolist()]
+    yield from zip(names.iloc[firsts].tolist(), firsts, [*firsts[1:], len(names)])
 
 
 def clip_blocks(features: ClipFeatures, clip_ids: Sequence[str], rows: int) -> Iterator[tuple[np.ndarray, np.ndarray]]:
@@ -293,7 +316,7 @@ def check_same_preset(first: ClipFeatures, second: ClipFeatures) -> str:
 
 def reference_clips(features: ClipFeatures) -> list[str]:
     """Clip ids of the references that have features, sorted, so that ties do not depend on how the shards were cut."""
-    chosen = set(usable(features.clips, REFERENCE_SPLITS)["clip_id"])
+    chosen = set(usable(features.clips, REFERENCE_SPLITS)["clip_id"].tolist())
     return sorted(name for name in features.spans if name in chosen)
 
 

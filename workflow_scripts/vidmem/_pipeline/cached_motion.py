@@ -16,6 +16,7 @@ from .._datasets.recording import Recordings
 from .._extract.clip_features import ClipFeatures
 from .._metrics.flow_encoder import encoder_key
 from .._metrics.registry import Metric
+from .._search.scan_plan import scan_plan
 from .records import Corpus, Queries, Settings
 from .search import full_motion
 
@@ -47,7 +48,8 @@ class CachedMotionSearch:
         rule = comparison.rule_of(metric)
         method = metric.name, repr(rule), comparison.preset(metric, ""), partial(encoder_key, rule.encoder)
         entry = Entry(lambda: self._corpus_hash, method, partial(_hash_of, flows, names), are_real, self._settings.search.top_k)
-        if stored := entry.load():
+        is_cached = not scan_plan().is_large  # the key alone would read all flows
+        if is_cached and (stored := entry.load()):
             return pd.DataFrame(stored)
 
         sources = self._corpus.sources if are_real else None
@@ -55,7 +57,7 @@ class CachedMotionSearch:
         full = full_motion(flows, footage, self._corpus, self._settings)
         nearest = partial(nearest_motion, comparison=comparison, top=MATCHES_PER_EXCERPT, sources=sources, full=full)
         matches = stacked([nearest(metric, flows, group, references) for group, references in searches])
-        if len(matches) and not (full and full.unread):  # a lost file may be back next time
+        if is_cached and len(matches) and not (full and full.unread):  # a lost file may be back next time
             entry.save(matches.to_dict("list"))
         return matches
 

@@ -19,7 +19,6 @@ from .._base.logs import LOGGER
 from .._base.store import stacked
 from .._calibrate import calibration, nearest_references
 from .._calibrate.calibration import background_level, calibration_scores
-from .._calibrate.control_plan import STAGED
 from .._calibrate.control_sets import apart
 from .._calibrate.margins import same_recordings, with_takes_marked
 from .._calibrate.nearest_references import References
@@ -36,15 +35,12 @@ from .._sources.table import Sources, Versions
 from .._verify.candidates import GROUP_SEARCH_DEPTH, keyframes_of, look_up
 from .._verify.grades import HELD_OUT, LEFT_OUT
 from ..errors import ClipError
-from .cached_motion import CachedMotionSearch
+from .controls import search_controls
 from .real_items import CLIP_COLUMNS, excerpts_of
 from .real_motion import matches_by, motion_thresholds, search_real_motion
 from .records import Baseline, Corpus, Matches, Negatives, Queries, Settings
 from .search import search, videos_of
 from .verify import verify
-
-CONTROLS_AT_ONCE = 16
-"""Controls whose frames are in memory at once, 3 MB each."""
 
 
 class _MetricMatches(NamedTuple):
@@ -56,15 +52,23 @@ class _MetricMatches(NamedTuple):
     preset: str
 
 
-def calibrate(corpus: Corpus, negatives: Negatives, controls: Queries, settings: Settings) -> Baseline:
-    """Score the negatives and the controls, which are edited copies of training videos, and choose the thresholds."""
+def calibrate(
+    corpus: Corpus, negatives: Negatives, controls: Queries, settings: Settings, of_controls: pd.DataFrame | None = None
+) -> Baseline:
+    """Score the negatives and the controls, which are edited copies of training videos, and choose the thresholds.
+
+    Args:
+        of_controls: what search_controls gives, if other jobs have done that.
+    """
     rate = settings.calibration.false_positive_rate
     for kind, features in controls.features.items():
         corpus.references[kind].check_preset(features)
     if settings.whole:
         if negatives.motion is None:
             negatives = replace(negatives, motion=search_real_motion(corpus, negatives.excerpts, settings))
-        scores = _score_whole_videos(corpus, negatives, controls, settings)
+        if of_controls is None:
+            of_controls = search_controls(corpus, controls, settings)
+        scores = _score_whole_videos(corpus, negatives, controls, of_controls, settings)
     else:
         scores = _score_windows(corpus, negatives, controls, settings)
     recordings = same_recordings(
@@ -189,7 +193,9 @@ def _score_windows(corpus: Corpus, negatives: Negatives, controls: Queries, sett
     )
 
 
-def _score_whole_videos(corpus: Corpus, negatives: Negatives, controls: Queries, settings: Settings) -> pd.DataFrame:
+def _score_whole_videos(
+    corpus: Corpus, negatives: Negatives, controls: Queries, of_controls: pd.DataFrame, settings: Settings
+) -> pd.DataFrame:
     """The table of _score_windows for a corpus of whole videos.
 
     Windows tell scenes apart by VSSCD, which needs frames at equal times. Keyframes are not, so whole videos go by GSSCD.
@@ -203,10 +209,10 @@ def _score_whole_videos(corpus: Corpus, negatives: Negatives, controls: Queries,
     plan = usable(copies.clips)
     real = _references_of(corpus).features_of({*excerpts["clip_id"], *origins.spans})
 
-    # Motion comes first, so that the network that embeds the controls can reuse its memory.
-    by_motion = _search_by_motion(corpus, excerpts, real.flows, controls, sorted(plan["clip_id"]), settings, negatives.motion)
+    control_flows = controls.features["motion"].only(sorted(plan["clip_id"]))
+    by_motion = _by_motion(corpus, negatives, real.flows, control_flows, of_controls, settings)
 
-    control_matches = _search_controls(copies, controls, corpus, settings)
+    control_matches = of_controls[of_controls["metric"] == GSSCD]
     control_levels = _content_levels(copies, corpus, _background(excerpts), settings)
     negative_levels = negatives.content.groupby("query")["level"].first().dropna()
     levels = pd.concat([negative_levels, control_levels])
@@ -229,29 +235,29 @@ def _score_whole_videos(corpus: Corpus, negatives: Negatives, controls: Queries,
     return table[[*calibration.COLUMNS, "video"]].assign(dense=_dense_scores(table, controls, settings))
 
 
-def _search_by_motion(
+def _by_motion(
     corpus: Corpus,
-    excerpts: pd.DataFrame,
+    negatives: Negatives,
     real_flows: ClipFeatures,
-    controls: Queries,
-    control_ids: list[str],
+    control_flows: ClipFeatures,
+    control_matches: pd.DataFrame,
     settings: Settings,
-    real_matches: pd.DataFrame,
 ) -> dict[str, _MetricMatches]:
     """Motion metric -> what it finds for the excerpts and the controls. `real_flows` has the whole videos of the excerpts."""
     comparison = corpus.comparison
     assert comparison is not None
     training = corpus.references["motion"]
+    excerpts = negatives.excerpts
+    assert excerpts is not None
     excerpt_flows = narrowed(real_flows, excerpts)
-    control_flows = controls.features["motion"]
+    control_ids = sorted(control_flows.clips["clip_id"])
     top = settings.calibration.top
-    cached = CachedMotionSearch(corpus, settings)
     background = _background(excerpts)
     found = {}
     for metric in comparison.metrics:
         nearest = partial(nearest_references.nearest_motion, metric, comparison=comparison, top=MATCHES_PER_EXCERPT)
-        of_negatives = matches_by(metric, real_matches, is_fixed=False)
-        of_controls = cached.of_controls(metric, controls, control_ids)
+        of_negatives = matches_by(metric, negatives.motion, is_fixed=False)
+        of_controls = control_matches[control_matches["metric"] == metric.name]
         levels = pd.Series(dtype=float)
         if background:
             among = OpenReferences(real_flows, background)
@@ -259,16 +265,6 @@ def _search_by_motion(
             levels = pd.concat([negative_levels, background_level(nearest(control_flows, control_ids, among), top)])
         found[metric.name] = _MetricMatches(of_negatives, of_controls, levels, comparison.preset(metric, training.provenance))
     return found
-
-
-def _search_controls(copies: ClipFeatures, controls: Queries, corpus: Corpus, settings: Settings) -> pd.DataFrame:
-    """The matches of the edited copies by content. Without any, one empty search gives the table its columns."""
-    edited = list(copies.clips.loc[~copies.clips["control"].isin(STAGED), "clip_id"])
-    tables = []
-    for first in range(0, max(len(edited), 1), CONTROLS_AT_ONCE):
-        batch = copies.only(edited[first : first + CONTROLS_AT_ONCE])
-        tables.append(search(Queries({"content": batch}, controls.footage), corpus, settings).table("content"))
-    return stacked(tables)
 
 
 def _correct_matches(

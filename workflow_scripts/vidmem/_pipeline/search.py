@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import fields, replace
 from functools import partial
 from itertools import chain
@@ -28,7 +28,6 @@ from .._search.given_frames import after_inputs, beyond_inputs, counted_from_sta
 from .._search.matches import COLUMNS
 from .._search.motion_search import search_motion_set
 from .._search.places import MIN_EMBEDDED_SCORE, Place, Seed, places_of
-from .._search.references import ScanState
 from .._search.refining import coarse_segment, refine
 from .._search.segments import Segment, joined_segments
 from .._verify.grades import LEFT_OUT
@@ -73,21 +72,15 @@ class _Pairs(NamedTuple):
 
 
 @holding_frames()
-def search(
-    queries: Queries, corpus: Corpus, settings: Settings, state_of: Callable[[int], ScanState | None] = lambda _: None
-) -> Matches:
-    """The best matches of each query, by every kind of features that the queries have.
-
-    Args:
-        state_of: gives the saved progress of a scan by its number, so that a killed job goes on.
-    """
+def search(queries: Queries, corpus: Corpus, settings: Settings) -> Matches:
+    """The best matches of each query, by every kind of features that the queries have."""
     matches = Matches(queries, corpus)
     if "content" in queries.features:
         if settings.whole:
-            content, segments = _search_whole(queries, corpus, settings, state_of(0))
+            content, segments = _search_whole(queries, corpus, settings)
         else:
             metric = metric_of(settings.metrics["content"])
-            content = _scan(queries, corpus, settings, searched_metrics(metric.kind, metric.name), state_of(0))
+            content = _scan(queries, corpus, settings, searched_metrics(metric.kind, metric.name))
             segments = None
         matches = _beyond_given_frames(replace(matches, content=content, segments=segments))
 
@@ -99,7 +92,7 @@ def search(
         index = corpus.indexes.get("motion")
         full = full_motion(flows, queries.footage, corpus, settings)
         motion = search_motion_set(
-            corpus.comparison, flows, corpus.references, settings.search._asdict(), state_of, index, full
+            corpus.comparison, flows, corpus.references, settings.search._asdict(), index=index, full=full
         )
         motion["query_frame"] = counted_from_start(motion["query_frame"], motion["query"], given)
         matches = replace(matches, motion=motion)
@@ -125,7 +118,7 @@ def _beyond_given_frames(matches: Matches) -> Matches:
     return replace(matches, content=content, segments=segments)
 
 
-def _scan(queries: Queries, corpus: Corpus, settings: Settings, metrics: Sequence, state: ScanState | None) -> pd.DataFrame:
+def _scan(queries: Queries, corpus: Corpus, settings: Settings, metrics: Sequence) -> pd.DataFrame:
     """Matches by keyframes alone."""
     return search_content(
         metrics,
@@ -133,14 +126,11 @@ def _scan(queries: Queries, corpus: Corpus, settings: Settings, metrics: Sequenc
         corpus.references["content"],
         search=settings.search._asdict(),
         index=corpus.indexes.get("content"),
-        state=state,
         device=settings.device if settings.search.gpu else "cpu",
     )
 
 
-def _search_whole(
-    queries: Queries, corpus: Corpus, settings: Settings, state: ScanState | None
-) -> tuple[pd.DataFrame, pd.DataFrame]:
+def _search_whole(queries: Queries, corpus: Corpus, settings: Settings) -> tuple[pd.DataFrame, pd.DataFrame]:
     """The tables of matches and of segments for whole videos: compare keyframes, then refine the best candidates.
 
     A sample's *target* is the video whose caption prompted it. It is always refined, and gives a match of the metric gsscd_own.
@@ -157,7 +147,7 @@ def _search_whole(
     if samples:
         keyframes = Queries({"content": as_set(samples, settings.describe.computed_by)})
         depth = max(top_k, *n_candidates.values())
-        coarse = _scan(keyframes, corpus, settings.with_top_k(depth), [metric_of(GSSCD)], state)
+        coarse = _scan(keyframes, corpus, settings.with_top_k(depth), [metric_of(GSSCD)])
     refinable = coarse
     if are_real:
         coarse = corpus.sources.without_takes(coarse[coarse["query"] != coarse["reference"]])

@@ -5,22 +5,26 @@ This module runs the step. The rule by which a pair becomes a copy is `judge_pai
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from itertools import takewhile
 
+import numpy as np
 import pandas as pd
 
 from .._base.logs import progress
 from .._base.seeding import seed_of
+from .._base.store import stacked
+from .._calibrate.rival_sources import with_known_scores
 from .._datasets.recent_frames import holding_frames
 from .._duplicates.compare.fast_motion import has_frames_of_source
 from .._extract.indexing import Describer
 from .._metrics.registry import GSSCD
 from .._search.full_content import below, best_at_full_size
 from .._search.places import Seed
+from .._search.scan_plan import scan_plan
 from .._sources.relations import MIN_ALIKE_SCORE
 from .._sources.table import VERSION_COLUMNS
 from .._sources.versions import VersionFinder
@@ -59,13 +63,22 @@ def verify(matches: Matches, settings: Settings) -> Matches:
     layouts = settings.layouts or (LayoutMatcher(weights) if weights else None)
 
     rows = []
+    waiting = []  # queries with a match whose versions need a further scan, which they share
     for first in progress(range(0, len(queries), QUERIES_PER_FETCH), "verify", unit=f"x {QUERIES_PER_FETCH} samples"):
         batch = queries[first : first + QUERIES_PER_FETCH]
         verifier = _verifier_for(batch, matches, layouts)
         for query in batch:
-            rows += _with_versions(verify_query(query, verifier, finder), query, finder)
+            of_query = verify_query(query, verifier, finder)
+            if finder.is_prepared(row["reference"] for row in _in_need_of_versions(of_query, query)):
+                _add_versions(of_query, query, finder)
+            else:
+                waiting.append((of_query, query))
+            rows += of_query
             if query.role == LEFT_OUT and _has_halves_tested(query.name, settings):
                 rows += verify_halves(query.name, verifier)
+    finder.prepare(row["reference"] for one in waiting for row in _in_need_of_versions(*one))
+    for of_query, query in waiting:
+        _add_versions(of_query, query, finder)
 
     # A query that shows nothing but templates counts by the first of them.
     is_counted = ~templates["query"].isin(pairs["query"]) & ~templates["query"].duplicated()
@@ -77,28 +90,53 @@ def verify(matches: Matches, settings: Settings) -> Matches:
     return replace(matches, verification=table.sort_values("query", kind="stable", ignore_index=True))
 
 
-def _with_versions(rows: list[dict], query: Query, finder: VersionFinder) -> list[dict]:
-    """Add the versions of the match to each row of a query that is a copy, or that a margin could make memorized."""
-    for row in rows:
-        is_close = row["score"] >= MIN_ALIKE_SCORE and not row.get("shared")
+def with_rivals_ahead(matches: Matches, keyframes_of: Callable[[str], np.ndarray]) -> pd.DataFrame:
+    """The verifier's table. In a large corpus it gets the rivals' scores of each pair that may stand for its query.
+
+    Args:
+        keyframes_of: see rival_scores.
+    """
+    tests = matches.table("verification")
+    if not scan_plan().is_large:
+        return tests
+    searched = matches.table("content" if matches.segments is None else "segments").drop_duplicates("query")
+    tested = tests[tests["counted"] | tests["verified"]]
+    pairs = stacked([table[["query", "reference", "score"]] for table in (searched, tested)]).dropna()
+    sources = matches.corpus.sources
+    if matches.queries.roles:
+        pairs = pairs.assign(own_source=pairs["query"].map(sources.of))
+    else:
+        pairs = pairs[pairs["score"] >= MIN_TESTED_SCORE]
+    return with_known_scores(pairs, keyframes_of, matches.corpus.references["content"], sources, tests)
+
+
+def _in_need_of_versions(rows: list[dict], query: Query) -> list[dict]:
+    """The rows of a query that are copies, or that a margin could make memorized."""
+
+    def is_close(row: dict) -> bool:
+        return row["score"] >= MIN_ALIKE_SCORE and not row.get("shared")
+
+    if query.is_real:
+        return [row for row in rows if is_close(row) and row.get("counted")]
+    return [row for row in rows if is_close(row) or row.get("verified")]
+
+
+def _add_versions(rows: list[dict], query: Query, finder: VersionFinder) -> None:
+    """Add the versions of its match to each of these rows."""
+    for row in _in_need_of_versions(rows, query):
         source = row["reference"]
         if query.is_real:
-            if not (is_close and row.get("counted")):
-                continue
             duplicates = (f"{own['reference']} {own['duplicates']}" for own in rows if own.get("verified"))
             footage = set(" ".join(duplicates).split())
-        elif is_close or row.get("verified"):
+        else:
             versions = finder.of(source)
             row |= dict(zip(VERSION_COLUMNS, map(" ".join, versions)))
             footage = versions.with_overlaps
-        else:
-            continue
         footage |= {source, *finder.same_footage(source)}
         if finder.is_long(source):  # its keyframes that were looked up may miss an excerpt of the matching moment
             rivals = (rival["reference"] for rival in query.rivals_of(row) if rival["score"] >= MIN_ALIKE_SCORE)
             footage.update(takewhile(partial(finder.share_footage, source), rivals))
         row["same_footage"] = " ".join(sorted(footage))
-    return rows
 
 
 def _versions_of_best(pairs: pd.DataFrame, matches: Matches) -> dict[str, frozenset[str]]:

@@ -12,7 +12,7 @@ from .._metrics.content import FrameMatch
 from .._metrics.registry import Metric
 from .exact import TopK, search_aligned, search_clips
 from .matches import COLUMNS, SPARE
-from .references import Candidates, ReferenceShards, ScanState, named, no_candidates, scan
+from .references import Candidates, Question, ReferenceShards, ScanState, named, no_candidates, scan
 from .rescoring import scored_candidates
 
 
@@ -35,7 +35,8 @@ def nearest_clips(
         theirs = references.names(number)
         return [named(multiply(vectors, counts, clip_blocks(references.shard(number), theirs, block), top + SPARE), theirs)]
 
-    return scan(references, [no_candidates(len(names), top + SPARE)], look, state)[0]
+    question = Question("content", [vectors], counts.tolist())
+    return scan(references, [no_candidates(len(names), top + SPARE)], look, state, question)[0]
 
 
 def nearest_aligned(queries: ClipFeatures, names: Sequence[str], references: ReferenceShards, top: int) -> Candidates:
@@ -46,7 +47,7 @@ def nearest_aligned(queries: ClipFeatures, names: Sequence[str], references: Ref
         theirs, features = references.names(number), references.shard(number)
         return [named(search_aligned(clips, [features.of(name) for name in theirs], top + SPARE), theirs)]
 
-    return scan(references, [no_candidates(len(names), top + SPARE)], look)[0]
+    return scan(references, [no_candidates(len(names), top + SPARE)], look, question=Question("aligned", clips, ()))[0]
 
 
 def nearest_pairs(

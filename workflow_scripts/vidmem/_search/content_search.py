@@ -14,6 +14,7 @@ from .._metrics.registry import Metric
 from ..errors import VidmemError
 from .content_matches import content_matches, nearest_aligned, nearest_clips, nearest_pairs
 from .references import Candidates, ReferenceShards, ScanState
+from .scan_plan import scan_plan, scanning
 
 if TYPE_CHECKING:
     from .index_recall import CertifiedIndex
@@ -103,4 +104,5 @@ def _scan_of_frames(request: Request, block: int, state: ScanState | None, devic
         return nearest_clips(*request, block, state)
     from .exact_gpu import ROWS, search_clips_gpu  # imports torch, which a search on the CPU does not need
 
-    return nearest_clips(*request, max(block, ROWS), state, partial(search_clips_gpu, device=device))
+    with scanning(scan_plan()._replace(threads=1)):  # each thread would take its own blocks to the GPU
+        return nearest_clips(*request, max(block, ROWS), state, partial(search_clips_gpu, device=device))

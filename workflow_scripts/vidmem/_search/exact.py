@@ -16,6 +16,7 @@ from ..errors import VidmemError
 
 TILE = 4096  # reference rows multiplied at once: the products of a thousand queries then stay in the processor's cache
 CLIP_TILE = 768  # reference rows multiplied at once when clips are searched: each product is read again straight away
+MIN_LOOPED_VALUES = 1024  # mean values in a run of rows from which a loop over the runs is faster than reduceat
 
 
 class TopK(NamedTuple):
@@ -116,11 +117,19 @@ def _largest_of_runs(values: np.ndarray, lengths: np.ndarray) -> np.ndarray:
     """Largest value in each column for each run of rows: [sum(lengths), m] to [len(lengths), m]."""
     if len(lengths) and lengths.min() == lengths.max():  # true for most corpora; about twenty times faster than reduceat
         return values.reshape(len(lengths), lengths[0], -1).max(axis=1)
-    return np.maximum.reduceat(values, np.cumsum(lengths) - lengths, axis=0)
+    starts = np.cumsum(lengths) - lengths
+    if values.size <= MIN_LOOPED_VALUES * len(lengths):
+        return np.maximum.reduceat(values, starts, axis=0)
+    return np.stack([values[start : start + length].max(axis=0) for start, length in zip(starts.tolist(), lengths.tolist())])
 
 
 def _nothing_found(queries: int, k: int) -> TopK:
     return TopK(np.full((queries, k), -np.inf, np.float32), np.full((queries, k), -1, np.int64))
+
+
+def best_columns(scores: np.ndarray, k: int) -> TopK:
+    """The k best columns of each row of float [Q, n], not sorted. If scores are equal, the lower column wins."""
+    return _top_of_block(scores, k, 0)
 
 
 def _top_of_block(products: np.ndarray, k: int, first: int) -> TopK:

@@ -16,10 +16,13 @@ from .._metrics.flow_measures import FlowFeatures
 from .._metrics.motion import best_window, window_scores, window_sums
 from .._metrics.motion_rule import MotionRule
 from .._metrics.natural_motion import allowed_pairs, natural_windows
-from .references import Candidates, merge_candidates, no_candidates
+from .exact import best_columns
+from .references import Candidates, merge_candidates, named, no_candidates
 
 CACHED_FIELDS = 256
 """Query fields that are multiplied at once: with a block of 2,048 fields their products are 2 MiB."""
+RANKED_CLIPS = 512
+"""Reference clips whose scores are ranked at once. A block has so few that ranking it would cost as much as its products."""
 
 
 @dataclass
@@ -34,6 +37,7 @@ class MotionBlock:
             natural, and 'short' if the clip ends before the window does.
         views: how each clip is seen, '' for as it is; see MotionRule.seen.
         flows: view -> the flows behind its fields; only of query clips whose segments are aligned.
+        hashes: those of the stored flows of each clip; only of query clips.
     """
 
     clip_ids: list[str]
@@ -42,6 +46,7 @@ class MotionBlock:
     natural: np.ndarray
     views: list[str]
     flows: dict[str, np.ndarray] = field(default_factory=dict, repr=False)
+    hashes: list[str] = field(default_factory=list, repr=False)
 
     @property
     def starts(self) -> np.ndarray:
@@ -69,6 +74,8 @@ def motion_block(
     times = len(seen)
     views = [view for view in seen for _ in own]
     block = MotionBlock(list(clip_ids) * times, np.tile(own, times), np.concatenate(fields), np.tile(reasons, times), views)
+    if query:
+        block.hashes = [array_hash(flows[end - count : end]) for end, count in zip(np.cumsum(own), own)] * times
     if query and rule.aligns_segments:
         block.flows = seen
     return block
@@ -139,11 +146,25 @@ def search_motion(
     if list(sides) == ["either"] and rule.pairing == "max":
         queries = _without_natural(queries, rule.k)
         blocks = (_without_natural(block, rule.k) for block in blocks)
-    for block in blocks:
-        names = np.broadcast_to(np.array(block.clip_ids), (len(queries.clip_ids), len(block.clip_ids)))
-        for place, scores in enumerate(clip_scores(queries, block, rule, sides)):
-            found[place] = merge_candidates(found[place], _best_of_block(Candidates(scores, names), found[place].scores[:, -1]))
+    for names, scores in _in_batches((block.clip_ids, clip_scores(queries, block, rule, sides)) for block in blocks):
+        order = np.argsort(names, kind="stable")  # so that a tie goes to the lower clip id
+        best = (named(best_columns(of_side[:, order], top), sorted(names)) for of_side in scores)
+        found = [*map(merge_candidates, found, best)]
     return found
+
+
+def _in_batches(scored: Iterable[tuple[list[str], list[np.ndarray]]]) -> Iterator[tuple[list[str], list[np.ndarray]]]:
+    """Join the clip ids and the clip_scores of blocks, until they have RANKED_CLIPS."""
+    names: list[str] = []
+    waiting = []
+    for clip_ids, scores in scored:
+        names += clip_ids
+        waiting.append(scores)
+        if len(names) >= RANKED_CLIPS:
+            yield names, [*map(np.hstack, zip(*waiting))]
+            names, waiting = [], []
+    if names:
+        yield names, [*map(np.hstack, zip(*waiting))]
 
 
 def _without_natural(block: MotionBlock, k: int) -> MotionBlock:
@@ -154,17 +175,6 @@ def _without_natural(block: MotionBlock, k: int) -> MotionBlock:
     owners = np.repeat(np.arange(len(block.counts)), block.counts)
     counts = np.bincount(owners[kept], minlength=len(block.counts))
     return MotionBlock(block.clip_ids, counts, block.fields[kept], block.natural[kept], block.views)
-
-
-def _best_of_block(block: Candidates, floor: np.ndarray) -> Candidates:
-    """The reference clips of a block that are among the best so far of some query clip.
-
-    Args:
-        floor: worst score that each query clip keeps so far, float [Q].
-    """
-    useful = (block.scores >= floor[:, None]) & np.isfinite(block.scores)
-    kept = np.flatnonzero(useful.any(axis=0))
-    return Candidates(block.scores[:, kept], block.names[:, kept])
 
 
 def clip_scores(
@@ -184,6 +194,7 @@ def clip_scores(
     """
     terms = [(place, *masks) for place, side in enumerate(sides) for masks in _supporting(queries, block, side)]
     best = [np.full((len(queries.counts), max(0, len(block.fields) - rule.k + 1)), -np.inf, np.float32) for _ in terms]
+    starts = queries.starts
     for clips, first, last in few_clips(queries, CACHED_FIELDS):
         products = queries.fields[first:last] @ block.fields.T if cosines is None else cosines[first:last]
         windows = window_sums(products, rule.k)
@@ -191,7 +202,7 @@ def clip_scores(
             aligned = _places(queries)[first:last][: len(windows), None] == _places(block)[None, : windows.shape[1]]
             windows = np.where(aligned, windows, -np.inf)
         for maxima, (_, rows, _) in zip(best, terms):
-            _clip_maxima(windows, queries.starts[clips] - first, queries.counts[clips], rows[first:last], maxima[clips])
+            _clip_maxima(windows, starts[clips] - first, queries.counts[clips], rows[first:last], maxima[clips])
     scores = [np.full((len(queries.counts), len(block.counts)), -np.inf, np.float32) for _ in sides]
     for maxima, (place, _, columns) in zip(best, terms):
         theirs = np.full((len(block.counts), len(queries.counts)), -np.inf, np.float32)

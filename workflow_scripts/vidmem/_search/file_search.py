@@ -8,6 +8,8 @@ from dataclasses import dataclass, field, replace
 import pandas as pd
 
 from .._base.clip_table import usable
+from .._base.shards import load_shards
+from .._base.store import load_table
 from .._extract.clip_features import ClipFeatures, listed_features
 from .._metrics.motion_comparison import MotionComparison
 from .._metrics.registry import Metric
@@ -64,9 +66,7 @@ class FileSearch:
         found = search_content(
             [self.content], queries["content"], searched.references["content"], search, searched.indexes.get("content")
         )
-        moved = search_motion_set(
-            wanted, queries["motion"], searched.references, search, lambda _: None, searched.indexes.get("motion")
-        )
+        moved = search_motion_set(wanted, queries["motion"], searched.references, search, index=searched.indexes.get("motion"))
         moved = moved[moved["metric"] == self.comparison.configured.name]
         tables = [table.assign(kind=kind) for kind, table in (("content", found), ("motion", moved)) if len(table)]
         return pd.concat(tables, ignore_index=True) if tables else found.assign(kind="")
@@ -99,6 +99,7 @@ def open_references(lists: Mapping[str, str], kinds: Mapping[str, str], splits: 
     """
     found: dict[str, ReferenceShards] = {}
     for kind, features in kinds.items():
-        opened = listed_features(lists[kind], features)
-        found[features] = OpenReferences(opened, list(usable(opened.clips, splits)["clip_id"]))
+        tables = (load_table(path, ["clip_id", "split", "status"]) for path in load_shards(lists[kind])["clips"])
+        names = [name for table in tables for name in usable(table, splits)["clip_id"]]
+        found[features] = OpenReferences(listed_features(lists[kind], features, set(names)), names)
     return found

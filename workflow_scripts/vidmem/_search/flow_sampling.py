@@ -51,7 +51,7 @@ def sampled_flows(
 def background_of(references: ReferenceShards, corpus: str, metric: str, section: Mapping, seed: int) -> Background:
     """The background of a corpus from its pooled flows, or that of another audit. `section` is motion.background."""
     pairs, estimator = count_pairs(references, section["splits"]), references.provenance
-    everything = count_pairs(references, ())
+    everything = pairs or count_pairs(references, ())
     if section["file"]:
         fitted = load_background(section["file"])
         check_origin(fitted, estimator, section["file"])

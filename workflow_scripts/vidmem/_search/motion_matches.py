@@ -6,11 +6,12 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import chain, groupby
+from typing import NamedTuple
 
 import numpy as np
 import pandas as pd
 
-from .._base.logs import progress
+from .._base.logs import LOGGER, progress
 from .._extract.clip_features import ClipFeatures
 from .._metrics.motion import pool_flows
 from .._metrics.motion_rule import MotionRule
@@ -20,7 +21,18 @@ from .full_motion import FullMotion
 from .matches import COLUMNS, SPARE
 from .motion_rivals import AMONG, above_rivals
 from .motion_segments import AT_ONCE, CANDIDATES, Aligner, passes
-from .references import Candidates, ReferenceShards, ScanState, in_order_of_shards, merge_candidates, no_candidates, scan
+from .references import (
+    Candidates,
+    OpenReferences,
+    Question,
+    ReferenceShards,
+    ScanState,
+    in_order_of_shards,
+    merge_candidates,
+    no_candidates,
+    scan,
+)
+from .scan_plan import scan_plan
 
 
 def block_of(
@@ -89,6 +101,41 @@ def motion_blocks(
         yield block_of(features, waiting, rule, grid)
 
 
+class MotionRequest(NamedTuple):
+    """What a scan by motion is asked for: the `depth` best references of each query clip, for each of `sides`."""
+
+    queries: MotionBlock
+    rule: MotionRule
+    sides: Sequence[str | None]
+    depth: int
+
+
+def scan_motion(
+    requests: Sequence[MotionRequest], references: ReferenceShards, state: ScanState | None = None
+) -> list[Candidates]:
+    """The candidates of each request and each of its sides. Each shard is opened once, unless the ScanPlan knows them."""
+    answer = scan_plan().motion
+    if answer and not isinstance(references, OpenReferences):
+        known = [answer(request, references.left_out) for request in requests]
+        if all(known):
+            return list(chain.from_iterable(known))
+        LOGGER.warning("The slices were not scanned for some of these clips, so this job scans the whole corpus.")
+
+    def look(number: int) -> list[Candidates]:
+        theirs = references.shard(number), references.names(number)
+        return [found for one in requests for found in scan_shard(one.queries, *theirs, one.rule, one.sides, one.depth)]
+
+    nothing = [no_candidates(len(one.queries.clip_ids), one.depth) for one in requests for _ in one.sides]
+    settings = [(one.queries.clip_ids, one.queries.hashes, one.rule, one.sides) for one in requests]
+    return scan(references, nothing, look, state, Question("motion", [one.queries.fields for one in requests], settings))
+
+
+def in_blocks(names: Sequence[str], size: int) -> list[list[str]]:
+    """Query clips in blocks of `size`. In a large corpus they are larger, because each is rescored from nearly all shards."""
+    size *= 4 if scan_plan().is_large else 1
+    return [list(names[first : first + size]) for first in range(0, len(names), size)]
+
+
 def nearest_motion(
     queries: MotionBlock, references: ReferenceShards, rule: MotionRule, sides: Sequence[str | None], top: int,
     state: ScanState | None = None,
@@ -103,13 +150,8 @@ def nearest_motion(
     Returns:
         Candidates for each of `sides`.
     """
-
-    most = max(top + SPARE, CANDIDATES if rule.aligns_segments else 0)
-
-    def look(number: int) -> list[Candidates]:
-        return scan_shard(queries, references.shard(number), references.names(number), rule, sides, most)
-
-    return scan(references, [no_candidates(len(queries.clip_ids), most) for _ in sides], look, state)
+    depth = max(top + SPARE, CANDIDATES if rule.aligns_segments else 0)
+    return scan_motion([MotionRequest(queries, rule, sides, depth)], references, state)
 
 
 def rescored_motion(

@@ -15,7 +15,7 @@ from .._metrics.registry import UNFILTERED, Metric
 from ..errors import VidmemError
 from .full_motion import FullMotion
 from .matches import COLUMNS
-from .motion_matches import block_of, motion_matches, nearest_motion, rescored_motion
+from .motion_matches import block_of, in_blocks, motion_matches, nearest_motion, rescored_motion
 from .references import ReferenceShards, ScanState
 
 if TYPE_CHECKING:
@@ -29,7 +29,8 @@ SEARCHES = {"windows": nearest_motion}
 
 def search_motion_set(
     comparison: MotionComparison, queries: ClipFeatures, references: Mapping[str, ReferenceShards], search: dict,
-    state_of: Callable[[int], ScanState | None], index: CertifiedIndex | None = None, full: FullMotion | None = None,
+    state_of: Callable[[int], ScanState | None] = lambda _: None, index: CertifiedIndex | None = None,
+    full: FullMotion | None = None,
 ) -> pd.DataFrame:  # fmt: skip
     """Best matches of the query clips of a set by every motion metric, with the filter and without it.
 
@@ -37,7 +38,8 @@ def search_motion_set(
         comparison: the motion metrics and their rules.
         references: references by kind of features, at least those that the rules ask for; see MotionRule.features.
         search: section `search` of the configuration.
-        state_of: returns the saved progress of the scan of a block of query clips, from the number of the block; or None.
+        state_of: returns the saved progress of the scan of a block of query clips, from the number of the block.
+            None leaves that to the ScanPlan.
         index: index for the filtered search by the configured metric; None for an exact scan. Every other search is exact,
             because the index holds only windows that can support a verdict.
         full: see rescored_motion.
@@ -52,8 +54,7 @@ def search_motion_set(
         theirs, own = references[comparison.rule_of(metric).features], index if metric is comparison.configured else None
         preset = comparison.preset(metric, theirs.check_preset(queries))
         for rule, group in comparison.by_rule(metric, queries.clips, names):
-            for first in range(0, len(group), QUERY_CLIPS):
-                chosen = group[first : first + QUERY_CLIPS]
+            for chosen in in_blocks(group, QUERY_CLIPS):
                 tables += _matches_of_block(metric, queries, chosen, theirs, rule, search, state_of(number), own, preset, full)
                 number += 1
     return pd.concat(tables[1:] or tables, ignore_index=True)

@@ -2,22 +2,42 @@
 
 from __future__ import annotations
 
+import threading
 import time
 from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import nullcontext
+from dataclasses import replace
+from functools import cached_property
 from itertools import accumulate
 from pathlib import Path
 from typing import NamedTuple
 
 import numpy as np
 import pandas as pd
+from threadpoolctl import threadpool_limits
 
+from .._base.cache import array_hash
+from .._base.identity import hash_text
 from .._base.logs import LOGGER, Progress
+from .._base.machine.threads import in_order
 from .._base.shards import LISTED, load_shards
 from .._base.store import CheckedArray, load_table, save_table
 from .._datasets.items.item import shard_of_clip
-from .._extract.clip_features import ClipFeatures, ShardFiles, load_chosen, open_features, reference_clips, same_provenance
+from .._extract.clip_features import (
+    ClipFeatures,
+    ShardFiles,
+    can_stay_mapped,
+    load_chosen,
+    open_features,
+    reference_clips,
+    same_provenance,
+)
 from ..errors import VidmemError
 from .exact import TopK
+from .scan_plan import scan_plan
+
+MIN_SAVED_SCAN_S = 10.0
+"""A finished scan that took so long is saved until its job ends."""
 
 
 class Candidates(NamedTuple):
@@ -48,7 +68,11 @@ def merge_candidates(first: Candidates, second: Candidates) -> Candidates:
     """
     k = first.scores.shape[1]
     scores, names = (np.concatenate(pair, axis=1) for pair in zip(first, second))
-    order = np.lexsort((names, -scores), axis=1)[:, :k]
+    order = np.argsort(-scores, axis=1, kind="stable")[:, : k + 1]
+    best = np.take_along_axis(scores, order, axis=1)
+    has_tie = ((best[:, 1:] == best[:, :-1]) & np.isfinite(best[:, 1:])).any(axis=1)  # names are slow to sort
+    order = order[:, :k]
+    order[has_tie] = np.lexsort((names[has_tie], -scores[has_tie]), axis=1)[:, :k]
     found = Candidates(np.take_along_axis(scores, order, axis=1), np.take_along_axis(names, order, axis=1))
     found.names[np.isneginf(found.scores)] = ""
     return found
@@ -60,15 +84,20 @@ def named(answer: TopK, theirs: Sequence[str]) -> Candidates:
 
 
 class ReferenceShards:
-    """The shards of a corpus. One of them is open at a time.
+    """The shards of a corpus. One of them is open at a time in each thread.
 
     Args:
         clips, arrays, rows: files of the clip tables, of the descriptors or flows, and of their row tables, in shard order.
+
+    Attributes:
+        left_out: the clips that are no references here; see `without`.
     """
+
+    left_out: Collection[str] = ()
 
     def __init__(self, clips: ShardFiles, arrays: ShardFiles, rows: ShardFiles):
         self.files = list(zip(clips, arrays, rows, strict=True))
-        self._open: tuple[int, ClipFeatures] | None = None
+        self._open: dict[int, tuple[int, ClipFeatures]] = {}  # by thread
         self._verified: set[int] = set()  # so that a stage that scans several times checks each array once
         self._computed_by = ""  # provenance of the shards opened so far
 
@@ -99,12 +128,24 @@ class ReferenceShards:
         Raises:
             VidmemError: its features come from another preset or estimator than those of the shards opened before.
         """
-        if self._open is None or self._open[0] != number:
-            features = open_features(*self.files[number], verify=number not in self._verified)
+        thread = threading.get_ident()
+        opened = self._open.get(thread)
+        if opened is None or opened[0] != number:
+            features = open_features(*self.files[number], verify=self._is_checked_whole and number not in self._verified)
+            if not self._is_checked_whole:
+                features = replace(features, arrays=[self.array(number)])
             self._verified.add(number)
             self._computed_by = same_provenance([self._computed_by, features.provenance], str(self.files[number][1]))
-            self._open = (number, features)
-        return self._open[1]
+            opened = self._open[thread] = (number, features)
+        return opened[1]
+
+    @cached_property
+    def _is_checked_whole(self) -> bool:
+        return can_stay_mapped([array for _, array, _ in self.files])
+
+    def close(self) -> None:
+        """Free the open shards. They are opened again when they are needed."""
+        self._open.clear()
 
     def names(self, number: int) -> list[str]:
         """Clip ids of the references of a shard, sorted."""
@@ -159,10 +200,10 @@ class ReferenceShards:
 class _Without(ReferenceShards):
     def __init__(self, references: ReferenceShards, left_out: Collection[str]) -> None:
         super().__init__(*zip(*references.files))
-        self._left_out = left_out
+        self.left_out = left_out
 
     def names(self, number: int) -> list[str]:
-        return [name for name in super().names(number) if name not in self._left_out]
+        return [name for name in super().names(number) if name not in self.left_out]
 
 
 class OpenReferences(ReferenceShards):
@@ -202,31 +243,71 @@ class OpenReferences(ReferenceShards):
         return self._features.provenance
 
 
+class Question(NamedTuple):
+    """What a scan looks for.
+
+    Attributes:
+        kind: its name in the log, such as 'content'.
+        rows: the vectors of the queries, float [n, d] each.
+        settings: all else that its result depends on, beside the references.
+    """
+
+    kind: str
+    rows: Sequence[np.ndarray]
+    settings: object
+
+
 def scan(
     references: ReferenceShards,
     found: list[Candidates],
     look: Callable[[int], list[Candidates]],
     state: ScanState | None = None,
+    question: Question | None = None,
+    merge: Callable[[Candidates, Candidates], Candidates] = merge_candidates,
 ) -> list[Candidates]:
-    """Best references of all shards, searched one after another.
+    """Best references of all shards. The ScanPlan in force says how many are searched at once.
 
     Args:
         found: candidates to start from, one set for each score that is searched at once.
         look: returns the candidates of one shard, in the order of `found`, from the number of the shard.
-        state: saves the progress on disk, so that a killed job can continue.
+        state: saves the progress on disk, so that a killed job can continue. Without it, the plan gives one for a `question`.
     """
+    if not any(len(candidates.scores) for candidates in found):
+        return found
+    state = state or _planned_state(references, question, found)
     first, found = (0, found) if state is None else state.load(found)
-    shown = Progress("scan", len(references) - first, "shard")
-    for number in range(first, len(references)):
-        shown.show(number - first)
-        found = [merge_candidates(old, new) for old, new in zip(found, look(number), strict=True)]
-        if state is not None:
-            state.save(number + 1, found)
+    numbers = range(first, len(references))
+    threads = min(scan_plan().threads, len(numbers))
+    shown = Progress("scan", len(numbers), "shard")
+    began = time.process_time()
+    with threadpool_limits(1) if threads > 1 else nullcontext():
+        for number, of_shard in enumerate(in_order(look, numbers, threads), first):
+            found = [merge(old, new) for old, new in zip(found, of_shard, strict=True)]
+            shown.show(number + 1 - first)
+            if state is not None:
+                state.save(number + 1, found)
+    seconds = time.process_time() - began
+    if threads > 1:
+        references.close()
+    if state is not None and seconds >= MIN_SAVED_SCAN_S:
+        state.write(len(references), found)
+    if question and scan_plan().is_large and not isinstance(references, OpenReferences):
+        sizes = sum(map(len, question.rows)), sum(len(references.array(number)) for number in numbers), len(numbers)
+        LOGGER.info("scan %s: %d query rows x %d reference rows in %d shards, %.3f CPU s", question.kind, *sizes, seconds)
     return found
 
 
+def _planned_state(references: ReferenceShards, question: Question | None, found: list[Candidates]) -> ScanState | None:
+    plan = scan_plan()
+    if plan.folder is None or question is None or len(references) == 1:
+        return None
+    asked = question.kind, *map(array_hash, question.rows), question.settings, [one.scores.shape for one in found]
+    key = hash_text(plan.code, *asked, references.stamp(), sorted(references.left_out))[:24]
+    return ScanState(plan.folder / f"{key}.scan", key)
+
+
 class ScanState:
-    """The progress of a scan, in a file that is deleted when the scan is over.
+    """The progress of a scan, in a file.
 
     Args:
         path: the file.
@@ -260,8 +341,11 @@ class ScanState:
 
     def save(self, following: int, found: list[Candidates]) -> None:
         """Write the number of the next shard and the candidates so far, unless the last write is more recent than `every_s`."""
-        if time.monotonic() - self._saved < self.every_s:
-            return
+        if time.monotonic() - self._saved >= self.every_s:
+            self.write(following, found)
+
+    def write(self, following: int, found: list[Candidates]) -> None:
+        """The same, however recent the last write is."""
         tables = [pd.DataFrame({"score": one.scores.ravel(), "name": one.names.ravel()}).assign(kind=kind)
                   for kind, one in enumerate(found)]  # fmt: skip
         save_table(self.path, pd.concat(tables, ignore_index=True).assign(key=self.key, next=following))

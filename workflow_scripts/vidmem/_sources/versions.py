@@ -15,6 +15,7 @@ from .._extract.clip_features import ClipFeatures
 from .._extract.indexing import Features, as_set, stored_video
 from .._search.content_matches import nearest_clips
 from .._search.references import ReferenceShards
+from .._search.scan_plan import scan_plan
 from .._verify.candidates import MIN_TESTED_SCORE, SCAN_BLOCK_ROWS
 from ..errors import ClipError, VidmemError
 from .growth import MAX_KEYFRAMES, grow, spread
@@ -23,6 +24,7 @@ from .relations import MIN_ALIKE_SCORE, Link, link_between
 from .table import Sources, Versions
 
 SEARCH_DEPTH = 128
+DEPTH_FACTOR = 8
 """Nearest neighbours among which versions are sought. The search goes deeper while over half of them are versions."""
 ITEMS_PER_SCAN = 512
 """Items whose neighbours one scan of the corpus finds."""
@@ -32,6 +34,8 @@ LIKELY_VERSION_SCORES = (0.6, 0.9, 0.95, 0.95)
 """GSSCD from which the nearest, second, third and fourth neighbour of a real video are tried. The verifier finds the rest."""
 MIN_TESTED_TAKE_SCORE = 0.95
 """GSSCD from which a video is tested although it has a member's stated source. It is no rival anyway, and costs much."""
+CROWD_TOLERANCE = 0.1
+"""A deeper scan of a large corpus also serves the items whose neighbours lie at most so much farther off, in GSSCD."""
 KEPT_VIDEOS = 256
 """Items whose recordings stay open."""
 
@@ -51,6 +55,7 @@ class VersionFinder:
         self._stated = sources.as_stated()
         self._known = dict(sources.versions)
         self._neighbours: dict[str, dict[str, float]] = {}
+        self._deeper: dict[int, dict[str, dict[str, float]]] = {SEARCH_DEPTH: self._neighbours}
         self._stored: dict[str, ClipFeatures] = {}
         self._video = lru_cache(KEPT_VIDEOS)(self._open)
         self._grown = cache(self._grow)
@@ -61,6 +66,10 @@ class VersionFinder:
         items = set(items)
         self._scan(items - self._neighbours.keys())
         self._scan({take for item in items for take in self._takes(item, Versions((item,)))} - self._neighbours.keys())
+
+    def is_prepared(self, items: Iterable[str]) -> bool:
+        """Whether the neighbours of some items are known."""
+        return set(items) <= self._neighbours.keys()
 
     def of(self, item: str) -> Versions:
         """The versions of an item, itself among them."""
@@ -167,9 +176,23 @@ class VersionFinder:
             found = grow(item, {name: self._stored[name].of(name) for name in (item, *candidates)}, link_of)
             if len(candidates) < depth or 2 * len(found.with_overlaps) <= depth:
                 return found
-            depth *= 8
+            depth *= DEPTH_FACTOR
             stated = {self._stated.of(item)}
-            candidates = self._nearest([item], depth)[item]
+            candidates = self._deep_neighbours(item, depth)
+
+    def _deep_neighbours(self, item: str, depth: int) -> dict[str, float]:
+        """More neighbours of an item with many versions. In a large corpus, the items that may need the same share its scan."""
+        known = self._deeper.setdefault(depth, {})
+        if item not in known:
+            others = []
+            if scan_plan().is_large:
+                former = depth // DEPTH_FACTOR
+                full = {name: near for name, near in self._deeper[former].items() if len(near) >= former and name not in known}
+                median = {name: list(near.values())[former // 2] for name, near in full.items()}
+                least = median.pop(item) - CROWD_TOLERANCE
+                others = sorted((name for name in median if median[name] >= least), key=lambda name: -median[name])
+            known |= self._nearest([item, *others[: ITEMS_PER_SCAN * SEARCH_DEPTH // depth]], depth)
+        return known[item]
 
     def _score(self, item: str, other: str) -> float:
         own, others = (spread(self._stored[name].of(name)) for name in (item, other))

@@ -1,0 +1,20 @@
+"""Scan one slice of a large corpus for the motion of all clips of a set."""
+
+from typing import Any
+
+from vidmem._base.logs import start_logging
+from vidmem._base.store import save_table
+from vidmem._metrics.motion_comparison import MotionComparison
+from vidmem._pipeline.scans import scans_of
+from vidmem._search.motion_slices import scan_slice
+from vidmem._search.references import ReferenceShards
+
+if "snakemake" in globals():
+    snakemake: Any
+    start_logging(snakemake.log[0], snakemake.scriptdir, snakemake.params)
+    inputs = snakemake.input
+    shards = ReferenceShards.listed(inputs.references, "motion").files
+    references = ReferenceShards(*zip(*shards[int(snakemake.wildcards.slice) :: snakemake.params.slices]))
+    comparison = MotionComparison.of(snakemake.params.motion, inputs.background)
+    with scans_of(snakemake):
+        save_table(snakemake.output[0], scan_slice(inputs.requests, inputs.fields, references, comparison))

@@ -1,0 +1,26 @@
+"""Search one shard of the controls of a large corpus, by content and by motion."""
+
+from functools import partial
+from typing import Any
+
+from vidmem._base.store import save_table
+from vidmem._datasets.clip_frames import Frames
+from vidmem._extract.clip_features import open_features
+from vidmem._pipeline.controls import search_controls
+from vidmem._pipeline.motion_jobs import moving_corpus
+from vidmem._pipeline.records import Queries
+from vidmem._pipeline.scans import scans_of
+from vidmem._pipeline.settings import start_job
+
+if "snakemake" in globals():
+    snakemake: Any
+    settings = start_job(snakemake)
+    inputs = snakemake.input
+    corpus = moving_corpus(inputs.content, inputs.motion, inputs.background, snakemake.params.motion)
+    features = {
+        "content": open_features(inputs.clips, *inputs.descriptors),
+        "motion": open_features(inputs.clips, *inputs.flows),
+    }
+    footage = partial(Frames([inputs.clips], [inputs.frames]).recordings, f"controls-{snakemake.wildcards.corpus}")
+    with scans_of(snakemake):
+        save_table(snakemake.output[0], search_controls(corpus, Queries(features, footage), settings))
