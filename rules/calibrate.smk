@@ -21,8 +21,9 @@ rule find_sources:
     priority: 3  # the answer on content waits for it
     conda:
         "../envs/media.yaml"
+    threads: threads_of("find_sources")
     resources:
-        mem_mb=growing(3000),
+        **resources_of("find_sources"),
     params:
         setting=lambda _: SOURCES_SETTING,  # Snakemake would take the braces of a pattern for wildcards
         listed=digest_of_source_tables,
@@ -62,10 +63,9 @@ rule calibrate:
         corpus=one_of([] if audit.whole else config["corpora"]),
     conda:
         DESCRIPTOR_ENVIRONMENT if audit.whole else "../envs/search-cpu.yaml"
-    threads: share_of_cores(2, WHOLE_GPUS)
+    threads: threads_of(CALIBRATION_RULE, share_of_cores(2, WHOLE_GPUS))
     resources:
-        gpu=WHOLE_GPUS,
-        mem_mb=growing(4000),
+        **resources_of(CALIBRATION_RULE),
     params:
         seed=config["seed"],
         calibration=config["calibration"],
@@ -89,6 +89,8 @@ rule write_thresholds:
         "results/{run}/logs/write_thresholds.log",
     conda:
         "../envs/media.yaml"
+    resources:
+        **resources_of("write_thresholds"),
     params:
         corpora=audit.audited,
         stated={kind: config[kind]["threshold"] for kind in audit.kinds},

@@ -15,10 +15,9 @@ rule collection:
         f"{audit.root}/logs/collection.log",
     conda:
         TORCH_ENVIRONMENT
-    threads: share_of_cores(1)
+    threads: threads_of("collection", share_of_cores(1))
     resources:
-        gpu=1,
-        mem_mb=with_weights(6000),
+        **resources_of("collection"),
     params:
         code=digest_of("collection"),
     script:

@@ -24,8 +24,10 @@ from vidmem._models.families.records import official_call
 from vidmem._models.trainer_outputs import loose_notices, place_trainings
 from vidmem._compat.conversions import find_conversions, read_object
 from vidmem._compat.settings import translate
-from vidmem._workflow import gpus as gpu_layout
+from vidmem._workflow.sizing import gpus as gpu_layout
 from vidmem._workflow.setup import sides as _sides
+from vidmem._workflow.sizing.costs import CostModel
+from vidmem._workflow.sizing.requests import Requests
 from vidmem._workflow.sizing.sharding import keep_sharding, shard_audit
 from vidmem._models.prompts.sample_prompts import n_changed
 
@@ -159,37 +161,24 @@ def share_of_cores(jobs=config["shards"], gpus=0):
     """Threads of each of `jobs` jobs that fill the machine together; by default there is one job for each shard.
 
     Jobs that decode for a network on a GPU state their `gpus`. Only one of them runs on each GPU, so fewer share the cores.
-    On a cluster that is one, unless set-threads says more: a job sees all cores of its node, but may not use them.
     """
-    cores = 1 if invocation.is_cluster_job else invocation.cores or 1
+    cores = invocation.cores or 1
     if gpus and config["device"] in ("auto", "cuda") and (allowed := _allowed_gpus()):
         jobs = min(jobs, allowed // gpus)
     return max(1, cores // max(1, jobs))
 
 
-def growing(megabytes):
-    """Memory of a job in MB, which grows with each attempt: a job that ran out of memory is tried again with more."""
-    return lambda wildcards, attempt: megabytes * attempt
+_requests = Requests(CostModel(audit, own_environments=invocation.deploys_software), invocation.default_resources())
 
 
-def with_weights(megabytes):
-    """Memory of a job that loads a model, in MB: see growing, and the weights, which pass through the host's memory."""
-
-    def needed(wildcards, input, attempt):  # with `input`, Snakemake asks once the model has been fetched
-        name = audit.mitigations[wildcards.mitigation]["model"] if wildcards.get("mitigation") else wildcards.get("model")
-        name = name or wildcards.get("inversion")
-        names = [name] if name in audit.loaded else audit.loaded
-        fetched = {one: Path(audit.root, "models", f"{one}.json").exists() for one in names}
-        return megabytes * attempt + max((_weights_mb(*one) for one in fetched.items()), default=0)
-
-    return needed
+def threads_of(rule_name, locally=1):
+    """Threads of a rule's jobs: on a cluster those that their work needs, and else `locally`."""
+    return lambda wildcards: _requests.threads(rule_name, wildcards) if invocation.is_for_cluster else locally
 
 
-@functools.cache
-def _weights_mb(name, fetched):
-    from vidmem._models.saved_files import with_commits
-
-    return gpu_layout.weights_mb(with_commits(audit.loaded[name], Path(audit.root, "models", f"{name}.json")))
+def resources_of(rule_name):
+    """GPUs, memory and time of a rule's jobs. They follow from its row in vidmem/_workflow/sizing/costs.yaml."""
+    return _requests.resources(rule_name)
 
 
 def keep_layout():

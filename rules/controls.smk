@@ -17,7 +17,7 @@ rule make_controls:
     conda:
         "../envs/media.yaml"
     resources:
-        mem_mb=growing(2000),
+        **resources_of("make_controls"),
     params:
         seed=config["seed"],
         shards=config["sample_shards"],
@@ -47,9 +47,9 @@ rule validate_metrics:
         "results/{run}/benchmarks/validate_metrics/{corpus}.tsv"
     conda:
         "../envs/media.yaml"
-    threads: share_of_cores(2)
+    threads: threads_of("validate_metrics", share_of_cores(2))
     resources:
-        mem_mb=growing(3000),
+        **resources_of("validate_metrics"),
     params:
         seed=config["seed"],
         moving=config["controls"]["moving"],

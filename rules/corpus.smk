@@ -8,10 +8,6 @@ Makes: frames and clip tables by shard; lists of the shards of every set.
 include: "inputs/corpus.smk"
 
 
-localrules:
-    list_shards,
-
-
 rule read_corpus:
     input:
         corpus_records,
@@ -27,7 +23,7 @@ rule read_corpus:
     conda:
         "../envs/media.yaml"
     resources:
-        mem_mb=growing(2000),
+        **resources_of("read_corpus"),
     params:
         shards=shard_count,
         corpus=corpus_footage,
@@ -46,6 +42,7 @@ rule list_shards:
         "results/{run}/logs/list_shards/{set}.{kind}.log",
     wildcard_constraints:
         kind=one_of(LISTED_SHARDS),
+    localrule: True
     conda:
         "../envs/media.yaml"
     params:

@@ -20,9 +20,9 @@ rule cluster_corpus:
         "results/{run}/benchmarks/cluster_corpus/{corpus}.tsv"
     conda:
         SEARCH_ENVIRONMENT
-    threads: share_of_cores(2)
+    threads: threads_of("cluster_corpus", share_of_cores(2))
     resources:
-        mem_mb=growing(4000),
+        **resources_of("cluster_corpus"),
     params:
         curation={key: config["curation"][key] for key in ("similarity", "min_information", "caption_similarity")},
         block=config["search"]["block"],
@@ -46,6 +46,8 @@ rule curate_prompts:
         "results/{run}/logs/curate_prompts/{corpus}.log",
     conda:
         SEARCH_ENVIRONMENT
+    resources:
+        **resources_of("curate_prompts"),
     params:
         curation=config["curation"],
         lists=digest_files(*audit.prompt_lists),

@@ -17,7 +17,7 @@ rule decide:
     conda:
         "../envs/media.yaml"
     resources:
-        mem_mb=growing(3000),
+        **resources_of("decide"),
     params:
         settings={section: config[section] for section in [*JUDGED, "calibration", "labels"]},
         listed=digest_files(*audit.label_files),

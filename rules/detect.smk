@@ -22,6 +22,8 @@ rule list_negatives:
         model=one_of(audit.guided),
     conda:
         "../envs/media.yaml"
+    resources:
+        **resources_of("list_negatives"),
     params:
         negatives=negative_keys,
         listed=digest_prompt_files(audit.negative_files),
@@ -47,10 +49,9 @@ rule probe_guidance:
         model=one_of(audit.guided),
     conda:
         TORCH_ENVIRONMENT
-    threads: share_of_cores(len(audit.prompted) * len(audit.sample_shards))
+    threads: threads_of("probe_guidance", share_of_cores(len(audit.prompted) * len(audit.sample_shards)))
     resources:
-        gpu=1,
-        mem_mb=with_weights(4000),
+        **resources_of("probe_guidance"),
     params:
         seed=config["seed"],
         shards=config["sample_shards"],
@@ -77,6 +78,8 @@ rule fit_detectors:
         model=one_of(audit.guided),
     conda:
         "../envs/media.yaml"
+    resources:
+        **resources_of("fit_detectors"),
     params:
         planted=config["detection"]["planted"],
         call=probed_call,

@@ -8,10 +8,6 @@ Makes: the pairs that share footage, by part; tables, lists to keep and to delet
 include: "inputs/duplicates.smk"
 
 
-localrules:
-    split,
-
-
 rule certify_duplicates:
     input:
         references=ITS_FEATURES,
@@ -22,10 +18,9 @@ rule certify_duplicates:
         "results/{run}/logs/certify_duplicates.log",
     conda:
         SEARCH_ENVIRONMENT
-    threads: share_of_cores(1)
+    threads: threads_of("certify_duplicates", share_of_cores(1))
     resources:
-        gpu=INDEX_GPUS,
-        mem_mb=growing(4000),
+        **resources_of("certify_duplicates"),
     params:
         corpus=DEDUPLICATED,
         search=SEARCH,
@@ -51,8 +46,7 @@ rule search_duplicates:
     conda:
         SEARCH_ENVIRONMENT
     resources:
-        gpu=INDEX_GPUS,
-        mem_mb=growing(3000),
+        **resources_of("search_duplicates"),
     params:
         corpus=DEDUPLICATED,
         parts=len(audit.sample_shards),
@@ -81,7 +75,7 @@ rule write_duplicates:
     conda:
         "../envs/search-cpu.yaml"
     resources:
-        mem_mb=growing(3000),
+        **resources_of("write_duplicates"),
     params:
         listed=digest_files(*audit.label_files),
         files=digest_of_all_files,
@@ -98,6 +92,7 @@ rule split:
         references=ITS_FEATURES,
     log:
         f"{audit.root}/logs/split.log",
+    localrule: True
     conda:
         "../envs/search-cpu.yaml"
     script:

@@ -5,14 +5,11 @@ Makes: a page on the terminal, and results/<run>/estimate.json.
 """
 
 
-localrules:
-    estimate,
-
-
 # The rule has no output, so that an estimate is made whenever somebody asks for it, and no rule depends on it.
 rule estimate:
     log:
         f"{audit.root}/logs/estimate.log",
+    localrule: True
     conda:
         TORCH_ENVIRONMENT
     params:

@@ -20,7 +20,7 @@ rule judge_detectors:
     conda:
         "../envs/media.yaml"
     resources:
-        mem_mb=growing(3000),
+        **resources_of("judge_detectors"),
     params:
         settings={section: config[section] for section in SECTIONS["detection"]},
         code=digest_of("judge_detectors"),
@@ -46,7 +46,7 @@ for subject, files in FILES.items():
         conda:
             TORCH_ENVIRONMENT if subject == "inversion" else "../envs/media.yaml"
         resources:
-            mem_mb=growing(3000),
+            **resources_of(f"show_{subject}"),
         params:
             subject=subject,
             settings={section: config[section] for section in SECTIONS.get(subject, JUDGED)} | {"_judged": True},
@@ -75,6 +75,8 @@ rule save_clips:
         "results/{run}/logs/save_clips/{model}.log",
     conda:
         "../envs/media.yaml"
+    resources:
+        **resources_of("save_clips"),
     params:
         settings=clip_settings,
         code=digest_of("save_clips"),
@@ -91,6 +93,8 @@ rule explain_figure:
         figure=one_of(EMPTY_FIGURES),
     conda:
         "../envs/media.yaml"
+    resources:
+        **resources_of("explain_figure"),
     params:
         reason=lookup("{figure}", within=EMPTY_FIGURES),
         code=digest_of("explain_figure"),
@@ -111,6 +115,8 @@ rule write_content:
     priority: 3  # people wait for it
     conda:
         "../envs/media.yaml"
+    resources:
+        **resources_of("write_content"),
     params:
         settings=AUDITED,
         listed=digest_files(*audit.label_files),
@@ -137,6 +143,8 @@ rule write_verdict:
     priority: 3  # people wait for it
     conda:
         "../envs/media.yaml"
+    resources:
+        **resources_of("write_verdict"),
     params:
         settings=AUDITED,
         listed=digest_files(*audit.label_files),
@@ -158,9 +166,10 @@ rule write_report:
         f"{audit.root}/logs/write_report.log",
     conda:
         "../envs/media.yaml"
-    threads: share_of_cores(windows_or_whole(1, 2))  # a job that needs all cores starts only after all smaller ones
+    # A job that needs all cores starts only after all smaller ones.
+    threads: threads_of("write_report", share_of_cores(windows_or_whole(1, 2)))
     resources:
-        mem_mb=growing(2000),
+        **resources_of("write_report"),
     params:
         settings={key: value for key, value in config.items() if key not in ("estimate", "obtain")},
         listed=digest_files(*audit.label_files),

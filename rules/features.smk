@@ -29,10 +29,9 @@ rule describe_frames:
         set=none_of(audit.unstored),
     conda:
         DESCRIPTOR_ENVIRONMENT
-    threads: share_of_cores(gpus=audit.descriptor_gpus)
+    threads: threads_of("describe_frames", share_of_cores(gpus=audit.descriptor_gpus))
     resources:
-        gpu=audit.descriptor_gpus,
-        mem_mb=growing(2000),
+        **resources_of("describe_frames"),
     params:
         preset=lambda wildcards: audit.stored_preset_of(wildcards.set),
         batch=config["descriptors"]["batch"],
@@ -51,7 +50,7 @@ rule choose_negatives:
     conda:
         "../envs/media.yaml"
     resources:
-        mem_mb=growing(2000),
+        **resources_of("choose_negatives"),
     params:
         negatives=config["calibration"]["negatives"],
         seed=config["seed"],
@@ -75,10 +74,9 @@ rule describe_regions:
         "results/{run}/benchmarks/describe_regions/{set}.{shard}.tsv"
     conda:
         DESCRIPTOR_ENVIRONMENT
-    threads: share_of_cores(gpus=audit.descriptor_gpus)
+    threads: threads_of("describe_regions", share_of_cores(gpus=audit.descriptor_gpus))
     resources:
-        gpu=audit.descriptor_gpus,
-        mem_mb=growing(2000),
+        **resources_of("describe_regions"),
     params:
         preset=config["descriptors"]["preset"],
         batch=config["descriptors"]["batch"],
@@ -107,10 +105,10 @@ rule compute_flow:
         set=one_of([]) if audit.whole else none_of(audit.unstored),
     conda:
         FLOW_ENVIRONMENT
-    threads: share_of_cores(windows_or_whole(1, 2) * config["shards"])  # whole videos: the corpus and the samples at once
+    # Whole videos: the corpus and the samples at once.
+    threads: threads_of(FLOW_RULE, share_of_cores(windows_or_whole(1, 2) * config["shards"]))
     resources:
-        gpu=len(audit.flow_weights),
-        mem_mb=growing(2000),
+        **resources_of(FLOW_RULE),
     params:
         **windows_or_whole({}, WHOLE_FLOW_KEYS),
         flow=audit.stored_flow,
@@ -130,7 +128,7 @@ rule fit_background:
     conda:
         "../envs/media.yaml"
     resources:
-        mem_mb=growing(2000),
+        **resources_of("fit_background"),
     params:
         seed=config["seed"],
         metric=config["motion"]["metric"],
@@ -161,10 +159,9 @@ rule read_features:
         corpus=one_of(name for name in audit.streamed if name not in audit.whole),
     conda:
         FEATURE_ENVIRONMENT
-    threads: share_of_cores(gpus=audit.descriptor_gpus)
+    threads: threads_of("read_features", share_of_cores(gpus=audit.descriptor_gpus))
     resources:
-        gpu=max(audit.descriptor_gpus, len(audit.flow_weights)),
-        mem_mb=growing(3000),
+        **resources_of("read_features"),
     params:
         shards=shard_count,
         corpus=corpus_footage,

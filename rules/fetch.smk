@@ -8,18 +8,12 @@ Makes: weights; a record for each model with the hash of every file; folders of 
 include: "inputs/fetch.smk"
 
 
-localrules:
-    fetch_weights,
-    convert_model,
-    fetch_model,
-    fetch_corpus,
-
-
 rule fetch_weights:
     output:
         "results/weights/{name}",
     log:
         "results/weights/{name}.log",
+    localrule: True
     conda:
         "../envs/media.yaml"
     params:
@@ -37,6 +31,7 @@ rule convert_model:
         "results/{run}/logs/convert_model/{conversion}.log",
     wildcard_constraints:
         conversion=one_of(audit.conversions),
+    localrule: True
     conda:
         TORCH_ENVIRONMENT
     params:
@@ -57,6 +52,7 @@ rule fetch_model:
         "results/{run}/logs/fetch_model/{model}.log",
     wildcard_constraints:
         model=one_of([*audit.models, *audit.inversions]),
+    localrule: True
     conda:
         "../envs/media.yaml"
     params:
@@ -75,6 +71,7 @@ rule fetch_corpus:
         "results/{run}/logs/fetch_corpus/{corpus}.{source}.log",
     wildcard_constraints:
         source="[a-z0-9-]+",
+    localrule: True
     conda:
         "../envs/media.yaml"
     params:

@@ -8,18 +8,15 @@ Makes: an answer at the end of the run, a table, and a page with the closest cli
 include: "inputs/find.smk"
 
 
-localrules:
-    find,
-
-
 # The rule has no output, so that it runs whenever somebody asks for it, and no rule depends on it.
 rule find:
     input:
         unpack(find_files),
     log:
         f"{audit.root}/logs/find.log",
+    localrule: True
     conda:
         TORCH_ENVIRONMENT
-    threads: share_of_cores(1)
+    threads: threads_of("find", share_of_cores(1))
     script:
         "../workflow_scripts/find.py"

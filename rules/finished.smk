@@ -155,11 +155,9 @@ def check_results():
     """Check before the first job for results of another recipe, and correct dates that a wrong clock gave.
 
     Outputs that will be made again are dated back. Lists of shards that will be made again are deleted: after a kill, a list
-    could name a file that is gone, and Snakemake sees the list only. The recipes of the planned jobs are written to a file,
-    because the process of a job on a cluster cannot compute all of them.
+    could name a file that is gone, and Snakemake sees the list only.
     """
     from vidmem._base import job_recipes, file_dates
-    from vidmem._base.store import save_json
 
     now, due = time.time(), plan.due()
     kept = [job for job in plan.jobs() if job not in due and not _outlives_source(job)]
@@ -175,7 +173,16 @@ def check_results():
     for job in due:
         if job.rule_name == "list_shards":
             Path(job.output[0]).unlink(missing_ok=True)
+    keep_recipes()
+
+
+def keep_recipes():
+    """Write the recipes of the planned jobs to a file, because the process of a job on a cluster cannot compute all of them."""
+    from vidmem._base import job_recipes
+    from vidmem._base.store import save_json
+
     if not invocation.is_local:
+        due = plan.due()
         planned = {str(job.log[0]): job_recipes.digest_parameters(job.params) for job in due if job.log}
         save_json(Path(audit.root) / "logs" / job_recipes.PLAN, planned)
 

@@ -5,10 +5,6 @@ Makes: a table, and a page at the end of the run. It fails if a model is worse, 
 """
 
 
-localrules:
-    gate,
-
-
 # The rule has no output, so that it runs whenever somebody asks for it, and no rule depends on it.
 rule gate:
     input:
@@ -16,6 +12,7 @@ rule gate:
         against=ancient([config["against"]] if config["against"] else []),
     log:
         f"{audit.root}/logs/gate.log",
+    localrule: True
     conda:
         "../envs/media.yaml"
     params:

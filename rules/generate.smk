@@ -19,6 +19,8 @@ rule list_prompts:
         "results/{run}/logs/list_prompts/{model}.log",
     conda:
         "../envs/media.yaml"
+    resources:
+        **resources_of("list_prompts"),
     params:
         prompts=prompt_keys,
         unconditional=unconditional_samples,
@@ -46,10 +48,9 @@ rule generate_clips:
     priority: 1  # most of the audit waits for the clips
     conda:
         TORCH_ENVIRONMENT
-    threads: share_of_cores(len(audit.prompted) * len(audit.sample_shards))
+    threads: threads_of("generate_clips", share_of_cores(len(audit.prompted) * len(audit.sample_shards)))
     resources:
-        gpu=1,
-        mem_mb=with_weights(4000),
+        **resources_of("generate_clips"),
     params:
         seed=config["seed"],
         shards=config["sample_shards"],
@@ -79,10 +80,9 @@ rule read_generated:
         model=one_of([] if audit.whole else audit.from_files),
     conda:
         windows_or_whole("../envs/media.yaml", DESCRIPTOR_ENVIRONMENT)
-    threads: windows_or_whole(1, share_of_cores(len(audit.sample_shards), WHOLE_GPUS))
+    threads: threads_of(SAMPLE_RULE, windows_or_whole(1, share_of_cores(len(audit.sample_shards), WHOLE_GPUS)))
     resources:
-        gpu=WHOLE_GPUS,
-        mem_mb=growing(2000),
+        **resources_of(SAMPLE_RULE),
     params:
         **windows_or_whole({}, WHOLE_SAMPLE_KEYS),
         shards=config["sample_shards"],

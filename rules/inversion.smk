@@ -22,10 +22,9 @@ rule invert_images:
     priority: -1  # little waits for them, so that they fill the cores that other stages leave
     conda:
         TORCH_ENVIRONMENT
-    threads: share_of_cores(len(audit.inversions) * len(audit.sample_shards))
+    threads: threads_of("invert_images", share_of_cores(len(audit.inversions) * len(audit.sample_shards)))
     resources:
-        gpu=1,
-        mem_mb=with_weights(6000),
+        **resources_of("invert_images"),
     params:
         seed=config["seed"],
         shards=config["sample_shards"],
@@ -53,8 +52,7 @@ rule probe_model:
     conda:
         TORCH_ENVIRONMENT
     resources:
-        gpu=1,
-        mem_mb=with_weights(4000),
+        **resources_of("probe_model"),
     params:
         seed=config["seed"],
         interval=config["interval"],

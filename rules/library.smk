@@ -30,6 +30,7 @@ from vidmem.errors import VidmemError
 invocation = Invocation(workflow)
 plan = Plan(workflow)
 patches = Patches(workflow)
+IS_MODULE = Path(invocation.snakefile).resolve() != (HOME / "Snakefile").resolve()
 
 try:
     patches.apply(become_own_job)

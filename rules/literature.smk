@@ -18,9 +18,9 @@ rule show_literature:
         f"{audit.root}/benchmarks/show_literature.tsv"
     conda:
         "../envs/media.yaml"
-    threads: share_of_cores(1)
+    threads: threads_of("show_literature", share_of_cores(1))
     resources:
-        mem_mb=growing(3000),
+        **resources_of("show_literature"),
     params:
         settings=AUDITED,
         code=digest_of("show_literature"),

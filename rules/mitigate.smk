@@ -16,10 +16,9 @@ rule hidden:
         f"{audit.root}/logs/hidden.log",
     conda:
         TORCH_ENVIRONMENT
-    threads: share_of_cores(1)
+    threads: threads_of("hidden", share_of_cores(1))
     resources:
-        gpu=1,
-        mem_mb=with_weights(4000),
+        **resources_of("hidden"),
     params:
         code=digest_of("hidden"),
     script:
@@ -40,10 +39,9 @@ rule mitigate_clips:
         "results/{run}/benchmarks/mitigate_clips/{mitigation}.{shard}.tsv"
     conda:
         TORCH_ENVIRONMENT
-    threads: share_of_cores(len(audit.mitigations) * len(audit.sample_shards))
+    threads: threads_of("mitigate_clips", share_of_cores(len(audit.mitigations) * len(audit.sample_shards)))
     resources:
-        gpu=1,
-        mem_mb=with_weights(4000),
+        **resources_of("mitigate_clips"),
     params:
         seed=config["seed"],
         shards=config["sample_shards"],

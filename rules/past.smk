@@ -18,7 +18,7 @@ rule measure_flow:
     conda:
         "../envs/media.yaml"
     resources:
-        mem_mb=growing(2000),
+        **resources_of("measure_flow"),
     params:
         size=lambda wildcards: audit.frame_size(wildcards.set),
         code=RECIPES["measure_flow"],

@@ -12,6 +12,7 @@ from vidmem._workflow.snakemake_internals.patches.finished_jobs import keep_fini
 from vidmem._workflow.snakemake_internals.patches.folder_lock import replace_folder_lock
 from vidmem._workflow.snakemake_internals.patches.former_rules import rename_rule_settings, rename_targets
 from vidmem._workflow.snakemake_internals.patches.input_contents import plan_by_content
+from vidmem._workflow.snakemake_internals.patches.module_start import start_module
 from vidmem._workflow.snakemake_internals.patches.plan_hooks import add_plan_hooks
 from vidmem._workflow.snakemake_internals.patches.rerun_triggers import set_rerun_triggers
 from vidmem._workflow.snakemake_internals.patches.scheduler_timer import pace_scheduler
@@ -24,11 +25,22 @@ def _patch_settings():
     """Put the command line and the profile in order."""
     patches.apply(set_rerun_triggers)
     patches.apply(rename_targets)
+    if IS_MODULE:
+        patches.apply(start_module, _keep_for_jobs)
     if invocation.executor == "slurm":
         patches.apply(allow_gpu_models)
         patches.apply(cancel_at_once)
         if not patches.apply(submit_job_arrays):
             patches.apply(submit_single_jobs)
+
+
+def _keep_for_jobs():
+    """Record what the processes of jobs read in place of finding it out. Outside a module, the hook `onstart` does that."""
+    if invocation.executor != "touch":
+        keep_recipes()
+        keep_notices()
+        keep_layout()
+    note_contents()
 
 
 def _patch_planning():

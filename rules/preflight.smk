@@ -5,14 +5,11 @@ Makes: a page at the end of the run, and its content as JSON.
 """
 
 
-localrules:
-    preflight,
-
-
 # The rule has no output, so that a preflight runs whenever somebody asks for it, and no rule depends on it.
 rule preflight:
     log:
         f"{audit.root}/logs/preflight.log",
+    localrule: True
     conda:
         TORCH_ENVIRONMENT
     params:
@@ -32,9 +29,8 @@ rule trial:
         f"{audit.root}/logs/trial.log",
     conda:
         TORCH_ENVIRONMENT
-    threads: share_of_cores(1)
+    threads: threads_of("trial", share_of_cores(1))
     resources:
-        gpu=1,
-        mem_mb=with_weights(4000),
+        **resources_of("trial"),
     script:
         "../workflow_scripts/trial.py"

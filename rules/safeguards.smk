@@ -21,9 +21,8 @@ _COSTLY = {name for name in (*RECIPES, *READING) if not name.startswith("list_")
 CHECKED = f".snakemake/checked/{uuid.uuid4().hex}"
 CHECKS = [] if plans_with(keep_finished_jobs, plan_by_content) else [CHECKED]
 _HAS_PLANNING_PATCHES = plans_with(keep_finished_jobs, plan_by_content, date_copied_results, set_rerun_triggers)
-_IS_MODULE = Path(invocation.snakefile).resolve() != (HOME / "Snakefile").resolve()
 
-if _IS_MODULE and invocation.is_main_process and not _HAS_PLANNING_PATCHES:
+if IS_MODULE and invocation.is_main_process and not _HAS_PLANNING_PATCHES:
     invocation.warn(
         "Snakemake runs no hooks of a module, so vidmem cannot check this plan: it may repeat costly work, or keep outdated "
         f"results. Add --rerun-triggers input mtime params, and read a dry run first; or {how_to_turn_on()}."

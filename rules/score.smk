@@ -19,10 +19,9 @@ rule sharpen_regions:
         "results/{run}/benchmarks/sharpen_regions/{set}.{part}.tsv"
     conda:
         TORCH_ENVIRONMENT if audit.descriptor_gpus else "../envs/media.yaml"
-    threads: share_of_cores(len(audit.sample_shards), audit.descriptor_gpus)
+    threads: threads_of("sharpen_regions", share_of_cores(len(audit.sample_shards), audit.descriptor_gpus))
     resources:
-        gpu=audit.descriptor_gpus,
-        mem_mb=growing(3000),
+        **resources_of("sharpen_regions"),
     params:
         # Which held-out clips of a corpus are looked up here.
         parts=len(audit.sample_shards),
@@ -56,7 +55,7 @@ rule score_clips:
     conda:
         "../envs/media.yaml"
     resources:
-        mem_mb=growing(2000),
+        **resources_of("score_clips"),
     params:
         metrics=[config[kind]["metric"] for kind in audit.kinds],
         motion=config["motion"],

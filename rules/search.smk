@@ -11,13 +11,7 @@ include: "inputs/search.smk"
 
 # Only a search on a GPU needs a conda environment with torch.
 SEARCH_ENVIRONMENT = "../envs/search-gpu.yaml" if config["search"]["gpu"] else "../envs/search-cpu.yaml"
-# An index that nobody searches is built on the processor.
-_OWN_ENVIRONMENTS = invocation.deploys_software
-_ON_CPU = gpu_layout.why_on_cpu(config["search"], _OWN_ENVIRONMENTS)
-_SEARCH_GPUS = int(config["search"]["gpu"] and not _ON_CPU)
-INDEX_GPUS = int(_SEARCH_GPUS and config["search"]["method"] == "index")
-# The centres of the lists are found on a GPU, whatever the codes are.
-_TRAINING_GPUS = INDEX_GPUS or int(bool(_ON_CPU) and (_OWN_ENVIRONMENTS or not gpu_layout.has_faiss_for_cpus()))
+_ON_CPU = gpu_layout.why_on_cpu(config["search"], invocation.deploys_software)
 SEARCH = config["search"] | ({"gpu": False} if _ON_CPU else {})
 if _ON_CPU and invocation.is_main_process:
     print(f"search.gpu: the index is searched on the CPU, and no GPU is reserved for that: {_ON_CPU}.", file=sys.stderr)
@@ -37,10 +31,9 @@ rule train_index:
         kind="content|motion|regions",
     conda:
         SEARCH_ENVIRONMENT
-    threads: share_of_cores(2)
+    threads: threads_of("train_index", share_of_cores(2))
     resources:
-        gpu=_TRAINING_GPUS,
-        mem_mb=growing(4000),
+        **resources_of("train_index"),
     params:
         search=audit.index,
         motion=motion_keys,
@@ -63,10 +56,8 @@ rule fill_index:
         kind="content|motion|regions",
     conda:
         SEARCH_ENVIRONMENT
-    threads: 1
     resources:
-        gpu=INDEX_GPUS,
-        mem_mb=growing(3000),
+        **resources_of("fill_index"),
     params:
         parts=len(audit.sample_shards),
         search=audit.index,
@@ -93,7 +84,7 @@ rule merge_index:
     conda:
         SEARCH_ENVIRONMENT
     resources:
-        mem_mb=growing(4000),
+        **resources_of("merge_index"),
     params:
         search=audit.index,
         motion=motion_keys,
@@ -121,10 +112,9 @@ rule certify_index:
         kind="content|motion|regions",
     conda:
         SEARCH_ENVIRONMENT
-    threads: share_of_cores(2)
+    threads: threads_of("certify_index", share_of_cores(2))
     resources:
-        gpu=INDEX_GPUS,
-        mem_mb=growing(4000),
+        **resources_of("certify_index"),
     params:
         search=SEARCH,
         metrics={kind: config[kind]["metric"] for kind in audit.kinds},
@@ -154,10 +144,10 @@ rule search_content:
     priority: 3  # people wait for the answer on content
     conda:
         "../envs/search-gpu.yaml" if WHOLE_GPUS else SEARCH_ENVIRONMENT
-    threads: share_of_cores(2 * len(audit.sample_shards), WHOLE_GPUS)  # content and motion are looked up at once
+    # Content and motion are looked up at once.
+    threads: threads_of(SEARCH_RULE, share_of_cores(2 * len(audit.sample_shards), WHOLE_GPUS))
     resources:
-        gpu=max(WHOLE_GPUS, _SEARCH_GPUS),
-        mem_mb=growing(3000),
+        **resources_of(SEARCH_RULE),
     params:
         # Which held-out clips of a corpus are looked up here.
         parts=len(audit.sample_shards),
@@ -180,6 +170,9 @@ use rule search_content as search_regions with:
         "results/{run}/logs/search_regions/{set}.{part}.log",
     benchmark:
         "results/{run}/benchmarks/search_regions/{set}.{part}.tsv"
+    threads: threads_of("search_regions", share_of_cores(2 * len(audit.sample_shards)))
+    resources:
+        **resources_of("search_regions"),
     params:
         parts=len(audit.sample_shards),
         search=SEARCH,
@@ -200,10 +193,10 @@ rule search_motion:
         "results/{run}/benchmarks/search_motion/{set}.{part}.tsv"
     conda:
         SEARCH_ENVIRONMENT
-    threads: share_of_cores(2 * len(audit.sample_shards))  # content and motion are looked up at once
+    # Content and motion are looked up at once.
+    threads: threads_of("search_motion", share_of_cores(2 * len(audit.sample_shards)))
     resources:
-        gpu=INDEX_GPUS,
-        mem_mb=growing(4000),
+        **resources_of("search_motion"),
     params:
         # Which held-out clips of a corpus are looked up here.
         parts=len(audit.sample_shards),

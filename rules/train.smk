@@ -34,9 +34,9 @@ rule train_autoencoder:
         "results/{run}/logs/train_autoencoder.log",
     conda:
         TORCH_ENVIRONMENT
-    threads: 2
+    threads: threads_of("train_autoencoder", 2)
     resources:
-        mem_mb=growing(4000),
+        **resources_of("train_autoencoder"),
     params:
         seed=config["seed"],
         plan=config["train"]["autoencoder"],
@@ -62,10 +62,9 @@ rule train_model:
         kind=one_of(config["train"]["models"]),
     conda:
         TORCH_ENVIRONMENT
-    threads: 2
+    threads: threads_of("train_model", 2)
     resources:
-        gpu=1,
-        mem_mb=growing(6000),
+        **resources_of("train_model"),
     params:
         seed=config["seed"],
         plan=lookup("train/models/{kind}", within=config),

@@ -23,8 +23,9 @@ rule verify_matches:
     priority: 3  # people wait for the answer on content
     conda:
         "../envs/media.yaml"
+    threads: threads_of("verify_matches")
     resources:
-        mem_mb=growing(3000),
+        **resources_of("verify_matches"),
     params:
         parts=len(audit.sample_shards),
         corpus=corpus_of_set,

@@ -28,10 +28,9 @@ rule read_videos:
         corpus=one_of(audit.whole),
     conda:
         DESCRIPTOR_ENVIRONMENT
-    threads: share_of_cores(gpus=audit.descriptor_gpus)
+    threads: threads_of("read_videos", share_of_cores(gpus=audit.descriptor_gpus))
     resources:
-        gpu=audit.descriptor_gpus,
-        mem_mb=growing(2000),
+        **resources_of("read_videos"),
     params:
         shards=shard_count,
         corpus=corpus_footage,
@@ -76,7 +75,7 @@ rule choose_excerpts:
     conda:
         "../envs/media.yaml"
     resources:
-        mem_mb=growing(2000),
+        **resources_of("choose_excerpts"),
     params:
         calibration=NEGATIVE_KEYS,
         seed=config["seed"],
@@ -103,10 +102,9 @@ rule search_negatives:
         corpus=one_of(audit.whole),
     conda:
         DESCRIPTOR_ENVIRONMENT
-    threads: share_of_cores(2 * len(audit.sample_shards), audit.descriptor_gpus)
+    threads: threads_of("search_negatives", share_of_cores(2 * len(audit.sample_shards), audit.descriptor_gpus))
     resources:
-        gpu=audit.descriptor_gpus,
-        mem_mb=growing(3000),
+        **resources_of("search_negatives"),
     params:
         parts=len(audit.sample_shards),
         search=EXACT,
@@ -136,7 +134,7 @@ rule search_real_motion:
     conda:
         "../envs/media.yaml"
     resources:
-        mem_mb=growing(4000),
+        **resources_of("search_real_motion"),
     params:
         parts=len(audit.sample_shards),
         motion=audit.motion_search,

@@ -16,6 +16,13 @@ def windows_or_whole(windows, whole):
     return whole if audit.whole else windows
 
 
+# The names that four rules have with this coverage; see videos.smk.
+SAMPLE_RULE = windows_or_whole("read_generated", "read_samples")
+FLOW_RULE = windows_or_whole("compute_flow", "flow_videos")
+SEARCH_RULE = windows_or_whole("search_content", "search_videos")
+CALIBRATION_RULE = windows_or_whole("calibrate", "calibrate_videos")
+
+
 def of_rule(folder, windows, whole, name):
     """Path of a log or a benchmark, in the folder of the rule's name with this coverage."""
     return f"results/{{run}}/{folder}/{windows_or_whole(windows, whole)}/{name}"

@@ -11,7 +11,7 @@ from vidmem._models.families.lavie import LaVieUNet
 from vidmem._models.families.ramvid import RaMViDUNet
 from vidmem._models.families.records import FAMILIES, official_families
 from vidmem._models.families.videocrafter import VideoCrafterUNet
-from vidmem._workflow.preflight.published_sizes import PUBLISHED
+from vidmem._workflow.sizing.published_sizes import PUBLISHED
 
 DOWN = ("CrossAttnDownBlock2D",) * 3 + ("DownBlock2D",)
 UP = ("UpBlock2D",) + ("CrossAttnUpBlock2D",) * 3

@@ -62,7 +62,7 @@ def divided(jobs, largest=1000, length=3000):
     """Sizes of the arrays of jobs, and the commands of each array. A job is the letter of its rule, once for each attempt."""
     text = random.Random(0).randbytes(length // 2).hex()
     executor = SimpleNamespace(max_array_size=largest, format_job_exec=lambda job: f"{text} {job.number}")
-    given = [SimpleNamespace(name=rule[0], attempt=len(rule), number=number) for number, rule in enumerate(jobs)]
+    given = [SimpleNamespace(name=rule[0], attempt=len(rule), number=number, resources={}) for number, rule in enumerate(jobs)]
     arrays = list(arrays_of(executor, given))
     assert sorted(job.number for array in arrays for job in array) == list(range(len(jobs)))
     assert all(len({(job.name, job.attempt) for job in array}) == 1 for array in arrays)
@@ -81,3 +81,11 @@ def test_an_array_has_one_rule_and_no_more_tasks_than_the_cluster_allows():
     assert divided(["b", "a"] * 5, largest=4)[0] == [4, 1, 4, 1]
     assert divided(["a", "aa", "a"])[0] == [2, 1]
     assert divided(["a"] * 3, length=200_000)[0] == [1, 1, 1]
+
+
+def test_the_shards_of_a_large_corpus_are_in_no_array_with_those_of_a_small_one():
+    """An array gets the resources of its first job."""
+    executor = SimpleNamespace(max_array_size=1000, format_job_exec=lambda job: "")
+    requests = [{"runtime": minutes, "disk_mb": number} for number, minutes in enumerate((60, 200, 60, 200, 60))]
+    arrays = arrays_of(executor, [SimpleNamespace(name="a", attempt=1, resources=own) for own in requests])
+    assert sorted([job.resources["runtime"] for job in array] for array in arrays) == [[60] * 3, [200] * 2]

@@ -5,8 +5,15 @@ import re
 import pytest
 import yaml
 
+from vidmem._workflow.sizing.table import cost_table, costs_of
 from vidmem._workflow.slurm import held_jobs, ping_controller, watch_controller
 from vidmem._workflow.snakemake_internals.patches.slurm_arrays import with_whole_videos
+
+RELEASED_ARRAYS = (
+    "read_corpus,read_features,fill_index,make_controls,generate_clips,read_generated,probe_guidance,describe_frames,"
+    "compute_flow,describe_regions,measure_flow,search_content,search_regions,search_motion,sharpen_regions,mitigate_clips,"
+    "invert_images"
+)
 
 
 @pytest.fixture
@@ -17,23 +24,17 @@ def rules(root):
         _, *parts = re.split(r"^(?:rule|use rule (\w+) as) (\w+)(?: with)?:$", path.read_text(), flags=re.MULTILINE)
         followed |= dict(zip(parts[1::3], parts[::3]))
         found |= dict(zip(parts[1::3], parts[2::3]))
-    # A rule has these resources only under its name for whole videos.
-    for_windows = {name: re.sub(r"gpu=WHOLE_GPUS|threads: windows_or_whole\(1, .*", "", text) for name, text in found.items()}
-    return {name: text + found.get(followed[name], "") for name, text in for_windows.items()}
-
-
-@pytest.fixture
-def profile(root):
-    return yaml.safe_load((root / "profiles/slurm/profile.yaml").read_text())
+    return {name: text + found.get(followed[name], "") for name, text in found.items()}
 
 
 def outputs(text):
     return text.split("    output:")[1].split("    log:")[0] if "    output:" in text else ""
 
 
-def test_every_sharded_rule_is_an_array(rules, profile):
-    arrays = set(with_whole_videos(profile["slurm-array-jobs"]).split(","))
-    assert arrays == {name for name, text in rules.items() if "{shard}" in outputs(text) or "{part}" in outputs(text)}
+def test_the_profile_of_a_release_makes_an_array_of_every_sharded_rule(rules):
+    arrays = set(with_whole_videos(RELEASED_ARRAYS).split(","))
+    sharded = {name for name, text in rules.items() if re.search(r"{(shard|part|slice|block|tile)}", outputs(text))}
+    assert sharded - arrays == set()
 
 
 def test_jobs_of_a_part_state_how_many_there_are(rules):
@@ -46,12 +47,22 @@ def test_jobs_of_a_part_state_how_many_there_are(rules):
     assert [name for name, text in parted.items() if "parts=len(audit.sample_shards)" not in text] == []
 
 
-def test_cores_are_stated_where_a_laptop_would_share_its_own(rules, profile):
-    assert set(profile["set-threads"]) == {name for name, text in rules.items() if "share_of_cores(" in text}
+def test_every_rule_that_is_submitted_takes_its_requests_from_its_row_of_the_costs(rules):
+    submitted = {name: text for name, text in rules.items() if "localrule: True" not in text}
+    del submitted["read_training_frames"]  # it is read_corpus with other outputs
+    assert submitted.keys() - cost_table()["rules"].keys() == set()
+    for name, text in submitted.items():
+        assert re.search(rf'resources_of\(("{name}"|\w+_RULE)\)', text), name
+        if "threads:" in text or max(costs_of(name).threads) > 1:
+            assert re.search(rf'threads_of\(("{name}"|\w+_RULE)', text), name
 
 
-def test_every_rule_on_a_gpu_has_a_place_for_its_model(rules, profile):
-    assert set(profile["set-resources"]) == {name for name, text in rules.items() if re.search(r"\bgpu=", text)}
+def test_the_profile_names_no_rule(root, rules):
+    """A workflow that uses the audit as a module renames the rules, and would lose their settings."""
+    profile = yaml.safe_load((root / "profiles/slurm/profile.yaml").read_text())
+    del profile["__definitions__"]
+    assert rules.keys() & set(re.findall(r"\w+", str(profile))) == set()
+    assert [path.name for path in root.glob("rules/*.smk") if "localrules:" in path.read_text()] == []
 
 
 @pytest.fixture

@@ -6,6 +6,7 @@ They travel in the key `sharding` of a completed configuration, which no user wr
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from types import MappingProxyType
 from typing import Any, NamedTuple
 
 from .schema import Config
@@ -60,6 +61,7 @@ class Sharding(NamedTuple):
         blocks: number of the blocks in which it is curated; 0 if one job curates it.
         planned_items: the items that it had when `slices` and `blocks` were chosen.
         fractions: the keys `fraction` of those of its sources that have one.
+        samples: name of a model that is audited against it -> the size of its samples.
     """
 
     shards: int
@@ -69,14 +71,17 @@ class Sharding(NamedTuple):
     blocks: int = 0
     planned_items: int = 0
     fractions: Sequence[float] = ()
+    samples: Mapping[str, CorpusSize] = MappingProxyType({})
 
     @classmethod
     def from_keys(cls, keys: Mapping[str, Any]) -> Sharding:
-        return cls(**{**keys, "size": CorpusSize(**keys["size"])})
+        samples = {model: CorpusSize(**size) for model, size in keys.get("samples", {}).items()}
+        return cls(**{**keys, "size": CorpusSize(**keys["size"]), "samples": samples})
 
     def as_keys(self) -> Config:
         """The same in the types of JSON."""
-        return self._asdict() | {"size": self.size._asdict(), "fractions": list(self.fractions)}
+        samples = {model: size._asdict() for model, size in self.samples.items()}
+        return self._asdict() | {"size": self.size._asdict(), "fractions": list(self.fractions), "samples": samples}
 
 
 def sharding_of(config: Config, corpus: str) -> Sharding:

@@ -8,7 +8,7 @@ from refusals import refused
 from vidmem._base.machine.cuda import CHECKED
 from vidmem._base.machine.devices import Device, claim_device, device_of_job, hide_unusable_or_full, try_lock
 from vidmem._base.machine.gpu_driver import visible_gpus
-from vidmem._workflow.gpus import spread
+from vidmem._workflow.sizing.gpus import spread
 
 TORCH = """
 import os, types

@@ -18,7 +18,7 @@ from vidmem._models.generation.adapter import PipelineAdapter, Request
 from vidmem._models.generation.trial import trial_text, tried
 from vidmem._models.generation_spec import GenerationSpec
 from vidmem._models.inversion.orientation import upright_evidence
-from vidmem._workflow import gpus as gpus_module
+from vidmem._workflow.sizing import gpus as gpus_module
 from vidmem._workflow.snakemake_internals.patches.slurm_gpu_models import with_hyphens
 
 SD = "StableDiffusionPipeline"

@@ -9,7 +9,7 @@ from vidmem._base.hashes import hash_file
 from vidmem._models.saved_files import lacking_component, lost_files
 from vidmem._workflow.preflight import model_needs
 from vidmem._workflow.preflight.page import lacking, verdict_line
-from vidmem._workflow.preflight.published_sizes import PUBLISHED
+from vidmem._workflow.sizing.published_sizes import PUBLISHED
 from vidmem.errors import fetch_command
 
 

@@ -44,6 +44,7 @@ from ...errors import VidmemError, fetch_command
 from ..estimate.downloads import download_of, weight_names
 from ..estimate.quantities import size_of
 from ..estimate.workload import Span
+from ..sizing.published_sizes import PUBLISHED, Known
 from .model_sizes import (
     check_adapters,
     check_invertible,
@@ -54,7 +55,6 @@ from .model_sizes import (
 )
 from .needs import Need, file_size, in_words
 from .pipeline_packages import pipeline_package_needs
-from .published_sizes import PUBLISHED, Known
 
 GATED = ("stabilityai/stable-diffusion-3.5-medium",)
 """Repositories of the shipped configurations whose licence has to be accepted first."""

@@ -69,7 +69,7 @@ def measure_corpus(config: Config, name: str) -> CorpusSize:
         origin = "estimate"
         counts = [_stated_count(config, name)]
     largest = max(counts, key=lambda count: count.items - count.images, default=SourceCount(0, 0, 0))
-    video_s, pixels_per_s, length_origin = _video_format(config, name, largest)
+    video_s, pixels_per_s, length_origin = _video_format(config, name, largest, sources[0]["kind"])
     return CorpusSize(
         items=round(sum(count.items for count in counts)),
         heldout=round(sum(count.heldout for count in counts)),
@@ -79,6 +79,39 @@ def measure_corpus(config: Config, name: str) -> CorpusSize:
         origin=origin,
         length_origin=length_origin,
     )
+
+
+def measure_samples(config: Config, name: str, corpus: CorpusSize) -> CorpusSize:
+    """The size of the samples of a model. Every caption of its corpus counts as a prompt of its own."""
+    model = config["models"][name]
+    stated = config["estimate"]["prompts"].get(name)
+    count = SourceCount(stated or 0, 0, 0)
+    origin = "unknown" if stated is None else "estimate"
+    with suppress_file_faults(VidmemError, OSError, ValueError):
+        if counted := _count_prompts(name, model, corpus):
+            count = counted
+            origin = "lists"
+    if model["kind"] == "files":
+        video_s, pixels_per_s, length_origin = _video_format(config, name, count)
+        return CorpusSize(round(count.items), 0, round(count.images), video_s, pixels_per_s, origin, length_origin)
+    prompts = count.items
+    if not model["unconditional"] and (limit := model["prompts"]["limit"]):
+        prompts = min(prompts or limit, limit)
+    return CorpusSize(round(prompts) * model["samples"], origin=origin)
+
+
+def _count_prompts(name: str, model: Config, corpus: CorpusSize) -> SourceCount | None:
+    """The prompts of a model, or the files of its samples; None if they would have to be opened."""
+    if model["kind"] == "files":
+        if os.path.isdir(model["path"]):
+            return _count_folder({"name": name, "kind": "folder", "split": "member", "path": model["path"]})
+        return SourceCount(count_rows([Path(model["path"])]), 0, 0)
+    if model["unconditional"]:
+        return SourceCount(model["unconditional"], 0, 0)
+    if file := model["prompts"]["file"]:
+        return SourceCount(count_rows([Path(file)]), 0, 0)
+    splits = set(model["prompts"]["splits"])
+    return SourceCount(corpus.training * bool(splits - {"heldout"}) + corpus.heldout * ("heldout" in splits), 0, 0)
 
 
 def _stated_count(config: Config, name: str) -> SourceCount:
@@ -179,6 +212,8 @@ def count_rows(lists: Sequence[Path]) -> float:
 
 
 def _rows_of(path: Path) -> float:
+    if not path.is_file():  # a pipe would never end
+        raise FileNotFoundError(path)
     ending = path.suffix.lower()
     if ending == ".parquet":
         from pyarrow import parquet
@@ -214,10 +249,10 @@ def assumed_pixels_per_s(config: Config, name: str, kind: str = "") -> float:
     return math.prod(config["estimate"].get("video_size", {}).get(name, usual)) * ASSUMED_FRAME_RATE
 
 
-def _video_format(config: Config, name: str, count: SourceCount) -> tuple[float, float, str]:
+def _video_format(config: Config, name: str, count: SourceCount, kind: str = "") -> tuple[float, float, str]:
     """The fields video_s, pixels_per_s and length_origin of CorpusSize."""
     hints = config["estimate"]
-    pixels = assumed_pixels_per_s(config, name, config["corpora"][name]["sources"][0]["kind"])
+    pixels = assumed_pixels_per_s(config, name, kind)
     if name in hints.get("video_s", {}):
         return hints["video_s"][name], pixels, "estimate"
     if lengths := list(_listed_lengths(count.examples)):

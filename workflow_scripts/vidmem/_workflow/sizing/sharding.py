@@ -12,7 +12,10 @@ from ..._config.completion import MOST_SAMPLE_SHARDS
 from ..._config.first_pass import has_first_pass
 from ..._config.schema import Config
 from ..._config.sharding import SHARDING, CorpusSize, Sharding
+from .costs import LONGEST_CPU_JOB_S, CostModel
+from .quantities import pooled_descriptors, size_of_files
 from .stored import MAX_SHARDS, read_record, shards_of_files, update_record
+from .table import cost_table
 
 SHARD_VIDEOS = 12_500
 SHARD_IMAGES = 50_000
@@ -23,8 +26,8 @@ UNSLICED_PAIRS = 4_500_000
 """Frame pairs of a corpus up to which the jobs that search its motion scan it themselves: 30,000 videos of WebVid."""
 BLOCK_DESCRIPTORS = 300_000
 """Descriptors in a block of the curation. One job curates a corpus with no more keyframes than that."""
-POOLED_KEYFRAMES = 32
-"""Keyframes that one of these descriptors stands for, at most."""
+SLICE_S = 3600
+"""The time in which a core scans a slice for the largest set of queries."""
 REGROWTH = 2
 """A corpus gets new slices and blocks when it has grown by this factor. Their jobs must then run again anyway."""
 
@@ -67,13 +70,9 @@ def shards_by_size(audit: Audit, corpus: str, size: CorpusSize) -> int:
     """The number of shards that a corpus of some size needs; 0 if it is empty."""
     loads = [size.videos / SHARD_VIDEOS + size.images / SHARD_IMAGES]
     if corpus in audit.whole:
-        loads.append(_pairs(audit, corpus, size) / SHARD_PAIRS)
-        loads.append(size.seconds * size.pixels_per_s / 1e6 / SHARD_MEGAPIXELS)
+        read = size_of_files(audit, corpus, size)
+        loads += [read.pairs / SHARD_PAIRS, read.megapixels / SHARD_MEGAPIXELS]
     return min(math.ceil(max(loads)), size.items, MAX_SHARDS)
-
-
-def _pairs(audit: Audit, corpus: str, size: CorpusSize) -> float:
-    return size.seconds * max(source["fps"] for source in audit.config["corpora"][corpus]["sources"])
 
 
 def _set_keys(config: Config, corpora: Mapping[str, Sharding], sample_shards: int) -> None:
@@ -83,13 +82,14 @@ def _set_keys(config: Config, corpora: Mapping[str, Sharding], sample_shards: in
 
 
 def _shard_corpus(audit: Audit, name: str, fewest: int, is_stated: bool, recorded: Sharding | None) -> Sharding:
-    from .counting import measure_corpus  # a job does without the readers of lists
+    from .counting import measure_corpus, measure_samples  # a job does without the readers of lists
 
     size = measure_corpus(audit.config, name)
     if size.origin == "unknown" and recorded:  # its features outlive its files
         size = recorded.size
     fractions = [source["fraction"] for source in audit.config["corpora"][name]["sources"] if "fraction" in source]
-    corpus = Sharding(fewest, size=size, fractions=fractions)
+    samples = {model: measure_samples(audit.config, model, size) for model in audit.models_of(name, audit.models)}
+    corpus = Sharding(fewest, size=size, fractions=fractions, samples=samples)
     if is_stated:
         return corpus
     needed = max(fewest, shards_by_size(audit, name, size))
@@ -124,8 +124,9 @@ def _cut_scans(audit: Audit, name: str, corpus: Sharding, recorded: Sharding | N
         corpus = corpus._replace(slices=recorded.slices, blocks=recorded.blocks, planned_items=recorded.planned_items)
     else:
         # Releases kept no record, and had neither slices nor blocks.
-        is_scanned = not recorded and any(root.glob(f"negatives-motion/{name}/*.parquet"))
-        is_curated = not recorded and (root / f"prompts/signals-{name}.parquet").exists()
+        is_of_release = not recorded and not (root / "slices").exists() and not (root / "curation").exists()
+        is_scanned = is_of_release and any(root.glob(f"negatives-motion/{name}/*.parquet"))
+        is_curated = is_of_release and (root / f"prompts/signals-{name}.parquet").exists()
         corpus = corpus._replace(
             slices=1 if is_scanned else _slices_by_size(audit, name),
             blocks=0 if is_curated else _blocks_by_size(audit, name),
@@ -141,15 +142,19 @@ def _still_fits(recorded: Sharding, corpus: Sharding) -> bool:
 
 
 def _blocks_by_size(audit: Audit, name: str) -> int:
-    size = audit.size_of(name)
-    each = max(1, size.video_s) if name in audit.whole else audit.config["corpora"][name]["frames"]
-    if size.videos * each + size.images <= BLOCK_DESCRIPTORS:
-        return 0
-    return math.ceil((size.videos * math.ceil(each / POOLED_KEYFRAMES) + size.images) / BLOCK_DESCRIPTORS)
+    read = size_of_files(audit, name, audit.size_of(name))
+    return 0 if read.keyframes <= BLOCK_DESCRIPTORS else math.ceil(pooled_descriptors(read) / BLOCK_DESCRIPTORS)
 
 
 def _slices_by_size(audit: Audit, name: str) -> int:
-    pairs = _pairs(audit, name, audit.size_of(name))
-    if pairs <= UNSLICED_PAIRS * (10 if has_first_pass(audit.config) else 1):
+    """`audit` must have one slice for this corpus, so that the cost of a job is that of a whole scan."""
+    if size_of_files(audit, name, audit.size_of(name)).pairs <= UNSLICED_PAIRS:
         return 1
-    return math.ceil(pairs / SHARD_PAIRS)
+    model = CostModel(audit)
+    samples = [f"generated-{one}" for one in audit.models_of(name, audit.models)]
+    scans_s = {one: model.job("scan_motion", {"set": one}).cpu_s for one in (f"corpus-{name}", f"controls-{name}", *samples)}
+    # Without slices, one job searches all controls, and the other sets are searched in parts.
+    unsliced_s = max(scans_s[f"controls-{name}"], max(scans_s.values()) / len(audit.sample_shards))
+    if has_first_pass(audit.config) and unsliced_s * cost_table()["margins"]["cpu"] <= LONGEST_CPU_JOB_S:
+        return 1
+    return max(2, math.ceil(max(scans_s.values()) / SLICE_S))

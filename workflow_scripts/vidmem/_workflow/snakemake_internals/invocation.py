@@ -8,6 +8,8 @@ from __future__ import annotations
 
 import logging
 import os
+import re
+from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
@@ -69,6 +71,29 @@ class Invocation:
         """All configuration files that were read so far, also those of a workflow that uses this one as a module."""
         return list(self._workflow.configfiles)
 
+    def default_resources(self) -> dict[str, Any]:
+        """The values after --default-resources; see _first_values."""
+        return _first_values(self._workflow.resource_settings.default_resources or {})
+
+    def rule_settings(self) -> dict[str, dict[str, Any]]:
+        """Rule -> its values after --set-resources, and that after --set-threads as 'threads'; see _first_values."""
+        settings = self._workflow.resource_settings
+        stated = {rule: _first_values(resources) for rule, resources in settings.overwrite_resources.items()}
+        for rule, threads in _first_values(settings.overwrite_threads).items():
+            stated.setdefault(rule, {})["threads"] = threads
+        return stated
+
+    def limits(self) -> dict[str, Any]:
+        """The values after --resources, and as 'threads' the most that --max-threads and --cores leave a job."""
+        settings = self._workflow.resource_settings
+        threads = [limit for limit in (settings.max_threads, self.cores) if limit]
+        return _first_values(settings.resources) | ({"threads": min(threads)} if threads else {})
+
+    @property
+    def is_for_cluster(self) -> bool:
+        """Whether the jobs run on a cluster. A dry run hides the executor, but only a cluster needs --jobs."""
+        return self.is_cluster_job or not self.is_local or (self.executor == "dryrun" and self.nodes is not None)
+
     @property
     def targets(self) -> set[str]:
         """The rules and files that were asked for; empty for the default target."""
@@ -127,3 +152,20 @@ class Invocation:
     def abort(self, error: Exception) -> None:
         """End the run from another thread, as an executor does when it fails."""
         self._workflow.scheduler.executor_error_callback(error)
+
+
+def _first_values(resources: Mapping[str, Any]) -> dict[str, Any]:
+    """Resources on a first attempt. An expression other than a multiple of `attempt` stays text.
+
+    >>> _first_values({"runtime": "60 * attempt", "mem_mb": 500, "slurm_partition": "'gpu'", "disk_mb": "input.size_mb"})
+    {'runtime': 60, 'mem_mb': 500, 'slurm_partition': 'gpu', 'disk_mb': 'input.size_mb'}
+    """
+    values: dict[str, Any] = {}
+    for name, resource in resources.items():
+        value = getattr(resource, "raw", resource)  # the command line gives an object, the API a value
+        if isinstance(value, str):
+            multiple = re.fullmatch(r"(\d+) *\* *attempt|attempt *\* *(\d+)", value)
+            values[name] = int(multiple[1] or multiple[2]) if multiple else value.strip("'\"")
+        elif isinstance(value, int):
+            values[name] = value
+    return values

@@ -12,7 +12,6 @@ import sys
 import zlib
 from collections.abc import Iterator, Sequence
 from itertools import groupby
-from operator import attrgetter
 from typing import Any
 
 from ..patching import patch
@@ -61,13 +60,18 @@ def submit_parts() -> None:
 def arrays_of(executor: Any, jobs: Sequence[Any]) -> Iterator[list[Any]]:
     """Divide jobs of Snakemake into arrays: each has one rule, and at most as many tasks as the executor can submit at once.
 
-    An array gets the memory and time of its first job. So a job that is tried again, with more of both, is in another one.
+    An array gets the resources of its first job. So the jobs of a larger corpus, and those that are tried again, are in others.
     """
-    kind = attrgetter("name", "attempt")
-    for _, same in groupby(sorted(jobs, key=kind), kind):
+    for _, same in groupby(sorted(jobs, key=_request_of), _request_of):
         ready = list(same)
         size = min(executor.max_array_size, tasks_that_fit([executor.format_job_exec(job).encode() for job in ready]))
         yield from (ready[start : start + size] for start in range(0, len(ready), size))
+
+
+def _request_of(job: Any) -> tuple[str, int, str]:
+    """What the tasks of an array share. Slurm is not asked for disk space, which by default follows from a job's inputs."""
+    asked = {name: value for name, value in job.resources.items() if not name.startswith("disk")}
+    return job.name, job.attempt, repr(sorted(asked.items()))
 
 
 def tasks_that_fit(commands: Sequence[bytes]) -> int:
@@ -89,6 +93,11 @@ _REPLACED = {
     "verify_matches": "search_content",
     "read_training_frames": "read_corpus",
     "search_duplicates": "search_content",
+    "scan_motion": "search_motion",
+    "search_controls": "search_content",
+    "compare_captions": "fill_index",
+    "pool_clips": "fill_index",
+    "link_clips": "fill_index",
 }
 """Rule that releases did not have -> the rule that it replaces or follows."""
 
@@ -96,8 +105,8 @@ _REPLACED = {
 def with_whole_videos(arrays: str | None) -> str | None:
     """The rules that are submitted as job arrays, with those of whole videos. Profiles of releases do not name them.
 
-    >>> with_whole_videos("fill_index, compute_flow"), with_whole_videos(None)
-    ('fill_index,compute_flow,flow_videos', None)
+    >>> with_whole_videos("make_controls, compute_flow"), with_whole_videos(None)
+    ('make_controls,compute_flow,flow_videos', None)
     """
     named = (arrays or "").replace(" ", "").split(",")
     return arrays and ",".join([*named, *(rule for rule, replaced in _REPLACED.items() if replaced in named)])

@@ -10,10 +10,11 @@ import re
 from collections.abc import Callable, Mapping, MutableMapping
 from typing import Any
 
-from .._models.saved_files import find_model, hub_cache, least_memory, parameter_counts
-from ..errors import VidmemError
-from .preflight.published_sizes import PUBLISHED
-from .sizing.stored import read_record, record_file
+from ..._config.audit import Audit
+from ..._models.saved_files import find_model, hub_cache, least_memory, parameter_counts
+from ...errors import VidmemError
+from .published_sizes import PUBLISHED
+from .stored import read_record, record_file
 
 MOST, CODE_BYTES = 2048, 96
 """Limits of FAISS on a GPU: neighbours and lists of a query, and bytes of a code."""
@@ -37,6 +38,25 @@ def spread(config: MutableMapping[str, Any], given: Callable[[], int]) -> int:
     if count and config.get("preset", "standard") == "standard" and isinstance(own := config.get("descriptors", {}), dict):
         config["descriptors"] = {"preset": "sscd-288-gpu"} | own
     return count
+
+
+def gpu_uses(audit: Audit, own_environments: bool) -> set[str]:
+    """What an audit computes on a GPU. A rule asks for one if its row in costs.yaml lists one of these uses."""
+    search = audit.config["search"]
+    index_on_cpu = bool(why_on_cpu(search, own_environments))
+    searches = search["gpu"] and not index_on_cpu
+    has_index = searches and search["method"] == "index"  # an index that nobody searches is built on the CPU
+    uses = {
+        "model": True,
+        "training": True,
+        "descriptors": audit.descriptor_gpus,
+        "flow": audit.flow_weights,
+        "search": searches,
+        "index": has_index,
+        # The centres of the lists are found on a GPU, whatever the codes are.
+        "index_training": has_index or (index_on_cpu and (own_environments or not has_faiss_for_cpus())),
+    }
+    return {use for use, holds in uses.items() if holds}
 
 
 def why_on_cpu(search: Mapping[str, Any], own_environments: bool) -> str:

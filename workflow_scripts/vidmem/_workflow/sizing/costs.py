@@ -1,0 +1,235 @@
+"""The cost model: the time and memory of a job are sums of its quantities times the rates of costs.yaml."""
+
+from __future__ import annotations
+
+import math
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Mapping
+from itertools import combinations_with_replacement
+from types import MappingProxyType
+from typing import NamedTuple
+
+from ..._config.audit import Audit
+from ..._config.first_pass import stored_estimator, stored_preset
+from .gpus import gpu_uses
+from .quantities import DIMENSION, Quantities, SetSize
+from .table import cost_table, costs_of
+
+Wildcards = Mapping[str, str]
+LONGEST_CPU_JOB_S = 4 * 3600
+"""A job gets more threads until it ends within this time on a slow core."""
+
+
+class Cost(NamedTuple):
+    """CPU seconds of all threads together, GPU seconds, and peak memory in MB without the weights of a diffusion model."""
+
+    cpu_s: float
+    gpu_s: float
+    memory_mb: float
+
+
+class Term(NamedTuple):
+    """A part of the work of a rule.
+
+    Attributes:
+        quantity: its key in costs.yaml.
+        amount: the product of its quantities.
+        seconds_each: seconds for each unit of that.
+        device: 'cpu' or 'cuda'.
+    """
+
+    quantity: str
+    amount: float
+    seconds_each: float
+    device: str
+
+
+class CostModel:
+    """Predicts the jobs of an audit. Rules have their own names here, without the prefix of a module.
+
+    Args:
+        samples, amounts: see Quantities.
+        has_gpu: whether jobs that ask for a GPU get one. With `device: cpu` none does.
+        own_environments: see why_on_cpu.
+
+    Attributes:
+        gpu_rates: the throughput of a GPU that is assumed.
+    """
+
+    def __init__(
+        self,
+        audit: Audit,
+        samples: Mapping[str, float] = MappingProxyType({}),
+        amounts: Mapping[str, SetSize] = MappingProxyType({}),
+        has_gpu: bool = True,
+        own_environments: bool = False,
+    ) -> None:
+        self.audit = audit
+        self.gpu_rates: dict[str, float] = cost_table()["gpu"] | audit.config["estimate"].get("gpu", {})
+        self._quantities = Quantities(audit, samples, amounts)
+        self._gpu_uses = gpu_uses(audit, own_environments)
+        self._has_gpu = has_gpu and audit.config["device"] != "cpu"
+
+    def amounts(self, name: str) -> SetSize:
+        """The size of a set of clips."""
+        return self._quantities.size(name)
+
+    def holds_gpu(self, rule: str) -> bool:
+        """Whether the jobs of a rule ask for a GPU."""
+        return not self._gpu_uses.isdisjoint(costs_of(rule).gpu)
+
+    def is_known(self, rule: str, wildcards: Wildcards) -> bool:
+        """Whether the data of a job could be counted. If not, its prediction is too low."""
+        return all(map(self._quantities.is_known, self._sets_of(rule, wildcards)))
+
+    # One job. Its number among those that share a subject does not matter, so the wildcards may lack it.
+
+    def job(self, rule: str, wildcards: Wildcards, threads: int | None = None) -> Cost:
+        """The cost of a job with some threads; by default with those that it gets on a cluster."""
+        terms = self.job_terms(rule, wildcards)
+        threads = threads or self.threads(rule, wildcards)
+        rates = costs_of(rule).memory_mb
+        memory_mb = rates.get("job", 0) + (cost_table()["cuda_mb"] if self._on_gpu(rule) else 0)
+        for _, quantities in self._each_set(rule, wildcards):
+            quantities |= {"threads": threads, "job": 0}
+            memory_mb += sum(rate * _product(term.split(" * "), quantities) for term, rate in rates.items())
+        return Cost(_seconds(terms, "cpu"), _seconds(terms, "cuda"), memory_mb)
+
+    def job_terms(self, rule: str, wildcards: Wildcards) -> list[Term]:
+        """The parts of the time of a job."""
+        rates = costs_of(rule).seconds
+        terms = [Term("job", 1, rates.get("job", 0), "cpu")]
+        for name, quantities in self._each_set(rule, wildcards):
+            shared = self._shared_work(rule, name)
+            for term, rate in rates.items():
+                factors = term.split(" * ")
+                seconds, device = shared[factors.pop()] if factors[-1] in shared else (1, "cpu")
+                if term != "job" and (amount := _product(factors, quantities)):
+                    terms.append(Term(term, amount, rate * seconds, device))
+        return terms
+
+    def threads(self, rule: str, wildcards: Wildcards) -> int:
+        """The threads of a job on a cluster."""
+        threads, most = costs_of(rule).threads
+        slow_s = _seconds(self.job_terms(rule, wildcards), "cpu") * cost_table()["margins"]["cpu"]
+        while threads < most and slow_s / threads > LONGEST_CPU_JOB_S:
+            threads = min(most, 2 * threads)
+        return threads
+
+    # All jobs of a rule.
+
+    def subjects(self, rule: str) -> list[dict[str, str]]:
+        """The wildcards of a rule's jobs in a whole audit, without the one that splits a subject."""
+        row = costs_of(rule)
+        if row.wildcard == "inversion":
+            return [{"inversion": name} for name in self.audit.inversions]
+        if not row.wildcard:
+            subjects: list[dict[str, str]] = [{}]
+        else:
+            names = [name for name in self._all_sets() if name.partition("-")[0] in row.sets]
+            subjects = [{row.wildcard: name if row.wildcard == "set" else name.partition("-")[2]} for name in names]
+        if row.by_kind:
+            subjects = [subject | {"kind": kind} for subject in subjects for kind in self._indexed_kinds(subject["corpus"])]
+        return [one for one in subjects if any(_product(row.when, own) for _, own in self._each_set(rule, one))]
+
+    def jobs(self, rule: str) -> list[dict[str, str]]:
+        """The wildcards of each of these jobs."""
+        subjects = self.subjects(rule)
+        if not (split := costs_of(rule).split):
+            return subjects
+        return [subject | {split: piece} for subject in subjects for piece in self.pieces(rule, subject)]
+
+    def pieces(self, rule: str, wildcards: Wildcards) -> list[str]:
+        """The values of the wildcard that splits a subject into jobs; [''] if it has one job."""
+        row = costs_of(rule)
+        if not row.split:
+            return [""]
+        if row.split == "part" or row.wildcard == "inversion":
+            return self.audit.sample_shards
+        (name,) = self._sets_of(rule, wildcards)
+        if row.split == "shard":
+            return self.audit.shards_of(name)
+        if row.split == "slice":
+            return self.audit.slices_of(self.audit.corpus_of(name))
+        blocks = [str(block) for block in range(self.audit.blocks_of(self.audit.corpus_of(name)))]
+        return blocks if row.split == "block" else ["-".join(tile) for tile in combinations_with_replacement(blocks, 2)]
+
+    def terms(self, rule: str) -> list[Term]:
+        """The parts of the time of all jobs of a rule."""
+        amounts = defaultdict[Term, float](float)
+        for subject in self.subjects(rule):
+            for term in self.job_terms(rule, subject):
+                amounts[term._replace(amount=0)] += term.amount * len(self.pieces(rule, subject))
+        return [term._replace(amount=amount) for term, amount in amounts.items()]
+
+    def rule(self, rule: str) -> Cost:
+        """The time of all jobs of a rule, and the memory of the largest."""
+        terms = self.terms(rule)
+        memory_mb = max((self.job(rule, subject).memory_mb for subject in self.subjects(rule)), default=0)
+        return Cost(_seconds(terms, "cpu"), _seconds(terms, "cuda"), memory_mb)
+
+    def _all_sets(self) -> list[str]:
+        audit = self.audit
+        names = {"corpus": audit.audited, "controls": audit.audited, "generated": audit.models, "mitigated": audit.mitigations}
+        return [f"{role}-{name}" for role, own in names.items() for name in own]
+
+    def _indexed_kinds(self, corpus: str) -> list[str]:
+        return [kind for kind in self.audit.kinds if f"{self.audit.root}/index/{corpus}/{kind}.faiss" in self.audit.indexes]
+
+    def _sets_of(self, rule: str, wildcards: Wildcards) -> list[str]:
+        """The sets that a job works on: its own, or every audited corpus."""
+        row = costs_of(rule)
+        if not row.wildcard:
+            return [f"corpus-{name}" for name in self.audit.audited]
+        if row.wildcard == "inversion":
+            return []
+        name = wildcards[row.wildcard]
+        return [name if row.wildcard == "set" else f"{row.sets[0]}-{name}"]
+
+    def _each_set(self, rule: str, wildcards: Wildcards) -> Iterator[tuple[str, dict[str, float]]]:
+        share = 1 / max(1, len(self.pieces(rule, wildcards)))
+        for name in self._sets_of(rule, wildcards):
+            yield name, self._quantities.of_job(name, share, wildcards.get("kind", "content"))
+
+    def _on_gpu(self, rule: str) -> set[str]:
+        return self._gpu_uses.intersection(costs_of(rule).gpu) if self._has_gpu else set()
+
+    def _shared_work(self, rule: str, name: str) -> dict[str, tuple[float, str]]:
+        """Seconds and device of each kind of shared work, in a job of a rule on a set."""
+        config = self.audit.config
+        shared = cost_table()["shared"]
+        presets = shared["describe"]
+        on_cpu = shared | {
+            "describe": presets.get(stored_preset(config), presets["other"]),
+            "refine": presets.get(config["descriptors"]["preset"], presets["other"]),
+            "flow": shared["flow"].get(stored_estimator(config), shared["flow"]["other"]),
+        }
+        uses = self._on_gpu(rule)
+        on_gpu = {}
+        if "descriptors" in uses:
+            on_gpu["describe"] = on_gpu["refine"] = 1 / self.gpu_rates["descriptors_per_s"]
+        if "flow" in uses:
+            on_gpu["flow"] = 1 / self.gpu_rates["flows_per_s"]
+        if uses & {"search", "index", "index_training"}:
+            on_gpu["compare_content"] = 2 * DIMENSION / (self.gpu_rates["tflops"] * 1e12)
+        if model := self._quantities.model_of(name):
+            on_gpu["denoise"] = self.evaluation_s(model)
+        return {work: (seconds, "cuda" if work in on_gpu else "cpu") for work, seconds in (on_cpu | on_gpu).items()}
+
+    def evaluation_s(self, model: str) -> float:
+        """The stated or assumed seconds of a GPU for one pass of one sample through the denoiser of a model."""
+        keys = self.audit.model(model)
+        assumed = cost_table()["denoiser_s_per_megapixel"] * keys["frames"] * math.prod(keys["size"]) / 1e6
+        return self.audit.config["estimate"]["seconds"].get(model, assumed)
+
+
+def _product(factors: Collection[str], quantities: Mapping[str, float]) -> float:
+    """The product of some quantities. 'not large' is 1 if 'large' is 0, and else 0."""
+    return math.prod(
+        float(not quantities[factor.removeprefix("not ")]) if factor.startswith("not ") else quantities[factor]
+        for factor in factors
+    )
+
+
+def _seconds(terms: Collection[Term], device: str) -> float:
+    return sum(term.amount * term.seconds_each for term in terms if term.device == device)
