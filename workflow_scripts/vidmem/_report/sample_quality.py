@@ -39,7 +39,7 @@ def doubts_of(run: Results) -> dict[str, str]:
         alike = why_alike(alikeness(run.features(clips, "content"), seed), real[corpus])
         shares = plain_share(run.features(clips, "content"), seed), plain[corpus]
         doubt = why_small(name, run.settings) or why_plain(*shares, run.settings["answer"]["missing"])
-        found[name] = doubt or why_rough(run, clips, f"corpus-{corpus}") or alike
+        found[name] = doubt or why_rough(run, clips, f"corpus-{corpus}") or alike or why_grainy(run, clips, f"corpus-{corpus}")
     return found
 
 
@@ -120,17 +120,30 @@ def sampled(clips: pd.DataFrame, seed: int) -> list[str]:
 
 
 def why_rough(run: Results, made: str, real: str) -> str:
-    """A doubt if most clips are rougher than 99 of 100 training clips, as noise is. No doubt if a set stores no frames.
-
-    Among fewer than FEWEST clips on either side, that also happens to a detailed photograph. Then they must be grainy, too.
+    """A doubt if most clips are rougher than 99 of 100 training clips, as noise is. Both sets need FEWEST clips with frames.
 
     Args:
         made, real: names of the two sets.
     """
+    excess = _excess_roughness(run, made, real, FEWEST)
+    return f"its samples look like noise ({excess}): {REMEDY}" if excess else ""
+
+
+def why_grainy(run: Results, made: str, real: str) -> str:
+    """The doubt of why_rough at any count. A few detailed images may be as rough by chance, so half must be grainy, too."""
+    if not (excess := _excess_roughness(run, made, real, 1)):
+        return ""
+    frames = run.frames.middle_frames(made, sampled(run.clips(made), run.settings["seed"]))
+    is_noise = 2 * sum(map(is_grainy, frames)) >= len(frames)
+    return f"its samples are grainy and look like noise ({excess}): {REMEDY}" if is_noise else ""
+
+
+def _excess_roughness(run: Results, made: str, real: str, fewest: int) -> str:
+    """How much rougher the samples are than the training data, in words; '' if they are not, or a set has too few frames."""
     if not {made, real} <= run.lists("frames").keys():
         return ""
     chosen = {name: sampled(run.clips(name), run.settings["seed"]) for name in (made, real)}
-    if not all(chosen.values()):
+    if min(map(len, chosen.values())) < fewest:
         return ""
     shapes = [run.frames.middle_frames(name, clips[:1])[0].shape for name, clips in chosen.items()]
     size = min(shape[0] for shape in shapes), min(shape[1] for shape in shapes)
@@ -140,11 +153,7 @@ def why_rough(run: Results, made: str, real: str) -> str:
     typical = float(np.median(ours))
     if run.frames.lost or typical <= max(limit, ROUGH):
         return ""
-    told = f"adjacent pixels differ by {typical:.0f} grey levels, in 99 % of the training data by at most {limit:.0f}"
-    if min(len(ours), len(theirs)) >= FEWEST:
-        return f"its samples look like noise ({told}): {REMEDY}"
-    n_grainy = sum(map(is_grainy, run.frames.middle_frames(made, chosen[made])))
-    return f"its samples are grainy and look like noise ({told}): {REMEDY}" if 2 * n_grainy >= len(ours) else ""
+    return f"adjacent pixels differ by {typical:.0f} grey levels, in 99 % of the training data by at most {limit:.0f}"
 
 
 def _roughness_of_clips(run: Results, name: str, clip_ids: list[str], size: tuple[int, int]) -> list[float]:
