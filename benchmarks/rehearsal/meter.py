@@ -1,0 +1,77 @@
+"""Measure the process of a job from within: its CPU time by activity, and its peak memory. Linux only."""
+
+from __future__ import annotations
+
+import os
+import re
+import resource
+import signal
+import threading
+import time
+from pathlib import Path
+from traceback import walk_stack
+from types import FrameType
+
+INTERVAL_S = 0.01
+PIXEL_CODE = re.compile(
+    r"vidmem/(_video/|_align/|_extract/(descriptors|flow|feature_map|onnx)|_verify/copies|_sources/relations|_calibrate/controls)"
+)
+"""Modules that decode, embed, align or verify frames. Their work follows the queries, whatever the size of the corpus."""
+
+
+def memory_mb() -> dict[str, float]:
+    """The memory figures of /proc/self/status, such as RssAnon, in MB."""
+    found = re.findall(r"(\w+):\s+(\d+) kB", Path("/proc/self/status").read_text())
+    return {name: int(kibibytes) * 1024 / 1e6 for name, kibibytes in found}
+
+
+class Meter:
+    """Samples the stack and the memory of this process, from its creation until `finish`."""
+
+    def __init__(self) -> None:
+        self._seconds = dict.fromkeys(["import_s", "pixels_s", "other_s"], 0.0)
+        self._functions: dict[str, float] = {}
+        self._peaks = {"RssAnon": 0.0, "RssFile": 0.0}
+        self._sampled_s = time.process_time()
+        self._finished = threading.Event()
+        threading.Thread(target=self._watch_memory, daemon=True).start()
+        signal.signal(signal.SIGPROF, self._sample_stack)
+        signal.setitimer(signal.ITIMER_PROF, INTERVAL_S, INTERVAL_S)
+
+    def _sample_memory(self) -> None:
+        now = memory_mb()
+        self._peaks = {name: max(peak, now[name]) for name, peak in self._peaks.items()}
+
+    def _watch_memory(self) -> None:
+        while not self._finished.wait(5 * INTERVAL_S):
+            self._sample_memory()
+
+    def _sample_stack(self, _signal: int, frame: FrameType | None) -> None:
+        spent = time.process_time() - self._sampled_s
+        self._sampled_s += spent
+        stack = [caller.f_code for caller, _ in walk_stack(frame)]
+        library = [code for code in stack if "/vidmem/" in code.co_filename]
+        if any(code.co_name == "_find_and_load" for code in stack):
+            self._seconds["import_s"] += spent
+        elif any(PIXEL_CODE.search(code.co_filename) for code in library):
+            self._seconds["pixels_s"] += spent
+        else:
+            self._seconds["other_s"] += spent
+            for name in {f"{os.path.basename(code.co_filename)}:{code.co_name}" for code in library}:
+                self._functions[name] = self._functions.get(name, 0.0) + spent
+
+    def finish(self) -> dict:
+        """The measurements. `functions` has the cumulative seconds of those that took most of `other_s`."""
+        signal.setitimer(signal.ITIMER_PROF, 0)
+        self._finished.set()
+        self._sample_memory()
+        slowest = sorted(self._functions, key=self._functions.__getitem__, reverse=True)[:20]
+        # The kernel's own peak includes mapped files, but it misses no moment between two samples.
+        anonymous = max(self._peaks["RssAnon"], memory_mb()["VmHWM"] - self._peaks["RssFile"])
+        children = resource.getrusage(resource.RUSAGE_CHILDREN)
+        return self._seconds | {
+            "cpu_s": time.process_time() + children.ru_utime + children.ru_stime,
+            "memory_mb": anonymous + children.ru_maxrss * 1024 / 1e6 * (children.ru_utime > 1),
+            "mapped_mb": self._peaks["RssFile"],
+            "functions": {name: round(self._functions[name], 2) for name in slowest},
+        }

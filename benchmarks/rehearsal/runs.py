@@ -1,0 +1,120 @@
+"""The audits of a rehearsal, and their configurations, which follow from configs/paper-video.yaml."""
+
+from __future__ import annotations
+
+import json
+import shutil
+from dataclasses import asdict, dataclass
+from pathlib import Path
+
+import yaml
+
+from vidmem._config.schema import load_schema
+
+from . import ROOT, corpus
+
+PAPER = ROOT / "configs/paper-video.yaml"
+CORPUS = "webvid-laion"
+CURATED_MODEL = "modelscope"
+LISTED_MODEL = "modelscope-laion"
+"""The reference model stands for these two, which have the paper's two kinds of prompts."""
+HELD_OUT_VIDEOS = 5000
+RESULTS = Path("results/rehearsal")
+
+
+@dataclass(frozen=True)
+class Run:
+    """One audit of a synthetic corpus.
+
+    Attributes:
+        clips: number of training videos.
+        query_share: its share of the paper's generated frames of a model, held-out videos, negatives and controls.
+        is_thin: whether the training videos have hardly any features; see features.py.
+        side: of the frames that are compared, in pixels; 0 for the paper's.
+    """
+
+    name: str
+    clips: int
+    query_share: float
+    shards: int
+    is_thin: bool = False
+    side: int = 0
+
+    def scaled(self, count: float) -> int:
+        """Its number of queries, where the paper has `count`."""
+        return max(1, round(count * self.query_share))
+
+    @classmethod
+    def load(cls, folder: Path) -> Run:
+        """The run that `prepare` has put into a folder."""
+        return cls(**json.loads((folder / "run.json").read_text()))
+
+
+def configuration(run: Run, videos: Path) -> dict:
+    """The paper's configuration, with WebVid as the only data, the reference model, and networks that run on a CPU."""
+    config = yaml.safe_load(PAPER.read_text())
+    del config["obtain"], config["estimate"]
+    config |= {"run": RESULTS.name, "device": "cpu", "shards": run.shards, "sample_shards": 1}
+    config["search"]["gpu"] = False
+    if config["search"]["method"] == "index":
+        config["search"] = {"method": "exact"}
+    config["descriptors"] = {"preset": "sscd-160"}
+    config["flow"]["estimator"] = "dis"
+
+    webvid = config["corpora"][CORPUS]
+    sources = [source for source in webvid["sources"] if source["kind"] == "webvid"]
+    webvid["sources"] = [source | {"path": source.get("split", "member"), "root": str(videos)} for source in sources]
+    config["corpora"] = {CORPUS: webvid}
+    if run.side:
+        webvid["size"] = [run.side, run.side]
+        config["flow"]["side"] = max(128, run.side)
+
+    config["models"] = _models(run, config["models"][CURATED_MODEL])
+    config["curation"]["lists"][0]["path"] = "prompts.csv"
+    config["detection"]["negatives"] = {"file": "negatives.csv", "count": 20}
+    sections = load_schema(ROOT / "rules/schemas/config.schema.yaml")["properties"]
+    for section, keys in {"calibration": ["negatives"], "controls": ["clips", "twins", "camera", "scenes"]}.items():
+        stated = config.setdefault(section, {})
+        for key in keys:
+            schema = sections[section]["properties"][key]
+            stated[key] = max(schema.get("minimum", 0), run.scaled(stated.get(key, schema["default"])))
+    return config
+
+
+def _models(run: Run, paper: dict) -> dict[str, dict]:
+    model = yaml.safe_load((ROOT / "config.yaml").read_text())["models"]["reference-text"]
+    model |= {"corpus": CORPUS, "path": str(ROOT / model["path"]), "fps": corpus.FPS}
+    frames = paper["prompts"]["limit"] * paper["samples"] * paper["frames"]
+    limit = run.scaled(frames / (model["samples"] * model["frames"]))
+    return {
+        CURATED_MODEL: model | {"label": "Curated prompts", "prompts": paper["prompts"] | {"limit": limit}},
+        LISTED_MODEL: model | {"label": "Listed prompts", "prompts": {"file": "prompts.csv"}},
+    }
+
+
+def prepare(run: Run, home: Path) -> Path:
+    """Write the data and the configuration of a run below `home`, unless they are there. Return the run's folder.
+
+    Raises:
+        ValueError: the folder holds another run.
+    """
+    folder = home / run.name
+    if (folder / "run.json").exists():
+        if Run.load(folder) != run:
+            raise ValueError(f"Expected {run} in {folder}, got {Run.load(folder)}. Hint: delete that folder.")
+        return folder
+    videos = home / "videos"
+    config = configuration(run, videos)
+    corpus.write_pool(videos, (run.side, run.side) if run.side else corpus.FRAME_SIZE)
+    unseen = range(corpus.FIRST_HELD_OUT, corpus.FIRST_ID)
+    corpus.write_lists(folder / "member", videos, range(run.clips))
+    corpus.write_lists(folder / "heldout", videos, unseen[: run.scaled(HELD_OUT_VIDEOS)])
+    prompts = config["models"][CURATED_MODEL]["prompts"]["limit"]
+    corpus.write_prompts(folder / "prompts.csv", [*range(corpus.MEMORIZED_CLIPS), *unseen[::-5][:prompts]][:prompts])
+    corpus.write_prompts(folder / "negatives.csv", unseen[HELD_OUT_VIDEOS::5][: config["detection"]["negatives"]["count"]])
+    (folder / "config.yaml").write_text(yaml.safe_dump(config, sort_keys=False))
+    weights = folder / "results/weights"
+    if (ROOT / "results/weights").is_dir():
+        shutil.copytree(ROOT / "results/weights", weights, dirs_exist_ok=True)
+    (folder / "run.json").write_text(json.dumps(asdict(run)))
+    return folder
