@@ -14,7 +14,7 @@ import pandas as pd
 
 from .._base.clip_table import GUIDANCE_COLUMNS
 from .._base.shards import LISTED
-from .._base.store import ArrayWriter, save_table, stacked
+from .._base.store import ArrayWriter, save_table
 from .._config.audit import LISTED_SHARDS
 from .._datasets.clip_frames import Frames
 from .._datasets.recording import Recording, Recordings
@@ -54,8 +54,12 @@ def listed_corpus(path: Path | str, index: CertifiedIndex | None = None) -> Corp
 def extract_shard(videos: Iterable[Video], settings: Settings, paths: Mapping[str, Any], size: Sequence[int] = ()) -> None:
     """Extract the features that some paths ask for, and save them; see save_shard. An empty path asks for nothing."""
     paths = {group: path for group, path in paths.items() if path}
-    kinds = [kind for kind, group in (("content", "descriptors"), ("motion", "flows")) if group in paths]
-    save_shard(extract(videos, settings, kinds), settings, paths, size)
+    save_shard(extract(videos, settings, kinds_in(paths)), settings, paths, size)
+
+
+def kinds_in(groups: Collection[str]) -> list[str]:
+    """The kinds of features that some groups of LISTED_SHARDS hold."""
+    return [kind for kind, group in (("content", "descriptors"), ("motion", "flows")) if group in groups]
 
 
 def save_shard(found: Extracted, settings: Settings, paths: Mapping[str, Any], size: Sequence[int] = ()) -> None:
@@ -106,8 +110,7 @@ def _saving_flows(found: Extracted, settings: Settings, paths: Mapping[str, Any]
     The file of flows is completed last. A shard with flows but without pooled fields would pass for one of the first release.
     """
     grid = GRID if settings.whole else settings.flow.grid
-    measures = [one.name for one in fields(FlowFeatures)]
-    tables = [pd.DataFrame(columns=["clip_id", "pair", *measures])]
+    measures: list[tuple[str, np.ndarray]] = []
     with ArrayWriter(paths["flows"], (2, grid, grid), "float16") as flows:
         # The flows of whole videos are pooled already.
         pooled_writer = nullcontext() if settings.whole else ArrayWriter(paths["pooled"], (NUMBERS,), "float16")
@@ -117,9 +120,17 @@ def _saving_flows(found: Extracted, settings: Settings, paths: Mapping[str, Any]
                     flows.append(video.flows)
                     if pooled:
                         pooled.append(pooled_fields(video.flows))
-                    table = pd.DataFrame(video.flow_measures, columns=measures)
-                    tables.append(table.assign(clip_id=row["clip_id"], pair=table.index))
+                    measures.append((row["clip_id"], np.asarray(video.flow_measures)))
                 yield row, video
-        types = {"clip_id": "str", "pair": "int32"} | dict.fromkeys(measures, "float64")
-        pairs = stacked(tables).astype(types)[list(types)]
-        save_table(paths["pairs"], pairs.assign(computed_by=flow_mark(settings)))
+        save_table(paths["pairs"], _pair_table(measures).assign(computed_by=flow_mark(settings)))
+
+
+def _pair_table(measures: Sequence[tuple[str, np.ndarray]]) -> pd.DataFrame:
+    """Row table of flows, from the id of each video and its measures, float [P, 5]."""
+    columns = [one.name for one in fields(FlowFeatures)]
+    counts = [len(own) for _, own in measures]
+    values = np.concatenate([np.zeros((0, len(columns))), *(own for _, own in measures)])
+    table = pd.DataFrame(values, columns=columns, copy=False)
+    table.insert(0, "pair", np.concatenate([np.arange(count, dtype=np.int32) for count in (0, *counts)]))
+    table.insert(0, "clip_id", pd.Series([name for name, _ in measures], dtype="str").repeat(counts).array)
+    return table
