@@ -39,6 +39,7 @@ def called_as(cores="1"):
 
 PAGES = {
     "preflight": ("JSON", ".json"),
+    "part": ("CSV", ".csv"),
     "gate": ("CSV", ".csv"),
     "find": ("CSV", ".csv"),
     "collection": ("JSON", ".json"),

@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 from vidmem._config.audit import LISTED_SHARDS, MODEL_RULES, PLAYED, Audit, generation_keys, inversion_keys, probe_keys
-from vidmem._config.audit import audited_keys
+from vidmem._config.audit import KEPT_LISTS, audited_keys
 from vidmem._config.typed_settings import type_settings
 from vidmem._base.machine.allocation import keep_freed_memory
 from vidmem._base.code_digest import PLANNED, digest_files, digest_script
@@ -83,6 +83,7 @@ try:
         print(*(f"{notice}\n" for notice in notices if notice not in said), sep="", end="", file=sys.stderr)
     # The dictionary is changed in place, because Snakemake passes this object to the scripts.
     completed = complete_config(config, schema, families, official_call)
+    os.environ[KEPT_LISTS] = os.path.abspath(f"results/{completed['run']}/lists")
     if invocation.is_main_process and (late := loose_notices(completed)):
         print(*(f"{notice}\n" for notice in late if notice not in said), sep="", end="", file=sys.stderr)
         notices += late

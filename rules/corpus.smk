@@ -50,3 +50,18 @@ rule list_shards:
         code=RECIPES["list_shards"],
     script:
         "../workflow_scripts/list_shards.py"
+
+
+# The rule has no output, so that it looks for the files whenever somebody asks.
+rule part:
+    input:
+        [record for name in audit.read for record in audit.fetched_sources(name)],
+    log:
+        f"{audit.root}/logs/part.log",
+    localrule: True
+    conda:
+        "../envs/media.yaml"
+    params:
+        corpora={name: config["corpora"][name] for name in audit.read},
+    script:
+        "../workflow_scripts/part.py"

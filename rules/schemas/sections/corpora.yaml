@@ -81,6 +81,19 @@ $defs:
         items: {type: string, minLength: 1}
         default: []
       split: {enum: [member, heldout, image], default: member, description: Split of files that have none in the list.}
+      fraction:
+        expert: true
+        description: >-
+          Read only this fraction of the items, as a seeded random sample. A larger fraction contains every smaller one, and
+          reuses its features. The answer states the share that was searched (docs/reference/corpora.md).
+        type: number
+        exclusiveMinimum: 0
+        maximum: 1
+      fraction_seed:
+        expert: true
+        description: Seed of that sample, 0 unless stated. The seed of the run does not change which files are needed.
+        type: integer
+        minimum: 0
       fps:
         description: Sampling rate in Hz. Match the model's training frame rate.
         type: number

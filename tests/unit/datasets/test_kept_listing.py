@@ -4,6 +4,7 @@ import os
 
 import pytest
 
+from vidmem._config.audit import KEPT_LISTS
 from vidmem._datasets import kept_listing, listing
 from vidmem._datasets.kept_listing import KeptListing
 from vidmem._datasets.listing import digest_shards, list_corpus
@@ -78,3 +79,12 @@ def test_digests_that_a_full_disk_cut_off_are_made_again(tmp_path, sources):
     expected = made.digests()
     (made.folder / kept_listing.DIGESTS).write_text("")
     assert KeptListing(tmp_path / "kept", sources, SHARDS).digests() == expected
+
+
+def test_items_are_found_in_the_kept_shards_in_the_order_of_the_lists(tmp_path, sources, monkeypatch):
+    ids = ["unknown", *(item.clip_id for _, item in list_corpus(sources)[::3])]
+    expected = listing.find_items(sources, ids)
+    monkeypatch.setenv(KEPT_LISTS, str(tmp_path / "lists"))
+    KeptListing(tmp_path / "lists/corpus", sources, SHARDS).digests()
+    monkeypatch.setattr(listing, "each_item", None)
+    assert listing.find_items(sources, ids) == expected

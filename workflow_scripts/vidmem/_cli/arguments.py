@@ -31,6 +31,7 @@ COMMANDS = {
     "gate": "fail if a model memorizes more than a released one",
     "init": "write a commented configuration",
     "preflight": "check that all that an audit needs is there",
+    "part": "list the files of the part of a data set that an audit reads",
     "trial": "generate one sample of each model",
     "estimate": "estimate the time and storage of an audit",
     "fetch": "download weights, models and data sets",

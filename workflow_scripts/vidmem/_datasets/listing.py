@@ -6,6 +6,7 @@ Standard library only: the workflow lists a corpus to know which of its shards c
 from __future__ import annotations
 
 import hashlib
+from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import replace
 from itertools import islice
@@ -13,10 +14,13 @@ from pathlib import Path
 
 from .._base.file_faults import file_fault
 from .._base.folder_walk import walk_folder
+from .._base.identity import hash_text
 from .._base.plugins import LAYOUT_GROUP, digest_plugin
 from ..errors import VidmemError
 from .items.item import Item, Place, file_state, shard_of_clip
 from .layouts import LAYOUTS, is_still
+from .listing_files import digest_lists, folder_of_run, read_lines
+from .parts import is_partial, part_items
 
 LISTED_FILES = 200_000
 """At most so many files are asked for their size and modification time: more would take too long."""
@@ -53,15 +57,40 @@ def each_item(sources: list[dict]) -> Iterator[tuple[dict, Item]]:
 
 
 def find_items(sources: list[dict], clip_ids: Collection[str]) -> list[tuple[dict, Item]]:
-    """Find items by their clip ids: for each id the first listed item, with its source, in the order of the lists."""
+    """Find items by their clip ids: for each id the first listed item, with its source, in the order of the lists.
+
+    If the run has kept the listing of these sources, only the shards of the ids are read.
+    """
     missing, found = set(clip_ids), []
-    for source, item in each_item(sources):
+    kept = _kept_folder(sources)
+    for source, item in _kept_items(kept, sources, missing) if kept else each_item(sources):
         if item.clip_id in missing:
             missing.discard(item.clip_id)
             found.append((source, item))
         if not missing:
             break
     return found
+
+
+def listing_name(sources: list[dict]) -> str:
+    """Digest of all that a KeptListing depends on. Its folder is named by this and by the number of shards."""
+    return hash_text(digest_lists(sources), *(folder_state(one["recover"]) for one in sources if one.get("recover")))[:12]
+
+
+def _kept_folder(sources: list[dict]) -> Path | None:
+    lists = folder_of_run()
+    if not lists or not any(lists.glob("*/*/0.jsonl")):  # the name costs a walk through the folders of the sources
+        return None
+    return next(lists.glob(f"*/{listing_name(sources)}-*"), None)
+
+
+def _kept_items(folder: Path, sources: list[dict], clip_ids: Collection[str]) -> list[tuple[dict, Item]]:
+    shards = int(folder.name.rpartition("-")[2])
+    by_shard = defaultdict[int, list[str]](list)
+    for clip_id in clip_ids:
+        by_shard[shard_of_clip(clip_id, shards)].append(clip_id)
+    lines = sorted(line for shard, own in by_shard.items() for line in read_lines(folder / f"{shard}.jsonl", own))
+    return [(sources[line.source], line.item) for line in lines]
 
 
 def digest_shards(
@@ -123,7 +152,7 @@ def _items(source: dict) -> Iterator[Item]:
 
 
 def listed_items(source: dict) -> Iterator[Item]:
-    """Items of a source, one for each video, even if the video is read as several windows.
+    """Items of a source, or of its stated part: one for each video, even if the video is read as several windows.
 
     Args:
         source: the source with its path on this machine, as located returns it.
@@ -132,7 +161,7 @@ def listed_items(source: dict) -> Iterator[Item]:
         VidmemError: the source lists nothing.
     """
     item, layout = None, LAYOUTS[source["kind"]]
-    for item in layout.items(source):
+    for item in part_items(source) if is_partial(source) else layout.items(source):
         yield item
     if item is None:
         hint = "list what the model was trained on, or leave the source out"

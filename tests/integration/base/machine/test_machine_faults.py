@@ -124,6 +124,7 @@ CHECKS = re.compile(r"raise_if_machine_fault|raise_unless_damage|_check_machine|
 RECORD_NOTHING = {
     "_datasets/items/guesses.py",
     "_datasets/kept_listing.py",
+    "_datasets/listing_files.py",
     "_duplicates/split/folder.py",
     "_extract/plain_pictures.py",
 }

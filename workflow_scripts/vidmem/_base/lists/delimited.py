@@ -126,7 +126,7 @@ def _rows(path: Path, header: Header, columns: Sequence[str], own: bool) -> Rows
                 got = f"more: {header.separator.join(cells[width:])[:80]!r}"
                 faults.add(VidmemError(f"{width} cells", got, f"{path}, line {line[0]}", "quote commas"))
                 continue
-            if undecoded := [name for name, place in places if place < len(cells) and UNDECODED.search(cells[place])]:
+            if own and (undecoded := [name for name, place in places if place < len(cells) and UNDECODED.search(cells[place])]):
                 got = f"another encoding in the column {undecoded[0]!a}"
                 raise VidmemError("text in UTF-8", got, f"{path}, line {line[0]}", SAVE_AS_UTF8)
             row = line[0], {name: text_of(cells[place]) if place < len(cells) else "" for name, place in places}
@@ -140,6 +140,8 @@ def _rows(path: Path, header: Header, columns: Sequence[str], own: bool) -> Rows
 
 def is_total(cells: Sequence[str]) -> bool:
     """Whether a row says `Total` and has only numbers behind it. Only the last row of a table is left out for that."""
+    if cells and cells[0][:1].isdecimal():
+        return False  # a shortcut for rows that begin with an id: lists have millions
     told = [cell for cell in cells if cell.strip()]
     return len(told) > 1 and bool(SUM.fullmatch(told[0].strip())) and all(map(AMOUNT.fullmatch, told[1:]))
 

@@ -98,7 +98,7 @@ MOVED = {
     "corpus.gameplay": "_datasets.formats.gameplay",
     "corpus.hub_datasets": "_datasets.hub_datasets",
     "corpus.item": "_datasets.items.item",
-    "corpus.kept_listing": "_datasets.kept_listing",
+    "corpus.kept_listing": "_datasets.kept_listing _datasets.listing_files",
     "corpus.layouts": "_datasets.layouts _datasets.items.places _datasets.own_layouts",
     "corpus.listing": "_datasets.listing",
     "corpus.own_clips": "_datasets.own_clips",

@@ -8,12 +8,13 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from functools import partial
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import lru_cache, partial
 from pathlib import Path, PurePath
 from typing import Any
 
 from ..._base.folder_walk import Entry, entries_of, known_files, walk_folder
+from ..._base.lists.delimited import Rows
 from ..._base.lists.list_cells import LEFT_OUT, caption_text, cell_text, is_rounded, listed_key
 from ..._base.lists.list_columns import absent_columns, count_columns, find_columns
 from ..._base.lists.list_faults import each_made
@@ -27,7 +28,13 @@ Row = tuple[str, dict[str, str]]
 """A row of a list: where it stands (file and line, for errors), and its cells by column."""
 
 
-def listed_rows(source: dict, required: Sequence[str], optional: Sequence[str], caption: str = "") -> Iterator[Row]:
+def listed_rows(
+    source: dict,
+    required: Sequence[str],
+    optional: Sequence[str],
+    caption: str = "",
+    only: tuple[str, Callable[[str], bool]] | None = None,
+) -> Iterator[Row]:
     """Yield the rows of a published list one by one, with where they stand.
 
     Args:
@@ -36,6 +43,7 @@ def listed_rows(source: dict, required: Sequence[str], optional: Sequence[str], 
         optional: columns that may be absent, written like the required ones. An absent cell reads as ''. Further columns of the
             list are ignored.
         caption: column of captions. Its text stays as published, and `noticed` of the row says if it is the first of several.
+        only: a required column, and a test of its cell. Rows that fail it are passed over.
 
     Raises:
         VidmemError: no list, or absent columns. At the end of each part: all rows that cannot be read.
@@ -49,7 +57,14 @@ def listed_rows(source: dict, required: Sequence[str], optional: Sequence[str], 
             raise VidmemError(expected, got, str(path), "the first line names the columns; is kind of the source right?")
         columns = find_columns(names, (*required, *optional))
         make = partial(_row, columns=columns, caption=caption, path=path)
-        yield from ((where, empty | row) for where, row in each_made(rows(list(columns.values())), make, path))
+        listed = rows(list(columns.values()))
+        if only:
+            listed = _passing(listed, columns[only[0]], only[1], str(path))
+        yield from ((where, empty | row) for where, row in each_made(listed, make, path))
+
+
+def _passing(rows: Rows, column: str, test: Callable[[str], bool], where: str) -> Rows:
+    return (row for row in rows if test(cell_text(row[1].get(column), where).strip()))
 
 
 def _row(listed: tuple[int, Mapping[str, object]], columns: Mapping[str, str], caption: str, path: Path) -> Row:
@@ -118,6 +133,7 @@ def download_hashes(row: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
 WHOLE_DURATION = re.compile(r"PT(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?")
 
 
+@lru_cache(1024)  # millions of rows have a few hundred durations
 def seconds_of(text: str) -> str:
     """Seconds of a duration such as PT00H00M19S; '' stays ''. Any other text stays as it is.
 

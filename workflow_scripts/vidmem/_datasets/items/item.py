@@ -239,7 +239,8 @@ def scene_of(source: dict, example: str) -> str:
 
 def stem_of(name: str) -> str:
     """A listed name without its folders and its ending, as a clip id uses it."""
-    return slug(PurePosixPath(name).stem.lower().replace("_", "-"))
+    stem = name if name.isalnum() else PurePosixPath(name).stem  # a shortcut for ids: lists have millions
+    return slug(stem.lower().replace("_", "-"))
 
 
 def shard_of_clip(clip_id: str, shards: int) -> int:

@@ -1,0 +1,77 @@
+"""The stated part of a source: seeded, nested, and chosen from a long list once."""
+
+import pandas as pd
+import pytest
+
+from vidmem._config.audit import KEPT_LISTS
+from vidmem._datasets import parts
+from vidmem._datasets.listing import list_source, listed_items
+from vidmem._workflow.part_files import save_part_files
+from vidmem.errors import VidmemError
+
+
+def webvid(folder, ids=range(1000), **keys):
+    rows = "".join(f"{one},clip {one},{one}.mp4,clip {one},=address\n" for one in ids)
+    (folder / "list.csv").write_text("videoid,name,video,caption,contentUrl\n" + rows)
+    return {"name": "w", "kind": "webvid", "path": str(folder / "list.csv"), "split": "member", "repository": None} | keys
+
+
+def names(source, **keys):
+    return {item.name for item in list_source(source | keys)}
+
+
+def test_a_larger_part_contains_a_smaller_one(tmp_path):
+    source = webvid(tmp_path)
+    assert names(source, fraction=0.01) < names(source, fraction=0.1) < names(source, fraction=1) == names(source)
+    assert 70 < len(names(source, fraction=0.1)) < 130
+    assert len(names(source, fraction=0.1) & names(source, fraction=0.1, fraction_seed=1)) < 25
+
+
+def test_a_part_stays_with_another_order_name_or_version_of_the_library(tmp_path):
+    expected = {"40", "48", "60"}
+    assert names(webvid(tmp_path, range(100)), fraction=0.05) == expected
+    assert names(webvid(tmp_path, [f"{one}.0" for one in reversed(range(100))]), fraction=0.05, name="other") == expected
+
+
+@pytest.mark.parametrize("kind", ["webvid", "openvid"])
+def test_passing_over_rows_equals_choosing_among_all_items(tmp_path, kind):
+    source = webvid(tmp_path, kind=kind)
+    part = source | {"fraction": 0.2}
+    expected = [item for item in list_source(source) if parts.is_in_part(item.name, part)]
+    assert list_source(part) == expected
+    assert parts.count_left_out(part) == {"member": 1000 - len(expected)}
+
+
+def test_the_segments_of_a_file_stay_together(tmp_path):
+    (tmp_path / "l.csv").write_text("path,start_s\n" + "".join(f"{one // 3}.mp4,{one % 3}\n" for one in range(90)))
+    source = {"name": "l", "kind": "list", "path": str(tmp_path / "l.csv"), "split": "member", "fraction": 0.5}
+    assert len(list_source(source)) == 3 * len(names(source)) < 90
+
+
+def test_an_empty_part_is_an_error(tmp_path):
+    with pytest.raises(VidmemError, match="none of 1,000 at fraction 1e-09"):
+        list_source(webvid(tmp_path, fraction=1e-9))
+
+
+def test_a_run_reads_the_list_again_only_if_it_has_changed(tmp_path, monkeypatch):
+    source = webvid(tmp_path, fraction=0.1)
+    expected = list_source(source)
+    monkeypatch.setenv(KEPT_LISTS, str(tmp_path / "lists"))
+    next(listed_items(source))  # a listing that is broken off must not be kept
+    assert list_source(source) == expected
+    with monkeypatch.context() as patched:
+        patched.setattr(parts, "_chosen", None)
+        assert list_source(source) == expected
+        assert parts.count_left_out(source).total() == 1000 - len(expected)
+    assert len(list_source(webvid(tmp_path, range(2000), fraction=0.1))) > len(expected)
+
+
+def test_the_files_of_a_part_are_named_before_they_are_there(tmp_path):
+    source = webvid(tmp_path, fraction=0.01)
+    first, *others = list_source(source)
+    (tmp_path / f"{first.name}.mp4").write_bytes(b"video")
+    save_part_files({"c": {"sources": [source]}}, tmp_path)
+    table = pd.read_csv(tmp_path / "part.csv")
+    assert dict(zip(table["path"], table["present"])) == {first.path: True} | {item.path: False for item in others}
+    assert set(table["url"]) == {"'=address"}
+    assert f"{len(table)} of 1,000 items. Here: 1." in (tmp_path / "part.txt").read_text()

@@ -1,0 +1,50 @@
+"""`vidmem part`: the files that an audit reads, so that a user need obtain no others."""
+
+from __future__ import annotations
+
+import codecs
+import csv
+from collections import Counter
+from collections.abc import Mapping
+from pathlib import Path
+
+from .._base.formula_text import guard_text
+from .._base.store import save_text, writing
+from .._datasets.hub_datasets import located
+from .._datasets.items.item import Item, file_state, readable
+from .._datasets.layouts import LAYOUTS
+from .._datasets.listing import listed_items
+from .._datasets.parts import count_left_out, is_partial
+
+COLUMNS = ("corpus", "source", "split", "name", "path", "url", "present")
+
+
+def save_part_files(corpora: Mapping[str, dict], folder: Path) -> None:
+    """Write part.csv with a row for each item that is read, and part.txt with the counts of each source.
+
+    Raises:
+        VidmemError: a list is missing or wrong.
+    """
+    lines = []
+    with writing(folder / "part.csv") as file:
+        writer = csv.writer(codecs.getwriter("utf-8")(file))
+        writer.writerow(COLUMNS)
+        for name, corpus in corpora.items():
+            for source in map(located, corpus["sources"]):
+                present = Counter[bool]()
+                for item in listed_items(source):
+                    is_present = _is_present(item)
+                    present[is_present] += 1
+                    texts = (name, item.source, item.split, item.name, readable(item.path), item.url)
+                    writer.writerow([*map(guard_text, texts), is_present])
+                lines.append(f"{name}/{source['name']}: {_counts(source, present)}\n")
+    save_text(folder / "part.txt", "".join(lines))
+
+
+def _is_present(item: Item) -> bool:
+    return LAYOUTS[item.kind].recorded or bool(file_state(item))
+
+
+def _counts(source: dict, present: Counter[bool]) -> str:
+    listed = present.total() + (count_left_out(source).total() if is_partial(source) else 0)
+    return f"the audit reads {present.total():,} of {listed:,} items. Here: {present[True]:,}. Missing: {present[False]:,}."
