@@ -2,7 +2,9 @@
 
 import contextlib
 import functools
+from collections import Counter
 
+from vidmem._datasets.listing import LISTED_FILES
 from vidmem._workflow import reread
 
 # Clip table -> the reader with which its failures were last seen. It is only a cache: without it they are tried once more.
@@ -26,8 +28,15 @@ def _state_of(table):
     return f"{_reader()} {state.st_size} {state.st_mtime_ns}"
 
 
+def _has_many_files(job):
+    """Whether a job reads a corpus whose files are too many to be asked for their dates, as in the digests of its shards."""
+    return job.rule_name in READING and audit.size_of(job.wildcards.corpus).items > LISTED_FILES
+
+
 def _changes_of(job):
     """The last change to each folder that a job reads whole, as it was when this run was planned."""
+    if _has_many_files(job):
+        return []
     named = job.wildcards
     sources = config["corpora"][named.corpus]["sources"] if job.rule_name in READING else [config["models"][named.model]]
     return [reread.last_change(one.get("path")) for one in sources if audit.whole and not one.get("repository")]
@@ -53,9 +62,23 @@ def _files_of(job):
     return reread.corpus_files(config["corpora"][corpus], _listing_of(corpus).items(int(job.wildcards.shard)))
 
 
+def _is_read_differently(job, failed_again):
+    """Whether today's reader makes something else of a file of a finished job. It adds to the counts of `failed_again`."""
+    table = str(job.output.clips)
+    failures = reread.failures_of(table)
+    if _has_many_files(job):
+        failures = reread.sample_failures(failures, failed_again)
+    if failures and reread.is_read_otherwise(failures, _files_of(job)):
+        return True
+    failed_again.update(map(reread.cause_of_failure, failures.values()))
+    suspects = reread.suspects_of(table)
+    return bool(suspects) and reread.has_other_pixels(suspects, _files_of(job))
+
+
 def jobs_to_reread():
     """Finished jobs with a file that is read differently now. Each table is tried once with each reader."""
     tried, again, settled = read_object(_TRIED), [], []
+    failed_again = Counter()
     for job in _reading_jobs():
         table, changes = str(job.output.clips), _changes_of(job)
         if not os.path.exists(table) or tried.get(table) == [_state_of(table), *changes]:
@@ -63,10 +86,10 @@ def jobs_to_reread():
         if has_other_parameters(job):
             continue
         with contextlib.suppress(VidmemError):  # the checks before the first job say what is wrong with a table or a list
-            is_tried = _state_of(table) in tried.get(table, ())
-            failures, suspects = ({}, {}) if is_tried else (reread.failures_of(table), reread.suspects_of(table))
-            differs = reread.is_replaced(table) or (failures and reread.is_read_otherwise(failures, _files_of(job)))
-            (again if differs or (suspects and reread.has_other_pixels(suspects, _files_of(job))) else settled).append(job)
+            is_tried = _state_of(table) in tried.get(table, ()) or tried.get(table) == [_reader()]
+            is_replaced = not _has_many_files(job) and reread.is_replaced(table)
+            differs = is_replaced or (not is_tried and _is_read_differently(job, failed_again))
+            (again if differs else settled).append(job)
     _note_tried(settled)
     if again:
         shards = f"{len(again)} shards are" if again[1:] else "1 shard is"
@@ -77,11 +100,21 @@ def jobs_to_reread():
 def _note_tried(jobs):
     """Remember that the failures in the tables of these jobs are those of today's reader."""
     tables = {str(job.output.clips): job for job in jobs if os.path.exists(job.output.clips)}
-    if states := {table: [_state_of(table), *_changes_of(job)] for table, job in tables.items()}:
+    _save_tried({table: [_state_of(table), *_changes_of(job)] for table, job in tables.items()})
+
+
+def _save_tried(states):
+    if states:
         from vidmem._base.store import save_json
 
         with contextlib.suppress(VidmemError):  # such as a folder that can only be read
             save_json(_TRIED, read_object(_TRIED) | states)
+
+
+def note_reader():
+    """Remember the reader of the shards that a large corpus still lacks, so that the start after a kill opens none of them."""
+    tables = (str(job.output.clips) for job in _reading_jobs() if _has_many_files(job))
+    _save_tried({table: [_reader()] for table in tables if not os.path.exists(table)})
 
 
 def note_read():

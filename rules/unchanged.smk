@@ -38,12 +38,12 @@ def _stated_hashes(name):
 
     found, kinds = {}, ("flows",) if name in audit.flow_weights else ("descriptors", "regions")
     for table in (table for kind in kinds for table in Path(audit.root, "data").glob(f"*/*.{kind}.parquet")):
-        from vidmem._base.store import load_table
+        from vidmem._workflow.feature_origin import computed_by
 
-        with contextlib.suppress(VidmemError, KeyError, ValueError):  # check_results names a damaged table
-            for network, *_, digest in map(str.split, load_table(table, ["computed_by"])["computed_by"][:1]):
-                if name == (network.replace("-", "_") if name in audit.flow_weights else sscd_weights(network)):
-                    found[str(table)] = digest
+        with contextlib.suppress(ValueError):  # an empty table states nothing, and check_results names a damaged one
+            network, *_, digest = computed_by(table).split()
+            if name == (network.replace("-", "_") if name in audit.flow_weights else sscd_weights(network)):
+                found[str(table)] = digest
     return found
 
 
@@ -153,6 +153,7 @@ def forget_comparison():
 
 def note_contents():
     """Keep what this plan has learnt of the contents of inputs, so that a killed run goes on in the same way."""
+    note_reader()
     if _new_contents:
         from vidmem._base.store import save_json
 

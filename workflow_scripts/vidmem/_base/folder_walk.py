@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from ..errors import VidmemError
 from .file_faults import cause_of
-from .machine.faults import raise_if_machine_fault
+from .machine.faults import raise_if_machine_fault, suppress_file_faults
 
 ATTRIBUTES = "._"
 """How the names of files begin that macOS writes beside others where a disk cannot keep their attributes."""
@@ -81,6 +81,26 @@ def walk_folder(root: Path) -> Iterator[Entry]:
                 (found if not inner.folder else links if inner.linked else waiting).append(inner)
         roots += sorted(links, key=lambda link: link.path.parts)
     yield from sorted(found, key=lambda entry: entry.path.parts)
+
+
+def first_files(root: Path) -> Iterator[Path]:
+    """Yield the files below a folder as they are found, for a caller that needs a few of millions.
+
+    walk_folder lists all before it yields one. Here the order is that of the disk, and what cannot be entered is left out.
+    """
+    waiting = [root]
+    entered = set()
+    while waiting:
+        folder = waiting.pop()
+        if (identity := _identity(folder)) in entered:
+            continue
+        entered.add(identity)
+        with suppress_file_faults(OSError), os.scandir(folder) as entries:
+            for entry in (_entry(folder / found.name, found) for found in entries):
+                if entry.folder:
+                    waiting.append(entry.path)
+                elif not entry.problem:
+                    yield entry.path
 
 
 def _identity(folder: Path) -> tuple[int, int] | None:

@@ -10,6 +10,7 @@ import importlib.util
 import json
 import os
 import re
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
@@ -34,6 +35,11 @@ MISFILED = ("AttributeError:", "TypeError:", "NameError:")
 
 WHOLE = "whole"
 """Stands for the hash of a video that was searched whole."""
+
+TRIED_PER_CAUSE = 20
+"""Files of a large corpus that are tried again for each cause of failure. If all of them fail again, the others are left."""
+_NAMES_MP4 = r'^\{[^{]*"file": "[^"\\]*\.mp4"'
+"""A provenance whose own key `file` names an MP4."""
 
 Failures = Mapping[str, tuple[str, str]]
 """Clip id -> status and reason of its row."""
@@ -84,6 +90,27 @@ def failures_of(table: str) -> Failures:
     return dict(zip(failed["clip_id"], zip(failed["status"], failed["reason"])))
 
 
+def sample_failures(failures: Failures, failed_again: Counter[str]) -> Failures:
+    """Those failures of a shard of a large corpus that are tried again.
+
+    Args:
+        failed_again: how many files of earlier shards have failed again, by cause_of_failure.
+    """
+    counts = failed_again.copy()
+    chosen = {}
+    for clip_id, failure in failures.items():
+        cause = cause_of_failure(failure)
+        counts[cause] += 1
+        if counts[cause] <= TRIED_PER_CAUSE:
+            chosen[clip_id] = failure
+    return chosen
+
+
+def cause_of_failure(failure: tuple[str, str]) -> str:
+    """A status and a reason, without the numbers and the quoted names that differ from file to file."""
+    return re.sub(r"\d+|'[^']*'", "", " ".join(failure))
+
+
 def suspects_of(table: str) -> Mapping[str, tuple[str, bool]]:
     """Rows of a clip table that a release may have misread: clip id -> hash of its pixels, and whether its reason says so.
 
@@ -96,7 +123,7 @@ def suspects_of(table: str) -> Mapping[str, tuple[str, bool]]:
     from .._video.images import ALPHA_TRACK
 
     clips = load_table(table)
-    noted = clips["reason"].map(lambda reason: any(part in reason for part in NOTED)).astype(bool)
+    noted = clips["reason"].str.contains("|".join(map(re.escape, NOTED))).astype(bool)
     dark = (clips["information"] < DARK) & ((clips["count"] == 1) | clips["reason"].str.startswith("information "))
     files = clips.loc[dark, "provenance"].map(lambda provenance: json.loads(provenance).get("file") or DEEP[0])
     deep = clips.index.isin([row for row, file in files.items() if file.lower().endswith(DEEP)])
@@ -104,6 +131,7 @@ def suspects_of(table: str) -> Mapping[str, tuple[str, bool]]:
         return {}
     unmarked = ~clips["reason"].str.contains(ALPHA_TRACK, regex=False)
     moving = clips[((clips["fps"] > 0) | clips["reason"].str.startswith("information ")) & unmarked]
+    moving = moving[~moving["provenance"].str.contains(_NAMES_MP4)]  # parsing millions of them would take minutes
     found = {}
     for clip_id, pixels, provenance in zip(moving["clip_id"], moving["pixels"], map(json.loads, moving["provenance"])):
         if _may_be_matroska(provenance.get("file", "")):

@@ -174,3 +174,16 @@ def test_a_copy_of_other_weights_is_told(tiny, schema, tmp_path):
     own, copy = weight_needs(config, tmp_path / "results", "snakemake")
     assert (own.state, own.remedy) == ("missing", "correct config key weights.sscd_int8")
     assert (copy.state, copy.name) == ("missing", str(tmp_path / "results/weights/sscd_int8"))
+
+
+def test_a_long_list_of_one_split_is_not_read_to_its_end(lacking, tmp_path, monkeypatch):
+    monkeypatch.setattr("vidmem._workflow.preflight.amount_needs.LISTED_FILES", 10)
+    rows = "".join(f"{number},a ball\n" for number in range(50))
+    (tmp_path / "train.csv").write_text(f"videoid,name\n{rows}a,damaged,last,line\n")
+    (tmp_path / "val.csv").write_text("videoid,name\n99,a wall\n")
+    train, val = ({"name": name, "kind": "webvid", "path": str(tmp_path / f"{name}.csv")} for name in ("train", "val"))
+    keys = {"motion": {"background": {"splits": ["heldout"]}}}
+    assert list(lacking(corpora={"own": {"frames": 6, "size": [32, 16], "sources": [train]}}, **keys)) == ["motion.background"]
+    assert (
+        lacking(corpora={"own": {"frames": 6, "size": [32, 16], "sources": [train, val | {"split": "heldout"}]}}, **keys) == {}
+    )

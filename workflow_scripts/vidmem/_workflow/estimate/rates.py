@@ -5,8 +5,10 @@ A rate says how many seconds a unit of a rule's work takes on a device. It also 
 
 from __future__ import annotations
 
+import csv
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cache
 from pathlib import Path
@@ -22,6 +24,7 @@ from ..._base.machine.system import relative
 from ..._config.coverage import is_whole
 from ..._config.schema import Config, read_yaml
 from ...errors import VidmemError
+from ..feature_origin import computed_by
 from .workload import Span, frames_made, passes, probe_calls
 
 FILE = Path(__file__).with_name("rates.yaml")
@@ -130,11 +133,12 @@ def finished_jobs(run: Path, config: Config) -> Iterator[Job]:
 
 def _seconds(path: Path) -> float | None:
     """Mean wall time in seconds in a benchmark file; None if nothing was measured."""
-    try:
-        seconds = pd.to_numeric(pd.read_csv(path, sep="\t")["s"], errors="coerce").dropna()
-    except (pd.errors.ParserError, pd.errors.EmptyDataError, KeyError):
-        return None
-    return float(seconds.mean()) if len(seconds) else None
+    seconds = []
+    with path.open(encoding="utf-8", errors="replace", newline="") as file, suppress(csv.Error):
+        for row in csv.DictReader(file, delimiter="\t"):
+            with suppress(KeyError, TypeError, ValueError):
+                seconds.append(float(row["s"]))
+    return float(np.mean(seconds)) if seconds else None
 
 
 def _units(run: Path, rule: str, name: str, config: Config) -> tuple[str, str, str, float] | None:
@@ -145,7 +149,7 @@ def _units(run: Path, rule: str, name: str, config: Config) -> tuple[str, str, s
     if rule in counted:
         prefix, table, unit = counted[rule]
         path = run / f"data/{prefix}{owner}/{shard}.{table}.parquet"
-        return (rule, _computed_by(path), unit, _rows(path)) if path.is_file() else None
+        return (rule, computed_by(path).partition(" ")[0], unit, _rows(path)) if path.is_file() else None
     model = config["models"].get(owner)
     if rule in ("generate_clips", "probe_guidance") and model and model["kind"] == "diffusers":
         ending, count = ("clips", _generated) if rule == "generate_clips" else ("probe", _probed)
@@ -193,13 +197,6 @@ def shape_of(model: Config) -> str:
 
 def _rows(path: Path) -> int:
     return parquet.read_metadata(path).num_rows
-
-
-def _computed_by(path: Path) -> str:
-    """Descriptor preset or flow estimator that made a feature table; '' if the table does not say it or is empty."""
-    if "computed_by" not in parquet.read_schema(path).names or not _rows(path):
-        return ""
-    return str(parquet.ParquetFile(path).read_row_group(0, columns=["computed_by"])["computed_by"][0]).split()[0]
 
 
 def rates_of_jobs(jobs: Iterable[Job], source: str, starts: Mapping[str, float]) -> list[Rate]:

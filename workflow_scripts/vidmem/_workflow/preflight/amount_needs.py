@@ -18,7 +18,7 @@ from ..._config.coverage import is_whole
 from ..._config.schema import Config
 from ..._datasets.hub_datasets import FETCHED
 from ..._datasets.layouts import is_still
-from ..._datasets.listing import each_item, find_items
+from ..._datasets.listing import LISTED_FILES, each_item, find_items
 from ..._datasets.samples.listing import list_made
 from ..._extract.descriptors import DIMENSION
 from ..._metrics.registry import metric_of
@@ -31,6 +31,9 @@ from .needs import Need, correction, in_words
 GENERATED = re.compile(r"-s\d+$")
 """End of the ids of generated clips: the number of the sample."""
 COUNTED_AT_ONCE = 1000  # listed clips between two looks at whether all wants are met
+ONE_SPLIT = ("webvid", "openvid", "laion")
+"""Layouts whose rows all have the split of their source, so that the first rows stand for a long list."""
+PLENTY = 10**9
 
 
 class Kind(NamedTuple):
@@ -112,11 +115,16 @@ def _wanting(config: Config, corpus: str) -> Iterator[Need]:
     spec, counts = config["corpora"][corpus], Counter[Kind]()
     wants = [*_split_wants(config, corpus), *_calibration_wants(config, corpus), *_index_wants(config, corpus),
              *_background_wants(config, corpus)]  # fmt: skip
-    for number, (_, item) in enumerate(each_item(spec["sources"])):
-        if number % COUNTED_AT_ONCE == 0 and all(want.have(counts) >= want.least for want in wants):
-            return
-        if not item.problem:
-            counts[Kind(item.split, bool(item.caption.strip()), 1 if most == 1 or is_still(item) else most)] += 1
+    for source in spec["sources"]:
+        before = counts.copy()
+        for number, (_, item) in enumerate(each_item([source])):
+            if number % COUNTED_AT_ONCE == 0 and all(want.have(counts) >= want.least for want in wants):
+                return
+            if number >= LISTED_FILES and source["kind"] in ONE_SPLIT and (seen := counts - before):
+                counts.update(dict.fromkeys(seen, PLENTY))
+                break
+            if not item.problem:
+                counts[Kind(item.split, bool(item.caption.strip()), 1 if most == 1 or is_still(item) else most)] += 1
     for want in wants if counts else []:
         if (have := want.have(counts)) < want.least:
             found = f"at least {want.least:,} {want.what} expected, the corpus {corpus} lists {have:,}"

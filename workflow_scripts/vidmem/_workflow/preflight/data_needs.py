@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import islice
 from pathlib import Path
 
-from ..._base.folder_walk import walk_folder
+from ..._base.folder_walk import first_files
 from ..._calibrate.labels import label_rows_of
 from ..._config.schema import Config
 from ..._datasets.formats.published_layouts import root_of
@@ -24,7 +24,7 @@ from .needs import Need, correction, in_words
 
 LOOKED_FOR = 200  # listed files of a source that are looked for
 FOUND_FILES = 10_000  # files in its folder that are looked up in its list, if none of the listed files was found
-LOOKED_THROUGH = 4_000_000  # lines of a list that are read for this; takes a minute or two
+LOOKED_THROUGH = 300_000  # lines of a list that are read for this, in under a minute
 
 
 def made_needs(config: Config) -> list[Need]:
@@ -147,7 +147,7 @@ def _footage(source: Config, listed: Sequence[Item]) -> tuple[str, str]:
 def _recovers(source: Config, items: Iterable[Item]) -> bool:
     """Whether files of a source can be found by their hash: the list has hashes, and the folder to look in has files."""
     hashed = any(what.removeprefix(DOWNLOADED) in HASHES for item in items for what, _ in item.expect)
-    return bool(hashed and source["recover"] and any(not entry.problem for entry in walk_folder(Path(source["recover"]))))
+    return bool(hashed and source["recover"] and any(first_files(Path(source["recover"]))))
 
 
 def _elsewhere(source: Config, files: Sequence[Item], whole: bool) -> tuple[str, str]:
@@ -171,7 +171,7 @@ def _elsewhere(source: Config, files: Sequence[Item], whole: bool) -> tuple[str,
     root = root_of(source)
     present = {path: path for path in islice(_footage_below(root), FOUND_FILES)}
     stems = {stem: path for path in present for stem, own in [os.path.splitext(path)] if own.lower() in VIDEO_SUFFIXES}
-    lines = islice(layout.items(source), LOOKED_THROUGH) if present else ()
+    lines = islice(listed_items(source), LOOKED_THROUGH) if present else ()
     places = (
         stems.get(os.path.splitext(path)[0]) if item.endings else present.get(path)
         for item in lines
@@ -183,7 +183,7 @@ def _elsewhere(source: Config, files: Sequence[Item], whole: bool) -> tuple[str,
 
 
 def _footage_below(root: str) -> Iterator[str]:
-    """Yield the pictures and videos below a folder, told by their endings, in order."""
-    for path, problem, *_ in walk_folder(Path(root)):
-        if not problem and path.suffix.lower() in IMAGE_SUFFIXES | VIDEO_SUFFIXES:
+    """Yield the pictures and videos below a folder, told by their endings."""
+    for path in first_files(Path(root)):
+        if path.suffix.lower() in IMAGE_SUFFIXES | VIDEO_SUFFIXES:
             yield os.path.normpath(path)

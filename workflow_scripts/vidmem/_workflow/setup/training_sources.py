@@ -31,4 +31,6 @@ def source_lines(config: Config, corpus: str) -> list[str]:
     line += f", such as {short_name(min(names), 40)}"
     if others := len(files) - len(named):
         line += f"; {some(others, 'other file')} as one source each"
+    if len(files) >= LISTED_FILES:
+        line += f", among the first {LISTED_FILES:,} of each data set"
     return [f"{line} (--sources)"]
