@@ -36,5 +36,5 @@ content: {threshold: calibrated}
 motion: {metric: cofs, threshold: calibrated}
 calibration: {otherwise: 0.5}
 # A closed model instead: {kind: files, corpus: mine, path: samples}, a folder or a list with the columns path and prompt.
-# For millions of videos, search an index (docs/how-to/large-corpus.md):
+# For faster, approximate searches of millions of frames, use an index (docs/reference/methods/search.md):
 # search: {method: index, index: "IVF2048,PQ128x4", parameters: nprobe=1024}

@@ -6,7 +6,7 @@ properties:
   method: {enum: [exact, index], default: exact, description: "Exact scan of the corpus, or approximate search in a FAISS index."}
   index:
     description: >-
-      FAISS factory string: Flat for small corpora, IVF2048,PQ128x4 or similar for large ones (docs/how-to/large-corpus.md).
+      FAISS factory string: Flat for small corpora, IVF2048,PQ128x4 or similar for large ones (docs/reference/methods/search.md).
     type: string
     minLength: 1
     default: Flat

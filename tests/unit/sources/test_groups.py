@@ -6,6 +6,7 @@ import pytest
 
 from vidmem._extract.indexing import as_set
 from vidmem._search.references import OpenReferences
+from vidmem._search.scan_plan import ScanPlan, scanning
 from vidmem._sources.growth import MAX_TESTED_VERSIONS, grow
 from vidmem._sources.places import Place
 from vidmem._sources.relations import Link
@@ -40,6 +41,18 @@ def test_all_versions_and_no_look_alike_are_found_by_few_tests(stream, monkeypat
     group = finder.of("v0")
     assert (group.members, group.n_files) == (set(versions), min(count, MAX_TESTED_VERSIONS))
     assert len(tested) < 200
+
+
+def test_large_groups_share_their_deeper_scan_of_a_large_corpus(stream, monkeypatch):
+    centres = {letter: stream.normal(0, 1, 64) for letter in "abc"}
+    vectors = {f"{letter}{number}": centres[letter] + stream.normal(0, 0.2, 64) for letter in centres for number in range(200)}
+    finder, _ = finder_of(vectors, monkeypatch, lambda one, other: one[0] == other[0])
+    depths = []
+    nearest = finder._nearest
+    monkeypatch.setattr(finder, "_nearest", lambda items, depth: depths.append(depth) or nearest(items, depth))
+    with scanning(ScanPlan(is_large=True)):
+        assert [len(group.members) for group in finder.groups_of(["a0", "b0", "c0"])] == [200] * 3
+    assert depths == [128, 1024]
 
 
 def test_the_reposts_of_another_take_have_footage_of_the_source(stream, monkeypatch):

@@ -10,7 +10,7 @@ import pandas as pd
 
 from .._base.clip_table import query_clips
 from .._base.shards import LISTED
-from .._base.store import load_tables
+from .._base.store import load_table
 from .._extract.clip_features import ClipFeatures, load_queries
 from .._metrics.motion_comparison import MotionComparison
 from .._metrics.motion_rule import MotionRule
@@ -35,8 +35,9 @@ def known_queries(sets: Mapping[str, Files], least: int) -> list[tuple[str, str]
         sets: files of each set, by the name of the set.
         least: smallest number of frames that a clip must have.
     """
-    tables = {name: load_tables(files["clips"]) for name, files in sets.items()}
-    return [(name, clip) for name, clips in tables.items() for clip in query_clips(clips[clips["count"] >= least])]
+    columns = ["clip_id", "set", "split", "status", "count"]
+    tables = ((name, load_table(path, columns)) for name, files in sets.items() for path in files["clips"])
+    return [(name, clip) for name, clips in tables for clip in query_clips(clips[clips["count"] >= least])]
 
 
 def best_scores(

@@ -141,7 +141,7 @@ def needs_training(dimension: int, factory: str) -> bool:
     try:
         return not faiss.index_factory(dimension, factory, faiss.METRIC_INNER_PRODUCT).is_trained
     except RuntimeError as error:
-        hint = "such as Flat, IVF2048,PQ128x4 or OPQ64_448,IVF65536,PQ64 (docs/reference/scale.md)"
+        hint = "such as Flat, IVF2048,PQ128x4 or OPQ64_448,IVF65536,PQ64 (docs/reference/methods/search.md)"
         raise VidmemError("a factory string of FAISS", _said(factory, error), "search.index", hint) from error
 
 

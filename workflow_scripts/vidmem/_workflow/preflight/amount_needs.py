@@ -225,7 +225,7 @@ def _index_wants(config: Config, corpus: str) -> Iterator[Want]:
     from ..._search.faiss_index import training_vectors
 
     least, most = training_vectors(DIMENSION, search["index"]), search["train"]
-    remedy = "a coarser index (docs/reference/scale.md), a larger search.train, or search.method: exact"
+    remedy = "a coarser index (docs/reference/methods/search.md), a larger search.train, or search.method: exact"
     for what, worth in (("frames", lambda kind: kind.frames), ("flow windows", lambda kind: max(0, kind.frames - k))):
         have = _together((_counted(REFERENCE_SPLITS, worth), most))
         yield Want("search.index", f"{what} to train {search['index']} on", least, have, remedy)
