@@ -6,7 +6,7 @@
 run: paper-image
 seed: 0
 device: cuda
-shards: 16
+sample_shards: 16  # each inversion runs as so many jobs
 
 corpora:
   cifar10:

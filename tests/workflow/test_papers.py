@@ -26,6 +26,10 @@ ONLY_SMALL = {"plan", "steps"}
 """Keys that a small version may have in addition, to be done soon."""
 ONLY_FULL = {"obtain", "estimate"}
 """Keys that no job reads."""
+SHARDS = {"shards", "sample_shards"}
+"""Keys that follow from the size of a corpus, unless they are stated."""
+LARGE = ("paper-video", "video-dit")
+"""Configurations whose corpus gets more than 16 shards."""
 
 
 WEBVID = {("webvid", "member", "ok"): 5, ("webvid", "member", "gone"): 1, ("webvid-val", "heldout", "ok"): 4}
@@ -71,12 +75,12 @@ def test_every_configuration_has_a_small_version():
 @pytest.mark.parametrize("name", SMALL)
 def test_a_small_version_has_the_structure_of_its_configuration(name):
     full, small = read(f"configs/{name}.yaml"), read(f"tests/config/{name}.yaml")
-    assert set(full) - ONLY_FULL == set(small) - ONLY_SMALL
+    assert set(full) - ONLY_FULL - SHARDS == set(small) - ONLY_SMALL - SHARDS
     assert {key: value for key, value in full["corpora"].items() if key not in small["corpora"]} == {}
     for key, corpus in full["corpora"].items():
         assert set(corpus) == set(small["corpora"][key])
         sources = (
-            [{k: v for k, v in source.items() if k != "fps"} for source in side["corpora"][key]["sources"]]
+            [{k: v for k, v in source.items() if k not in ("fps", "fraction")} for source in side["corpora"][key]["sources"]]
             for side in (full, small)
         )
         assert next(sources) == next(sources)
@@ -104,7 +108,7 @@ def test_a_dry_run_plans_everything_without_the_data(bare, run, name):
     jobs = parse_job_stats(text)
     models, inversions = config["models"], config.get("inversions", {})
     prompted = [model for model in models.values() if not model.get("unconditional")]
-    shards = min(16, config.get("sample_shards", config.get("shards", 2)))
+    shards = min(16, config.get("sample_shards", config.get("shards", 16 if name in LARGE else 2)))
     assert jobs["generate_clips"] == shards * len(models)
     assert jobs["probe_guidance"] == shards * len(prompted)
     assert jobs.get("invert_images", 0) == shards * len(inversions)
@@ -115,7 +119,7 @@ def test_a_dry_run_plans_everything_without_the_data(bare, run, name):
     )
     kept = {key for key, corpus in config["corpora"].items() if corpus.get("keep_frames", True)}
     assert (jobs.get("read_corpus", 0) > 0) == (bool(kept) and "coverage" not in config)
-    assert ("read_videos" in jobs) == (name in ("paper-video", "video-dit", "your-model"))
+    assert ("read_videos" in jobs) == (name in (*LARGE, "paper-video-part", "your-model"))
     root = f"results/{config['run']}"
     tables = ["table1_metric_validation", "table2_memorization", "table3_content_detection", "table4_motion_detection"]
     frames = [(model.get("frames", 16), config["corpora"][model["corpus"]].get("frames", 16)) for model in models.values()]
@@ -136,6 +140,14 @@ def test_a_dry_run_plans_everything_without_the_data(bare, run, name):
     read_by = {entry["corpus"] for entry in [*models.values(), *inversions.values()]}
     assert set(re.findall(r"corpus-([a-z0-9-]+)/shards-clips.json", rule)) == read_by
     assert f"{root}/verdict.json" in text
+
+
+def test_the_first_step_measures_as_the_whole_audit():
+    first, whole = read("configs/paper-video-part.yaml"), read("configs/paper-video.yaml")
+    for key in ("seed", "coverage", "descriptors", "flow", "content", "motion", "detection", "search"):
+        assert first[key] == whole[key], key
+    own = {"corpus": None, "prompts": None}
+    assert first["models"]["modelscope"] | own == whole["models"]["modelscope"] | own
 
 
 def test_a_run_that_lacks_hashes_stops_before_its_first_job(bare, run):
@@ -208,7 +220,7 @@ def runnable(folder, name: str) -> str:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", SMALL)
+@pytest.mark.parametrize("name", [name for name in SMALL if name != "paper-video-part"])  # see test_growing_part.py
 def test_the_small_version_runs_to_every_table_and_figure(stocked, run, name):
     path = runnable(stocked, name)
     run(stocked, "--cores", "2", "--configfile", path)
