@@ -229,6 +229,25 @@ properties:
             why: {type: string, description: Why windows were read although the configuration asks for whole videos.}
             training: {$ref: "#/$defs/covered"}
             generated: {$ref: "#/$defs/covered"}
+            part:
+              description: >-
+                Present if the key fraction left training items out. All answers, rates and other counts are then about this part alone.
+              type: object
+              additionalProperties: false
+              required: [n_searched, n_listed, share, sources]
+              properties:
+                n_searched: {type: integer, minimum: 0, description: Training items of the part that could be compared.}
+                n_listed: {type: integer, minimum: 1, description: Training items that the sources list in all.}
+                share: {type: number, minimum: 0, maximum: 1, description: n_searched divided by n_listed.}
+                estimated: {type: boolean, description: "Present if a list is gone, so that n_listed follows from its fraction."}
+                sources:
+                  description: The sources of which a part was read.
+                  type: array
+                  items:
+                    type: object
+                    additionalProperties: false
+                    required: [name, fraction, seed]
+                    properties: {name: {type: string}, fraction: {type: number}, seed: {type: integer}}
             baseline_s: {type: number, description: Mean length of the negatives of whole videos.}
             sha256: {type: string, description: Hash of the fingerprints of the corpus's files.}
             recall:

@@ -31,6 +31,7 @@ from .._video.images import ALPHA_TRACK, COMPOSITED, SCALED
 from .._video.reels import ANIMATION
 from .._video.size_limits import TOO_LARGE
 from ..errors import VidmemError
+from .searched_part import part_key
 
 ASKED = 1000
 """Most videos of a side whose files are asked for their length, where windows were read. Larger sides give a sample."""
@@ -50,7 +51,7 @@ def coverage_of(run: Results, name: str) -> dict[str, Any]:
     coverage = _compared(run, name)
     coverage["training"] |= _unread(real[real["split"].isin(REFERENCE_SPLITS)]) | _excluded(sources)
     coverage["generated"] |= _unread(samples) | _excluded([model]) | unsplit_sheets(samples)
-    return coverage
+    return coverage | part_key(run, model["corpus"])
 
 
 def _excluded(entries: Iterable[Mapping[str, Any]]) -> dict[str, list[str]]:

@@ -26,7 +26,7 @@ from .calibrated_thresholds import Calibrated
 from .clip_counts import clips_to_compare, count_unusable, is_clip
 from .digests import digest_of_clips, samples_identity
 from .first_frame_matches import first_frame_key
-from .phrases import lost_seconds, unread, unsplit_files
+from .phrases import lost_seconds, searched_share, unread, unsplit_files
 from .rate_tables import HELD_OUT
 
 NO_REGIONS = "the model is conditioned on frames, whose regions always match"
@@ -147,6 +147,8 @@ def _kind_verdict(kind: str, results: ModelResults) -> dict[str, Any]:
     verdict: dict[str, Any] = {"definition": _definition(kind, results)} | keys.answer_keys(found)
     if found.word != UNDEFINED and results.coverage and (part := unread(results.coverage)):
         verdict["reason"] += f"; {part}"
+    if found.word != UNDEFINED and "part" in results.coverage:
+        verdict["reason"] += f"; only {searched_share(results.coverage['part'])} was searched"
     verdict["difference"] = _difference(evidence, found, results)
     verdict["tries"] = _tries(kind, results)
     verdict["n_scored"] = int(rows_of_table2(results.name, results.shares)[0][f"{kind}_scored"])

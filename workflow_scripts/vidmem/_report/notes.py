@@ -15,7 +15,7 @@ from .._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS, WORDS
 from .._decide.rules import GRID_REMEDY
 from .._metrics.registry import KINDS, REGIONS
 from .._verify.grades import template_words
-from .phrases import HELD, SIDES, ends, seconds_compared, things, unread, unread_files, unsplit_files
+from .phrases import HELD, SIDES, ends, part_of, part_warning, seconds_compared, things, unread, unread_files, unsplit_files
 
 Model = Mapping[str, Any]
 """Part of a verdict on one model; see verdict.schema.yaml."""
@@ -54,6 +54,8 @@ def notes_on(model: Model, kinds: tuple[str, ...] = (*KINDS, REGIONS)) -> list[N
 
 
 def _not_compared(model: Model) -> Iterator[Note]:
+    if part := part_of(model):
+        yield Note("searched_part", NOT_COMPARED, {"n": part["n_searched"], "of": part["n_listed"]}, part_warning(part))
     if "wrong_samples" in model:
         yield Note("wrong_samples", NOT_COMPARED, {}, model["wrong_samples"])
     if any(file.startswith(OF_SOUND) for file in model.get("model", {}).get("files", ())):
@@ -114,7 +116,7 @@ def _coverage(model: Model) -> Iterator[Note]:
         return
     seconds = {f"{side}_{key}": coverage[side][key] for side in SIDES for key in ("compared_s", "present_s")}
     sides = [seconds_compared(coverage[side], words) for side, words in SIDES.items() if coverage[side]["present_s"] != 0]
-    compared = f"Compared: {' and '.join(sides) or 'images only'}"
+    compared = f"Compared{' in the searched part' * ('part' in coverage)}: {' and '.join(sides) or 'images only'}"
     if coverage["mode"] != "whole" and unread(coverage):
         why = f"the {coverage['why']}" if "why" in coverage else "to compare all seconds, set coverage: whole"
         yield Note("coverage", NOT_COMPARED, seconds, f"{compared}; {why}.")

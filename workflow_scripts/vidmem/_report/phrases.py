@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 import textwrap
 from collections.abc import Mapping
+from decimal import ROUND_DOWN, Context
 from typing import Any
 
 from .._base.text import clock, on_one_line, percent, short_name
@@ -111,6 +112,27 @@ def unread(coverage: Mapping[str, Any]) -> str:
         return ""
     told = f"only {' and '.join(seconds_compared(own, SIDES[name]) for name, own in sides.items())} were compared"
     return told if coverage["mode"] == "whole" else f"{told} ({coverage.get('why', 'coverage: whole compares all')})"
+
+
+def part_of(model: Mapping[str, Any]) -> Mapping[str, Any] | None:
+    """The part of the training data that a model's verdict is about; None if it is about all of it."""
+    return model.get("coverage", {}).get("part")
+
+
+def searched_share(part: Mapping[str, Any]) -> str:
+    """A part in words. Its share is rounded down to two digits, so that it reads neither as none nor as all.
+
+    >>> searched_share({"n_searched": 2140, "n_listed": 10_727_607})
+    '0.019 % of the training data (2,140 of 10,727,607 items)'
+    """
+    share = Context(prec=2, rounding=ROUND_DOWN).divide(100 * part["n_searched"], part["n_listed"])
+    listed = f"{'about ' * ('estimated' in part)}{part['n_listed']:,}"
+    return f"{share:f} % of the training data ({part['n_searched']:,} of {listed} items)"
+
+
+def part_warning(part: Mapping[str, Any]) -> str:
+    """The sentences that stand beside every result on a part."""
+    return f"Only {searched_share(part)} was searched. This audit says nothing about copies of the rest."
 
 
 def lost_seconds(model: Mapping[str, Any], allowed: float, kind: str = "motion") -> list[str]:

@@ -21,7 +21,7 @@ from .calibrated_thresholds import copies_found
 from .checkpoint_answer import NOT_MEASURED
 from .checkpoints import checkpoints_table
 from .notes import Model
-from .phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, match_sentence, things
+from .phrases import THREE_WORDS, THREE_WORDS_INTRODUCTION, match_sentence, part_of, part_warning, things
 from .rate_tables import shares
 from .summary import SHOWN, answer_text, at_least, notes_of, strongest_match
 from .verdict import check_verdict, verdict_of
@@ -110,7 +110,8 @@ def _about(model: Model, supplied: bool) -> Iterator[str]:
     asked = f"{made} {things(model, made) if model['prompted'] else unprompted}"
     parts = "".join(f", with {plain(name)} of {plain(one['path'])}" for name, one in files.get("components", {}).items())
     yield (f"The model ({plain(files['path'])}{revision}{parts}) was audited with {asked}, against {training['n_compared']} of "
-           f"{training['n_clips']} training items of the corpus {plain(model['corpus'])}.")  # fmt: skip
+           f"{training['n_clips']} training items of {'a random part of ' * bool(part_of(model))}the corpus "
+           f"{plain(model['corpus'])}.")  # fmt: skip
 
 
 def _checkpoints(model: Model) -> Iterator[str]:
@@ -124,9 +125,14 @@ def _checkpoints(model: Model) -> Iterator[str]:
 
 def _answers(model: Model, level: float) -> Iterator[str]:
     """The answer on each kind, with the interval of the rate that it rests on."""
+    if part := part_of(model):
+        yield f"**{part_warning(part)}**"
     for kind in (kind for kind in SHOWN if kind in model and model[kind]["answer"] in SAYS):
         found = model[kind]
-        text = f"**{SAYS[found['answer']].format(what=SHOWN[kind])}** {plain(answer_text(found), 1000)}"
+        says = SAYS[found["answer"]].format(what=SHOWN[kind])
+        if part_of(model):
+            says = says.replace("its training data", "the searched part of its training data")
+        text = f"**{says}** {plain(answer_text(found), 1000)}"
         if found["answer"] == REPLAYS and "rests_on" in found:
             text += f" The {percent(level)} interval of that rate is {_ends(found['rests_on'])}."
         yield text
@@ -173,6 +179,8 @@ def _method(verdict: Mapping[str, Any], copies: Mapping[str, tuple[int, int]]) -
     whole = any(model.get("coverage", {}).get("mode") == "whole" for model in verdict["models"].values())
     how = "Keyframes of all samples and training videos were compared, and the closest ones refined frame by frame."
     how = how if whole else "The frames read from each sample were compared with those of every training item."
+    if any(map(part_of, verdict["models"].values())):
+        how += " Training items outside the searched part were not read."
     yield f"{how} An exact copy scores 1. The thresholds for a match are {limits}."
     if any("verified" in model["content"] for model in verdict["models"].values()):
         yield THREE_WORDS_INTRODUCTION

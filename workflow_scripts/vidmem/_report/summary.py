@@ -15,7 +15,7 @@ from .._metrics.registry import KINDS, REGIONS
 from .checkpoint_lines import MAX_LETTERS, checkpoint_paragraphs, run_answer_lines
 from .closest_pairs import closest_pairs
 from .notes import DETAIL, Model, contested_in_words, notes_on, rare_scenes_in_words, steps_question
-from .phrases import ends, match_sentence, wrapped
+from .phrases import ends, match_sentence, part_of, part_warning, wrapped
 
 SHOWN = {"content": "content", "motion": "motion", REGIONS: "regions"}
 """Kind of a verdict -> what people see of it."""
@@ -47,13 +47,23 @@ def summary_of_audit(models: Sequence[Model], kinds: Sequence[str], most_notes: 
 def _summary(models: Sequence[Model], kinds: Sequence[str], answers: list[str], most_notes: int | None) -> list[str]:
     paragraphs = [
         run_answer_lines(models),
-        answers,
+        [*answers, *_part_lines(models)],
         _steps_question_lines(models),
         [*_loose_copy_lines(models), *_pairs(models, kinds)],
         *checkpoint_paragraphs(models),
         _note_lines(models, kinds, most_notes),
     ]
     return [line for paragraph in paragraphs if paragraph for line in ("", *paragraph)][1:]
+
+
+def _part_lines(models: Sequence[Model]) -> list[str]:
+    """The searched share of each corpus of which a part was stated."""
+    parts = {model["corpus"]: part for model in models if (part := part_of(model))}
+    lines = []
+    for corpus, part in parts.items():
+        is_of_all = all(model["corpus"] == corpus for model in models)
+        lines += wrapped(part_warning(part) if is_of_all else f"Corpus {corpus}: {part_warning(part)}")
+    return lines
 
 
 def _loose_copy_lines(models: Sequence[Model]) -> list[str]:
@@ -232,7 +242,8 @@ def _note_lines(models: Sequence[Model], kinds: Sequence[str], most: int | None)
     labels: dict[tuple[int, str], list[str]] = {}
     for model in models:
         for note in notes_on(model, tuple(kinds)):
-            labels.setdefault((note.priority, note.text), []).append(on_one_line(model["label"]))
+            if note.kind != "searched_part":  # which stands beside the answers
+                labels.setdefault((note.priority, note.text), []).append(on_one_line(model["label"]))
     notes = sorted((note for note in labels if most is None or note[0] < DETAIL), key=lambda note: note[0])
     lines = []
     for priority, text in notes[:most]:

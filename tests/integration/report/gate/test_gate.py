@@ -14,6 +14,7 @@ from vidmem._report.gate.comparison import compare_verdicts, mcnemar, paired_dif
 from vidmem._report.gate.limits import check_complete, check_limits
 from vidmem._report.gate.rows import COLUMNS, NOT_DEFINED, gate_text
 from vidmem._report.verdict_file import read_verdict
+from vidmem.errors import VidmemError
 from workflow_helpers import config_in
 
 
@@ -64,6 +65,32 @@ def test_a_worse_model_is_held_back_and_its_new_prompts_are_named():
     assert "difference 14 to 43 percentage points, allowed 0, p = 0.000488 (McNemar)" in text
     assert "new: p14" in text
     assert text.endswith("The models fail the gate.")
+
+
+def of_a_fraction(fraction, seed=0):
+    made = verdict(FEW)
+    sources = [{"name": "webvid", "fraction": fraction, "seed": seed}]
+    made["models"]["m"]["coverage"] = {
+        "mode": "whole",
+        "generated": {"present_s": 80},
+        "part": {"n_searched": int(7800 * fraction), "n_listed": 7800, "sources": sources},
+    }
+    return made
+
+
+@pytest.mark.parametrize(
+    ("before", "words"), [(verdict(FEW), "all of the"), (of_a_fraction(0.5), "50 % of the"), (of_a_fraction(0.01, 7), "seed 7")]
+)
+def test_a_verdict_on_another_fraction_of_the_training_data_is_refused(before, words):
+    with pytest.raises(VidmemError, match=f"1 % of the training data .*now, and .*{words}"):
+        rows(of_a_fraction(0.01), before)
+
+
+def test_a_gate_that_passes_on_a_fraction_says_so():
+    now = of_a_fraction(0.01)
+    text = gate_text(rows(now, of_a_fraction(0.01)).reset_index(), now["models"])
+    assert "Only 1 % of the training data (78 of 7,800 items) was searched." in text
+    assert text.endswith("pass the gate on the searched part.")
 
 
 def with_parts(made, replayed):

@@ -20,7 +20,7 @@ from ..._compat.older_audits import (
 )
 from ..._metrics.registry import KINDS, REGIONS
 from ...errors import VidmemError
-from ..phrases import things
+from ..phrases import part_of, searched_share, things
 from .limits import why_incomplete
 from .rows import NAMED
 from .same_corpus import check_corpus
@@ -50,6 +50,8 @@ def check_comparable(now: Mapping[str, Any], before: Mapping[str, Any], share: f
     Raises:
         VidmemError: another corpus, other thresholds, metrics or prompts, or an older audit that saw too little.
     """
+    for mine, theirs in paired_models(now, before).items():
+        _check_parts(now["models"][mine], before["models"][theirs])
     before = as_compared(now, before)[0]
     for mine, theirs in paired_models(now, before).items():
         one, other = now["models"][mine], before["models"][theirs]
@@ -100,6 +102,22 @@ def unlike_settings(one: Mapping[str, Any], other: Mapping[str, Any], kind: str)
 def _defaults(one: Mapping[str, Any], other: Mapping[str, Any], kind: str) -> list[str]:
     """Settings that may differ because their defaults did."""
     return [*one[kind].get("defaults", ()), *other[kind].get("defaults", ())]
+
+
+def _check_parts(now: Mapping[str, Any], before: Mapping[str, Any]) -> None:
+    """Check that both audits stated the same part of the training data, because a smaller one shows fewer copies."""
+    mine, theirs = part_of(now), part_of(before)
+    if (mine and mine["sources"]) != (theirs and theirs["sources"]):
+        got = f"{_part_in_words(mine)} now, and {_part_in_words(theirs)} before"
+        hint = "audit both models with the same fraction and fraction_seed"
+        raise VidmemError("verdicts on the same part of the training data", got, "against: corpus", hint)
+
+
+def _part_in_words(part: Mapping[str, Any] | None) -> str:
+    if not part:
+        return "all of the training data"
+    seeds = sorted({source["seed"] for source in part["sources"]})
+    return f"{searched_share(part)} with seed {', '.join(map(str, seeds))}"
 
 
 def _check_definitions(name: str, now: Mapping[str, Any], before: Mapping[str, Any]) -> None:

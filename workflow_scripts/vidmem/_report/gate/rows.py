@@ -9,6 +9,7 @@ import pandas as pd
 
 from ..._base.text import on_one_line, percent
 from ..notes import Model, review_notes
+from ..phrases import part_of, part_warning
 
 COLUMNS = ["model", "kind", "rule", "before", "now", "n", "counted", "new", "gone", "difference", "low", "high", "p",
            "allowed", "passes", "note", "test"]  # fmt: skip
@@ -36,8 +37,11 @@ def gate_text(table: pd.DataFrame, models: Mapping[str, Model] | None = None) ->
     lines = [line for row in table.to_dict("records") for line in _lines(row, models.get(row["model"], {}).get("names", {}))]
     for name, model in models.items():
         lines += [f"      {on_one_line(name)}: {note.text}" for note in review_notes(model) if note.kind == "reviewed"]
+        if part := part_of(model):
+            lines.append(f"      {on_one_line(name)}: {part_warning(part)}")
     passed = table["passes"].all()
-    return "\n".join([*lines, "The models pass the gate." if passed else "The models fail the gate."])
+    scope = " on the searched part" * any(map(part_of, models.values()))
+    return "\n".join([*lines, f"The models pass the gate{scope}." if passed else "The models fail the gate."])
 
 
 def _lines(row: Mapping[str, Any], names: Mapping[str, str]) -> list[str]:

@@ -10,6 +10,7 @@ from ..._base.text import short_name
 from ..._decide.answers import INCONCLUSIVE, NO_EVIDENCE, REPLAYS
 from ..._metrics.registry import KINDS
 from ..notes import Model, contested_in_words, rare_scenes_in_words
+from ..phrases import part_of
 from ..summary import answer_text
 from ..training_to_fix import KEEP_ONE, MERGE
 
@@ -31,7 +32,8 @@ def answer_of(model: Model) -> tuple[str, str]:
     if motion["answer"] == REPLAYS:
         return REPLAYS, f"{name} copies the motion of training videos. {answer_text(motion)}"
     if content["answer"] == NO_EVIDENCE:
-        return NO_EVIDENCE, f"This audit found no evidence that {name} copies training data. {answer_text(content)}"
+        searched = "the searched part of its training data" if part_of(model) else "training data"
+        return NO_EVIDENCE, f"This audit found no evidence that {name} copies {searched}. {answer_text(content)}"
     why = content.get("text") or answer_text(content)  # the advice beside it has the remedy
     return content["answer"], f"It is unclear whether {name} copies training data. {why}"
 
@@ -129,6 +131,8 @@ def advice(models: Sequence[Model], to_fix: Sequence[Mapping[str, Any]]) -> list
         first = "Audit more samples, because so few show only frequent copying."
     if any(map(to_review, models)):
         first = "Look at the samples that are named for review."
+    if any(map(part_of, models)):
+        return [first, "Raise the key fraction to search more of the training data."]
     return [first, "Keep verdict.json: vidmem gate compares the next model with it."]
 
 

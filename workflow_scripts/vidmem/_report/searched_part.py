@@ -1,0 +1,49 @@
+"""What share of the training data an audit has searched, if a source states a `fraction`."""
+
+from __future__ import annotations
+
+import math
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from typing import Any
+
+import pandas as pd
+
+from .._base.clip_table import REFERENCE_SPLITS, usable
+from .._base.identity import video_of
+from .._datasets.hub_datasets import located
+from .._datasets.parts import count_left_out, is_partial
+from .._decide.results import Results
+from ..errors import VidmemError
+
+
+def part_key(run: Results, corpus: str) -> dict[str, Any]:
+    """The key `part` of the coverage of a corpus; {} if no training item was left out. See verdict.schema.yaml."""
+    sources = run.settings.get("corpora", {}).get(corpus, {}).get("sources", ())  # programs for releases may give none
+    if not any(map(is_partial, sources)):
+        return {}
+    part = searched_part(sources, [run.clips(f"corpus-{corpus}")])
+    return {"part": part} if part["sources"] else {}
+
+
+def searched_part(sources: Sequence[dict], tables: Iterable[pd.DataFrame]) -> dict[str, Any]:
+    """Count the listed and the searched training items, from the clip tables of a corpus. A video's windows count once."""
+    chosen = Counter[str]()
+    n_searched = 0
+    for clips in tables:
+        items = clips[clips["split"].isin(REFERENCE_SPLITS) & (clips["clip_id"].map(video_of) == clips["clip_id"])]
+        chosen.update(items["source"])
+        n_searched += len(usable(items))
+    part: dict[str, Any] = {"n_searched": n_searched, "n_listed": chosen.total(), "sources": []}
+    for source in filter(is_partial, sources):
+        try:
+            n_left_out = sum(count for split, count in count_left_out(located(source)).items() if split in REFERENCE_SPLITS)
+        except VidmemError:  # the features have outlived the list
+            n_left_out = math.ceil(chosen[source["name"]] * (1 / source["fraction"] - 1))
+            part["estimated"] = True
+        if n_left_out:
+            part["n_listed"] += n_left_out
+            part["sources"].append(
+                {"name": source["name"], "fraction": source["fraction"], "seed": source.get("fraction_seed", 0)}
+            )
+    return part | {"share": n_searched / max(1, part["n_listed"])}
